@@ -38,7 +38,7 @@ def find_refusal_in_causes(failure: BaseException | None) -> DomainError | None:
 
 
 @contextmanager
-def convert_refusals(revision: int | None = None) -> Iterator[None]:
+def refusals_as_application_errors(revision: int | None = None) -> Iterator[None]:
     try:
         yield
     except DomainError as error:
@@ -55,7 +55,7 @@ def activity_with_final_refusals(body: Callable[P, R]) -> Callable[P, R]:
 
     @wraps(body)
     def with_refusals(*args: P.args, **kwargs: P.kwargs) -> R:
-        with convert_refusals():
+        with refusals_as_application_errors():
             return body(*args, **kwargs)
 
     return activity.defn(no_thread_cancel_exception=True)(with_refusals)

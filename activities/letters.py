@@ -9,7 +9,7 @@ from suyton.ports import Post
 
 
 class LetterActivities:
-    """Sends the morning e-mails and the immediate ones."""
+    """The activities that e-mail users their tasks and notices, each morning or immediately."""
 
     def __init__(self, post: Post) -> None:
         self._post = post

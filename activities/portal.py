@@ -6,7 +6,7 @@ from suyton.ports import Portal
 
 
 class PortalActivities:
-    """Reports to the portal; does nothing if none is configured."""
+    """Reports the progress of dossiers to the public-service portal, if one is configured."""
 
     def __init__(self, portal: Portal | None) -> None:
         self._portal = portal

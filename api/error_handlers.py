@@ -26,7 +26,7 @@ from api.web.auth.identity import get_request_language
 from api.web.container import READ_METHODS, get_app_container
 from api.web.files import MISSING_FIELD_MESSAGE
 from api.web.middleware.body_limit import BodyRefused
-from api.web.middleware.request_metrics import record_error_code
+from api.web.middleware.request_metrics import note_error_code_for_request_log
 from api.web.middleware.security_headers import SecurityHeadersMiddleware
 from api.web.openapi import PROBLEM_MEDIA_TYPE, build_problem_document
 from suyton.adapters.monitoring.logs import request_id
@@ -45,7 +45,7 @@ Facts = dict[str, str]
 def install_exception_handlers(app: FastAPI) -> None:
     @app.exception_handler(DomainError)
     async def refusal(request: Request, error: DomainError) -> Response:
-        error = await _redact_request_refusal(request, error)
+        error = await _mask_refusal_of_hidden_case(request, error)
         return await build_error_response(request, error.code, error.facts, error.concerns)
 
     @app.exception_handler(ApiFault)
@@ -84,14 +84,14 @@ async def _handle_http_exception(request: Request, error: HTTPException) -> Resp
     is_form = error.status_code == HTTPStatus.METHOD_NOT_ALLOWED
     if is_form and request.method == "GET" and not path.startswith(JSON_PATH_PREFIXES):
         return RedirectResponse(_find_parent_page_path(request), HTTPStatus.SEE_OTHER)
-    code, facts = _get_error_code_and_facts(request, error)
+    code, facts = _map_http_error_to_code(request, error)
     response = await build_error_response(request, code, facts)
     if is_form:
         response.headers["Allow"] = ", ".join(_list_allowed_methods(request.scope, request.app))
     return response
 
 
-async def _redact_request_refusal(request: Request, error: DomainError) -> DomainError:
+async def _mask_refusal_of_hidden_case(request: Request, error: DomainError) -> DomainError:
     """Return the refusal, or Unknown if the request names a case hidden from the user."""
     actor = getattr(request.state, "actor", None)
     if actor is None:
@@ -128,11 +128,11 @@ async def build_error_response(
     request: Request, code: str, facts: Facts, related_fields: Collection[str] = ()
 ) -> Response:
     """Build the error response in the caller's language, as JSON or HTML depending on the path."""
-    record_error_code(request, code)
+    note_error_code_for_request_log(request, code)
     status = REFUSAL_STATUSES.get(code) or API_ERROR_STATUSES[code]
     key, values = f"error.{code}" if code in REFUSAL_STATUSES else f"problem.{code}", facts
     if code == "request_invalid":
-        key, values = _describe_field_errors(facts)
+        key, values = _pick_validation_message_key(facts)
     wait = str(RETRY_AFTER_SECONDS) if status == HTTPStatus.SERVICE_UNAVAILABLE else ""
     wait = facts.get("seconds", wait)
     language = get_request_language(request)
@@ -175,7 +175,7 @@ def _collect_field_errors(error: RequestValidationError) -> Facts:
     return found
 
 
-def _describe_field_errors(facts: Facts) -> tuple[str, Facts]:
+def _pick_validation_message_key(facts: Facts) -> tuple[str, Facts]:
     wrong = {place.partition(".")[2]: why for place, why in facts.items()}
     if wrong.get("") == MISSING_FIELD_MESSAGE or any(why.startswith(UNPARSED_BODY_MESSAGES) for why in wrong.values()):
         return "request.unread", {}
@@ -200,7 +200,7 @@ def _list_allowed_methods(scope: Scope, app: FastAPI) -> Iterator[str]:
             yield from ("GET", "HEAD") if method == "GET" else (method,)
 
 
-def _get_error_code_and_facts(request: Request, error: HTTPException) -> tuple[str, Facts]:
+def _map_http_error_to_code(request: Request, error: HTTPException) -> tuple[str, Facts]:
     if isinstance(error, BodyRefused):
         return error.code, error.facts
     match error.status_code:

@@ -17,7 +17,7 @@ from bench.measuring import temporary_home
 from bench.papers import AIM_RECIPIENTS, OFFICE, RULES, decision_for, peak_mb
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.documents.signing.appearance import AppearanceRenderer
-from suyton.adapters.documents.signing.certificates import read_certificate
+from suyton.adapters.documents.signing.certificates import read_x509_certificate
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.keys import KeyRing
 from suyton.adapters.documents.signing.number_fields import NumberFields
@@ -42,7 +42,7 @@ class PaperTools:
         create_demo_keys_and_ca(keys, trust, {SIGNER: "Lê Thị Hạnh", OFFICE_SEAL: "UBND tỉnh"})
         trusted, appearances = TrustFolder(trust), AppearanceRenderer(system_fonts=False)
         self.prints = {
-            holder: (read_certificate(build_certificate_path(keys, holder)).fingerprint,)
+            holder: (read_x509_certificate(build_certificate_path(keys, holder)).fingerprint,)
             for holder in (SIGNER, OFFICE_SEAL)
         }
         self.renderer = TypstRenderer(system_fonts=False)

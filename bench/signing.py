@@ -42,7 +42,7 @@ def _compare(base_url: str) -> None:
     with Site(base_url, PASSWORD) as counter:
         alone, listed = (_drafts(counter, bloc) for bloc in range(SHAPE.blocs))
         for act, (login, path) in ACTS.items():
-            person = counter.get_signed_in_user(login)
+            person = counter.get_or_sign_in_user(login)
             one_by_one = seconds_of(partial(_one_by_one, person, path, alone))
             batch = seconds_of(partial(_run_batch, person, act, listed))
             print(f"{act:<12} {one_by_one:>15.2f} {batch:>15.2f} {batch / one_by_one:>8.2f}")
@@ -50,8 +50,8 @@ def _compare(base_url: str) -> None:
 
 def _drafts(counter: Site, bloc: int) -> list[str]:
     """Draft a decision for each unit of the bloc, and return the decisions' ids."""
-    office = counter.get_signed_in_user(STANDING_OFFICER)
-    return [draft(counter.get_signed_in_user(unit), office, unit, "chairman") for unit in units_of(SHAPE, bloc)]
+    office = counter.get_or_sign_in_user(STANDING_OFFICER)
+    return [draft(counter.get_or_sign_in_user(unit), office, unit, "chairman") for unit in units_of(SHAPE, bloc)]
 
 
 def draft(officer: SiteUser, office: SiteUser, unit: str, signer: str) -> str:

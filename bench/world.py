@@ -224,7 +224,7 @@ def prepare(home: Path, shape: Workload, database_url: str, hasher: PasswordHash
     with Database.connect(database_url, hasher=hasher) as database:
         database.migrate()
         province.load_province_file(database, path=file)
-        signing.create_and_bind_demo_keys(
+        signing.set_up_demo_signing_keys(
             read_province_file(file),
             database.accounts,
             database.certificates,

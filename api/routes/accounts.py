@@ -10,7 +10,7 @@ from api.schemas.responses import Listed
 from api.services.visibility import check_administers_account, get_staff_province_id
 from api.web.auth.identity import SignedIn, change_password
 from api.web.container import AppContainer
-from api.web.openapi import describe_list_route, describe_route
+from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.adapters.persistence.transactions import require_found
 from suyton.domain.person import PROCEDURE, REQUESTS, AdmitPerson, Person
@@ -18,7 +18,7 @@ from suyton.domain.person import PROCEDURE, REQUESTS, AdmitPerson, Person
 router = create_json_router("/people", tags=["people"])
 
 
-@router.get("", **describe_list_route("Who works for the province", examples.PERSON, "unknown"))
+@router.get("", **build_list_route_openapi_args("Who works for the province", examples.PERSON, "unknown"))
 def list_staff(caller: SignedIn, container: AppContainer) -> Listed[Person]:
     """List all staff by name, including those who have left. For the province's central offices."""
     province_id = get_staff_province_id(container.records.list_provinces(), caller.actor, caller.at)
@@ -28,7 +28,7 @@ def list_staff(caller: SignedIn, container: AppContainer) -> Listed[Person]:
 @router.get(
     "/{account_id}/link",
     name="link",
-    **describe_route(
+    **build_route_openapi_args(
         "The link to choose a password",
         {"address": "https://thidua.example.vn/join/van-thu.3b1f…", "works_until": "2023-12-30T07:30:00Z"},
         "unknown",
@@ -58,7 +58,7 @@ own_router = create_json_router(tags=["sign-in"])
 @own_router.post(
     "/me/password",
     name="choose",
-    **describe_route(
+    **build_route_openapi_args(
         "Choose another password",
         None,
         "sign_in_refused",

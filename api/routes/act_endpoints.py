@@ -44,7 +44,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.decision.decision import CorrectedDetails
 from suyton.domain.documents import DocumentReference
 from suyton.domain.openings import Convening, Correction, Opening
-from suyton.domain.request import Request, get_request_name, map_field_kinds, map_input_field_types
+from suyton.domain.request import Request, get_request_name, map_field_markers, map_input_field_types
 from suyton.domain.sitting.state import Guest
 
 AnyRequest = type[Request[Any]]
@@ -75,8 +75,8 @@ def add_act_routes(router: APIRouter, requests: Iterable[AnyRequest]) -> None:
             _add_act_route(router, kind)
 
 
-def _add_act_route(router: APIRouter, kind: AnyRequest) -> None:
-    case_id = f"{kind.procedure.noun}_id"
+def _add_act_route(router: APIRouter, request_class: AnyRequest) -> None:
+    case_id = f"{request_class.procedure.noun}_id"
 
     async def handle(
         caller: SignedIn,
@@ -85,13 +85,15 @@ def _add_act_route(router: APIRouter, kind: AnyRequest) -> None:
         expected_revision: ExpectedRevision = None,
         **inputs: Any,
     ) -> Receipt:
-        values = read_act_fields(kind, inputs)
-        request = kind(caller.actor, expected_revision=expected_revision, **values)
+        values = read_act_fields(request_class, inputs)
+        request = request_class(caller.actor, expected_revision=expected_revision, **values)
         return await container.acts.perform_act(inputs[case_id], key, request)
 
-    path = f"/{{{case_id}}}{kind.endpoint.path}"
-    _set_handler_signature(handle, kind, path)
-    router.post(path, name=get_request_name(kind), **_build_openapi_arguments(kind, "case_changed"))(handle)
+    path = f"/{{{case_id}}}{request_class.endpoint.path}"
+    _set_handler_signature(handle, request_class, path)
+    router.post(path, name=get_request_name(request_class), **_build_openapi_arguments(request_class, "case_changed"))(
+        handle
+    )
 
 
 def add_case_creation_route(
@@ -139,37 +141,37 @@ def _list_path_parameters(path: str) -> list[str]:
     return re.findall(r"{(\w+)}", path)
 
 
-def _get_request_class(kind: ActClass) -> AnyRequest:
-    return kind.first_act if issubclass(kind, Opening) else kind
+def _get_request_class(act_class: ActClass) -> AnyRequest:
+    return act_class.first_act if issubclass(act_class, Opening) else act_class
 
 
-def _build_openapi_arguments(kind: ActClass, *error_codes: str, status: int = 200) -> dict[str, Any]:
-    request = _get_request_class(kind)
+def _build_openapi_arguments(act_class: ActClass, *error_codes: str, status: int = 200) -> dict[str, Any]:
+    request = _get_request_class(act_class)
     rows = [row for row in request.procedure.transitions if row.act is request.act]
-    codes = {code for base in kind.__mro__ for code in vars(base).get("refusals", "").split()}
+    codes = {code for base in act_class.__mro__ for code in vars(base).get("refusals", "").split()}
     if any(row.needs_reason for row in rows):
         codes.add("reason_missing")
-    if {"files", "file"} & {*map_field_kinds(request).values()}:
+    if {"files", "file"} & {*map_field_markers(request).values()}:
         codes.add("document_missing")
-    stage = kind.endpoint.stage or rows[0].to or min(rows[0].at)
+    stage = act_class.endpoint.stage or rows[0].to or min(rows[0].at)
     receipt = examples.example_receipt(examples.CHAIN_IDS[request.procedure.noun], rows[0].tag, stage)
-    return build_workflow_act_openapi_args(kind.endpoint.summary, receipt, *codes, *error_codes, status=status)
+    return build_workflow_act_openapi_args(act_class.endpoint.summary, receipt, *codes, *error_codes, status=status)
 
 
 # --- the body ------------------------------------------------------------------------------------
 
 
-def build_body_model(kind: ActClass, schema_name: str = "") -> type[BaseModel] | None:
+def build_body_model(act_class: ActClass, schema_name: str = "") -> type[BaseModel] | None:
     """Build the request body's model, or return None if all fields are in the path."""
-    in_path = _list_path_parameters(kind.endpoint.path)
-    cls: type = kind  # mypy does not take a union of classes as hashable
+    in_path = _list_path_parameters(act_class.endpoint.path)
+    cls: type = act_class  # mypy does not take a union of classes as hashable
     hints = {name: one for name, one in map_input_field_types(cls).items() if name not in in_path}
     if not hints:
         return None
-    name = schema_name or _get_request_class(kind).procedure.noun.capitalize() + kind.__name__
-    definitions = _build_model_fields(kind, hints, kind.endpoint.defaults)
-    config = build_example_config(**kind.example)
-    return create_model(name, __config__=config, __doc__=kind.__doc__, **definitions)
+    name = schema_name or _get_request_class(act_class).procedure.noun.capitalize() + act_class.__name__
+    definitions = _build_model_fields(act_class, hints, act_class.endpoint.defaults)
+    config = build_example_config(**act_class.example)
+    return create_model(name, __config__=config, __doc__=act_class.__doc__, **definitions)
 
 
 def _build_model_fields(kind: type, hints: Mapping[str, Any], defaults: Mapping[str, object]) -> dict[str, Any]:
@@ -178,7 +180,10 @@ def _build_model_fields(kind: type, hints: Mapping[str, Any], defaults: Mapping[
     for one in (one for one in fields(kind) if one.name in hints):
         own = one.default if one.default_factory is MISSING else one.default_factory()
         default = defaults.get(one.name, ... if own is MISSING else own)
-        definitions[one.name] = (_to_json_type(hints[one.name], kind, is_required=default is ...), default)
+        definitions[one.name] = (
+            _to_validated_pydantic_type(hints[one.name], kind, is_required=default is ...),
+            default,
+        )
     return definitions
 
 
@@ -194,7 +199,7 @@ _TYPES_BY_MARKER: Mapping[str, Any] = {
 }
 
 
-def _to_json_type(hint: Any, owner: type, *, is_required: bool = False) -> Any:
+def _to_validated_pydantic_type(hint: Any, owner: type, *, is_required: bool = False) -> Any:
     """Map a domain type to its validated JSON type, with bounds and time zones."""
     if get_origin(hint) is Annotated:
         return _TYPES_BY_MARKER[hint.__metadata__[0]]
@@ -203,12 +208,12 @@ def _to_json_type(hint: Any, owner: type, *, is_required: bool = False) -> Any:
     if hint in _BOUNDED_TYPES:
         return _BOUNDED_TYPES[hint]
     if get_origin(hint) in {Union, UnionType}:
-        return Union[tuple(_to_json_type(one, owner) for one in get_args(hint))]  # noqa: UP007
+        return Union[tuple(_to_validated_pydantic_type(one, owner) for one in get_args(hint))]  # noqa: UP007
     if get_origin(hint) is tuple:
-        each: Any = _to_json_type(get_args(hint)[0], owner, is_required=True)
+        each: Any = _to_validated_pydantic_type(get_args(hint)[0], owner, is_required=True)
         return Annotated[tuple.__class_getitem__((each, ...)), Field(max_length=1000)]
     if get_origin(hint) is Mapping:
-        return dict[Id, _to_json_type(get_args(hint)[1], owner)]  # type: ignore[misc]
+        return dict[Id, _to_validated_pydantic_type(get_args(hint)[1], owner)]  # type: ignore[misc]
     if isinstance(hint, type) and is_dataclass(hint):
         return _build_nested_model(hint, _NESTED_SCHEMAS.get((owner, hint), f"{hint.__name__}Sent"))
     return hint
@@ -236,18 +241,18 @@ _DOMAIN_CLASSES: dict[type[BaseModel], type] = {}
 """The domain class of each nested body model."""
 
 
-def read_act_fields(kind: ActClass, inputs: Mapping[str, Any]) -> dict[str, Any]:
+def read_act_fields(act_class: ActClass, inputs: Mapping[str, Any]) -> dict[str, Any]:
     """Collect the values of an act's fields from the path parameters and the validated ``body``."""
     given = dict(inputs.get("body", ()))  # an inbox event's data also holds the case's id
-    given |= {name: inputs[name] for name in _list_path_parameters(kind.endpoint.path)}
-    return {one.name: _to_domain(given[one.name]) for one in fields(kind) if one.name in given}
+    given |= {name: inputs[name] for name in _list_path_parameters(act_class.endpoint.path)}
+    return {one.name: _convert_body_to_domain_value(given[one.name]) for one in fields(act_class) if one.name in given}
 
 
-def _to_domain(value: Any) -> Any:
+def _convert_body_to_domain_value(value: Any) -> Any:
     if isinstance(value, BaseModel):
-        return _DOMAIN_CLASSES[type(value)](**{name: _to_domain(one) for name, one in value})
+        return _DOMAIN_CLASSES[type(value)](**{name: _convert_body_to_domain_value(one) for name, one in value})
     if isinstance(value, tuple):
-        return tuple(map(_to_domain, value))
+        return tuple(map(_convert_body_to_domain_value, value))
     if isinstance(value, dict):
-        return {key: _to_domain(one) for key, one in value.items()}
+        return {key: _convert_body_to_domain_value(one) for key, one in value.items()}
     return value

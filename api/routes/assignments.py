@@ -11,7 +11,7 @@ from api.schemas.responses import Listed
 from api.services.visibility import get_staff_province_id
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import build_database_act_openapi_args, describe_list_route
+from api.web.openapi import build_database_act_openapi_args, build_list_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Assignment, PaperAssignment, Role
@@ -24,7 +24,7 @@ assignments_router = create_json_router("/assignments", tags=["assignments"])
 _assignment_receipt = partial(examples.example_receipt, "assignment:a-1")
 
 
-@assignments_router.get("", **describe_list_route("Signing authorities", examples.ASSIGNMENT))
+@assignments_router.get("", **build_list_route_openapi_args("Signing authorities", examples.ASSIGNMENT))
 def list_signing_assignments(caller: SignedIn, container: AppContainer) -> Listed[Assignment]:
     """List the signing authorities of every province, including ended ones, newest first."""
     by_province = (
@@ -67,7 +67,7 @@ def assign_signing_authority(
         paper = PaperAssignment(entered.number, entered.decided_on, entered.scan)
     period = body.valid_from, body.valid_to
     photos = body.paper.photos if body.paper else ()
-    receipt = container.acts.assignments.create_assignment(
+    receipt = container.acts.assignments.delegate_signing_authority(
         caller.actor, key, province_id, body.signer_id, period, paper, photos
     )
     response.headers["Location"] = "/api/v1/assignments"

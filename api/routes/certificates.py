@@ -11,12 +11,17 @@ from api.schemas.certificates import BindingReceipt, CertificateProblem, Certifi
 from api.schemas.request_bodies import Explained, NewCertificate, Signature
 from api.schemas.responses import Listed
 from api.services.papers.sources import PDF
-from api.services.visibility import check_visible, get_own_certificate
+from api.services.visibility import check_visible, get_own_signing_certificate
 from api.web.auth.identity import IdempotencyKey, SignedIn, get_request_language
 from api.web.container import AppContainer, Container
 from api.web.files import build_file_response, build_upload_form_schema, require_form_file
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.openapi import build_database_act_openapi_args, describe_file_route, describe_list_route, describe_route
+from api.web.openapi import (
+    build_database_act_openapi_args,
+    build_file_route_openapi_args,
+    build_list_route_openapi_args,
+    build_route_openapi_args,
+)
 from api.web.routing import create_json_router
 from suyton.adapters.documents.signing.trust import Authority
 from suyton.domain.audit import Receipt
@@ -39,8 +44,8 @@ def _find_certificate_problem(
     return CertificateProblem(problem.code, detail, problem.facts)
 
 
-@certificates_router.get("", **describe_list_route("Who signs with which certificate", examples.CERTIFICATE))
-def list_certificates(request: Request, caller: SignedIn, container: AppContainer) -> Listed[CertificateShown]:
+@certificates_router.get("", **build_list_route_openapi_args("Who signs with which certificate", examples.CERTIFICATE))
+def list_signing_certificates(request: Request, caller: SignedIn, container: AppContainer) -> Listed[CertificateShown]:
     """List all the province's certificates, as its administrator. `problem` says why one in use cannot sign."""
     province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
     all_bound = (bound for one in province_ids for bound in container.database.certificates.all_bound(one))
@@ -80,7 +85,7 @@ async def link_signing_certificate(
     bind_, content = container.acts.certificates.bind_certificate, body.certificate.encode()
     receipt = await bind_(caller.actor, key, body.holder, content, "PEM")
     response.headers["Location"] = "/api/v1/certificates"
-    listed = await run_in_threadpool(list_certificates, request, caller, container)
+    listed = await run_in_threadpool(list_signing_certificates, request, caller, container)
     (bound,) = (one for one in listed.items if receipt.chain.endswith(one.certificate.fingerprint))
     return BindingReceipt(**vars(receipt), problem=bound.problem)
 
@@ -105,14 +110,14 @@ def unlink_signing_certificate(
 @certificates_router.get(
     "/{fingerprint}/test-page",
     name="test_page",
-    **describe_file_route("The page on which a certificate is tried", "unknown"),
+    **build_file_route_openapi_args("The page on which a certificate is tried", "unknown"),
 )
 def download_signing_test_page(fingerprint: str, caller: SignedIn, container: AppContainer) -> Response:
     """Download the test page, as the certificate's holder or, for the seal, the records clerk.
 
     It has a decision's signature and seal fields, but no legal effect.
     """
-    certificate = get_own_certificate(container.database.certificates, caller.actor, fingerprint, caller.at)
+    certificate = get_own_signing_certificate(container.database.certificates, caller.actor, fingerprint, caller.at)
     return build_file_response(container.papers.papers.lay_test(certificate), PDF, "trang-thu-ky.pdf")
 
 
@@ -130,7 +135,7 @@ async def try_signing_certificate(
 ) -> Receipt:
     """Sign the test page like a decision, as the holder. The page is verified, not stored."""
     signing, actor, certificates = (container.acts.signing, caller.actor, container.database.certificates)
-    certificate = await run_in_threadpool(get_own_certificate, certificates, actor, fingerprint, caller.at)
+    certificate = await run_in_threadpool(get_own_signing_certificate, certificates, actor, fingerprint, caller.at)
     if body.document is None:
         return await signing.sign_test_page(actor, key, certificate, body.plain_secret)
     sha256 = body.document.sha256
@@ -168,7 +173,7 @@ _FETCHING = {
 @certificates_router.get(
     "/revocation-fetching",
     name="revocation_fetching",
-    **describe_route("Whether revocation data is fetched, and with what result", _FETCHING, "unknown"),
+    **build_route_openapi_args("Whether revocation data is fetched, and with what result", _FETCHING, "unknown"),
 )
 def get_revocation_fetch_status(caller: SignedIn, container: AppContainer) -> RevocationFetching:
     """List each source URL with its last attempt and last success. For administrators."""
@@ -180,9 +185,9 @@ def get_revocation_fetch_status(caller: SignedIn, container: AppContainer) -> Re
 @certificates_router.get(
     "/authorities",
     name="authorities",
-    **describe_list_route("Whose certificates are trusted, and until when", _AUTHORITY, "unknown"),
+    **build_list_route_openapi_args("Whose certificates are trusted, and until when", _AUTHORITY, "unknown"),
 )
-def list_trusted_authorities(caller: SignedIn, container: AppContainer) -> Listed[Authority]:
+def list_certificate_authorities(caller: SignedIn, container: AppContainer) -> Listed[Authority]:
     """List the trusted authorities, uploaded or installed on the server. For administrators.
 
     An authority's signatures are rejected if its revocation list is missing or expired.
@@ -215,6 +220,8 @@ async def upload_authority_or_crl(
     async with request.form() as fields:
         file = require_form_file(fields)
         content = await file.read()
-    receipt = await container.acts.certificates.add_authority(caller.actor, key, content, file.filename or "")
+    receipt = await container.acts.certificates.add_trusted_authority_or_crl(
+        caller.actor, key, content, file.filename or ""
+    )
     response.headers["Location"] = "/api/v1/certificates/authorities"
     return receipt

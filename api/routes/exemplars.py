@@ -14,7 +14,7 @@ from api.services.visibility import check_visible, may_read_unit_data
 from api.web import exemplars as reading
 from api.web.auth.identity import get_client_ip
 from api.web.container import AppContainer
-from api.web.openapi import describe_file_route, describe_list_route, describe_route
+from api.web.openapi import build_file_route_openapi_args, build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.domain.exemplar.exemplar import Exemplar, Uptake
 from suyton.domain.exemplar.public_view import ExemplarFilter, ShownExemplar, build_public_exemplar
@@ -33,7 +33,7 @@ _UPTAKE = Uptake(AT.date(), AT.date(), Decimal(12), Decimal(5), AT)
 @router.get(
     "/published",
     name="list_published",
-    **describe_public_operation(describe_list_route, "Published models", _EXAMPLE_EXEMPLAR),
+    **describe_public_operation(build_list_route_openapi_args, "Published models", _EXAMPLE_EXEMPLAR),
 )
 def list_published_exemplars(
     container: AppContainer, filters: Annotated[ExemplarFilter, Depends()]
@@ -45,7 +45,7 @@ def list_published_exemplars(
 @router.get(
     "/published/{exemplar_id}",
     name="get_published",
-    **describe_public_operation(describe_route, "A published model", _EXAMPLE_EXEMPLAR, "unknown"),
+    **describe_public_operation(build_route_openapi_args, "A published model", _EXAMPLE_EXEMPLAR, "unknown"),
 )
 def get_published_exemplar(exemplar_id: str, container: AppContainer) -> ShownExemplar:
     """Get a published exemplar. Refresh any copy at each of its events, and delete it on a 404."""
@@ -57,7 +57,7 @@ def get_published_exemplar(exemplar_id: str, container: AppContainer) -> ShownEx
 @router.get(
     "/published/{exemplar_id}/papers/{sha256}",
     name="download",
-    **describe_file_route("A file of a published model", "unknown", "too_many_requests", public=True),
+    **build_file_route_openapi_args("A file of a published model", "unknown", "too_many_requests", public=True),
 )
 def download_exemplar_attachment(exemplar_id: str, sha256: str, request: Request, container: AppContainer) -> Response:
     """Download a file. A picture is returned as a small JPEG without camera metadata."""
@@ -65,7 +65,9 @@ def download_exemplar_attachment(exemplar_id: str, sha256: str, request: Request
     return reading.send_exemplar_attachment(container, reading.get_visible_exemplar(container, exemplar_id), sha256)
 
 
-@router.get("/suggestions", name="suggestions", **describe_list_route("Cases that could be models", _SUGGESTED))
+@router.get(
+    "/suggestions", name="suggestions", **build_list_route_openapi_args("Cases that could be models", _SUGGESTED)
+)
 def list_exemplar_suggestions(
     year: Year, visibility: CallerVisibility, container: AppContainer
 ) -> Listed[ExemplarSuggestion]:
@@ -73,13 +75,13 @@ def list_exemplar_suggestions(
     return Listed(items=container.database.exemplars.suggest_exemplars(year, visibility))
 
 
-@router.get("", **describe_list_route("The models of the units that I may read", EXEMPLAR))
+@router.get("", **build_list_route_openapi_args("The models of the units that I may read", EXEMPLAR))
 def list_exemplars(visibility: CallerVisibility, container: AppContainer) -> Listed[Exemplar]:
     """List all readable exemplars at any stage, most recent stage change first."""
-    return Listed(items=reading.list_own_exemplars(container, visibility))
+    return Listed(items=reading.list_exemplars_of_visible_units(container, visibility))
 
 
-@router.get("/{exemplar_id}", **describe_route("A model", EXEMPLAR, "unknown"))
+@router.get("/{exemplar_id}", **build_route_openapi_args("A model", EXEMPLAR, "unknown"))
 def get_exemplar(exemplar_id: str, visibility: CallerVisibility, container: AppContainer) -> Exemplar:
     """Get an exemplar with its consents. For its unit and the province's central offices."""
     model = container.records.get_exemplar(exemplar_id)
@@ -90,7 +92,7 @@ def get_exemplar(exemplar_id: str, visibility: CallerVisibility, container: AppC
 @router.get(
     "/{exemplar_id}/uptakes/{unit_id}",
     name="uptake",
-    **describe_route("How a unit applies a model", _UPTAKE, "unknown"),
+    **build_route_openapi_args("How a unit applies a model", _UPTAKE, "unknown"),
 )
 def get_exemplar_adoption(
     exemplar_id: str, unit_id: str, visibility: CallerVisibility, container: AppContainer

@@ -13,7 +13,7 @@ from starlette.types import Scope
 from api.errors import ApiFault
 from api.routes.nominations import propose_nomination
 from api.routes.people import issue_api_token
-from api.schemas.fields import check_file_label
+from api.schemas.fields import check_file_metadata_text
 from api.schemas.people import ProgramSignIn
 from api.schemas.request_bodies import Proposal
 from api.web.auth.identity import IdempotencyKey, SignedIn
@@ -53,7 +53,9 @@ def parse_form_as_model(model: type[ModelT], form: FormData) -> ModelT:
 
 
 @router.post("/tokens", name="token_alone")
-async def issue_plain_text_token(request: Request, response: Response, container: AppContainer) -> PlainTextResponse:
+async def issue_api_token_as_plain_text(
+    request: Request, response: Response, container: AppContainer
+) -> PlainTextResponse:
     """Issue a token as plain text, for a shell variable."""
     async with request.form(max_files=0) as form:
         body = parse_form_as_model(ProgramSignIn, form)
@@ -72,7 +74,7 @@ async def propose_with_uploads(
         files = [(kind, one) for kind, one in form.multi_items() if isinstance(one, UploadFile)]
         try:
             for kind, _ in files:
-                check_file_label(kind)
+                check_file_metadata_text(kind)
         except ValueError as error:
             raise ApiFault("request_invalid", **{"body.dossier": str(error)}) from None
         papers = [await container.store_upload(one, kind, caller.account.id, caller.at) for kind, one in files]

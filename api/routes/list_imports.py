@@ -17,11 +17,15 @@ from api.services.imports.list_preview import (
     build_import_preview,
 )
 from api.services.imports.list_review import ListImport, dry_run_spreadsheet_import, run_reviewed_import
-from api.services.imports.proposal_import import SharedAchievement, prepare_proposal_import, require_offer
+from api.services.imports.proposal_import import (
+    SharedAchievement,
+    prepare_proposal_import,
+    require_bulk_proposal_option,
+)
 from api.services.imports.setup_imports import prepare_unit_or_staff_import
 from api.web.auth.identity import IdempotencyKey, SignedIn, get_request_language
 from api.web.container import AppContainer
-from api.web.openapi import build_database_act_openapi_args, describe_route
+from api.web.openapi import build_database_act_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
 
 router = create_json_router(tags=["lists"])
@@ -73,13 +77,15 @@ def _prepare_import(ctx: ImportContext, list_kind: ListKind, body: ListBody) -> 
     source, mapping = body.source, body.mapping.to_mapping()
     if list_kind != "proposals":
         return prepare_unit_or_staff_import(ctx, list_kind, source, mapping)
-    offer = require_offer(ctx, body.unit_id, str(body.year or ""), body.kind)
+    offer = require_bulk_proposal_option(ctx, body.unit_id, str(body.year or ""), body.kind)
     shared = SharedAchievement(body.achievement_name, body.achieved_from, body.achieved_to)
     return prepare_proposal_import(ctx, offer, shared, body.dossier, source, mapping)
 
 
 @router.post(
-    "/lists/{list_kind}/preview", name="preview_list", **describe_route("Preview a list", _PREVIEW, *_READING_PROBLEMS)
+    "/lists/{list_kind}/preview",
+    name="preview_list",
+    **build_route_openapi_args("Preview a list", _PREVIEW, *_READING_PROBLEMS),
 )
 def preview_spreadsheet_import(list_kind: ListKind, body: ListBody, ctx: Importer) -> ListPreview:
     """Show how each column and row is read, and what an import would do. This changes nothing.
@@ -106,7 +112,7 @@ async def import_spreadsheet(list_kind: ListKind, body: ListBody, ctx: Importer,
     return await run_in_threadpool(get_import_progress, progress.id, ctx)
 
 
-@router.get("/list-imports/{import_id}", **describe_route("How far an import is", _PROGRESS, "unknown"))
+@router.get("/list-imports/{import_id}", **build_route_openapi_args("How far an import is", _PROGRESS, "unknown"))
 def get_import_progress(import_id: str, ctx: Importer) -> ImportProgress:
     """Get the progress of one of the caller's own imports."""
     many = ctx.database.personal.get_bulk_act(ctx.actor.account_id, import_id)

@@ -15,7 +15,7 @@ from api.services.queries.explanations import DeadlineSources
 from api.services.queries.recent_acts import RecentAct, list_recent_acts
 from api.web.auth.identity import SignedIn, authenticate_with_password, end_browser_session, start_session
 from api.web.container import AppContainer, Container, get_app_container
-from api.web.openapi import describe_list_route, describe_route
+from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.audit_queries import HistoryFilter
@@ -44,7 +44,9 @@ async def _authenticate_by_password(request: Request, credentials: SignIn | Prog
 @router.post(
     "/session",
     name="open_session",
-    **describe_route("Sign in with a browser's session", _SESSION, *PASSWORD_SIGN_IN_PROBLEMS, status=201, public=True),
+    **build_route_openapi_args(
+        "Sign in with a browser's session", _SESSION, *PASSWORD_SIGN_IN_PROBLEMS, status=201, public=True
+    ),
 )
 async def sign_in_with_session(
     body: SignIn, request: Request, response: Response, container: AppContainer
@@ -60,14 +62,14 @@ async def sign_in_with_session(
 @router.delete(
     "/session",
     name="end_session",
-    **describe_route("Sign out of the browser's session", None, "csrf_missing", status=204),
+    **build_route_openapi_args("Sign out of the browser's session", None, "csrf_missing", status=204),
 )
 def sign_out_of_session(caller: SignedIn, request: Request, response: Response) -> None:
     """End the session and delete its cookie."""
     end_browser_session(request, response)
 
 
-@router.get("/me", name="me", **describe_route("Who I am, and the appointments I hold now", _ME))
+@router.get("/me", name="me", **build_route_openapi_args("Who I am, and the appointments I hold now", _ME))
 def get_current_user(caller: SignedIn) -> Me:
     """Get the caller's account and current appointments."""
     appointments = [one for one in caller.actor.appointments if one.is_live(caller.at)]
@@ -77,7 +79,9 @@ def get_current_user(caller: SignedIn) -> Me:
 @router.post(
     "/tokens",
     name="issue_token",
-    **describe_route("Get a token for a program", _TOKEN, *PASSWORD_SIGN_IN_PROBLEMS, status=201, public=True),
+    **build_route_openapi_args(
+        "Get a token for a program", _TOKEN, *PASSWORD_SIGN_IN_PROBLEMS, status=201, public=True
+    ),
 )
 async def issue_api_token(
     body: ProgramSignIn, request: Request, response: Response, container: AppContainer
@@ -88,10 +92,10 @@ async def issue_api_token(
     """
     now = datetime.now(UTC)
     account = await _authenticate_by_password(request, body, now)
-    return await run_in_threadpool(_create_token_response, container, response, account, body, now)
+    return await run_in_threadpool(_issue_api_token_for_account, container, response, account, body, now)
 
 
-def _create_token_response(
+def _issue_api_token_for_account(
     container: Container, response: Response, account: Account, options: TokenWanted, now: datetime
 ) -> TokenIssued:
     expires_at = None if options.days is None else now + timedelta(days=options.days)
@@ -105,7 +109,9 @@ def _create_token_response(
 @router.post(
     "/tokens/of-programs",
     name="join_program",
-    **describe_route("Get the token of a program with its own account", _TOKEN, "link_used", status=201, public=True),
+    **build_route_openapi_args(
+        "Get the token of a program with its own account", _TOKEN, "link_used", status=201, public=True
+    ),
 )
 def redeem_link_for_api_token(body: ProgramJoining, response: Response, container: AppContainer) -> TokenIssued:
     """Redeem an account's single-use invitation link for an API token.
@@ -114,16 +120,18 @@ def redeem_link_for_api_token(body: ProgramJoining, response: Response, containe
     """
     now, code = datetime.now(UTC), body.link.rpartition("/")[2]
     account = container.database.credentials.redeem_link_as_service_account(code, now)
-    return _create_token_response(container, response, account, body, now)
+    return _issue_api_token_for_account(container, response, account, body, now)
 
 
-@router.get("/tokens", name="tokens", **describe_list_route("My tokens", examples.TOKEN))
-def list_own_tokens(caller: SignedIn, container: AppContainer) -> Listed[TokenInfo]:
+@router.get("/tokens", name="tokens", **build_list_route_openapi_args("My tokens", examples.TOKEN))
+def list_own_api_tokens(caller: SignedIn, container: AppContainer) -> Listed[TokenInfo]:
     """List the caller's tokens, without their secrets."""
-    return Listed(items=list(container.database.credentials.list_tokens(caller.account.id)))
+    return Listed(items=list(container.database.credentials.list_api_tokens(caller.account.id)))
 
 
-@router.delete("/tokens/{token_id}", **describe_route("End a token", None, "unknown", "csrf_missing", status=204))
+@router.delete(
+    "/tokens/{token_id}", **build_route_openapi_args("End a token", None, "unknown", "csrf_missing", status=204)
+)
 def revoke_token(token_id: str, caller: SignedIn, container: AppContainer) -> None:
     """Revoke one of the caller's tokens immediately."""
     container.database.credentials.revoke_token(caller.account.id, token_id)
@@ -132,7 +140,7 @@ def revoke_token(token_id: str, caller: SignedIn, container: AppContainer) -> No
 work_router = create_json_router(tags=["work"])
 
 
-@work_router.get("/tasks", name="tasks", **describe_list_route("My tasks", examples.TASK))
+@work_router.get("/tasks", name="tasks", **build_list_route_openapi_args("My tasks", examples.TASK))
 def list_own_tasks(caller: SignedIn, container: AppContainer) -> Listed[TaskShown]:
     """List the caller's tasks with their legal clauses, soonest due first; those awaiting an opinion last."""
     found = {one.task: one.agencies for one in container.records.list_todos(caller.actor, caller.at)}
@@ -143,14 +151,14 @@ def list_own_tasks(caller: SignedIn, container: AppContainer) -> Listed[TaskShow
 @work_router.get(
     "/recent-acts",
     name="recent_acts",
-    **describe_route("My recent acts", [RecentAct(examples.AUDIT_ENTRY, "take_back")]),
+    **build_route_openapi_args("My recent acts", [RecentAct(examples.AUDIT_ENTRY, "take_back")]),
 )
 def list_own_recent_acts(caller: SignedIn, container: AppContainer) -> tuple[RecentAct, ...]:
     """List the last seven days' acts, newest first. `undone_by` names the act that undoes one."""
     return tuple(list_recent_acts(container.database, caller.account.id, caller.at))
 
 
-@work_router.get("/notices", name="notices", **describe_list_route("My notices", examples.NOTICE))
+@work_router.get("/notices", name="notices", **build_list_route_openapi_args("My notices", examples.NOTICE))
 def list_own_notices(caller: SignedIn, container: AppContainer, page: RequestedPage) -> Listed[Notice]:
     """List notices, newest first. `code` names a message, and `facts` are its values."""
     found = container.records.list_notices(caller.actor, caller.at, page.cursor, page.limit)
@@ -187,7 +195,9 @@ def build_audit_filter(
     )
 
 
-@work_router.get("/history", name="history", **describe_list_route("Search the audit log", examples.AUDIT_ENTRY))
+@work_router.get(
+    "/history", name="history", **build_list_route_openapi_args("Search the audit log", examples.AUDIT_ENTRY)
+)
 def search_audit_log(
     filters: Annotated[HistoryFilter, Depends(build_audit_filter)], container: AppContainer, page: RequestedPage
 ) -> Listed[SealedEntry]:

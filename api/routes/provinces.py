@@ -19,7 +19,7 @@ from api.services.visibility import check_is_province_staff, check_visible
 from api.web.archive_package import stream_archive_package
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import describe_file_route, describe_list_route, describe_route
+from api.web.openapi import build_file_route_openapi_args, build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.units.organisation import Bloc, Council, Province
@@ -28,7 +28,9 @@ from suyton.domain.units.province_settings import REQUESTS, FoundProvince
 organisation_router = create_json_router(tags=["organisation"])
 
 
-@organisation_router.get("/provinces", name="provinces", **describe_list_route("The provinces", examples.PROVINCE))
+@organisation_router.get(
+    "/provinces", name="provinces", **build_list_route_openapi_args("The provinces", examples.PROVINCE)
+)
 def list_provinces(caller: SignedIn, container: AppContainer) -> Listed[Province]:
     """List all provinces, without pagination."""
     return Listed(items=list(container.records.list_provinces()))
@@ -40,10 +42,10 @@ provinces_router = create_json_router("/provinces", tags=["organisation"])
 @provinces_router.get(
     "/{province_id}/office",
     name="office",
-    **describe_route("What is printed on a province's documents", examples.OFFICE, "unknown"),
+    **build_route_openapi_args("What is printed on a province's documents", examples.OFFICE, "unknown"),
 )
-def get_office_details(province_id: str, caller: SignedIn, container: AppContainer) -> OfficeShown:
-    """Get the office details. To change them, send all of ``own`` with the change applied."""
+def get_printed_office_details(province_id: str, caller: SignedIn, container: AppContainer) -> OfficeShown:
+    """Get the office details printed on papers. To change them, send all of ``own`` with the change applied."""
     check_is_province_staff(container.records.list_provinces(), caller.actor, province_id, caller.at)
     offices = container.papers.office_of
     return OfficeShown(offices(province_id).overridable_details, offices.get_document_settings(province_id).office)
@@ -52,17 +54,19 @@ def get_office_details(province_id: str, caller: SignedIn, container: AppContain
 @provinces_router.get(
     "/{province_id}/numbers",
     name="numbers",
-    **describe_route("The next number of each series", {"QĐ-UBND": 948, "TTr-UBND": 12}, "unknown"),
+    **build_route_openapi_args("The next number of each series", {"QĐ-UBND": 948, "TTr-UBND": 12}, "unknown"),
 )
 def get_next_paper_numbers(province_id: str, caller: SignedIn, container: AppContainer) -> Mapping[str, int]:
-    """Get this year's next number of each series, by its symbol."""
+    """Get this year's next document number in each number series, keyed by the series' symbol."""
     check_is_province_staff(container.records.list_provinces(), caller.actor, province_id, caller.at)
     symbols = container.papers.office_of(province_id).number_series_symbols
     return container.database.centres.peek_next_numbers(province_id, caller.today_in_vietnam.year, symbols)
 
 
 @provinces_router.get(
-    "/{province_id}/signing", name="signing", **describe_route("How decisions are signed", examples.SIGNING, "unknown")
+    "/{province_id}/signing",
+    name="signing",
+    **build_route_openapi_args("How decisions are signed", examples.SIGNING, "unknown"),
 )
 def get_signing_mode(province_id: str, caller: SignedIn, container: AppContainer) -> SigningShown:
     """Get the signing mode: digital, on paper, or both. Acts of an unused mode are refused."""
@@ -74,7 +78,7 @@ def get_signing_mode(province_id: str, caller: SignedIn, container: AppContainer
 @provinces_router.get(
     "/{province_id}/archive",
     name="archive",
-    **describe_list_route("Dossiers to hand over to the historical archive", examples.DOSSIER, "unknown"),
+    **build_list_route_openapi_args("Dossiers to hand over to the historical archive", examples.DOSSIER, "unknown"),
 )
 def list_dossiers_to_archive(
     province_id: str, year: Year, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
@@ -103,7 +107,7 @@ def list_dossiers_to_archive(
 @provinces_router.get(
     "/{province_id}/archive/package",
     name="archive_package",
-    **describe_file_route(
+    **build_file_route_openapi_args(
         "The package for the historical archive", "unknown", "log_unsigned", "nothing_to_hand_over", "exports_busy"
     ),
 )
@@ -118,7 +122,9 @@ def download_archive_package(
 
 
 @provinces_router.get(
-    "/{province_id}/rules", name="own_rules", **describe_route("Provincial rules", examples.OWN_RULES, "unknown")
+    "/{province_id}/rules",
+    name="own_rules",
+    **build_route_openapi_args("Provincial rules", examples.OWN_RULES, "unknown"),
 )
 def get_provincial_rules(province_id: str, caller: SignedIn, container: AppContainer) -> OwnRules:
     """Get the province's latest own rules. `/rules` has all provisions in force."""
@@ -131,14 +137,16 @@ add_case_creation_route(
 add_act_routes(provinces_router, REQUESTS)
 
 
-@organisation_router.get("/blocs", name="blocs", **describe_list_route("The blocs", examples.BLOC))
+@organisation_router.get("/blocs", name="blocs", **build_list_route_openapi_args("The blocs", examples.BLOC))
 def list_blocs(caller: SignedIn, container: AppContainer) -> Listed[Bloc]:
     """List all blocs, without pagination."""
     return Listed(items=list(container.records.list_blocs()))
 
 
 @organisation_router.get(
-    "/blocs/{bloc_id}", name="bloc", **describe_route("A bloc with its years", examples.BLOC_DETAILS, "unknown")
+    "/blocs/{bloc_id}",
+    name="bloc",
+    **build_route_openapi_args("A bloc with its years", examples.BLOC_DETAILS, "unknown"),
 )
 def get_bloc(bloc_id: str, caller: SignedIn, container: AppContainer) -> BlocShown:
     """Get a bloc with each year's leaders and members."""
@@ -146,7 +154,9 @@ def get_bloc(bloc_id: str, caller: SignedIn, container: AppContainer) -> BlocSho
 
 
 @organisation_router.get(
-    "/councils/{council_id}", name="council", **describe_route("A council with its seats", examples.COUNCIL, "unknown")
+    "/councils/{council_id}",
+    name="council",
+    **build_route_openapi_args("A council with its seats", examples.COUNCIL, "unknown"),
 )
 def get_council(council_id: str, caller: SignedIn, container: AppContainer) -> Council:
     """Get a council with the current holders of its seats."""
@@ -154,7 +164,7 @@ def get_council(council_id: str, caller: SignedIn, container: AppContainer) -> C
 
 
 @organisation_router.get(
-    "/awards", name="awards", **describe_route("The awards of a year", examples.AWARDS, "rules_missing")
+    "/awards", name="awards", **build_route_openapi_args("The awards of a year", examples.AWARDS, "rules_missing")
 )
 def list_awards(caller: SignedIn, province_id: CallerProvince, container: AppContainer, year: int = 0) -> AwardsShown:
     """List the awards of `year` (default: this one) with dossier and voting rules, and the rule pack and why."""

@@ -7,7 +7,7 @@ from api.schemas import examples
 from api.schemas.fields import Year
 from api.web.container import AppContainer
 from api.web.exemplars import count_exemplars
-from api.web.openapi import describe_route
+from api.web.openapi import build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.adapters.persistence.statistics import Figures, Timeliness
@@ -20,7 +20,7 @@ from suyton.domain.rules.terms import CommendationKind
 router = create_json_router("/statistics", tags=["statistics"])
 
 
-@router.get("", **describe_route("Figures of what I may read", examples.STATISTICS))
+@router.get("", **build_route_openapi_args("Figures of what I may read", examples.STATISTICS))
 def get_statistics(
     visibility: CallerVisibility,
     container: AppContainer,
@@ -44,7 +44,7 @@ _APPRAISED = StageTime(NominationStage.IN_APPRAISAL, 4, (20,), 12, 1)
 _TIMED = Timeliness(2026, (KindTime(CommendationKind.SUDDEN, 12, 9, 41, (_APPRAISED,)),), ())
 
 
-@router.get("/timeliness", name="timeliness", **describe_route("From deed to award", _TIMED))
+@router.get("/timeliness", name="timeliness", **build_route_openapi_args("From deed to award", _TIMED))
 def get_timeliness_report(year: Year, visibility: CallerVisibility, container: AppContainer) -> Timeliness:
     """Compare the year's latest 100 awards per type with their time limits; list the longest-waiting cases."""
     return container.records.measure_timeliness(year, visibility, container.rulebooks.of)
@@ -53,7 +53,7 @@ def get_timeliness_report(year: Year, visibility: CallerVisibility, container: A
 _COUNTED = ExemplarCounts(2026, 6, 19, 11)
 
 
-@router.get("/exemplars", name="exemplar_counts", **describe_route("Exemplary models of a year", _COUNTED))
+@router.get("/exemplars", name="exemplar_counts", **build_route_openapi_args("Exemplary models of a year", _COUNTED))
 def get_exemplar_counts(
     year: Year, province_id: CallerProvince, container: AppContainer, on: AsOf = None
 ) -> ExemplarCounts:

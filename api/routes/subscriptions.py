@@ -8,7 +8,7 @@ from api.schemas.responses import Listed, SubscriptionShown
 from api.services.visibility import get_administered_subscription
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import describe_list_route, describe_route
+from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.adapters.persistence.subscriptions import Unsent
 from suyton.adapters.webhooks import list_hmac_secrets
@@ -18,7 +18,9 @@ from suyton.domain.subscription import PROCEDURE, REQUESTS, Subscribe
 router = create_json_router("/subscriptions", tags=["events"])
 
 
-@router.get("", name="subscriptions", **describe_list_route("The subscriptions", examples.SUBSCRIPTION_DETAILS))
+@router.get(
+    "", name="subscriptions", **build_list_route_openapi_args("The subscriptions", examples.SUBSCRIPTION_DETAILS)
+)
 def list_subscriptions(caller: SignedIn, container: AppContainer) -> Listed[SubscriptionShown]:
     """List the subscriptions of the caller's provinces, including ended ones."""
     province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
@@ -29,7 +31,7 @@ def list_subscriptions(caller: SignedIn, container: AppContainer) -> Listed[Subs
 @router.get(
     "/{subscription_id}",
     name="subscription",
-    **describe_route("A subscription with its keys", examples.SUBSCRIPTION_DETAILS, "unknown"),
+    **build_route_openapi_args("A subscription with its keys", examples.SUBSCRIPTION_DETAILS, "unknown"),
 )
 def get_subscription(subscription_id: str, caller: SignedIn, container: AppContainer) -> SubscriptionShown:
     """Get a subscription. Receivers verify messages with its id and keys, which are public."""
@@ -40,7 +42,7 @@ def get_subscription(subscription_id: str, caller: SignedIn, container: AppConta
 @router.get(
     "/{subscription_id}/secrets",
     name="secrets",
-    **describe_list_route(
+    **build_list_route_openapi_args(
         "The secrets that a receiver may share with the service",
         "whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD",
         "unknown",
@@ -64,12 +66,12 @@ def list_webhook_secrets(subscription_id: str, caller: SignedIn, container: AppC
 @router.get(
     "/{subscription_id}/unsent",
     name="unsent",
-    **describe_list_route("What has not arrived", examples.PENDING_DELIVERY, "unknown"),
+    **build_list_route_openapi_args("What has not arrived", examples.PENDING_DELIVERY, "unknown"),
 )
 def list_undelivered_events(
     subscription_id: str, caller: SignedIn, container: AppContainer, page: RequestedPage, case: str = "", tag: str = ""
 ) -> Listed[Unsent]:
-    """List undelivered events in order. Without `due_at` all retries failed; it can be resent."""
+    """List a webhook's undelivered events in order. One without `due_at` failed every retry and can be resent."""
     found = get_administered_subscription(container.database, caller.actor, subscription_id, caller.at)
     list_unsent = container.database.subscriptions.list_undelivered_events
     return Listed.from_page(list_unsent(found.id, case, tag, page.cursor, page.limit))

@@ -19,7 +19,7 @@ from api.services.visibility import (
     get_visible_sitting,
 )
 from api.web.container import AppContainer
-from api.web.openapi import describe_route
+from api.web.openapi import build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
@@ -87,7 +87,7 @@ def _add_workflow_status_route(
         case = await run_in_threadpool(find_case, container.records, visibility, case_id)
         return await describe_case_workflow(container.client, case.chain)
 
-    documented = describe_route(f"How the workflow of a {case_type} runs", _EXAMPLE, "unknown", "engine_away")
+    documented = build_route_openapi_args(f"How the workflow of a {case_type} runs", _EXAMPLE, "unknown", "engine_away")
     path = f"/{case_type}s/{{{case_type}_id}}/workflow"
     router.get(path, name="workflow", tags=[f"{case_type}s"], **documented)(get_workflow_status)
 

@@ -30,7 +30,7 @@ CertificateShown.__name__ = CertificateShown.__qualname__ = "BoundCertificate"
 
 @dataclass(frozen=True)
 class BindingReceipt(Receipt):
-    """The receipt of a binding, with the result of validating the certificate's path now."""
+    """The receipt for linking a signing certificate to its holder, with any problem that would stop it signing."""
 
     problem: CertificateProblem | None = None
 

@@ -11,7 +11,7 @@ from api.schemas.fields import Day, Id, Line, Name, RequestBody, Text, build_exa
 from api.services.queries.explanations import DeadlineSources
 from suyton.adapters.persistence.register_queries import BallotView
 from suyton.adapters.persistence.transactions import Page
-from suyton.adapters.webhooks import list_public_keys
+from suyton.adapters.webhooks import list_webhook_public_keys
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, BallotStage, Candidate, Tally, Turnout
 from suyton.domain.ballot.published import Arithmetic, Revealing, assess_ballot_secrecy, explain_tally_arithmetic
@@ -417,4 +417,4 @@ class SubscriptionShown:
 
     @classmethod
     def from_subscription(cls, subscription: Subscription, at: datetime) -> "SubscriptionShown":
-        return build_from_attributes(cls, subscription, keys=list_public_keys(subscription, at))
+        return build_from_attributes(cls, subscription, keys=list_webhook_public_keys(subscription, at))

@@ -36,7 +36,7 @@ from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import (
     PaperStage,
     PaperStanding,
-    build_verification_result,
+    build_public_decision_status,
     map_files_by_stage,
     parse_lookup_code,
 )
@@ -118,7 +118,7 @@ class FileAccess:
         return self._store.open(sha256)
 
     def check_may_attach(self, actor: Actor, papers: Iterable[DocumentReference]) -> None:
-        """Raise DocumentMissing unless each file is stored and readable by the user: attaching grants access."""
+        """Raise DocumentMissing unless each file is stored and readable by the user, as attaching shares it."""
         now, hashes = datetime.now(UTC), [paper.sha256 for paper in papers]
         own = self._database.handed_in.filter_uploaded_by(hashes, actor.account_id) if hashes else ()
         for one in hashes:
@@ -176,17 +176,17 @@ class CheckedFile:
     """True for a former scan of a decision: it was replaced, or its entry was annulled."""
 
 
-def find_inclusion_proof(database: Database, standing: PaperStanding) -> Proof | None:
-    decision = database.records.find_issued_decision_by_code(standing.code)
+def find_inclusion_proof(database: Database, paper_status: PaperStanding) -> Proof | None:
+    decision = database.records.find_issued_decision_by_code(paper_status.code)
     if decision is None or decision.signed_paper is None:
         return None
     return database.log.proof(decision.chain, decision.signed_paper.sha256)
 
 
-def find_signature_log_entry(database: Database, standing: PaperStanding) -> LoggedEntry | None:
+def find_signature_log_entry(database: Database, paper_status: PaperStanding) -> LoggedEntry | None:
     """Find the paper's transparency log entry; None if there is no log or no valid proof."""
     with suppress(ProofFault):
-        if proof := find_inclusion_proof(database, standing):
+        if proof := find_inclusion_proof(database, paper_status):
             return database.log.verify_inclusion_proof(proof)
     return None
 
@@ -244,7 +244,7 @@ def _find_entry_by_embedded_proof(database: Database, examination: Examination) 
 
 
 def _build_paper_status(records: RegisterQueries, decision: Decision) -> PaperStanding | None:
-    return build_verification_result(decision, records.list_decision_changes(decision.id))
+    return build_public_decision_status(decision, records.list_decision_changes(decision.id))
 
 
 def _copy_and_hash(content: BinaryIO, target: IO[bytes]) -> str:

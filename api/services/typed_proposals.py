@@ -16,7 +16,9 @@ from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, 
 EnumT = TypeVar("EnumT", bound=StrEnum)
 
 
-def fill_candidature(database: Database, base: Candidature, unit_name: str, fields: Mapping[str, str]) -> Candidature:
+def fill_candidature_from_form(
+    database: Database, base: Candidature, unit_name: str, fields: Mapping[str, str]
+) -> Candidature:
     """Add the typed fields, which may be incomplete, to a candidature.
 
     Unrecognised choices fall back to their defaults.

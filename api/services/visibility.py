@@ -27,7 +27,7 @@ from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.decision.signing import SigningBatch
 from suyton.domain.errors import DomainError, SubjectElsewhere, Unknown, Unsettled
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.redaction import redact_for_other_units, redact_for_own_unit, redact_hold_for_unit
+from suyton.domain.nomination.redaction import hide_complaint_as_hold_cause, redact_for_other_units, redact_for_own_unit
 from suyton.domain.person import Person
 from suyton.domain.record.fact_acts import RecordedFact
 from suyton.domain.record.record import FactKind, RecordedHold, SubjectRecord
@@ -123,7 +123,7 @@ def compute_visibility(
     rounds = {build_round_id(bloc_id, int(year)) for bloc_id, _, year in led if year.isdecimal()}
     led_always = {bloc_id for bloc_id, _, year in led if not year}
     if units or led_always:
-        rounds |= records.list_round_ids(units, led_always)
+        rounds |= records.list_round_ids_of_units_or_blocs(units, led_always)
     if provinces:
         units |= records.list_unit_ids(provinces)
     agencies = actor.scopes(Role.AGENCY_OFFICER, at)
@@ -332,7 +332,7 @@ def get_own_signing_batch(batches: SigningBatches, actor: Actor, batch_id: str) 
 def get_visible_subject_record(records: SubjectRecords, subject_id: str, visibility: Visibility) -> SubjectRecord:
     """Load a subject's record with only the facts that count; raise Unknown if the user may not read it."""
     check_visible(may_read_unit_data(visibility, records.subject(subject_id).unit_id), "subject", subject_id)
-    return redact_subject_record(records.record(subject_id), visibility)
+    return redact_holds_in_subject_record(records.record(subject_id), visibility)
 
 
 def load_subject_record_and_log_read(
@@ -362,28 +362,28 @@ def read_nominee_record(
         return SubjectRecord(subject_id, nomination.subject_kind, nomination.honoured_name, unit_id)
     if record.unit_id != unit_id:
         raise SubjectElsewhere(subject=subject_id)
-    return redact_subject_record(record, visibility)
+    return redact_holds_in_subject_record(record, visibility)
 
 
-def redact_subject_record(record: SubjectRecord, visibility: Visibility) -> SubjectRecord:
+def redact_holds_in_subject_record(record: SubjectRecord, visibility: Visibility) -> SubjectRecord:
     """Redact the record's holds, unless the reader works in a central office."""
     if visibility.is_provincial_staff:
         return record
-    return replace(record, holds=tuple(map(redact_hold_for_unit, record.holds)))
+    return replace(record, holds=tuple(map(hide_complaint_as_hold_cause, record.holds)))
 
 
-def get_visible_subject_file(records: SubjectRecords, subject_id: str, visibility: Visibility) -> SubjectFile:
-    """Load all facts, confirmed or not; raise Unknown if the user may not read them."""
+def get_visible_subject_facts(records: SubjectRecords, subject_id: str, visibility: Visibility) -> SubjectFile:
+    """Load all facts about a person or unit, confirmed or not; raise Unknown if the user may not read them."""
     file = records.file(subject_id)
     check_visible(may_read_unit_data(visibility, file.subject.unit_id), "subject", subject_id)
     if visibility.is_provincial_staff:
         return file
-    return replace(file, facts=tuple(map(_redact_fact, file.facts)))
+    return replace(file, facts=tuple(map(_redact_fact_if_hold, file.facts)))
 
 
-def _redact_fact(fact: RecordedFact) -> RecordedFact:
+def _redact_fact_if_hold(fact: RecordedFact) -> RecordedFact:
     content = fact.content
-    return replace(fact, content=redact_hold_for_unit(content)) if isinstance(content, RecordedHold) else fact
+    return replace(fact, content=hide_complaint_as_hold_cause(content)) if isinstance(content, RecordedHold) else fact
 
 
 def list_vote_receipts(records: RegisterQueries, actor: Actor, at: datetime) -> tuple[BallotReceipt, ...]:
@@ -397,13 +397,17 @@ def list_vote_receipts(records: RegisterQueries, actor: Actor, at: datetime) -> 
     return list_own_ballot_receipts(newest_first, actor, at)
 
 
-def list_own_certificates(certificates: Certificates, actor: Actor, at: datetime) -> tuple[BoundCertificate, ...]:
+def list_own_signing_certificates(
+    certificates: Certificates, actor: Actor, at: datetime
+) -> tuple[BoundCertificate, ...]:
     """List the user's current certificates, including the seal's for a records clerk."""
     seals = map(seal_holder_id, actor.scopes(Role.RECORDS_CLERK, at))
     return tuple(one for holder in (actor.account_id, *seals) for one in certificates.bound_to(holder, at))
 
 
-def get_own_certificate(certificates: Certificates, actor: Actor, fingerprint: str, at: datetime) -> BoundCertificate:
-    own = list_own_certificates(certificates, actor, at)
+def get_own_signing_certificate(
+    certificates: Certificates, actor: Actor, fingerprint: str, at: datetime
+) -> BoundCertificate:
+    own = list_own_signing_certificates(certificates, actor, at)
     found = next((one for one in own if one.certificate.fingerprint == fingerprint), None)
     return require_found(found, "certificate", fingerprint)

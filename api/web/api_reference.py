@@ -106,12 +106,13 @@ def _parse_operation(method: str, path: str, spec: Json, schemas: Json) -> Descr
     kind, body = _get_request_body_schema(spec, schemas)
     parameters = [one for one in spec.get("parameters", ()) if one["in"] in {"path", "query"}]
     fields = [
-        _describe_field(one["name"], one["schema"], one["required"], one.get("description", ""), schemas)
+        _build_api_field_description(one["name"], one["schema"], one["required"], one.get("description", ""), schemas)
         for one in parameters
     ]
     needed = body.get("required", ())
     fields += [
-        _describe_field(name, one, name in needed, "", schemas) for name, one in body.get("properties", {}).items()
+        _build_api_field_description(name, one, name in needed, "", schemas)
+        for name, one in body.get("properties", {}).items()
     ]
     example = next(iter(body.get("examples", ())), None)
     return DescribedOperation(
@@ -141,7 +142,9 @@ def _resolve_schema(schema: Json, schemas: Json) -> Json:
     return found
 
 
-def _describe_field(name: str, schema: Json, is_required: bool, description: str, schemas: Json) -> DescribedField:
+def _build_api_field_description(
+    name: str, schema: Json, is_required: bool, description: str, schemas: Json
+) -> DescribedField:
     found = _resolve_schema(schema, schemas)
     inner = _resolve_schema(found.get("items", found), schemas)
     kind = found.get("format") or found.get("type", "string")

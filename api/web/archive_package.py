@@ -47,12 +47,12 @@ def stream_archive_package(container: Container, province_id: str, year: int, at
     headers = {"Content-Disposition": f'attachment; filename="{package.name}.zip"'}
     # Start the generator while an error response is still possible. Once started, it always
     # releases its slot.
-    chunks = _hold_export_slot(container.exports, package.stream_zip())
+    chunks = _stream_holding_export_slot(container.exports, package.stream_zip())
     body = chain([next(chunks)], chunks)
     return StreamingResponse(body, media_type="application/zip", headers=headers)
 
 
-def _hold_export_slot(slots: ExportSlots, chunks: Iterator[bytes]) -> Iterator[bytes]:
+def _stream_holding_export_slot(slots: ExportSlots, chunks: Iterator[bytes]) -> Iterator[bytes]:
     with slots.hold_slot():
         yield from chunks
 

@@ -67,7 +67,7 @@ def _pack_case_zip(
         case.title,
         [(one.place, _format_entry_author(container, one.sealed), one.sealed.entry) for one in entries],
         container.papers.office_of(case.province_id),
-        container.papers.translate_to_vietnamese,
+        container.papers.get_vietnamese_label,
     )
     at = entries[-1].sealed.entry.at
     rendered = container.papers.renderer.render(DocumentKind.CASE_HISTORY, content, at)
@@ -78,7 +78,7 @@ def _pack_case_zip(
             if container.store.has(sha256):
                 yield build_zip_entry_name(paper), container.store.open(sha256)
         for ballot in ballots:
-            text = count_file.serialize_count(container.database.box.published(ballot))
+            text = count_file.serialize_published_count(container.database.box.published(ballot))
             yield f"{ballot}.count.json", BytesIO(text.encode())
         judged = any("rules_sha256" in one.sealed.entry.facts for one in entries)
         if judged and isinstance(case, Nomination):

@@ -13,7 +13,7 @@ from suyton.adapters.documents.uploads.kinds import detect_file_kind
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.transactions import require_found
 from suyton.domain.calendar import HANOI
-from suyton.domain.documents import MEDIA_TYPES, DocumentReference, make_download_name
+from suyton.domain.documents import MEDIA_TYPES, DocumentReference, make_safe_download_name
 from suyton.domain.exemplar.exemplar import Exemplar, ExemplarCounts, ExemplarStage, count_exemplars_in_year
 from suyton.domain.exemplar.public_view import ShownExemplar, build_public_exemplar
 
@@ -27,7 +27,7 @@ def get_visible_exemplar(container: Container, exemplar_id: str, visibility: Vis
     return exemplar
 
 
-def list_own_exemplars(container: Container, visibility: Visibility) -> list[Exemplar]:
+def list_exemplars_of_visible_units(container: Container, visibility: Visibility) -> list[Exemplar]:
     own = (one for one in container.database.exemplars.list_exemplars() if may_read_unit_data(visibility, one.unit_id))
     latest = sorted(own, key=lambda one: one.stage_since, reverse=True)
     return [keep_visible_adoptions(one, visibility) for one in latest]
@@ -60,7 +60,7 @@ def send_exemplar_attachment(container: Container, exemplar: Exemplar, sha256: s
         is_picture = MEDIA_TYPES.get(detect_file_kind(content), "").startswith("image/")
     if is_picture or paper in exemplar.method.pictures:
         return Response(container.previews.photo(sha256), media_type="image/jpeg")
-    return stream_file(container.store.open(sha256), make_download_name(paper.name or sha256))
+    return stream_file(container.store.open(sha256), make_safe_download_name(paper.name or sha256))
 
 
 def list_unused_adoption_evidence(

@@ -60,7 +60,9 @@ _wording = Wording.load()
 _ANYTHING: TypeAdapter[Any] = TypeAdapter(Any)
 
 
-def describe_route(summary: str, example: Any, *codes: str, status: int = 200, public: bool = False) -> dict[str, Any]:
+def build_route_openapi_args(
+    summary: str, example: Any, *codes: str, status: int = 200, public: bool = False
+) -> dict[str, Any]:
     """Return route decorator arguments: summary, example result and problems. ``public`` means no sign-in."""
     signed_in = () if public else ("not_signed_in", "token_narrow")
     responses = build_problem_responses(*codes, *signed_in, "request_invalid", "unrecordable", "register_away")
@@ -74,21 +76,21 @@ def describe_route(summary: str, example: Any, *codes: str, status: int = 200, p
     return {"summary": summary, "status_code": status, "responses": responses}
 
 
-def describe_list_route(summary: str, item: Any, *codes: str, public: bool = False) -> dict[str, Any]:
-    return describe_route(summary, {"items": [item], "next_cursor": ""}, *codes, public=public)
+def build_list_route_openapi_args(summary: str, item: Any, *codes: str, public: bool = False) -> dict[str, Any]:
+    return build_route_openapi_args(summary, {"items": [item], "next_cursor": ""}, *codes, public=public)
 
 
-def describe_file_route(summary: str, *codes: str, public: bool = False) -> dict[str, Any]:
-    return describe_route(summary, None, *codes, public=public) | {"response_class": Response}
+def build_file_route_openapi_args(summary: str, *codes: str, public: bool = False) -> dict[str, Any]:
+    return build_route_openapi_args(summary, None, *codes, public=public) | {"response_class": Response}
 
 
 def build_database_act_openapi_args(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
     """Describe an act that is written to the database without a workflow."""
-    return describe_route(summary, example, *DATABASE_ACT_PROBLEMS, *codes, status=status)
+    return build_route_openapi_args(summary, example, *DATABASE_ACT_PROBLEMS, *codes, status=status)
 
 
 def build_workflow_act_openapi_args(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
-    return describe_route(summary, example, *WORKFLOW_ACT_PROBLEMS, *codes, status=status)
+    return build_route_openapi_args(summary, example, *WORKFLOW_ACT_PROBLEMS, *codes, status=status)
 
 
 def build_operation_id(route: APIRoute) -> str:
@@ -179,13 +181,15 @@ def customise_openapi_document(app: FastAPI) -> None:
         schemas = document.setdefault("components", {}).setdefault("schemas", {})
         schemas["Problem"] = PROBLEM_SCHEMA
         deduplicate_schema_titles(schemas)
-        document["webhooks"] = {kind: _describe_webhook(kind) for kinds in EVENT_TYPES.values() for kind in kinds}
+        document["webhooks"] = {
+            kind: _build_webhook_openapi_entry(kind) for kinds in EVENT_TYPES.values() for kind in kinds
+        }
         document["tags"] = [{"name": _wording.format_message("en", f"manual.{one}")} for one in GROUPS]
         document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
         for path in document["paths"].values():
             for spec in path.values():
-                _restore_examples(spec)
-                _downgrade_to_openapi_3_1(spec)
+                _restore_nulls_in_examples(spec)
+                _replace_stream_item_schemas(spec)
                 _mark_idempotency_key_required(spec)
                 _add_size_and_cursor_error_docs(spec)
                 spec["tags"] = [_wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
@@ -194,22 +198,22 @@ def customise_openapi_document(app: FastAPI) -> None:
     app.openapi = build_document  # type: ignore[method-assign]
 
 
-def _describe_webhook(event_type: str) -> dict[str, Any]:
+def _build_webhook_openapi_entry(event_type: str) -> dict[str, Any]:
     body = {"required": True, "content": {"application/json": {"schema": build_event_schema(event_type)}}}
     responses = {"2XX": {"description": "It was taken."}, "410": {"description": "Send no more."}}
     summary = _wording.get_label("en", "tag", event_type)
     return {"post": {"summary": summary, "requestBody": body, "responses": responses}}
 
 
-def _restore_examples(spec: dict[str, Any]) -> None:
-    """Restore the examples, from which FastAPI drops null values."""
+def _restore_nulls_in_examples(spec: dict[str, Any]) -> None:
+    """Put back an operation's original example responses, from which FastAPI drops null values."""
     for status, response in spec["responses"].items():
         content = response.get("content", {}).get("application/json", {})
         if "example" in content:
             content["example"] = _examples[spec["summary"], status]
 
 
-def _downgrade_to_openapi_3_1(spec: dict[str, Any]) -> None:
+def _replace_stream_item_schemas(spec: dict[str, Any]) -> None:
     """Replace a stream's ``itemSchema``, which OpenAPI has only since 3.2."""
     for response in spec["responses"].values():
         for content in response.get("content", {}).values():

@@ -49,7 +49,7 @@ def get_jinja_environment() -> Environment:
         auto_reload=False,
         bytecode_cache=CompiledTemplates(),
     )
-    environment.filters.update(field_time=format_datetime_input, kept=serialize_paper_reference)
+    environment.filters.update(field_time=format_datetime_input, kept=serialize_file_reference_to_json)
     environment.globals.update(
         case_address=build_case_url,
         gathered=group_pending_tasks,
@@ -162,5 +162,5 @@ def group_pending_tasks(
     return [PendingAct(*same, tuple(dict.fromkeys(people)), sources[same]) for same, people in groups.items()]
 
 
-def serialize_paper_reference(paper: DocumentReference) -> str:
+def serialize_file_reference_to_json(paper: DocumentReference) -> str:
     return json.dumps(asdict(paper), ensure_ascii=False)

@@ -101,4 +101,4 @@ def _voters(base_url: str) -> Iterator[_Voters]:
         httpx.Client(base_url=f"{base_url}/api/v1", limits=limits, timeout=60) as http,
     ):
         logins = [f"m{place:02}" for place in range(MEMBERS)]
-        yield _Voters(http, {login: counter.get_signed_in_user(login).headers for login in logins})
+        yield _Voters(http, {login: counter.get_or_sign_in_user(login).headers for login in logins})

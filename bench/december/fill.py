@@ -24,7 +24,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.cli.production import load_and_store_rulebooks
 from suyton.demo.site import Site
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.candidature import Candidature, resolve_candidature_route
+from suyton.domain.nomination.candidature import Candidature, validate_candidature_get_route
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.rules.terms import CommendationKind
 from suyton.settings import Settings
@@ -77,7 +77,7 @@ class Proposals:
         """Record a proposal, and return the input of its workflow."""
         candidature = self._candidature(number)
         draft = build_initial_nomination(candidature, self._province, self._rulebook, self._at)
-        draft = replace(draft, route=resolve_candidature_route(candidature, self._rulebook.award(MERIT)))
+        draft = replace(draft, route=validate_candidature_get_route(candidature, self._rulebook.award(MERIT)))
         request = Propose(self._actors[candidature.unit_id], SUMMARY, self._dossier)
         step = request.validate_and_apply(draft, request.to_act(f"december-{number}", self._at), self._rulebook)
         self._database.register.record_nomination(step)
@@ -119,7 +119,7 @@ async def fill(installation: Installation, count: int) -> None:
 
 def _upload_dossier(base_url: str) -> Dossier:
     with Site(base_url, PASSWORD) as site:
-        uploads = [site.get_signed_in_user(UNITS[0]).upload_document(f"{kind}.txt", kind, kind) for kind in KINDS]
+        uploads = [site.get_or_sign_in_user(UNITS[0]).upload_document(f"{kind}.txt", kind, kind) for kind in KINDS]
     return TypeAdapter(Dossier).validate_python(uploads)
 
 

@@ -71,7 +71,7 @@ def _short_hash(*parts: object) -> str:
 
 
 def _hash_task(topic: EmailTopic, task: Task) -> str:
-    """Hash a task, so that it counts as new if it recurs, gets a new deadline or becomes due."""
+    """Hash a task for e-mails, so that it is reported again if it recurs, gets a new deadline or becomes due."""
     return _short_hash(topic, task.subject, task.act, task.scope_id, task.since, task.until)
 
 
@@ -106,17 +106,17 @@ class SmtpMailer:
             sent += not retried.is_deferred
         return sent + self._send_emails_for_frequency(EmailFrequency.AT_ONCE, day)
 
-    def _send_emails_for_frequency(self, rhythm: EmailFrequency, day: date) -> int:
+    def _send_emails_for_frequency(self, frequency: EmailFrequency, day: date) -> int:
         sent, database = 0, self._database
         is_workday = cache(partial(self._is_working_day, day))
-        for preferences in database.letters.list_preferences_by_rhythm(rhythm):
+        for preferences in database.letters.list_preferences_by_frequency(frequency):
             if not is_workday(database.people.get_person(preferences.account_id).province_id):
                 continue
             earlier_emails = self._database.letters.list_sent_emails(preferences.account_id)
             rhythms_today = {one.rhythm for one in earlier_emails if one.day == day}
-            if rhythm is EmailFrequency.MORNING and rhythm in rhythms_today:
+            if frequency is EmailFrequency.MORNING and frequency in rhythms_today:
                 continue
-            if email := self._compose_email(preferences, rhythm, day, earlier_emails):
+            if email := self._compose_email(preferences, frequency, day, earlier_emails):
                 self._database.letters.record_sent_email(self._send_email(email, preferences))
                 sent += 1
         return sent

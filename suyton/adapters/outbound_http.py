@@ -51,7 +51,7 @@ class DeliveryResult:
 
 
 class PublicSender:
-    """POSTs to public HTTPS URLs. With `inside`, also to internal addresses and over plain HTTP."""
+    """Sends POST requests to public HTTPS URLs only, unless `inside` allows internal hosts and plain HTTP."""
 
     def __init__(self, *, inside: bool = False) -> None:
         self._inside = inside

@@ -41,7 +41,7 @@ _JSON = TypeAdapter(Event)
 KeyedT = TypeVar("KeyedT", bound=Subscribe | ChangeKey)
 
 
-def add_new_signing_key(request: KeyedT, secret_cipher: Secrets) -> KeyedT:
+def add_new_webhook_key_pair(request: KeyedT, secret_cipher: Secrets) -> KeyedT:
     """Return the request with a new Ed25519 key pair, the private key encrypted."""
     signing_key = f"{_PRIVATE_KEY_PREFIX}{base64.b64encode(secrets.token_bytes(32)).decode()}"
     public = WebhookAsymmetricSigner(signing_key).public_key()
@@ -52,7 +52,7 @@ _PRIVATE_KEY_PREFIX = "whsk_"
 """Older subscriptions hold a private key in place of the public one, until rotated."""
 
 
-def list_public_keys(subscription: Subscription, at: datetime) -> tuple[str, ...]:
+def list_webhook_public_keys(subscription: Subscription, at: datetime) -> tuple[str, ...]:
     return tuple(
         WebhookAsymmetricSigner(one).public_key() if one.startswith(_PRIVATE_KEY_PREFIX) else one
         for one in subscription.list_valid_keys(at)
@@ -164,13 +164,13 @@ class HttpWebhookSender:
         id_, is_challenge, now = receiver.subscription.id, entry.place == 0, datetime.now(UTC)
         answer = await (self._send_challenge(receiver, entry) if is_challenge else self._post_event(receiver, entry))
         if answer.said == GONE:
-            await run_in_threadpool(self._subscriptions.record_receiver_act, id_, SubscriptionAct.LEAVE, now)
+            await run_in_threadpool(self._subscriptions.record_key_proof_or_opt_out, id_, SubscriptionAct.LEAVE, now)
         elif not answer.is_accepted:
             now = datetime.now(UTC)
             note, rest = self._subscriptions.record_failed_delivery, answer.parse_retry_after(now)
             await run_in_threadpool(note, id_, entry, answer.said, now, rest)
         elif is_challenge:
-            await run_in_threadpool(self._subscriptions.record_receiver_act, id_, SubscriptionAct.PROVE, now)
+            await run_in_threadpool(self._subscriptions.record_key_proof_or_opt_out, id_, SubscriptionAct.PROVE, now)
         else:
             await run_in_threadpool(self._subscriptions.record_delivery, id_, entry.place, now)
         return answer
@@ -206,7 +206,7 @@ class HttpWebhookSender:
         given, now = answer.headers.get("webhook-challenge-response", ""), datetime.now(UTC)
         subscription = receiver.subscription
         known: tuple[WebhookAsymmetric | Webhook, ...] = (
-            WebhookAsymmetric(subscription.id, list(list_public_keys(subscription, now))),
+            WebhookAsymmetric(subscription.id, list(list_webhook_public_keys(subscription, now))),
             *map(Webhook, list_hmac_secrets(receiver, self._secret_cipher, now)),
         )
         for one in known:

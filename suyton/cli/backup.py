@@ -94,7 +94,7 @@ def create_backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
     With ``keep_days``, older backups are then removed, as are documents that the service destroyed
     before that time.
     """
-    backup_dir, damaged = _copy_stores(stores, folder)
+    backup_dir, damaged = _write_backup_folder(stores, folder)
     with Database.connect(stores.databases[MAIN_DATABASE]) as database:
         if database.records.is_database_ready():  # a database of another version is backed up too
             database.note_backup(datetime.now(UTC))
@@ -103,13 +103,15 @@ def create_backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
     return _print_copied_stores(f"In {backup_dir}", stores, damaged)
 
 
-def _copy_stores(stores: Stores, folder: Path, suffix: str = "") -> tuple[Path, tuple[str, ...]]:
-    """Copy the stores; return the new folder and the hashes of damaged documents."""
+def _write_backup_folder(stores: Stores, folder: Path, suffix: str = "") -> tuple[Path, tuple[str, ...]]:
+    """Copy the databases and documents; return the new folder and the hashes of damaged documents."""
     backup_dir = folder / f"{datetime.now(UTC):%Y-%m-%dT%H-%M-%S}{suffix}"
     unfinished = backup_dir.with_suffix(UNFINISHED)
     unfinished.mkdir(mode=0o700, parents=True)
     try:
-        (unfinished / ABOUT).write_text(copying.describe_database_contents(stores.databases[MAIN_DATABASE]), "utf-8")
+        (unfinished / ABOUT).write_text(
+            copying.describe_act_count_and_last_time(stores.databases[MAIN_DATABASE]), "utf-8"
+        )
         for name, url in stores.databases.items():
             copying.back_up_database(url, unfinished / name)
         damaged: tuple[str, ...] = ()
@@ -141,7 +143,7 @@ def verify_newest_backup(stores: Stores, folder: Path) -> int:
     from suyton.cli.production import verify_audit_log_and_documents
 
     backup_dir = _find_newest_backup(folder)
-    sys.stdout.write(f"Checking {backup_dir}: {_describe_backup(backup_dir)}.\n")
+    sys.stdout.write(f"Checking {backup_dir}: {_read_backup_description(backup_dir)}.\n")
     with (
         copying.restore_to_temp_database(backup_dir / MAIN_DATABASE, stores.databases[MAIN_DATABASE]) as url,
         Database.connect(url) as database,
@@ -168,12 +170,12 @@ def restore_backup(
         backup_dir = _find_newest_backup(backup_dir)
     if without_temporal:
         stores = replace(stores, databases={MAIN_DATABASE: stores.databases[MAIN_DATABASE]})
-    _check_backup_databases(stores, backup_dir, without_temporal=without_temporal)
+    _check_backup_matches_settings(stores, backup_dir, without_temporal=without_temporal)
     with nullcontext() if stores.home is None else StateFolder.create_and_lock(stores.home):
         for name, url in stores.databases.items():
             copying.check_backup_restorable(backup_dir / name, url)
         sys.stdout.write(
-            f"Replaces {copying.describe_database_contents(stores.databases[MAIN_DATABASE])},\nby {_describe_backup(backup_dir)}.\n"
+            f"Replaces {copying.describe_act_count_and_last_time(stores.databases[MAIN_DATABASE])},\nby {_read_backup_description(backup_dir)}.\n"
         )
         if not (is_confirmed or not sys.stdin.isatty() or input("Go on? [y/N] ").lower() == "y"):
             raise CannotStart("Nothing was changed.")
@@ -181,7 +183,9 @@ def restore_backup(
         previous_dir, last_event = backup_dir, None
         if MAIN_DATABASE in existing:
             last_event = _read_last_event_position(existing[MAIN_DATABASE])
-            previous_dir, _ = _copy_stores(replace(stores, databases=existing), backup_dir.parent, "-before-restore")
+            previous_dir, _ = _write_backup_folder(
+                replace(stores, databases=existing), backup_dir.parent, "-before-restore"
+            )
             sys.stdout.write(f"The previous data was saved in {previous_dir}.\n")
         damaged: tuple[str, ...] = ()
         if stores.documents is not None:
@@ -191,7 +195,7 @@ def restore_backup(
     return _print_copied_stores("Restored", stores, damaged)
 
 
-def _check_backup_databases(stores: Stores, backup_dir: Path, *, without_temporal: bool) -> None:
+def _check_backup_matches_settings(stores: Stores, backup_dir: Path, *, without_temporal: bool) -> None:
     """Raise CannotStart unless the backup and the settings name the same databases."""
     names = {one.name for one in backup_dir.glob("*") if one.name != ABOUT}
     if lacking := [name for name in stores.databases if name not in names]:
@@ -233,7 +237,7 @@ def _replace_databases(stores: Stores, backup_dir: Path, previous_dir: Path, las
                 grant_service_role(database.engine, stores.service)
 
 
-def _describe_backup(backup_dir: Path) -> str:
+def _read_backup_description(backup_dir: Path) -> str:
     about = backup_dir / ABOUT
     return about.read_text("utf-8") if about.exists() else f"the backup {backup_dir.name}"
 

@@ -10,8 +10,8 @@ import click
 
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.mirrored_files import MirroredFiles
-from suyton.adapters.documents.signing.binding import CertificateBinder, find_certificate_problem
-from suyton.adapters.documents.signing.certificates import read_certificate
+from suyton.adapters.documents.signing.binding import CertificateBinder, find_signing_certificate_problem
+from suyton.adapters.documents.signing.certificates import read_x509_certificate
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.persistence.database import Database
 from suyton.cli.base import CommandGroup, exit_on_errors, reason_option
@@ -52,7 +52,7 @@ def _open_trust_store(database: Database, environ: Mapping[str, str]) -> TrustFo
 def bind_certificate(environ: Mapping[str, str], holder: str, file: Path, province_id: str, administrator: str) -> None:
     """Link a signing certificate to a person, or to the seal."""
     with _connect_database(environ) as database:
-        found = read_certificate(file)
+        found = read_x509_certificate(file)
         actor = _find_actor(database, administrator)
         if holder == "seal":
             holder = seal_holder_id(province_id)
@@ -70,7 +70,7 @@ def bind_certificate(environ: Mapping[str, str], holder: str, file: Path, provin
         click.echo(f"{found.subject}: signs for {holder}, until {until:%Y-%m-%d}.")
         if unchecked:
             click.echo(unchecked)
-        elif problem := find_certificate_problem(content, trust):
+        elif problem := find_signing_certificate_problem(content, trust):
             click.echo(f"It cannot sign yet. {format_refusal(problem)}")
 
 

@@ -38,7 +38,7 @@ class UsageFault(Exception):
 
 
 class ClientContext:
-    """The options that all client commands share."""
+    """The URL, language and terminal that the command-line API client's commands share."""
 
     def __init__(self, url: str | None, language: Language, as_json: bool) -> None:
         self.url, self.language, self.terminal = url, language, Terminal(language, as_json)
@@ -165,7 +165,7 @@ def _format_actor(terminal: Terminal, line: Json) -> str:
     """Return who made an audit entry; for a signature entered by the office, both people."""
     signature = line.get("signature") or {}
     if signature.get("entered_by"):
-        return terminal.format_signature(signature)
+        return terminal.format_signer_and_enterer(signature)
     return str((line.get("caused_by") or {}).get("name") or line["entry"]["account_name"])
 
 
@@ -175,7 +175,7 @@ def _format_actor(terminal: Terminal, line: Json) -> str:
 def submit_nominations(ctx: ClientContext, files: Sequence[Path], again: bool) -> int:
     suyton, terminal = ctx.connect(), ctx.terminal
     # Read all files first, so that a typo leaves nothing half done.
-    proposals = [_read_proposal(terminal, file) for file in files]
+    proposals = [_read_proposal_toml(terminal, file) for file in files]
     outcomes: list[Json] = []
     for position, (file, proposal) in enumerate(zip(files, proposals, strict=True), start=1):
         terminal.print_progress(f"{position}/{len(proposals)}  {file}")
@@ -195,8 +195,8 @@ def submit_nominations(ctx: ClientContext, files: Sequence[Path], again: bool) -
     return REFUSED if any("refused" in one for one in outcomes) else DONE
 
 
-def _read_proposal(terminal: Terminal, file: Path) -> Json:
-    """Read a TOML proposal and resolve its dossier into (kind, path) pairs."""
+def _read_proposal_toml(terminal: Terminal, file: Path) -> Json:
+    """Read a nomination file, and resolve its dossier into (kind, path) pairs."""
     try:
         proposal = tomllib.loads(file.read_text("utf-8-sig"))
     except (OSError, ValueError) as error:

@@ -18,7 +18,7 @@ from suyton.domain.ballot.published import (
     verify_published_count,
 )
 from suyton.wording import Language
-from suyton.wording.counts import format_candidate_recount, format_count_finding
+from suyton.wording.counts import format_candidate_recount, format_count_check_result
 
 
 class CountPrinter:
@@ -43,7 +43,7 @@ class CountPrinter:
             opinions=len(published.opinions),
         )
         for one in recount.findings:
-            yield f"{_format_check_mark(one.holds)} {format_count_finding(self._wording, self._language, one)}"
+            yield f"{_format_check_mark(one.holds)} {format_count_check_result(self._wording, self._language, one)}"
         for line in ballot.rules:
             if line.rule.quota is not None:
                 yield f"  {self.format_message('quota', award=line.award_id, quota=line.rule.quota)}"

@@ -14,7 +14,13 @@ from temporalio.client import Client, WorkflowExecutionStatus
 
 from api.services.temporal.errors import NotRunning, translate_workflow_not_found
 from suyton.adapters.payloads.codec import KEY_ID
-from suyton.adapters.payloads.keys import KeysFault, add_key, create_key_file, promote_newest_key, read_payload_keys
+from suyton.adapters.payloads.keys import (
+    KeysFault,
+    append_new_key_to_file,
+    create_key_file,
+    promote_newest_key,
+    read_payload_keys,
+)
 from suyton.adapters.persistence.database import Database
 from suyton.cli.base import CommandGroup, exit_on_errors, print_error
 from suyton.settings import Settings, SettingsFault
@@ -36,7 +42,7 @@ def create_payload_key_file(file: Path) -> None:
 @exit_on_errors(KeysFault)
 def add_payload_key(file: Path) -> None:
     """Add a key that only decrypts. Restart every process, then promote it."""
-    key_id = add_key(file)
+    key_id = append_new_key_to_file(file)
     click.echo(f"{file}: key {key_id} decrypts from the next start on, and encrypts once promoted.")
 
 

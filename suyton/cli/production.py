@@ -18,7 +18,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.offices import IssuingOffices, read_office_file, render_sample_papers
-from suyton.adapters.documents.paperwork import build_paper_adapters
+from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.payloads.keys import PayloadKeys, read_payload_keys
@@ -39,7 +39,7 @@ from suyton.domain.person import RenewAccess
 from suyton.ports import DocumentStore
 from suyton.process import CannotStart, build_sqlite_url
 from suyton.settings import DatabaseSettings, Settings, SettingsFault, StoreSettings
-from suyton.transparency.configured import load_log_keys
+from suyton.transparency.configured import load_log_key_and_witnesses
 from suyton.transparency.notes import Checkpoint
 from suyton.transparency.tree import ProofFault
 from suyton.wording import Language, Wording
@@ -88,7 +88,7 @@ def run_on_database(environ: Mapping[str, str], home: Path, action: Callable[[Da
 
 
 def _locate_stores(environ: Mapping[str, str], home: Path) -> StoreSettings:
-    """Find the stores in the settings, else those of the embedded service in ``home``; raise CannotStart."""
+    """Find the database and document store in the settings, else in ``home``; raise CannotStart."""
     if "SUYTON_DATABASE_URL" in environ:
         return StoreSettings.read(environ)
     if (home / "suyton.db").exists():
@@ -128,11 +128,11 @@ def verify_audit_log_and_documents(
     chains = database.records.count_audit_chains()
     before = hash_file.read_text().strip() if hash_file and hash_file.exists() else ""
     errors = 0
-    progress = partial(_print_progress, chains)
+    progress = partial(_print_audit_chain_progress, chains)
     for link in database.verifications.verify_log_and_record_heads(documents, before, progress, checkpoints):
         errors += 1
         click.echo(f"✗ {link.chain}, entry {link.sequence}: {link.fault}")
-    log_hash = database.marks.choose_hash_to_store(before)
+    log_hash = database.marks.get_new_hash_unless_old_broken(before)
     if hash_file:
         hash_file.write_text(f"{log_hash}\n")
     if errors:
@@ -142,9 +142,9 @@ def verify_audit_log_and_documents(
     return 0
 
 
-def _print_progress(chains: int, done: int) -> None:
+def _print_audit_chain_progress(total_chains: int, done: int) -> None:
     if sys.stderr.isatty():
-        sys.stderr.write(f"\r{done} of {chains} chains\r")
+        sys.stderr.write(f"\r{done} of {total_chains} chains\r")
 
 
 @province_group.command("load")
@@ -156,7 +156,7 @@ def load_province(environ: Mapping[str, str], file: Path) -> None:
     settings = DatabaseSettings.read(environ)
     province_file = read_province_file(file)
     _check_names_printable(settings, province_file, file)
-    _check_office_file(settings, province_file.province.id)
+    _test_render_office_papers(settings, province_file.province.id)
     with Database.connect(settings.database_url) as database:
         loaded = province.load_province_file(database, path=file)
         own = database.rulebooks.get_province_rules(loaded.province.id)
@@ -186,7 +186,7 @@ def _check_names_printable(settings: DatabaseSettings, province_file: ProvinceFi
             raise DataFileFault(str(file), "name", problem, allowed) from refusal
 
 
-def _check_office_file(settings: DatabaseSettings, province_id: str) -> None:
+def _test_render_office_papers(settings: DatabaseSettings, province_id: str) -> None:
     """Render sample papers with the province's office file, if any. Raises DataFileFault."""
     folder = settings.templates_dir
     if not IssuingOffices(folder).has_office_file(province_id):
@@ -261,7 +261,7 @@ async def _serve_api(settings: Settings, keys: PayloadKeys | None) -> None:
     with (
         Database.connect(
             settings.database_url,
-            log_keys=load_log_keys(settings),
+            log_keys=load_log_key_and_witnesses(settings),
             connections=settings.database_connections,
             wait_seconds=settings.database_wait_seconds,
         ) as database,
@@ -281,7 +281,7 @@ async def _serve_api(settings: Settings, keys: PayloadKeys | None) -> None:
         app = create_app(
             settings,
             database=database,
-            paperwork=build_paper_adapters(
+            paperwork=build_decision_pdf_adapters(
                 settings,
                 build_document_store(settings),
                 database.centres.find_province_and_settings,

@@ -103,7 +103,7 @@ def find_missed_signals(
 ) -> list[CaseGap]:
     """List the rounds, sittings and decisions whose signal a nomination has missed."""
     senders = {one.sender for one in database.consistency.find_violations(settling) if one.sender}
-    revisions = {one: database.registered.get_stored_progress(one).revision for one in senders - {*known}}
+    revisions = {one: database.registered.get_revision_and_closed_flag(one).revision for one in senders - {*known}}
     return [CaseGap(one, Gap.UNHEARD, last, last) for one, last in sorted(revisions.items()) if last]
 
 

@@ -56,7 +56,7 @@ class RulePrinter:
         share = Ratio.parse(dict(one.facts)["value"])
         return f"{words} ({'; '.join(f'N = {n}: {share.least_of(n)}' for n in EXAMPLES)})"
 
-    def format_source(self, source: str, confirmed: bool) -> str:
+    def format_citation_with_status(self, source: str, confirmed: bool) -> str:
         """Format a citation, and whether it was checked against the legal text."""
         checked = "confirmed" if confirmed else "unconfirmed"
         return f"{source}; {self._wording.format_message(self._language, f'provision.source.{checked}')}"
@@ -66,10 +66,10 @@ class RulePrinter:
         yield f"{'+' if one.before is None else '-' if one.after is None else '~'} {one.path}"
         for sign, provision in (("-", one.before), ("+", one.after)):
             if provision:
-                yield f"    {sign} {self.format_provision(provision)} [{self.format_source(provision.source, provision.confirmed)}]"
+                yield f"    {sign} {self.format_provision(provision)} [{self.format_citation_with_status(provision.source, provision.confirmed)}]"
 
 
-def print_lines(produce: Callable[P, Iterator[str]]) -> Callable[P, None]:
+def print_yielded_lines(produce: Callable[P, Iterator[str]]) -> Callable[P, None]:
     """Wrap a command to print the lines that it yields, or only its error, with exit status 1."""
 
     @wraps(produce)
@@ -89,7 +89,7 @@ def print_lines(produce: Callable[P, Iterator[str]]) -> Callable[P, None]:
 @click.argument("directory", type=Path, required=False, help="Another folder with packs/.")
 @overlay_option
 @province_option
-@print_lines
+@print_yielded_lines
 def check_packs(directory: Path | None, overlay: str, province_id: str) -> Iterator[str]:
     """Validate the rule packs, and report the first error."""
     packs = _load_packs(overlay, province_id, directory)
@@ -113,7 +113,7 @@ def check_packs(directory: Path | None, overlay: str, province_id: str) -> Itera
 @rules.command("list")
 @overlay_option
 @province_option
-@print_lines
+@print_yielded_lines
 def list_awards(overlay: str, province_id: str) -> Iterator[str]:
     """List the awards of each pack, with their routes."""
     for pack in _load_packs(overlay, province_id).list_source_packs():
@@ -131,7 +131,7 @@ def list_awards(overlay: str, province_id: str) -> Iterator[str]:
 @language_option
 @overlay_option
 @province_option
-@print_lines
+@print_yielded_lines
 def explain_award(
     award_id: str, pack_id: str | None, language: Language, overlay: str, province_id: str
 ) -> Iterator[str]:
@@ -144,13 +144,13 @@ def explain_award(
     if award_id:
         award = _get_award(pack, award_id)
         name = award.name_vi if language == "vi" else award.name_en
-        source = printer.format_source(award.citation.source, award.citation.confirmed)
+        source = printer.format_citation_with_status(award.citation.source, award.citation.confirmed)
         found = describe_edition(pack).list_award_provisions(award.id)
         yield f"{name} [{source}]"
     for one in found:
         inner = "  " * (".condition." in one.path)
         yield f"{inner}{one.path_without_prefix}: {printer.format_provision(one)}"
-        yield f"{inner}    [{printer.format_source(one.source, one.confirmed)}]"
+        yield f"{inner}    [{printer.format_citation_with_status(one.source, one.confirmed)}]"
 
 
 @rules.command("diff")
@@ -160,7 +160,7 @@ def explain_award(
 @language_option
 @overlay_option
 @province_option
-@print_lines
+@print_yielded_lines
 def diff_packs(
     old_name: str, new_name: str, award_id: str | None, language: Language, overlay: str, province_id: str
 ) -> Iterator[str]:
@@ -183,7 +183,7 @@ def diff_packs(
 
 @rules.command("acts")
 @click.argument("case", default="", help="A type of case, such as nomination. Default: all.")
-@print_lines
+@print_yielded_lines
 def list_acts(case: str) -> Iterator[str]:
     """List who may do what, at which stage of a case."""
     found = [one for one in PROCEDURES if case in {"", one.noun}]

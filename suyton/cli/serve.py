@@ -20,7 +20,7 @@ from temporalio.service import RPCError
 from api.app import create_app, warm_up
 from api.services.temporal.repairs import REPAIRABLE_GAPS, WorkflowRepairer
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
-from suyton.adapters.documents.paperwork import build_paper_adapters
+from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.email import SmtpMailer
 from suyton.adapters.monitoring.logs import configure_logging
@@ -89,7 +89,7 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
     async with contextlib.AsyncExitStack() as stack:
         keys_of_ballots = FolderKeys(instance.ballot_keys_dir)
         database = Database.connect(
-            instance.database_url, ballot_keys=keys_of_ballots, log_keys=_load_log_keys(instance, options)
+            instance.database_url, ballot_keys=keys_of_ballots, log_keys=_load_or_create_log_keys(instance, options)
         )
         stack.callback(database.close)
         store = FolderStore(instance.documents_dir, limit_mb=50)
@@ -98,7 +98,7 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         demonstration = find_demo_province_id(database)
         if demonstration:
             await asyncio.to_thread(_create_demo_signing_keys, database, instance, demonstration)
-        keys = _load_payload_keys(instance, database)
+        keys = _load_or_create_payload_keys(instance, database)
         temporal = TemporalServer(instance.temporal_database_file, instance.home / "log" / "temporal.log")
         stack.push_async_callback(temporal.stop)
         await temporal.start()
@@ -108,7 +108,7 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         client = await connect(temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime)
         await register_attributes_and_schedules(client)
         settings = _build_settings(options, instance, temporal, _choose_demo_overlay(demonstration))
-        paperwork = build_paper_adapters(
+        paperwork = build_decision_pdf_adapters(
             settings,
             store,
             database.centres.find_province_and_settings,
@@ -134,7 +134,7 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         stack.callback(app.state.container.close_streams)
         pages = _build_page_urls(options, temporal, is_encrypted=keys is not None)
         if demonstration:
-            print_intro = partial(_play_demo, options, instance, pages, demonstration, stop.is_set)
+            print_intro = partial(_play_story_and_print_guide, options, instance, pages, demonstration, stop.is_set)
         else:
             print_intro = partial(_print_first_run_help, options, pages, database)
         return await _serve_until_stopped(stop, options, print_intro, {"worker": working, "api": server.serving})
@@ -187,18 +187,18 @@ def find_demo_province_id(database: Database) -> str:
     return next(there, "")
 
 
-def _choose_demo_overlay(demonstration: str) -> str:
+def _choose_demo_overlay(demo_province_id: str) -> str:
     """Return the rule overlay for a demo province; only Bắc Kạn uses one.
 
     Sơn Hà's overlay shows everything that a province may set, and requires more evidence than its
     demo units have, so that demo runs on the State's rules.
     """
-    return demonstration if demonstration == "bac-kan" else ""
+    return demo_province_id if demo_province_id == "bac-kan" else ""
 
 
-def _create_demo_signing_keys(database: Database, instance: StateFolder, demonstration: str) -> None:
-    signing.create_and_bind_demo_keys(
-        read_province_file(province.DEMO_PROVINCE_FILES[demonstration]),
+def _create_demo_signing_keys(database: Database, instance: StateFolder, demo_province_id: str) -> None:
+    signing.set_up_demo_signing_keys(
+        read_province_file(province.DEMO_PROVINCE_FILES[demo_province_id]),
         database.accounts,
         database.certificates,
         keys=instance.signing_keys_dir,
@@ -206,7 +206,7 @@ def _create_demo_signing_keys(database: Database, instance: StateFolder, demonst
     )
 
 
-def _load_payload_keys(instance: StateFolder, database: Database) -> PayloadKeys | None:
+def _load_or_create_payload_keys(instance: StateFolder, database: Database) -> PayloadKeys | None:
     """Read the payload encryption keys, creating them on the first start.
 
     The demo gets none, so that its payloads can be read in Temporal's web UI, unless an earlier
@@ -223,7 +223,7 @@ def _load_payload_keys(instance: StateFolder, database: Database) -> PayloadKeys
         raise CannotStart(str(error)) from error
 
 
-def _load_log_keys(instance: StateFolder, options: ServeOptions) -> LogKeys:
+def _load_or_create_log_keys(instance: StateFolder, options: ServeOptions) -> LogKeys:
     """Read or create the transparency log's key. The log keeps the name given at creation."""
     try:
         if not instance.transparency_log_key_file.exists():
@@ -261,21 +261,21 @@ def _build_page_urls(options: ServeOptions, temporal: TemporalServer, *, is_encr
     }
 
 
-def _play_demo(
+def _play_story_and_print_guide(
     options: ServeOptions,
     instance: StateFolder,
     pages: Mapping[str, str],
-    demonstration: str,
+    demo_province_id: str,
     is_stopped: Callable[[], bool],
 ) -> None:
     """Play the 2023 story once, in the Bắc Kạn demo only, and print what to try."""
-    password = read_province_file(province.DEMO_PROVINCE_FILES[demonstration]).initial_password
-    has_story = not options.skip_story and demonstration == "bac-kan"
+    password = read_province_file(province.DEMO_PROVINCE_FILES[demo_province_id]).initial_password
+    has_story = not options.skip_story and demo_province_id == "bac-kan"
     with contextlib.suppress(Stopped, NoAnswer), Site(options.base_url, password) as site:
         tour = DemoTour(site, pages, options.language, is_stopped=is_stopped)
         if has_story and not instance.story_played_marker_file.exists() and tour.play_demo_stories():
             instance.story_played_marker_file.touch()
-        tour.print_demo_guide(has_cases=demonstration == "bac-kan")
+        tour.print_demo_guide(has_cases=demo_province_id == "bac-kan")
 
 
 def _print_first_run_help(options: ServeOptions, pages: Mapping[str, str], database: Database) -> None:

@@ -27,7 +27,7 @@ READY_WITHIN_SECONDS = 30
 STOP_WITHIN_SECONDS = 5
 
 
-def find_temporal_cli() -> Path:
+def find_or_download_temporal_cli() -> Path:
     """Find the CLI next to the interpreter or on PATH, or else download it. Raises CannotStart."""
     local_path = Path(sys.executable).with_name("temporal")
     path = os.pathsep.join((str(local_path.parent), os.environ.get("PATH", "")))
@@ -94,7 +94,7 @@ class TemporalServer:
 
     async def start(self) -> None:
         """Start the server and wait until it accepts requests. Raises CannotStart."""
-        program = await asyncio.to_thread(find_temporal_cli)
+        program = await asyncio.to_thread(find_or_download_temporal_cli)
         self._log = self._log or self._log_path.open("ab")
         self._process = await asyncio.create_subprocess_exec(
             *self._build_command(str(program)),
@@ -175,6 +175,6 @@ class TemporalServer:
 
 if __name__ == "__main__":  # `make` runs this on install, to download the CLI early
     try:
-        find_temporal_cli()
+        find_or_download_temporal_cli()
     except CannotStart as error:
         sys.exit(str(error))

@@ -30,7 +30,7 @@ class Terminal:
     def format_error(self, code: str, facts: Mapping[str, str]) -> str:
         return self._wording.format_message(self._language, f"error.{code}", **facts)
 
-    def format_signature(self, signature: Mapping[str, Any]) -> str:
+    def format_signer_and_enterer(self, signature: Mapping[str, Any]) -> str:
         """Format the names of a decision's signer and of whoever entered the signature."""
         say, language = self._wording.format_message, self._language
         signed = say(language, "cause.signed", **signature)

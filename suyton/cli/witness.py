@@ -73,7 +73,7 @@ def create_witness_app(state: WitnessState) -> Starlette:
             body += chunk
             if len(body) > MAX_CHECKPOINT_BYTES:
                 return Response(status_code=413)
-        return _make_response(await run_in_threadpool(state.add_checkpoint, body.decode(errors="replace")))
+        return _make_response(await run_in_threadpool(state.handle_cosign_request, body.decode(errors="replace")))
 
     async def get_last_checkpoint(request: Request) -> Response:
         return _make_response(state.serve_last_checkpoint(request.path_params["origin"]))

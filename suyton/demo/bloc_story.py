@@ -99,7 +99,7 @@ def play_bloc_ballot(player: StoryPlayer, script: RoundScript) -> Json:
     ballot_id = player.fetch_json(leader, path)["ballot_id"]
     slate = {one["nomination_id"] for one in player.fetch_json(leader, f"/ballots/{ballot_id}")["slate"]}
     for index, candidate in enumerate(script.candidates):
-        paper = {n: choice for n, choice in build_ballot_choices(script, index).items() if n in slate}
+        paper = {n: choice for n, choice in build_scripted_voter_choices(script, index).items() if n in slate}
         player.perform_act(
             candidate.unit_id,
             f"/ballots/{ballot_id}/papers",
@@ -119,7 +119,7 @@ def report_round_result(player: StoryPlayer, script: RoundScript) -> None:
         player.wait_until_past_stages(script.leader_login, path, {"in_bloc", "in_ballot", "acclaimed"})
 
 
-def build_ballot_choices(script: RoundScript, voter_index: int) -> dict[str, str]:
+def build_scripted_voter_choices(script: RoundScript, voter_index: int) -> dict[str, str]:
     """Build one voter's choices; a candidate's yes votes come from itself and the voters listed after it."""
     voters = len(script.candidates)
     return {
@@ -138,14 +138,14 @@ def list_nomination_ids(script: RoundScript) -> list[str]:
 
 def upload_bloc_minutes(player: StoryPlayer, leader: str, round_id: str) -> Json:
     """Download the rendered minutes, and upload them as if signed and scanned."""
-    person, name = player.site.get_signed_in_user(leader), player.translate_term("paper", "conference_minutes")
+    person, name = player.site.get_or_sign_in_user(leader), player.translate_term("paper", "conference_minutes")
     path = f"/rounds/{round_id}/papers/bloc_minutes"
     pdf: bytes = player.site.send("GET", path, headers=person.headers)
     return person.upload_document(f"{name}.pdf", "selection_minutes", pdf)
 
 
 def _upload_dossier_paper(player: StoryPlayer, login: str, kind: str, year: int) -> Json:
-    person, title = player.site.get_signed_in_user(login), player.translate_term("paper", kind)
+    person, title = player.site.get_or_sign_in_user(login), player.translate_term("paper", kind)
     province = read_province_file(BAC_KAN)
     try:
         unit = get_officers_unit(province, login)

@@ -45,7 +45,9 @@ def convene_sitting(
     return extract_case_id(receipt)
 
 
-def open_vote(player: StoryPlayer, sitting: str, present: Sequence[str], voting_time: timedelta = VOTING_TIME) -> None:
+def record_presence_and_open_vote(
+    player: StoryPlayer, sitting: str, present: Sequence[str], voting_time: timedelta = VOTING_TIME
+) -> None:
     body = {
         "present": list(present),
         "closes_at": format_time_from_now(voting_time),
@@ -86,7 +88,7 @@ def play_unanimous_sitting(
 ) -> None:
     sitting = convene_sitting(player, step, nominations)
     player.sign_in_users(seats)
-    open_vote(player, sitting, seats, voting_time)
+    record_presence_and_open_vote(player, sitting, seats, voting_time)
     play_council_vote(player, sitting, SittingScript(len(seats), seats, {}, (), {}))
 
 

@@ -85,7 +85,7 @@ class Dossier:
 
 
 def cycle_nomination_variants(awards: Iterable[Json]) -> Iterator[PossibleClaim]:
-    """Yield claims endlessly. Each award comes once first, so a small sample covers all."""
+    """Yield award, kind, subject and ground combinations endlessly, starting with one of each award."""
     claims_by_award = {award["id"]: cycle(_list_nomination_variants(award)) for award in awards}
     weights = {award_id: AWARD_PERCENTAGES.get(award_id, 1) for award_id in claims_by_award}
     for turn in cycle(range(max(weights.values()))):
@@ -115,7 +115,7 @@ def get_award_route(award: Json, kind: str, *, within: bool) -> Json:
 def generate_dossiers(
     seed: int, count: int, claims: Iterator[PossibleClaim], units: Sequence[str], known: Subjects
 ) -> list[Dossier]:
-    """Generate dossiers, every second with a scripted event, each for the eligible unit that has fewest."""
+    """Generate demo nominations spread evenly over the units; every second one gets a scripted event."""
     rng = Random(f"season:{seed}")  # noqa: S311 (a game, no secret)
     names = rng.sample(list(generate_person_names()), count)
     fates = cycle(rng.sample(list(Fate)[1:], len(Fate) - 1))

@@ -38,7 +38,7 @@ def play_exemplar_story(player: StoryPlayer) -> None:
 
     def upload_sample_paper(login: str, kind: str) -> Json:
         title = player.translate_term("paper", kind)
-        return player.site.get_signed_in_user(login).upload_document(f"{title}.txt", kind, f"{title} (minh họa).\n")
+        return player.site.get_or_sign_in_user(login).upload_document(f"{title}.txt", kind, f"{title} (minh họa).\n")
 
     try:
         perform_act(OFFICE, "open_exemplar", "/exemplars", TITLE_AND_SECTOR | {"nomination_id": NOMINATION_ID})

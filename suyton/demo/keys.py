@@ -34,7 +34,7 @@ def create_demo_keys_and_ca(keys: Path, trust: Path, holders: Mapping[str, str])
     authority = _load_or_create_authority(keys, trust)
     for holder, name in holders.items():
         if not (file := build_key_path(keys, holder)).exists():
-            _write_file_atomically(file, _issue_certificate(authority, name), mode=0o600)
+            _write_file_atomically(file, _issue_pkcs12_key_bundle(authority, name), mode=0o600)
             _write_file_atomically(build_certificate_path(keys, holder), _extract_certificate_pem(file), mode=0o644)
         if not (picture := file.with_suffix(".png")).exists():
             is_seal = holder.startswith(SEAL_HOLDER_PREFIX)
@@ -84,7 +84,7 @@ def _load_or_create_authority(keys: Path, trust: Path) -> _CertificateAuthority:
     return authority
 
 
-def _issue_certificate(authority: _CertificateAuthority, name: str) -> bytes:
+def _issue_pkcs12_key_bundle(authority: _CertificateAuthority, name: str) -> bytes:
     key = ec.generate_private_key(ec.SECP256R1())
     certificate = (
         _create_certificate_builder(_build_x509_name(name), authority.certificate.subject, key.public_key())

@@ -62,7 +62,7 @@ def submit_dossier(staff: Staff, dossier: Dossier) -> str:
             else staff.paper(login, kind)
             for kind in _list_required_papers(award, award_route, claim.ground_id)
         ],
-        **_build_subject_fields(dossier, by_decision=award_route["stations"][-1] == "decision"),
+        **_build_subject_fields(dossier, is_granted_by_decision=award_route["stations"][-1] == "decision"),
         **_build_achievement_fields(staff.year, dossier, award),
     }
     return extract_case_id(staff.perform_act_once(login, "/nominations", str(dossier.number), body))
@@ -79,12 +79,12 @@ def build_subject_id(dossier: Dossier) -> str:
     return "-".join(fold_for_search(f"{dossier.unit_id} {name}").split()) if name else ""
 
 
-def _build_subject_fields(dossier: Dossier, *, by_decision: bool) -> Json:
+def _build_subject_fields(dossier: Dossier, *, is_granted_by_decision: bool) -> Json:
     """Build the subject's fields, misspelling the name if a later decision is scripted to correct it."""
     name = dossier.subject_name
     # Parts, villages and enterprises have several dossiers, which must agree with their record.
     is_person = dossier.claim.subject_kind in {"individual", "household"}
-    is_wrong = by_decision and is_person and dossier.fate is Fate.CORRECTED
+    is_wrong = is_granted_by_decision and is_person and dossier.fate is Fate.CORRECTED
     typed = name[:-2] + name[-1:] if is_wrong else name
     return {"subject_id": build_subject_id(dossier), "subject_name": typed} if name else {}
 

@@ -89,13 +89,13 @@ def read_province_file(file: Path) -> ProvinceFile:
     return file_
 
 
-def _parse_province(section: Section, council: Section) -> Province:
+def _parse_province(section: Section, council_section: Section) -> Province:
     province = Province(
         id=section.get_text("id"),
         name=section.get_text("name"),
         standing_body_id=section.get_text("standing_body_id"),
         standing_body_name=section.get_text("standing_body_name"),
-        council_id=council.get_text("id"),
+        council_id=council_section.get_text("id"),
         merged_into=section.get_text("merged_into", ""),
         merged_on=section.get_date("merged_on") if section.has_key("merged_into") else None,
     )

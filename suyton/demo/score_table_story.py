@@ -47,7 +47,7 @@ def adopt_score_table(player: StoryPlayer, script: RoundScript, table: Json) -> 
     return True
 
 
-def revise_last_years_table(player: StoryPlayer, script: RoundScript) -> Json:
+def revise_last_years_score_table(player: StoryPlayer, script: RoundScript) -> Json:
     """Return last year's table, with the last criterion advised for dropping replaced by one on exemplars."""
     weighed = player.fetch_json(script.leader_login, f"/rounds/{script.year - 1}.{script.bloc_id}/criteria")
     dropped = [one["criterion"]["code"] for one in cast(list[Json], weighed) if one["advice"] == "drop"][-1:]
@@ -55,7 +55,7 @@ def revise_last_years_table(player: StoryPlayer, script: RoundScript) -> Json:
     return TABLE | {"criteria": [one | new if one["code"] in dropped else one for one in TABLE["criteria"]]}
 
 
-def play_scoring_with_table(player: StoryPlayer, script: RoundScript) -> None:
+def play_scoring_with_score_table(player: StoryPlayer, script: RoundScript) -> None:
     if not adopt_score_table(player, script, TABLE):
         submit_check_and_adopt_scores(player, script)
         return

@@ -58,7 +58,7 @@ def simulate_year(base_url: str, options: SeasonOptions, *, echo: Echo = print, 
     try:
         with Site(base_url, password) as site:
             province_ids = {
-                one["id"] for one in site.get_signed_in_user(STANDING_OFFICER).fetch_json("/provinces")["items"]
+                one["id"] for one in site.get_or_sign_in_user(STANDING_OFFICER).fetch_json("/provinces")["items"]
             }
             province = read_province_file(
                 next(DEMO_PROVINCE_FILES[one] for one in DEMO_PROVINCE_FILES if one in province_ids)
@@ -91,7 +91,7 @@ class Season:
             began, done = time.monotonic(), staff.player.done
             is_last = phase is self._wish.until
             if phase is Phase.PROPOSALS:
-                self._open_rounds_and_propose(half=is_last)
+                self._open_rounds_and_propose(submit_only_half=is_last)
             self._stages |= STAGES_PASSED_BY_PHASE[phase]
             self._perform_tasks_until_done(phase, skip_half=is_last and phase is not Phase.CLOSING)
             seconds = round(time.monotonic() - began)
@@ -99,7 +99,7 @@ class Season:
             if is_last:
                 return
 
-    def _open_rounds_and_propose(self, *, half: bool) -> None:
+    def _open_rounds_and_propose(self, *, submit_only_half: bool) -> None:
         staff, options = self._staff, self._wish
         for bloc in staff.province.blocs:
             members = open_round_with_cross_checks(staff, bloc.id)
@@ -111,7 +111,7 @@ class Season:
             sorted(staff.round_of),
             read_subjects(),
         )
-        sent = dossiers[: len(dossiers) // 2] if half else dossiers
+        sent = dossiers[: len(dossiers) // 2] if submit_only_half else dossiers
         existing = {
             (case["award_id"], case["unit_id"], case["subject_id"]): str(case["id"])
             for case in staff.list_nominations()
@@ -138,7 +138,7 @@ class Season:
             self._perform_acts_concurrently(lists)
             if staff.player.done > done:
                 progressed_at = time.monotonic()
-            elif time.monotonic() - progressed_at > timeout or not self._has_cases_in_passed_stages():
+            elif time.monotonic() - progressed_at > timeout or not self._has_unfinished_phase_cases():
                 return
             else:
                 time.sleep(PAUSE_SECONDS)
@@ -147,14 +147,14 @@ class Season:
         handlers = {act: habit for phase in phases for act, habit in TASK_HANDLERS[phase].items()}
         for login, task in self._staff.list_open_tasks():
             act, name = task["act"], f"{task['act']} {task['subject']} {login}"
-            if act in handlers and not (skip_half and self._should_skip_task(act, name)):
+            if act in handlers and not (skip_half and self._should_skip_alternate_task(act, name)):
                 yield name, partial(handlers[act], self._staff, login, task)
 
-    def _should_skip_task(self, act: str, name: str) -> bool:
-        if name not in self._left:
-            self._left[name] = self._seen[act] % 2 == 1
+    def _should_skip_alternate_task(self, act: str, task_key: str) -> bool:
+        if task_key not in self._left:
+            self._left[task_key] = self._seen[act] % 2 == 1
             self._seen[act] += 1
-        return self._left[name]
+        return self._left[task_key]
 
     def _perform_acts_concurrently(self, acts: Mapping[str, Callable[[], None]]) -> None:
         """Perform the acts in threads and record refusals; a refused act is retried on the next pass if still due."""
@@ -170,7 +170,7 @@ class Season:
         with ThreadPoolExecutor(CONCURRENT_ACTS) as pool:
             list(pool.map(try_act, acts))
 
-    def _has_cases_in_passed_stages(self) -> bool:
+    def _has_unfinished_phase_cases(self) -> bool:
         return any(True for _ in self._staff.list_nominations(*self._stages)) if self._stages else False
 
     def _print_message(self, key: str, **facts: object) -> None:

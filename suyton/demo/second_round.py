@@ -62,18 +62,18 @@ def play_year_leaving_open_tasks(player: StoryPlayer, province: ProvinceFile) ->
     player.print_step_heading("next_exemplar")
     play_exemplar_story(player)
     player.print_step_heading("next_scoring")
-    _play_culture_bloc(player)
+    _start_culture_bloc_round(player)
     player.print_step_heading("next_blocs")
-    bloc_story.play_bloc_round(player, ECONOMY, score_table_story.play_scoring_with_table)
+    bloc_story.play_bloc_round(player, ECONOMY, score_table_story.play_scoring_with_score_table)
     bloc_story.play_bloc_round(player, INTERNAL_AFFAIRS, bloc_story.submit_check_and_adopt_scores)
     player.print_step_heading("next_province")
     _play_sittings_and_drafts(player, province)
 
 
-def _play_culture_bloc(player: StoryPlayer) -> None:
+def _start_culture_bloc_round(player: StoryPlayer) -> None:
     bloc_story.open_round(player, CULTURE)
     bloc_story.submit_all_nominations(player, CULTURE)
-    table = score_table_story.revise_last_years_table(player, CULTURE)
+    table = score_table_story.revise_last_years_score_table(player, CULTURE)
     if score_table_story.adopt_score_table(player, CULTURE, table):
         for candidate in CULTURE.candidates:
             score_table_story.submit_self_score_sheet(player, CULTURE, candidate)
@@ -105,5 +105,5 @@ def _play_sittings_and_drafts(player: StoryPlayer, province: ProvinceFile) -> No
     council_story.draft_decision(player, f"{YEAR}.a2", for_chairman, [inspectorate])
 
     voting = council_story.convene_sitting(player, f"{YEAR}.b", [industry])
-    council_story.open_vote(player, voting, seats[:12], FOR_WEEKS)
+    council_story.record_presence_and_open_vote(player, voting, seats[:12], FOR_WEEKS)
     council_story.convene_sitting(player, f"{YEAR}.c", [flag], IN_A_WEEK)

@@ -3,7 +3,7 @@
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from suyton.adapters.documents.signing.certificates import read_certificate
+from suyton.adapters.documents.signing.certificates import read_x509_certificate
 from suyton.adapters.persistence.accounts import Accounts
 from suyton.demo.keys import build_certificate_path, create_demo_keys_and_ca
 from suyton.demo.province_file import ProvinceFile
@@ -12,7 +12,7 @@ from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.ports import Certificates
 
 
-def create_and_bind_demo_keys(
+def set_up_demo_signing_keys(
     province: ProvinceFile, accounts: Accounts, certificates: Certificates, *, keys: Path, trust: Path
 ) -> None:
     province_id = province.province.id
@@ -24,7 +24,7 @@ def create_and_bind_demo_keys(
     administrator = accounts.get_actor(province.get_role_holder_login(Role.ADMINISTRATOR))
     for holder in holders:
         file = build_certificate_path(keys, holder)
-        found = read_certificate(file)
+        found = read_x509_certificate(file)
         certificates.bind(
             BoundCertificate(holder, province_id, found, since),
             administrator,

@@ -35,7 +35,7 @@ def play_story_and_print_result(base_url: str, *, echo: Echo = print, name: str 
 def play_and_compare_story(player: StoryPlayer, story: Story) -> list[str]:
     """Play the story, and list where its results differ from the newspaper article."""
     _play_bloc_round(player, story)
-    nominations = [_list_reported_winners(story, decision.award_id) for decision in story.decisions]
+    nominations = [_list_article_winner_case_ids(story, decision.award_id) for decision in story.decisions]
     sitting = _play_council_sitting(player, story, [one for several in nominations for one in several])
     signed = _draft_and_sign_decisions(player, story, nominations)
     player.print_step_heading("comparison")
@@ -47,7 +47,7 @@ def _play_bloc_round(player: StoryPlayer, story: Story) -> None:
     player.print_step_heading("scoring")
     bloc_story.open_round(player, script)
     bloc_story.submit_all_nominations(player, script)
-    score_table_story.play_scoring_with_table(player, script)
+    score_table_story.play_scoring_with_score_table(player, script)
     player.print_step_heading("conference")
     _print_tally(player, bloc_story.play_bloc_ballot(player, script))
     bloc_story.report_round_result(player, script)
@@ -59,7 +59,7 @@ def _play_council_sitting(player: StoryPlayer, story: Story, nominations: list[s
         council_story.pass_appraisal(player, nomination)
     sitting = council_story.convene_sitting(player, story.round.id, nominations)
     player.sign_in_users((*story.sitting.present, *story.sitting.opinions))
-    council_story.open_vote(player, sitting, story.sitting.present)
+    council_story.record_presence_and_open_vote(player, sitting, story.sitting.present)
     ended = council_story.play_council_vote(player, sitting, story.sitting)
     _print_tally(player, ended, f"/{story.sitting.members}")
     return ended
@@ -80,7 +80,7 @@ def _draft_and_sign_decisions(player: StoryPlayer, story: Story, nominations: li
     return [council_story.sign_and_issue_decision(player, decision, script) for script, decision in drafted]
 
 
-def _list_reported_winners(story: Story, award_id: str) -> list[str]:
+def _list_article_winner_case_ids(story: Story, award_id: str) -> list[str]:
     units = [one.unit_id for one in story.article.outcomes if one.award_id == award_id]
     return [
         bloc_story.build_nomination_id(story.round, candidate)

@@ -63,7 +63,7 @@ class ReportedResult:
 
 
 @dataclass(frozen=True)
-class Article:
+class NewspaperArticle:
     source: str
     members: int
     leader_unit_id: str
@@ -77,7 +77,7 @@ class Article:
 class Story:
     id: str
     title: str
-    article: Article
+    article: NewspaperArticle
     round: RoundScript
     sitting: SittingScript
     decisions: tuple[DecisionScript, ...]
@@ -88,7 +88,7 @@ def read_story(file: Path) -> Story:
     story = Story(
         id=root.get_text("id"),
         title=root.get_text("title"),
-        article=_parse_article(root.get_table("article")),
+        article=_parse_newspaper_article(root.get_table("article")),
         round=_parse_round_script(root.get_table("round")),
         sitting=_parse_sitting_script(root.get_table("sitting")),
         decisions=tuple(_parse_decision_script(section) for section in root.get_tables("decision")),
@@ -97,13 +97,13 @@ def read_story(file: Path) -> Story:
     return story
 
 
-def _parse_article(section: Section) -> Article:
+def _parse_newspaper_article(section: Section) -> NewspaperArticle:
     outcomes = []
     for item in section.get_tables("outcome"):
         outcomes.append(ReportedResult(item.get_text("unit"), item.get_text("award"), item.get_text("wording")))
         item.check_all_keys_read()
     bodies = tuple(section.get_text(f"{body}_wording") for body in ("bloc", "leader", "deputy"))
-    article = Article(
+    article = NewspaperArticle(
         source=section.get_text("source"),
         members=section.get_positive_int("members"),
         leader_unit_id=section.get_text("leader"),

@@ -26,7 +26,7 @@ class UnitFacts:
 
 @dataclass(frozen=True)
 class RecordsFile:
-    """The facts of all units, and the text of the one paper that serves as their evidence."""
+    """The demo units' recorded facts, such as ratings, and the text of the one paper that proves them."""
 
     paper: str
     units: tuple[UnitFacts, ...]

@@ -15,7 +15,7 @@ NUMBER_RANGE_PATTERN = re.compile(r"\{(\d+)-(\d+)\}")
 
 @dataclass(frozen=True)
 class UnitSubjects:
-    """Who can be honoured within one unit. Only a commune or ward has villages."""
+    """The divisions, villages and enterprises that a demo unit can nominate, and its sample achievements."""
 
     unit_id: str
     parts: tuple[str, ...] = ()

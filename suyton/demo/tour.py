@@ -98,7 +98,7 @@ class DemoTour:
         if differences:
             yield from (self._format_console_text("differs", difference=one) for one in differences)
             return
-        awards = self._site.get_signed_in_user(story.round.leader_login).fetch_json("/awards", year=story.round.year)
+        awards = self._site.get_or_sign_in_user(story.round.leader_login).fetch_json("/awards", year=story.round.year)
         names = {one["id"]: one[f"name_{self._language}"] for one in awards["awards"]}
         units = {one.id: one.name for one in self._province.units}
         yield f"\n✓ {self._format_console_text('as_told', source=story.article.source.partition(', ')[2])}"
@@ -108,7 +108,7 @@ class DemoTour:
         """Yield login, description and tasks, skipping users who changed their password."""
         for login in FEATURED_LOGINS:
             try:
-                tasks = self._site.get_signed_in_user(login).fetch_json("/tasks")["items"]
+                tasks = self._site.get_or_sign_in_user(login).fetch_json("/tasks")["items"]
             except Refused:
                 continue
             task_labels = ", ".join(dict.fromkeys(map(self._format_task_label, tasks)))
@@ -147,9 +147,9 @@ class StepOnlyPlayer(StoryPlayer):
         self._told(name)
 
 
-def format_page_urls(pages: Mapping[str, str], say: Callable[..., str]) -> Iterator[str]:
-    yield f"\n{say('to_open')}"
-    yield from _format_aligned_columns((say(f"page.{name}"), url) for name, url in pages.items())
+def format_page_urls(pages: Mapping[str, str], translate: Callable[..., str]) -> Iterator[str]:
+    yield f"\n{translate('to_open')}"
+    yield from _format_aligned_columns((translate(f"page.{name}"), url) for name, url in pages.items())
 
 
 def _format_aligned_columns(rows: Iterable[tuple[str, ...]]) -> Iterator[str]:

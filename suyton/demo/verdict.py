@@ -10,13 +10,15 @@ from suyton.demo.story_file import Story
 FOR_THE_CHAIRMAN = "for_the_chairman"
 
 
-def list_story_differences(player: StoryPlayer, story: Story, sitting: Json, signed: list[Json]) -> Iterator[str]:
+def list_story_differences(
+    player: StoryPlayer, story: Story, sitting: Json, signed_decisions: list[Json]
+) -> Iterator[str]:
     round_ = player.fetch_json(story.round.leader_login, f"/rounds/{story.round.id}")
     yield from _compare_bloc_with_article(story, round_)
     yield from _compare_bloc_votes(story, round_)
     yield from _compare_council_votes(story, sitting)
     yield from _compare_awards_with_article(player, story)
-    yield from _compare_decisions_with_script(story, signed)
+    yield from _compare_decisions_with_script(story, signed_decisions)
     yield from _list_missing_notices(player, story)
 
 
@@ -73,15 +75,15 @@ def _compare_awards_with_article(player: StoryPlayer, story: Story) -> Iterator[
         yield f"{unit_id}: không có đề nghị {award_id} như bài báo nêu"
 
 
-def _compare_decisions_with_script(story: Story, signed: list[Json]) -> Iterator[str]:
-    for script, decision in zip(story.decisions, signed, strict=True):
+def _compare_decisions_with_script(story: Story, signed_decisions: list[Json]) -> Iterator[str]:
+    for script, decision in zip(story.decisions, signed_decisions, strict=True):
         if decision["stage"] != "issued" or not decision["number"]:
             yield f"quyết định {decision['id']} chưa ban hành: {decision['stage']}"
         if decision["signer_id"] != script.signer_login:
             yield f"quyết định {decision['id']}: người ký là {decision['signer_id']}"
         if decision["capacity"] != FOR_THE_CHAIRMAN:
             yield f"quyết định {decision['id']}: tư cách ký {decision['capacity']}"
-    numbers = [decision["number"] for decision in signed]
+    numbers = [decision["number"] for decision in signed_decisions]
     if len(set(numbers)) != len(numbers):
         yield f"hai quyết định cùng số: {', '.join(numbers)}"
 

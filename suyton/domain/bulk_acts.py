@@ -13,7 +13,7 @@ BULK_HEARTBEAT_TIMEOUT = timedelta(seconds=60)
 
 @dataclass(frozen=True)
 class BulkActResult:
-    """The result for one case: success, unless ``error`` and ``facts`` describe a refusal."""
+    """A bulk act's result for one case: success, unless ``error`` and ``facts`` describe a refusal."""
 
     error: str = ""
     facts: Mapping[str, str] = field(default_factory=dict)

@@ -101,12 +101,12 @@ class UploadRule:
     """Each account's quota, in megabytes, for uploads that no case uses yet."""
 
 
-def is_table_paper_kind(paper_kind: str) -> bool:
+def is_importable_table_kind(paper_kind: str) -> bool:
     """Return whether this kind of paper is a table that the service parses."""
     return paper_kind.endswith("_list")
 
 
-def is_scan_paper_kind(paper_kind: str) -> bool:
+def is_scanned_decision_kind(paper_kind: str) -> bool:
     """Return whether this kind of paper is a scanned decision: a PDF, or a photo of each page."""
     return paper_kind in {"paper_original", "assignment_scan"}
 
@@ -149,7 +149,7 @@ def sanitize_file_name(name: str) -> str:
     return f"{stem[: MAX_ORIGINAL_NAME_LENGTH - len(ending) - 1]}.{ending}"
 
 
-def make_download_name(name: str) -> str:
+def make_safe_download_name(name: str) -> str:
     """Return a download file name that is safe to open with a double click.
 
     Names come from references and URLs, which anyone can forge: text uploaded as ``a.txt`` must not

@@ -10,7 +10,12 @@ from dataclasses import dataclass
 from suyton.domain.authority import Role
 from suyton.domain.names import fix_all_caps, fold_for_search, strip_namesake_suffix
 from suyton.domain.nomination.particulars import Honorific
-from suyton.domain.personal_names import has_family_name, is_one_name, strip_leading_titles, strip_trailing_titles
+from suyton.domain.personal_names import (
+    has_common_family_name,
+    is_single_person_name,
+    strip_leading_titles,
+    strip_trailing_titles,
+)
 from suyton.domain.rules.terms import Occupation, SubjectKind
 from suyton.domain.short_forms import ABBREVIATIONS
 from suyton.domain.units.kinds import guess_unit_kind
@@ -33,7 +38,7 @@ def _normalize_phrase(text: str, abbreviations: Mapping[str, str] = _ABBREVIATIO
     return " ".join(abbreviations.get(word, word) for word in words)
 
 
-def _find_first(patterns: Mapping[str, str], words: str) -> str:
+def _find_first_matching_key(patterns: Mapping[str, str], words: str) -> str:
     """Return the key of the first pattern that matches the beginning of the words."""
     return next((key for key in patterns if re.match(rf"(?:{patterns[key]})\b", words)), "")
 
@@ -76,23 +81,23 @@ _LEAD_IN = re.compile(
 """Words before an award's name: “Danh sách cá nhân đề nghị tặng danh hiệu”."""
 
 
-def _strip_lead_in(text: str) -> str:
+def _strip_words_before_award(text: str) -> str:
     return _LEAD_IN.sub("", _normalize_phrase(text), count=1)
 
 
 def guess_award(text: str) -> str:
     """Guess an award's id from a name such as “Bằng khen của Chủ tịch UBND tỉnh Bắc Kạn”."""
-    words = _strip_lead_in(text)
+    words = _strip_words_before_award(text)
     if len(_ANY_AWARD.findall(words)) > 1:
         return ""
     if words.startswith("bang khen") and "thu tuong" in _normalize_phrase(text):
         return "prime_minister_certificate_of_merit"
-    return _find_first(_AWARDS, words)
+    return _find_first_matching_key(_AWARDS, words)
 
 
-def read_award_label(label: str) -> str:
+def get_label_if_names_award(label: str) -> str:
     """Return a title or group label if it names an award, known or not."""
-    return " ".join(label.split()) if _ANY_AWARD.match(_strip_lead_in(label)) else ""
+    return " ".join(label.split()) if _ANY_AWARD.match(_strip_words_before_award(label)) else ""
 
 
 def read_title_years(title: str) -> list[int]:
@@ -107,7 +112,7 @@ def split_awards(text: str) -> list[str]:
     first, *rest = re.split(r"(\s*[,;+&/\n]\s*| và | - )", text)
     awards = [first]
     for separator, piece in zip(rest[::2], rest[1::2], strict=True):
-        if read_award_label(piece) and read_award_label(awards[-1]):
+        if get_label_if_names_award(piece) and get_label_if_names_award(awards[-1]):
             awards.append(piece)
         else:
             awards[-1] += separator + piece
@@ -167,7 +172,7 @@ def guess_occupation(post: str) -> str:
     “Giám đốc” alone cannot tell: a director may head a department or a company.
     """
     words = _normalize_phrase(post, _POST_ABBREVIATIONS)
-    if found := _find_first({key.value: text for key, text in _OCCUPATIONS.items()}, words):
+    if found := _find_first_matching_key({key.value: text for key, text in _OCCUPATIONS.items()}, words):
         return found
     is_worker = _WORKER.match(words) and not re.match(_DIRECTOR, words)
     return Occupation.WORKER.value if is_worker else ""
@@ -192,9 +197,9 @@ _ROLES = {
 }
 
 
-def guess_role(text: str) -> str:
+def guess_user_role(text: str) -> str:
     """Guess a user's role from a name such as “Ủy viên Hội đồng”."""
-    return _find_first({role.value: pattern for role, pattern in _ROLES.items()}, _normalize_phrase(text))
+    return _find_first_matching_key({role.value: pattern for role, pattern in _ROLES.items()}, _normalize_phrase(text))
 
 
 # --- nominees ---
@@ -226,19 +231,19 @@ def split_person_cell(text: str) -> PersonCell:
 
 
 def is_person_name(text: str) -> bool:
-    """Return whether a cell holds a person's name. In capitals, any few words would look like one."""
+    """Return whether a cell holds a person's name. Capitals hide word case, so they need a known family name."""
     name = split_person_cell(text.strip()).name
-    return is_one_name(name) and (not name.isupper() or has_family_name(name))
+    return is_single_person_name(name) and (not name.isupper() or has_common_family_name(name))
 
 
-def is_doubtful_name(name: str, *, is_person: bool) -> bool:
-    """Return whether a name may be several, or carry a remark. A year or a workplace may tell namesakes apart."""
+def has_several_names_or_remark(name: str, *, is_person: bool) -> bool:
+    """Return whether a name may be several or carry a remark, other than a namesake's birth year or workplace."""
     bare = strip_namesake_suffix(name)
     suffix = name.removeprefix(bare).strip(" ()")
     if not is_person:
         return suffix[:1].islower()
     is_distinction = re.fullmatch(r"(?i)(sn|sinh|sinh năm)? ?(19|20)\d\d", suffix) or is_unit_name(suffix)
-    return not is_one_name(bare if is_distinction else name)
+    return not is_single_person_name(bare if is_distinction else name)
 
 
 _SUBJECTS = {
@@ -256,7 +261,7 @@ def guess_subject_kind(name: str) -> str:
     words = " ".join(name.casefold().split())
     if re.match(r"\S+ (văn|thị) (?!hóa|hoá|phòng|thư|nghệ|học|trấn|trường|xã)", words):
         return ""  # a person whose family name is also a noun, such as Ban or Đoàn
-    if found := _find_first({kind.value: text for kind, text in _SUBJECTS.items()}, words):
+    if found := _find_first_matching_key({kind.value: text for kind, text in _SUBJECTS.items()}, words):
         return found
     is_person = words.startswith("đoàn ") and is_person_name(name)
     return SubjectKind.COLLECTIVE.value if guess_unit_kind(name) and not is_person else ""
@@ -287,23 +292,23 @@ def read_subject_kind_label(label: str) -> str:
 # --- blocs ---
 
 
-def _normalize_bloc_phrase(text: str) -> str:
+def _normalize_keeping_school_word(text: str) -> str:
     """Fold a text, keeping “trường” (school) apart from “trưởng” (leader)."""
     return _normalize_phrase(text.casefold().replace("trường", "school"))
 
 
-def read_bloc_label(label: str) -> str:
+def read_bloc_name_from_label(label: str) -> str:
     """Return the bloc's name from a group label such as “KHỐI CÁC SỞ (05 đơn vị)”."""
-    if not re.match(r"(khoi|cum) (?!(cong nghiep|pho|truong)\b)", _normalize_bloc_phrase(label)):
+    if not re.match(r"(khoi|cum) (?!(cong nghiep|pho|truong)\b)", _normalize_keeping_school_word(label)):
         return ""
     name = re.sub(r"(?i)[ :,(–-]+(gồm |có )*\d+ (đơn vị|thành viên).*", "", " ".join(label.split()))
     return fix_all_caps(name.rstrip(":. "))
 
 
-def guess_bloc_position(text: str) -> str:
+def guess_bloc_leader_or_deputy(text: str) -> str:
     """Guess `leader` or `deputy` from a remark such as “Cụm phó năm 2026”."""
     positions = {
         "deputy": r"(don vi )?((khoi|cum) pho|pho( truong)?( khoi| cum|$)|kp$)",
         "leader": r"(don vi )?((khoi|cum) truong|truong( khoi| cum|$)|kt$)",
     }
-    return _find_first(positions, _normalize_bloc_phrase(text))
+    return _find_first_matching_key(positions, _normalize_keeping_school_word(text))

@@ -197,7 +197,7 @@ class Correction(Drafting):
         return tuple(dict.fromkeys([*self.names, *self.corrections]))
 
     def to_first_request(self, actor: Actor) -> Draft:
-        return _build_change_draft_request(actor, self)
+        return _build_correct_or_cancel_draft(actor, self)
 
 
 @dataclass(frozen=True)
@@ -218,10 +218,10 @@ class Cancellation(Drafting):
     refusals = "not_a_grant not_a_recipient already_cancelled dossier_destroyed reason_missing"
 
     def to_first_request(self, actor: Actor) -> Draft:
-        return _build_change_draft_request(actor, self)
+        return _build_correct_or_cancel_draft(actor, self)
 
 
-def _build_change_draft_request(actor: Actor, change: Correction | Cancellation) -> Draft:
+def _build_correct_or_cancel_draft(actor: Actor, change: Correction | Cancellation) -> Draft:
     names = ("kind", "title", "signer_id", "reason", "nomination_ids", "names", "ground")
     inputs = {name: getattr(change, name) for name in (*names, "corrections")}
     return Draft(actor, change.reason).with_input_hash(change.decision_id, inputs)

@@ -222,7 +222,7 @@ class AdmitPerson(OnPerson):
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         if not LOGIN_PATTERN.fullmatch(self.login):
             raise errors.LoginUnfit(login=self.login)
-        change = _add_office(case, self.office, self.begins_on, self.ends_on, act.at)
+        change = _add_appointment(case, self.office, self.begins_on, self.ends_on, act.at)
         return replace(change, facts={"login": case.login, "name": case.name, **change.facts})
 
     def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
@@ -247,7 +247,7 @@ class Appoint(OnPerson):
     refusals = "own_account office_unknown office_held period_reversed deadline_in_past"
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        return _add_office(case, self.office, self.begins_on, self.ends_on, act.at)
+        return _add_appointment(case, self.office, self.begins_on, self.ends_on, act.at)
 
     def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
         return _relieve_previous_holder(self, case)
@@ -264,11 +264,11 @@ class Relieve(OnPerson):
     refusals = "own_account office_not_held"
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        office = parse_office(self.office)
+        office = parse_role_and_scope(self.office)
         if not any(office.matches_appointment(one) for one in case.list_unexpired_appointments(act.at)):
             raise errors.OfficeNotHeld(name=case.name)
         ends, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
-        return Change(_end_offices(case, ends, office), {"office": self.office, **end_facts})
+        return Change(_end_roles_and_stand_ins(case, ends, office), {"office": self.office, **end_facts})
 
 
 class EnterAbsence(OnPerson):
@@ -377,7 +377,7 @@ class DismissPerson(OnPerson):
         if any(one.office not in held for one in self.successors):
             raise errors.OfficeNotHeld(name=case.name)
         ends, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
-        after = replace(_end_offices(case, ends), closes_at=ends if ends > act.at else None)
+        after = replace(_end_roles_and_stand_ins(case, ends), closes_at=ends if ends > act.at else None)
         return Change(after, end_facts)
 
     def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
@@ -411,8 +411,8 @@ class ReadmitPerson(OnPerson):
 REQUESTS = find_requests(globals(), OnPerson, exclude=AdmitPerson)
 
 
-def parse_office(text: str) -> Office:
-    """Parse the output of ``str(office)``; raise OfficeNotHeld for anything else."""
+def parse_role_and_scope(text: str) -> Office:
+    """Parse a text such as ``records_clerk/bac-kan``; raise OfficeNotHeld for anything else."""
     role, _, scope_id = text.partition("/")
     if role not in set(Role) or not scope_id:
         raise errors.OfficeNotHeld(name=text)
@@ -440,18 +440,20 @@ def is_absence_in_audit_log(stand_in: Substitute, entries: Iterable[Entry]) -> b
     )
 
 
-def _add_office(case: Person, office_text: str, first_day: date, last_day: date | None, at: datetime) -> Change[Person]:
+def _add_appointment(
+    case: Person, role_and_scope: str, first_day: date, last_day: date | None, at: datetime
+) -> Change[Person]:
     if last_day is not None and last_day < first_day:
         raise errors.PeriodReversed(first=first_day.isoformat(), last=last_day.isoformat())
     # Never backdate an office: that would contradict the audit log.
-    office, begins = parse_office(office_text), max(start_of_day(first_day), at)
+    office, begins = parse_role_and_scope(role_and_scope), max(start_of_day(first_day), at)
     ends = None if last_day is None else start_of_day(last_day + _DAY)
     if ends is not None:
         check_deadline_in_future(ends, begins)
     if any(office.matches_appointment(one) and _overlaps_period(one, begins, ends) for one in case.offices):
         raise errors.OfficeHeld(name=case.name)
     appointment = Appointment(office.role, office.scope_id, begins, ends)
-    facts = {"office": office_text, "begins_on": first_day.isoformat()}
+    facts = {"office": role_and_scope, "begins_on": first_day.isoformat()}
     facts |= {} if last_day is None else {"ends_on": last_day.isoformat()}
     return Change(replace(case, offices=(*case.offices, appointment)), facts)
 
@@ -469,7 +471,7 @@ def _compute_end_time_and_facts(last_day: date | None, at: datetime) -> tuple[da
     return ends, {"ends_on": last_day.isoformat()} if last_day and ends > at else {}
 
 
-def _end_offices(case: Person, at: datetime, office: Office | None = None) -> Person:
+def _end_roles_and_stand_ins(case: Person, at: datetime, office: Office | None = None) -> Person:
     """End ``office`` (or all) and its substitutes at ``at``; remove appointments that have not begun by then."""
     remaining = (
         _end_appointment_at(one, at) if office is None or office.matches_appointment(one) else one

@@ -42,8 +42,7 @@ _MAX_WORDS = 5
 _WORD = re.compile(r"[^\W\d_]+(?:['’-][^\W\d_]*)*")
 
 
-def is_one_name(text: str) -> bool:
-    """Return whether a text is written like the name of one person, and has nothing else."""
+def is_single_person_name(text: str) -> bool:
     words = text.split()
     has_two_names = sum(" " in line for line in text.splitlines()) > 1
     return (
@@ -68,6 +67,6 @@ _FAMILY_NAME = re.compile(
 )
 
 
-def has_family_name(name: str) -> bool:
+def has_common_family_name(name: str) -> bool:
     """Return whether a name begins with a common family name, or has a usual middle name."""
     return bool(_FAMILY_NAME.match(name.lower()))

@@ -15,7 +15,12 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import SubjectKind
 from suyton.papers.award_names import build_award_fields, format_award_name, format_granting_verb
 from suyton.papers.office import IssuingOffice
-from suyton.papers.phrases import Content, build_recipient_fields, build_verification_fields, list_signer_title_lines
+from suyton.papers.phrases import (
+    Content,
+    build_recipient_fields,
+    build_verification_link_fields,
+    list_signer_title_lines,
+)
 
 
 def build_certificate_pages(
@@ -43,7 +48,7 @@ def build_certificate_pages(
         ],
         "spots": {name: asdict(spot) for name, spot in office.overprint.items()},
         "stock": asdict(office.get_certificate_stock(decision.award_id)),
-        **build_verification_fields(verification_url),
+        **build_verification_link_fields(verification_url),
     }
 
 

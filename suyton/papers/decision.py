@@ -26,7 +26,7 @@ from suyton.papers.phrases import (
     Content,
     build_correction_fields,
     build_recipient_fields,
-    build_verification_fields,
+    build_verification_link_fields,
     count_recipients_by_kind,
     format_vnd_digits,
     list_signer_title_lines,
@@ -83,7 +83,9 @@ def build_decision_content(
 
     ``refers_on`` is the date of the decision that this one corrects or cancels.
     """
-    content = _build_issuer_fields(decision, office, on) | _build_award_and_recipients(decision, office, rulebook)
+    content = _build_header_and_closing_fields(decision, office, on) | _build_award_and_recipients(
+        decision, office, rulebook
+    )
     content["refers_to"] = {
         "number": decision.refers_to_number,
         "dated": format_official_date(refers_on) if refers_on else "",
@@ -93,12 +95,12 @@ def build_decision_content(
 
 def _build_verification_footer(decision: Decision, verification_url: str) -> Content:
     if not decision.print_version or decision.is_on_paper:
-        return build_verification_fields(verification_url)
+        return build_verification_link_fields(verification_url)
     url = build_print_qr_url(verification_url, decision.print_version)
-    return build_verification_fields(verification_url, url) | {"print_version": decision.print_version}
+    return build_verification_link_fields(verification_url, url) | {"print_version": decision.print_version}
 
 
-def _build_issuer_fields(decision: Decision, office: IssuingOffice, on: date) -> Content:
+def _build_header_and_closing_fields(decision: Decision, office: IssuingOffice, on: date) -> Content:
     head = office.build_letterhead(office.committee, "", symbol=decision.symbol, open=True)
     return {
         "title": decision.title,
@@ -133,7 +135,7 @@ def _build_award_and_recipients(decision: Decision, office: IssuingOffice, ruleb
             build_recipient_fields(one, describe_award_difference(one, standing)) | build_correction_fields(one)
             for one in standing
         ],
-        **({"corrects": _choose_word_name_or_details(standing)} if decision.kind is DecisionKind.CORRECT else {}),
+        **({"corrects": _describe_what_is_corrected(standing)} if decision.kind is DecisionKind.CORRECT else {}),
         "listed": len(standing) <= office.listed_up_to,
         "money": _format_prize_money(decision),
         "ground": decision.ground.value if decision.ground else "",
@@ -141,7 +143,7 @@ def _build_award_and_recipients(decision: Decision, office: IssuingOffice, ruleb
     }
 
 
-def _choose_word_name_or_details(recipients: Sequence[Recipient]) -> str:
+def _describe_what_is_corrected(recipients: Sequence[Recipient]) -> str:
     return "thông tin" if any(map(build_correction_fields, recipients)) else "tên"
 
 

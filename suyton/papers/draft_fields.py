@@ -19,10 +19,10 @@ class DraftField:
 def list_template_fields(content: Mapping[str, object], prefix: str = "") -> Iterator[DraftField]:
     """Yield the content's fields, taking those of a list from its first item."""
     for name, value in content.items():
-        yield from _list_fields_of_value(f"{prefix}{name}", value)
+        yield from _list_template_fields_of_value(f"{prefix}{name}", value)
 
 
-def _list_fields_of_value(path: str, value: object) -> Iterator[DraftField]:
+def _list_template_fields_of_value(path: str, value: object) -> Iterator[DraftField]:
     if isinstance(value, Mapping):
         yield from list_template_fields(value, f"{path}.")
     elif isinstance(value, list | tuple):

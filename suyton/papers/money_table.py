@@ -19,7 +19,7 @@ from suyton.papers.phrases import (
 
 
 def build_prize_money_table(
-    decision: Decision, office: IssuingOffice, rulebook: Rulebook, priced_on: date, on: date
+    decision: Decision, office: IssuingOffice, rulebook: Rulebook, priced_on: date, decision_date: date
 ) -> Content:
     """Build the table with the base wage fixed at signing; for older decisions, that on ``priced_on``."""
     rule = rulebook.award(decision.award_id)
@@ -33,7 +33,7 @@ def build_prize_money_table(
         "title": f"Bảng kê tiền thưởng theo {decision.title}",
         "letterhead": office.build_letterhead(office.standing, ""),
         "award": build_award_fields(rule, decision.standing),
-        "decision": build_decision_reference(decision, on),
+        "decision": build_decision_reference(decision, decision_date),
         "committee": office.committee.name,
         "wage": format_vnd_digits(wage) if wage else "",
         "recipients": [build_recipient_row(one) for one in decision.standing],

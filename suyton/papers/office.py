@@ -58,7 +58,7 @@ class IssuingBody:
 
     @property
     def filing_note(self) -> str:
-        """The note that the clerk and drafting division keep the original (Decree 30/2020/NĐ-CP Annex I, II.9)."""
+        """The “Lưu: VT” line naming who keeps a paper's original (Decree 30/2020/NĐ-CP Annex I, II.9)."""
         return ", ".join(filter(None, ("Lưu: VT", self.division)))
 
     @property
@@ -162,7 +162,7 @@ class IssuingOffice:
     def format_place_and_date(self, on: date) -> str:
         return f"{self.place}, {format_official_date(on)}"
 
-    def check_required_details(self, on: date) -> None:
+    def check_symbols_and_legal_bases(self, on: date) -> None:
         """Raise SymbolFaulty, PeriodReversed or, if no legal basis is in force, BasesMissing."""
         bodies = {"committee": self.committee, "standing": self.standing, "council": self.council}
         for name, body in bodies.items():

@@ -9,7 +9,7 @@ from suyton.transparency.tree import ProofFault
 from suyton.transparency.witnesses import LogKeys, Witness
 
 
-def load_log_keys(settings: Settings) -> LogKeys | None:
+def load_log_key_and_witnesses(settings: Settings) -> LogKeys | None:
     if settings.log_key_file is None:
         return None
     try:

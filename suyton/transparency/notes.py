@@ -105,7 +105,7 @@ class SigningKey:
     def sign_note(self, text: str, at: datetime) -> "NoteSignature":
         """Sign a note's text; a witness's signature also covers the time ``at``."""
         seconds = int(at.timestamp())
-        signature = self._ed25519_private_key.sign(_build_ed25519_message(self.kind, text, seconds))
+        signature = self._ed25519_private_key.sign(_build_note_bytes_to_sign(self.kind, text, seconds))
         time = seconds.to_bytes(8) if self.kind == WITNESS else b""
         return NoteSignature(self.name, self.public_key.id, time + signature)
 
@@ -170,21 +170,21 @@ def _verify_note_signature(text: str, signature: NoteSignature, key: Verifier) -
     try:
         if key.kind == NEWER_WITNESS:
             newer = MLDSA44PublicKey.from_public_bytes(key.key)
-            newer.verify(raw_signature, _build_mldsa_message(key.name, text, seconds))
+            newer.verify(raw_signature, _build_mldsa_cosigned_bytes(key.name, text, seconds))
         else:
             known = Ed25519PublicKey.from_public_bytes(key.key)
-            known.verify(raw_signature, _build_ed25519_message(key.kind, text, seconds))
+            known.verify(raw_signature, _build_note_bytes_to_sign(key.kind, text, seconds))
         return datetime.fromtimestamp(seconds, UTC)
     except (InvalidSignature, ValueError, OverflowError) as error:
         raise ProofFault(f"the signature of {key.name} is not good") from error
 
 
-def _build_ed25519_message(kind: int, text: str, seconds: int) -> bytes:
-    head = f"cosignature/v1\ntime {seconds}\n" if kind == WITNESS else ""
+def _build_note_bytes_to_sign(key_type: int, text: str, seconds: int) -> bytes:
+    head = f"cosignature/v1\ntime {seconds}\n" if key_type == WITNESS else ""
     return f"{head}{text}".encode()
 
 
-def _build_mldsa_message(witness: str, text: str, seconds: int) -> bytes:
+def _build_mldsa_cosigned_bytes(witness: str, text: str, seconds: int) -> bytes:
     """Build C2SP tlog-cosignature's ``cosigned_message`` for a whole tree.
 
     Raises ValueError or ProofFault if the text is not a checkpoint.

@@ -82,7 +82,7 @@ class WitnessState:
                 return WitnessResponse(200, str(checkpoint))
         return WitnessResponse(404, "nothing was seen of such a log\n")
 
-    def add_checkpoint(self, request_body: str) -> WitnessResponse:
+    def handle_cosign_request(self, request_body: str) -> WitnessResponse:
         """Handle ``add-checkpoint``: cosign a checkpoint that extends the last one seen."""
         head, _, note = request_body.partition("\n\n")
         old, *path = head.split("\n")
@@ -128,7 +128,7 @@ class WitnessState:
         if since > checkpoint.size:
             raise ProofFault(f"it has {checkpoint.size} entries, and had {since}")
         path = MerkleTree(checkpoint.size, make_tile_fetcher(log_url)).build_consistency_proof(since)
-        answer = self.add_checkpoint(f"old {since}\n{encode_hash_lines(path)}\n{checkpoint}")
+        answer = self.handle_cosign_request(f"old {since}\n{encode_hash_lines(path)}\n{checkpoint}")
         if answer.status != 200:
             raise ProofFault(answer.body.strip())
         return self._seen[checkpoint.origin]

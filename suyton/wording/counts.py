@@ -6,7 +6,7 @@ from suyton.wording.locale_formats import Language
 from suyton.wording.wording import Wording
 
 
-def format_count_finding(wording: Wording, language: Language, finding: CountFinding) -> str:
+def format_count_check_result(wording: Wording, language: Language, finding: CountFinding) -> str:
     outcome = "holds" if finding.holds else "fails"
     return wording.format_message(language, f"count.{outcome}.{finding.code}", **finding.facts)
 
@@ -18,10 +18,10 @@ def format_vote_arithmetic(wording: Wording, language: Language, ballot: Ballot,
         "threshold": ballot.rule(line.award_id).threshold,
     }
     if not line.recused:
-        return wording.format_message(language, "count.arithmetic", **_build_vote_facts(line), **facts)
+        return wording.format_message(language, "count.arithmetic", **_get_vote_totals_and_result(line), **facts)
     (candidate,) = (one for one in ballot.slate if one.nomination_id == line.nomination_id)
     facts |= {"recused": line.recused, "base": ballot.base(candidate)}
-    return wording.format_message(language, "count.arithmetic_recused", **_build_vote_facts(line), **facts)
+    return wording.format_message(language, "count.arithmetic_recused", **_get_vote_totals_and_result(line), **facts)
 
 
 def format_candidate_recount(wording: Wording, language: Language, ballot: Ballot, line: RecountedLine) -> str:
@@ -31,11 +31,11 @@ def format_candidate_recount(wording: Wording, language: Language, ballot: Ballo
         arithmetic = format_vote_arithmetic(wording, language, ballot, line.counted)
         return wording.format_message(language, "count.line", **named, arithmetic=arithmetic)
     totals = {
-        whose: wording.format_message(language, "count.figures", **_build_vote_facts(one))
+        whose: wording.format_message(language, "count.figures", **_get_vote_totals_and_result(one))
         for whose, one in (("published", line.published), ("counted", line.counted))
     }
     return wording.format_message(language, "count.line_differs", **named, **totals)
 
 
-def _build_vote_facts(line: TallyLine) -> dict[str, object]:
+def _get_vote_totals_and_result(line: TallyLine) -> dict[str, object]:
     return {"yes": line.yes, "no": line.no, "abstain": line.abstain, "needed": line.needed, "result": line.result}

@@ -175,12 +175,12 @@ def read_message_files(language: Language) -> Iterator[tuple[str, str]]:
     folder = files("suyton.wording") / language
     for file in sorted(folder.iterdir(), key=lambda entry: entry.name):
         if file.name.endswith(".toml"):
-            yield from _flatten_table("", tomllib.loads(file.read_text(encoding="utf-8")))
+            yield from _flatten_to_dotted_keys("", tomllib.loads(file.read_text(encoding="utf-8")))
 
 
-def _flatten_table(prefix: str, table: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def _flatten_to_dotted_keys(prefix: str, table: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     for key, value in table.items():
         if isinstance(value, dict):
-            yield from _flatten_table(f"{prefix}{key}.", value)
+            yield from _flatten_to_dotted_keys(f"{prefix}{key}.", value)
         else:
             yield prefix + key, str(value)

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from activities.ballots import BallotActivities, BallotCount, BoxAct
-from suyton.adapters.ballot_encryption.sealed_box import encrypt_paper
+from suyton.adapters.ballot_encryption.sealed_box import encrypt_ballot_paper
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import BallotStage, Choice, Choices
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, WrongStage
@@ -96,7 +96,7 @@ def test_a_ciphertext_that_is_not_a_paper_stops_the_count(closed, ballot_keys, m
     public = ballot_keys.make(BALLOT.id)
     monkeypatch.setattr(
         "suyton.adapters.persistence.ballot_box.read_encrypted_papers",
-        lambda *_: {"ab" * 32: encrypt_paper(public, b"no paper")},
+        lambda *_: {"ab" * 32: encrypt_ballot_paper(public, b"no paper")},
     )
     with pytest.raises(PaperUnreadable):
         closed.box.papers(BALLOT.id)

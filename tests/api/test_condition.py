@@ -41,7 +41,7 @@ def troubles(answer: httpx.Response) -> dict[str, str]:
 
 async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(tmp_path, monkeypatch):
     # Its certificates are plain ones, of no authority.
-    monkeypatch.setattr(service_health, "has_trusted_issuer", lambda *_: True)
+    monkeypatch.setattr(service_health, "has_trusted_issuer_with_crl", lambda *_: True)
     async with running_dev_server() as server:
         address = server.client.service_client.config.target_host
         settings = replace(settings_for(tmp_path), temporal_address=address)

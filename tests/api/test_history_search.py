@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from api.services.queries.history_search import parse_question
+from api.services.queries.history_search import parse_audit_search_query
 
 KNOWN = {
     "unit": [
@@ -44,7 +44,7 @@ KNOWN = {
     ],
 )
 def test_a_question_is_understood(question, meant, year):
-    found = parse_question(question, KNOWN, ("unit",))
+    found = parse_audit_search_query(question, KNOWN, ("unit",))
     assert (found.meant, found.year) == (meant, year)
 
 
@@ -75,20 +75,20 @@ TODAY = date(2026, 12, 24)  # a Thursday
     ],
 )
 def test_days_are_understood_and_no_longer_a_year(question, since, until):
-    found = parse_question(question, KNOWN, today=TODAY)
+    found = parse_audit_search_query(question, KNOWN, today=TODAY)
     assert (found.since, found.until, found.year) == (since, until, 0)
 
 
 @pytest.mark.parametrize("question", ["6 tháng cuối năm", "quý 3", "tháng 7"])
 def test_days_without_a_year_are_the_latest_that_have_begun(question):
-    assert parse_question(question, KNOWN, today=date(2027, 3, 1)).since == date(2026, 7, 1)
+    assert parse_audit_search_query(question, KNOWN, today=date(2027, 3, 1)).since == date(2026, 7, 1)
 
 
 @pytest.mark.parametrize(
     "question", ["số 03/QĐ-UBND", "Quyết định số 03/QĐ–UBND ngày 24/12/2026", "ai ký 03 / QĐ-UBND?"]
 )
 def test_a_decision_is_searched_for_by_its_number_as_printed(question):
-    assert parse_question(question, KNOWN, today=TODAY).number == "03/QĐ-UBND"
+    assert parse_audit_search_query(question, KNOWN, today=TODAY).number == "03/QĐ-UBND"
 
 
 @pytest.mark.parametrize(
@@ -104,4 +104,4 @@ def test_a_decision_is_searched_for_by_its_number_as_printed(question):
 )
 def test_no_word_is_dropped_in_silence(question, unknown):
     idle = ("ai", "đã", "cho", "trong", "năm", "ngày")
-    assert parse_question(question, KNOWN, ("unit",), idle, TODAY).unknown == unknown
+    assert parse_audit_search_query(question, KNOWN, ("unit",), idle, TODAY).unknown == unknown

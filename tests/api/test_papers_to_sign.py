@@ -73,7 +73,7 @@ async def test_reading_a_disciplinary_measure_in_a_report_is_noted(caller, servi
     database.subject_records.confirm(subject, "measure", body, "c", long_ago)
     for reader in (unit, office):
         assert (await reader.ask(f"/nominations/{case}/drafts/achievement_report")).is_success
-    assert [who for _, who in database.personal.list_record_readers(subject)] == ["so-noi-vu"]
+    assert [who for _, who in database.personal.list_discipline_record_readers(subject)] == ["so-noi-vu"]
 
 
 @pytest.mark.parametrize("kind", ["a" * 1500, "a\x7fb"])
@@ -97,5 +97,5 @@ async def test_reading_a_disciplinary_measure_by_a_verdict_is_noted(without_temp
         await (await sign_in_client(without_temporal, login)).do("/what-if", params)
     await sign_in(without_temporal, "kiem-toan")
     await open_page(without_temporal, "/what-if", params | {"judge": "yes"})
-    readers = {who for _, who in sqlite_database.personal.list_record_readers(unit_id)}
+    readers = {who for _, who in sqlite_database.personal.list_discipline_record_readers(unit_id)}
     assert readers == {"so-noi-vu", "kiem-toan"}

@@ -15,8 +15,8 @@ from api.services.papers import of_decisions, of_nominations
 from api.services.papers.of_decisions import (
     DecisionPaper,
     NoticePaper,
-    list_decision_papers,
     list_papers_for_reader,
+    list_renderable_decision_papers,
     list_result_notices,
 )
 from api.services.papers.of_nominations import NominationPaper
@@ -102,7 +102,7 @@ def alt_texts(answer: RenderedFile) -> str:
     ],
 )
 def test_only_an_issued_grant_has_papers_by_what_it_grants(decision, papers):
-    assert {one.value for one in list_decision_papers(sources_of(), decision)} == papers
+    assert {one.value for one in list_renderable_decision_papers(sources_of(), decision)} == papers
 
 
 @pytest.mark.parametrize("kind", [DecisionPaper.CERTIFICATE, DecisionPaper.MONEY_TABLE])
@@ -130,7 +130,9 @@ def test_a_draft_is_hidden_outside_the_central_bodies():
 
 
 def test_only_who_prints_them_is_offered_certificates_and_gets_them():
-    assert set(list_papers_for_reader(sources_of(), CODED, CLERK)) == set(list_decision_papers(sources_of(), CODED))
+    assert set(list_papers_for_reader(sources_of(), CODED, CLERK)) == set(
+        list_renderable_decision_papers(sources_of(), CODED)
+    )
     assert list_papers_for_reader(sources_of(), CODED, OTHER) == (DecisionPaper.MONEY_TABLE,)
     for kind in (DecisionPaper.CERTIFICATE, DecisionPaper.CERTIFICATE_OVERPRINT):
         with pytest.raises(NotAuthorised):
@@ -143,7 +145,9 @@ def issued_merit(played: Service) -> Decision:
     """The story's decision on certificates; other tests may have drafted corrections of it."""
     decisions = played.database.records.list_decisions().items
     merits = [one for one in decisions if one.award_id == MERIT]
-    return next(one for one in merits if DecisionPaper.CERTIFICATE in list_decision_papers(sources_of(), one))
+    return next(
+        one for one in merits if DecisionPaper.CERTIFICATE in list_renderable_decision_papers(sources_of(), one)
+    )
 
 
 @pytest.mark.parametrize("kind", ["certificate", "certificate_overprint"])

@@ -9,7 +9,7 @@ import httpx
 import pytest
 
 from suyton.adapters.documents.configured import build_document_store
-from suyton.adapters.documents.paperwork import build_paper_adapters
+from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.email import SmtpMailer
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import seal_holder_id
@@ -278,5 +278,5 @@ async def test_whoever_has_a_key_in_the_service_is_asked_for_its_pin(province):
 def test_the_service_has_the_keys_that_are_in_its_folder(tmp_path):
     (tmp_path / "seal_bac-kan.p12").touch()
     settings = settings_for(tmp_path, signing_keys_dir=tmp_path)
-    has_key = build_paper_adapters(settings, build_document_store(settings)).has_key
+    has_key = build_decision_pdf_adapters(settings, build_document_store(settings)).has_key
     assert (has_key(seal_holder_id("bac-kan")), has_key(CERTIFIED)) == (True, False)

@@ -9,7 +9,7 @@ import pytest
 from temporalio.testing import WorkflowEnvironment
 
 from api.app import create_app
-from suyton.adapters.documents.paperwork import build_paper_adapters
+from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
@@ -71,7 +71,7 @@ async def counter(
     keys, trust = tmp_path / "keys", tmp_path / "trust"
     _plug_in(tokens, sqlite_database, keys, trust)
     settings = replace(settings_for(tmp_path), signing_keys_dir=keys, trust_dir=trust)
-    paperwork = build_paper_adapters(settings, FolderStore(tmp_path / "documents", 5))
+    paperwork = build_decision_pdf_adapters(settings, FolderStore(tmp_path / "documents", 5))
     async with office_on(dev_server, sqlite_database, paperwork=paperwork) as office:
         decision = await submit_for_signature(office)
         app = create_app(

@@ -154,7 +154,7 @@ async def test_api_clients_find_signatures_by_their_signer(caller, service, reco
         assert await auditor.read_list("/history", chain=chain, signer_id=signer) == signed
     lines = await auditor.read_list(f"/nominations/{paper.nomination}/history")
     assert [one["caused_by"]["account_id"] for one in lines[-2:]] == ["chu-tich"] * 2
-    formatted = Terminal("en").format_signature(second["signature"])
+    formatted = Terminal("en").format_signer_and_enterer(second["signature"])
     assert formatted == f"Signed by {CHAIRMAN}; entered by {paper.clerk_name}"
 
 

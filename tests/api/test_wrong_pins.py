@@ -31,7 +31,7 @@ async def tried(signing: SigningActs, person: str, secret: str, times: int) -> C
 
     async def once() -> str:
         try:
-            await signing.check_key_usable(person, SEAL, secret, datetime.now(UTC))
+            await signing.check_signing_key_usable(person, SEAL, secret, datetime.now(UTC))
         except DomainError as refusal:
             return refusal.code
         return "opened"

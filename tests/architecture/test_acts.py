@@ -13,7 +13,7 @@ from pydantic import ValidationError
 
 from api.routes.act_endpoints import build_body_model
 from suyton.domain.nomination.requests import OnNomination
-from suyton.domain.request import Request, get_request_name, map_field_kinds, map_input_field_types
+from suyton.domain.request import Request, get_request_name, map_field_markers, map_input_field_types
 from suyton.wording import LANGUAGES, Wording
 from tests.architecture.wire_fields import MUST_BE_GIVEN, list_required_fields
 from tests.domain import cases
@@ -100,7 +100,7 @@ def check_wording(kind: Kind) -> Iterator[str]:
     if kind.notice is not None:
         keys.add(f"notice.{kind.notice[1]}")
     for field in map_input_field_types(kind).keys() - FIELDS_WITHOUT_LABEL:
-        if map_field_kinds(kind).get(field) not in {"file", "files"}:
+        if map_field_markers(kind).get(field) not in {"file", "files"}:
             own = f"field_of.{get_request_name(kind)}.{field}"
             keys.add(own if WORDING.has_message("vi", own) else f"field.{field}")
     for language in LANGUAGES:

@@ -13,7 +13,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from suyton.__main__ import run
-from suyton.adapters.ballot_encryption.count_file import CountFileFault, parse_count_text, serialize_count
+from suyton.adapters.ballot_encryption.count_file import CountFileFault, parse_count_text, serialize_published_count
 from suyton.domain.ballot.published import PublishedCount, verify_published_count
 from suyton.wording import LANGUAGES
 from tests.support.counts import fake_paper_hash, published, with_votes
@@ -29,7 +29,7 @@ def _file(folder: Path, content: bytes) -> str:
 
 
 def _verify(folder: Path, count: PublishedCount, *options: str) -> int:
-    return run(["verify", "count", _file(folder, serialize_count(count).encode()), *options])
+    return run(["verify", "count", _file(folder, serialize_published_count(count).encode()), *options])
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
@@ -63,7 +63,7 @@ def test_a_receipt_is_looked_for_when_it_is_given(tmp_path, capsys):
 
 
 def test_a_broken_file_gives_one_line_that_names_the_place(tmp_path, capsys):
-    document = json.loads(serialize_count(COUNT))
+    document = json.loads(serialize_published_count(COUNT))
     del document["papers"][4]["choices"]
     file = _file(tmp_path, json.dumps(document).encode())
     assert run(["verify", "count", file]) == 2
@@ -110,7 +110,7 @@ def _places(value: Any, *place: Any) -> Iterator[tuple[Any, ...]]:
             yield from _places(one, *place, name)
 
 
-DOCUMENT = serialize_count(COUNT)
+DOCUMENT = serialize_published_count(COUNT)
 PLACES = list(_places(json.loads(DOCUMENT)))
 ODD = st.one_of(st.none(), st.booleans(), st.integers(-3, 20), st.text(max_size=3), st.just([]), st.just({}))
 
@@ -131,7 +131,7 @@ def test_whatever_is_put_anywhere_is_examined_or_refused_and_never_breaks_it(pla
 
 
 def test_a_count_saved_by_notepad_is_told_on_a_console_of_windows(tmp_path):
-    command = suyton("verify", "count", _file(tmp_path, serialize_count(COUNT).encode("utf-8-sig")))
+    command = suyton("verify", "count", _file(tmp_path, serialize_published_count(COUNT).encode("utf-8-sig")))
     console = os.environ | {"PYTHONIOENCODING": "cp1258"}
     ended = subprocess.run([*command, "--lang", "en"], env=console, capture_output=True)
     assert (ended.returncode, ended.stdout.splitlines()[-1]) == (0, b"Everything agrees.")

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from suyton.cli import temporal_server
-from suyton.cli.temporal_server import VERSION, find_temporal_cli
+from suyton.cli.temporal_server import VERSION, find_or_download_temporal_cli
 from suyton.process import CannotStart
 
 MICROMAMBA = """#!/bin/sh
@@ -48,12 +48,12 @@ def put_program(path: Path, content: str) -> Path:
 
 def test_a_program_on_the_path_is_taken_as_it_is(tmp_path):
     there = put_program(tmp_path / "bin" / "temporal", "")
-    assert find_temporal_cli() == there
+    assert find_or_download_temporal_cli() == there
 
 
 def test_it_comes_from_conda_forge_where_micromamba_is_at_hand(tmp_path):
     put_program(tmp_path / "bin" / "micromamba", MICROMAMBA % VERSION)
-    found = find_temporal_cli()
+    found = find_or_download_temporal_cli()
     assert found == tmp_path / "venv" / "temporal"
     assert found.read_text() == "conda\n"
     assert [one.name for one in found.parent.iterdir()] == ["temporal"]
@@ -62,9 +62,9 @@ def test_it_comes_from_conda_forge_where_micromamba_is_at_hand(tmp_path):
 def test_it_comes_from_its_makers_elsewhere(tmp_path, monkeypatch):
     monkeypatch.setattr(temporal_server, "WorkflowEnvironment", Downloaded)
     put_program(tmp_path / "bin" / "micromamba", "#!/bin/sh\nexit 1\n")
-    assert find_temporal_cli().read_text() == "sdk"
+    assert find_or_download_temporal_cli().read_text() == "sdk"
 
 
 def test_where_none_can_be_had_one_sentence_says_what_to_do():
     with pytest.raises(CannotStart, match=rf"no way out.*Install the `temporal` CLI.* {VERSION} or newer"):
-        find_temporal_cli()
+        find_or_download_temporal_cli()

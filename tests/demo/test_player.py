@@ -47,8 +47,8 @@ def receipt(at: datetime = NOW) -> httpx.Response:
 def test_a_person_signs_in_once_and_revokes_the_token():
     service = Answers(lambda request: receipt())
     with service.counter() as counter:
-        counter.get_signed_in_user("so-y-te").post_act("/rounds", "key-1", {})
-        counter.get_signed_in_user("so-y-te").post_act("/rounds", "key-2", {})
+        counter.get_or_sign_in_user("so-y-te").post_act("/rounds", "key-1", {})
+        counter.get_or_sign_in_user("so-y-te").post_act("/rounds", "key-2", {})
     acts = [request for request in service.requests if request.url.path == "/api/v1/rounds"]
     assert [act.headers["idempotency-key"] for act in acts] == ["key-1", "key-2"]
     assert {act.headers["authorization"] for act in acts} == {"Bearer secret-so-y-te"}
@@ -60,7 +60,7 @@ def test_an_act_is_sent_again_under_its_key_while_the_service_is_not_ready():
     unavailable = [httpx.Response(503, headers={"retry-after": "0"}) for _ in range(2)]
     service = Answers(lambda request: unavailable.pop() if unavailable else receipt())
     with service.counter() as counter:
-        assert counter.get_signed_in_user("so-y-te").post_act("/rounds", "key", {})["chain"] == "round:r"
+        assert counter.get_or_sign_in_user("so-y-te").post_act("/rounds", "key", {})["chain"] == "round:r"
     sent = [r for r in service.requests if r.url.path == "/api/v1/rounds"]
     assert [request.headers["idempotency-key"] for request in sent] == ["key"] * 3
 
@@ -69,7 +69,7 @@ def test_a_refusal_carries_its_code_and_its_sentence():
     problem = {"code": "wrong_stage", "detail": "Not now."}
     service = Answers(lambda request: httpx.Response(409, json=problem))
     with service.counter() as counter, pytest.raises(Refused, match=r"Not now\.") as refusal:
-        counter.get_signed_in_user("so-y-te").post_act("/rounds", "key", {})
+        counter.get_or_sign_in_user("so-y-te").post_act("/rounds", "key", {})
     assert (refusal.value.status, refusal.value.code) == (409, "wrong_stage")
 
 

@@ -5,7 +5,7 @@ from collections import Counter
 import pytest
 
 from suyton.adapters.toml_reader import DataFileFault
-from suyton.demo.bloc_story import DOSSIER_PAPER_KINDS, build_ballot_choices, build_nomination_id
+from suyton.demo.bloc_story import DOSSIER_PAPER_KINDS, build_nomination_id, build_scripted_voter_choices
 from suyton.demo.council_story import build_member_choices
 from suyton.demo.second_round import CULTURE, ECONOMY, INTERNAL_AFFAIRS
 from suyton.demo.story import STORY_FILES
@@ -18,7 +18,7 @@ STORY = read_story(FILE)
 
 @pytest.mark.parametrize("script", [STORY.round, ECONOMY, INTERNAL_AFFAIRS])
 def test_the_papers_of_a_round_add_up_to_its_votes(script):
-    papers = [build_ballot_choices(script, voter) for voter in range(len(script.candidates))]
+    papers = [build_scripted_voter_choices(script, voter) for voter in range(len(script.candidates))]
     yes = Counter(nom for paper in papers for nom, choice in paper.items() if choice == "yes")
     expected = {build_nomination_id(script, c): c.votes for c in script.candidates if c.votes}
     assert dict(yes) == expected

@@ -51,7 +51,7 @@ from suyton.domain.nomination.bodies import (
     AddressedAct,
     BodyAct,
     check_may_join_sitting_or_decision,
-    is_reservation_released,
+    is_freed_from_sitting_or_draft,
     record_act_from_other_case,
     record_agency_silence,
 )
@@ -143,7 +143,7 @@ class ProvinceAtWork:
         before = self.cases[after.id].stage
         self.cases[after.id] = after
         for case_type in LISTING_STAGES:
-            if is_reservation_released(case_type, before, after):
+            if is_freed_from_sitting_or_draft(case_type, before, after):
                 self.taken.pop((case_type, after.id), None)
 
     def _call(self, after: Sitting) -> Sitting:
@@ -202,7 +202,7 @@ class ProvinceAtWork:
         called = self.sittings.get(sitting_id)
         if called is not None and called.stage is SittingStage.CONVENED:
             act = self.act(SYSTEM_ACTOR, "Không còn")
-            self._call(council.take_off_agenda(called, case_id, act).state)
+            self._call(council.take_withdrawn_item_off_agenda(called, case_id, act).state)
 
     def note_silence(self, case_id: str) -> None:
         """Let the time limit of the consulted agencies expire."""
@@ -310,7 +310,7 @@ class ProvinceAtWork:
         box = sitting_ballot.build_council_ballot(held, self.rules)
         slate = tuple(one for one in box.slate if self.cases[one.nomination_id].sitting_id == held.id)
         tally = _uniform_tally(replace(box, slate=slate), choice, len(there))
-        self._call(council.conclude_sitting(held, tally, self.act(SYSTEM_ACTOR)).state)
+        self._call(council.record_sitting_tally(held, tally, self.act(SYSTEM_ACTOR)).state)
         self.queue_signals(of_sitting.list_acts_on_count(held, tally))
 
     # --- the decision ----------------------------------------------------------------------------
@@ -319,7 +319,7 @@ class ProvinceAtWork:
         listed = self.those_at(S.AWAITING_DECISION)
         new = replace(samples.decision(), id=f"d-{len(self.decisions)}", recipients=build_recipients(listed))
         if listed:
-            kind, award = drafting.choose_decision_kind(listed), listed[0].award_id
+            kind, award = drafting.choose_grant_or_forward(listed), listed[0].award_id
             new = replace(new, kind=kind, award_id=award)
         self._take("decision", new.chain, listed)
         self.queue_signals(

@@ -12,7 +12,7 @@ from suyton.domain.nomination.appraisal import (
     Judgement,
     build_eligibility_check_input,
     build_verdict_audit_facts,
-    check_verdict_passes,
+    check_eligible_to_pass_appraisal,
     choose_refusal_outcome,
     judge_nomination_eligibility,
     list_decisive_findings,
@@ -47,7 +47,7 @@ def test_a_claim_that_the_record_proves_passes_under_either_policy():
     proven = judgement(RATED).verdict
     assert proven.answer is Answer.ELIGIBLE
     for rulebook in (RULES, STRICT):
-        check_verdict_passes(proven, rulebook, "")
+        check_eligible_to_pass_appraisal(proven, rulebook, "")
     assert build_verdict_audit_facts(proven, "Lan") == {
         "verdict": "eligible",
         "verdict_ground": "by_rating",
@@ -58,7 +58,7 @@ def test_a_claim_that_the_record_proves_passes_under_either_policy():
 
 def test_a_claim_that_fails_is_refused_with_what_fails_and_what_would_change_it():
     with pytest.raises(NotEligible) as refusal:
-        check_verdict_passes(judgement(CLOSED).verdict, RULES, "Cho qua")
+        check_eligible_to_pass_appraisal(judgement(CLOSED).verdict, RULES, "Cho qua")
     (finding,) = json.loads(refusal.value.facts["findings"])
     assert finding["code"] == "rating.not_eligible"
     assert finding["would_change"] == [f"rating:{CASE.year}"]
@@ -69,12 +69,12 @@ def test_an_undetermined_claim_passes_with_a_reason_or_not_at_all():
     """An excellent collective with an empty record used to pass without any reason."""
     open_ = judgement(EMPTY).verdict
     with pytest.raises(PassUnexplained, match=r"rating\.cannot_tell"):
-        check_verdict_passes(open_, RULES, "")
-    check_verdict_passes(open_, RULES, "Đã xem bản giấy")
+        check_eligible_to_pass_appraisal(open_, RULES, "")
+    check_eligible_to_pass_appraisal(open_, RULES, "Đã xem bản giấy")
     facts = build_verdict_audit_facts(open_, "Lan")
     assert (facts["open_questions"], facts["let_pass_by"]) == (f"rating:{CASE.year}", "Lan")
     with pytest.raises(EligibilityUnproven) as refusal:
-        check_verdict_passes(open_, STRICT, "Đã xem bản giấy")
+        check_eligible_to_pass_appraisal(open_, STRICT, "Đã xem bản giấy")
     assert "rating.cannot_tell" in refusal.value.facts["findings"]
 
 

@@ -8,7 +8,7 @@ from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.assignment import grant_signing_authority, revoke_assignment
 from suyton.domain.decision.decision import get_signer_on_date
-from suyton.domain.decision.issue import record_handwritten_signature
+from suyton.domain.decision.issue import with_paper_signer_and_capacity
 from suyton.domain.errors import DeadlineInPast, NoLiveAssignment, NotAuthorised, WrongStage
 from suyton.wording import Wording
 from tests.domain.cases import DAY, HOUR, NOW, PROVINCE, act, assignment, decision, someone
@@ -91,8 +91,8 @@ def test_who_left_office_during_the_day_may_have_signed_on_it():
 def test_an_assignment_revoked_before_it_began_does_not_cover_a_paper_of_that_day():
     coming = assignment(since=NOW + HOUR, until=None)
     vice = get_signer_on_date(someone(Role.VICE_CHAIRMAN, account_id=coming.signer_id), PROVINCE, TODAY)
-    assert record_handwritten_signature(decision(), vice, coming, TODAY).capacity == "for_the_chairman"
+    assert with_paper_signer_and_capacity(decision(), vice, coming, TODAY).capacity == "for_the_chairman"
     ended = revoke_assignment(coming, act(CHAIRMAN, "away")).state
     with pytest.raises(NoLiveAssignment) as refusal:
-        record_handwritten_signature(decision(), vice, ended, TODAY)
+        with_paper_signer_and_capacity(decision(), vice, ended, TODAY)
     assert refusal_message(refusal).startswith(f"Ngày {TODAY:%d/%m/%Y}, {vice.name} không có phân công")

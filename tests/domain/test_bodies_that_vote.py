@@ -75,10 +75,10 @@ def test_a_body_lists_only_what_the_route_gives_it(reviewed_by, sits, listed):
     route = (Station.APPRAISAL, reviewed_by, Station.DECISION)
     case = replace(nomination(NominationStage.AWAITING_COUNCIL), route=route)
     if listed:
-        decision.check_review_body([case], sits)
+        decision.check_all_routed_to_review_body([case], sits)
     else:
         with pytest.raises(NotForThisBody):
-            decision.check_review_body([case], sits)
+            decision.check_all_routed_to_review_body([case], sits)
 
 
 # --- a bloc's vote that comes to nothing -----------------------------------------------------------

@@ -12,9 +12,9 @@ from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
     check_candidature_dates,
+    fill_in_only_allowed_kinds,
     match_or_create_achievement_id,
-    resolve_candidature_route,
-    with_default_kinds,
+    validate_candidature_get_route,
 )
 from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
 
@@ -32,18 +32,18 @@ PERSON = Candidature(
 
 
 def test_a_ground_for_people_honours_a_person_and_no_collective():
-    assert resolve_candidature_route(PERSON, MERIT)
+    assert validate_candidature_get_route(PERSON, MERIT)
     collective = replace(PERSON, subject_kind=SubjectKind.COLLECTIVE)
     with pytest.raises(errors.GroundForOthers) as refusal:
-        resolve_candidature_route(collective, MERIT)
+        validate_candidature_get_route(collective, MERIT)
     assert refusal.value.facts["subjects"] == "individual"
 
 
 def test_a_ground_for_the_year_does_not_serve_a_sudden_achievement():
     with pytest.raises(errors.GroundForOthers):
-        resolve_candidature_route(replace(PERSON, kind=CommendationKind.SUDDEN), MERIT)
+        validate_candidature_get_route(replace(PERSON, kind=CommendationKind.SUDDEN), MERIT)
     with pytest.raises(errors.GroundUnknown):
-        resolve_candidature_route(replace(PERSON, ground_id="because"), MERIT)
+        validate_candidature_get_route(replace(PERSON, ground_id="because"), MERIT)
 
 
 @pytest.mark.parametrize("kind", [SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE])
@@ -51,9 +51,9 @@ def test_a_record_without_a_name_is_not_taken_for_the_units_own(kind):
     """Else the round would list the unit where a person was meant."""
     typed = Candidature("so-y-te", MERIT.id, 2024, subject_kind=kind, subject_id="nguyen-van-a")
     with pytest.raises(errors.SubjectNameless):
-        resolve_candidature_route(typed, MERIT)
+        validate_candidature_get_route(typed, MERIT)
     with pytest.raises(errors.SubjectNameless):
-        resolve_candidature_route(replace(PERSON, subject_name=""), MERIT)
+        validate_candidature_get_route(replace(PERSON, subject_name=""), MERIT)
 
 
 PART = replace(PERSON, subject_kind=SubjectKind.COLLECTIVE, subject_id="phong-a", ground_id="")
@@ -63,25 +63,25 @@ HOUSEHOLD = replace(PART, subject_kind=SubjectKind.HOUSEHOLD)
 @pytest.mark.parametrize("within", [PERSON, PART, HOUSEHOLD], ids=["person", "part", "household"])
 def test_a_bloc_ranks_its_units_and_nobody_within_them(within):
     """A person's year of merit never has to win a ballot against whole departments."""
-    assert resolve_candidature_route(within, MERIT)[0] is Station.APPRAISAL
+    assert validate_candidature_get_route(within, MERIT)[0] is Station.APPRAISAL
     with pytest.raises(errors.NoRoundNeeded):
-        resolve_candidature_route(replace(within, round_id="2024.vhxh"), MERIT)
+        validate_candidature_get_route(replace(within, round_id="2024.vhxh"), MERIT)
     unit = Candidature("so-y-te", MERIT.id, 2024, round_id="2024.vhxh")
-    assert resolve_candidature_route(unit, MERIT)[0] is Station.BLOC
+    assert validate_candidature_get_route(unit, MERIT)[0] is Station.BLOC
     with pytest.raises(errors.RoundNeeded):
-        resolve_candidature_route(replace(unit, round_id=""), MERIT)
+        validate_candidature_get_route(replace(unit, round_id=""), MERIT)
 
 
 def test_what_leads_a_bloc_is_a_unit():
     flag = PACKS.select_rulebook_for_year(2024).award("provincial_emulation_flag")
     with pytest.raises(errors.UnitsAlone):
-        resolve_candidature_route(replace(PART, award_id=flag.id), flag)
+        validate_candidature_get_route(replace(PART, award_id=flag.id), flag)
 
 
 def test_nobody_is_put_forward_for_whom_the_award_has_no_ground():
     """A household could be sent in as one abroad, and no appraisal could ever have passed it."""
     with pytest.raises(errors.SubjectNotAllowed) as refusal:
-        resolve_candidature_route(replace(HOUSEHOLD, kind=CommendationKind.EXTERNAL), MERIT)
+        validate_candidature_get_route(replace(HOUSEHOLD, kind=CommendationKind.EXTERNAL), MERIT)
     assert "household" not in refusal.value.facts["allowed"]
 
 
@@ -104,8 +104,8 @@ def test_a_sudden_achievement_has_a_name():
     """What has none could be rewarded again and again."""
     sudden = replace(PERSON, kind=CommendationKind.SUDDEN, ground_id="person_sudden")
     with pytest.raises(errors.AchievementNameless):
-        resolve_candidature_route(sudden, MERIT)
-    assert resolve_candidature_route(replace(sudden, achievement_id="cuu-nguoi"), MERIT)
+        validate_candidature_get_route(sudden, MERIT)
+    assert validate_candidature_get_route(replace(sudden, achievement_id="cuu-nguoi"), MERIT)
 
 
 @pytest.mark.parametrize("said", ["achieved_from", "achieved_to"])
@@ -129,9 +129,9 @@ def test_a_deed_of_one_day_lasts_one_day(said):
 def test_omitted_fields_are_filled_in_where_the_award_leaves_no_choice(award_id, kind, subject):
     rule = PACKS.select_rulebook_for_year(2026).award(award_id)
     minimal = Candidature("so-y-te", award_id, 2026)
-    usual = with_default_kinds(minimal, rule, {"kind", "subject_kind"})
+    usual = fill_in_only_allowed_kinds(minimal, rule, {"kind", "subject_kind"})
     assert (usual.kind, usual.subject_kind) == (kind, subject)
-    assert with_default_kinds(minimal, rule, ()) == minimal
+    assert fill_in_only_allowed_kinds(minimal, rule, ()) == minimal
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,12 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.round.requests import AdoptScores, OpenRound
-from suyton.domain.units.blocs import BlocYearStage, get_or_derive_bloc_year, list_active_members, set_bloc_year_leaders
+from suyton.domain.units.blocs import (
+    BlocYearStage,
+    get_or_derive_bloc_year,
+    list_active_members,
+    set_bloc_leaders_and_members,
+)
 from suyton.domain.units.changes import build_role_scopes
 from suyton.domain.units.organisation import (
     BlocYear,
@@ -114,16 +119,18 @@ def test_the_next_year_takes_over_the_members_and_suggests_the_deputy_as_leader(
 
 def test_leader_and_deputy_are_two_active_members_named_before_the_round():
     stage = BlocYearStage.PLANNED
-    step = set_bloc_year_leaders(make_bloc_year("c", "a"), histories(), stage, WHERE, STANDING)
+    step = set_bloc_leaders_and_members(make_bloc_year("c", "a"), histories(), stage, WHERE, STANDING)
     assert dict(step.entry.facts) == {"year": "2025", "leader": "c", "deputy": "a", "member_units": "a, b, c"}
     with pytest.raises(errors.LeadersAlike):
-        set_bloc_year_leaders(make_bloc_year("c", "c"), histories(), stage, WHERE, STANDING)
+        set_bloc_leaders_and_members(make_bloc_year("c", "c"), histories(), stage, WHERE, STANDING)
     with pytest.raises(errors.NotAMember):
-        set_bloc_year_leaders(make_bloc_year("c", "d"), histories(), stage, WHERE, STANDING)
+        set_bloc_leaders_and_members(make_bloc_year("c", "d"), histories(), stage, WHERE, STANDING)
     with pytest.raises(errors.MemberElsewhere):
-        set_bloc_year_leaders(make_bloc_year("c", "a"), histories(), stage, WHERE, STANDING, other_bloc_members=["b"])
+        set_bloc_leaders_and_members(
+            make_bloc_year("c", "a"), histories(), stage, WHERE, STANDING, other_bloc_members=["b"]
+        )
     merged = histories(ended("c", date(2023, 12, 1), "a"))
     with pytest.raises(errors.UnitMerged):
-        set_bloc_year_leaders(make_bloc_year("c", "a"), merged, stage, WHERE, STANDING)
+        set_bloc_leaders_and_members(make_bloc_year("c", "a"), merged, stage, WHERE, STANDING)
     with pytest.raises(errors.WrongStage):
-        set_bloc_year_leaders(make_bloc_year("c", "a"), histories(), BlocYearStage.BEGUN, WHERE, STANDING)
+        set_bloc_leaders_and_members(make_bloc_year("c", "a"), histories(), BlocYearStage.BEGUN, WHERE, STANDING)

@@ -126,10 +126,10 @@ def test_a_draft_is_submitted_only_to_the_chairman_or_a_vice_chairman():
 def test_the_route_says_whether_an_award_is_granted_or_submitted():
     here = awarded()
     above = replace(here, route=(Station.APPRAISAL, Station.FORWARDING))
-    assert drafting.choose_decision_kind([here]) is DecisionKind.GRANT
-    assert drafting.choose_decision_kind([above]) is DecisionKind.FORWARD
+    assert drafting.choose_grant_or_forward([here]) is DecisionKind.GRANT
+    assert drafting.choose_grant_or_forward([above]) is DecisionKind.FORWARD
     with pytest.raises(errors.MixedDestinations):
-        drafting.choose_decision_kind([here, above])
+        drafting.choose_grant_or_forward([here, above])
     kinds = DecisionKind.FORWARD, DecisionKind.CANCEL, DecisionKind.GRANT
     assert [one.abbreviation for one in kinds] == ["TTr", "QĐ", "QĐ"]
 

@@ -14,7 +14,7 @@ from suyton.domain.record.fact_acts import (
     close_record_year,
     confirm_fact,
     declare_fact,
-    list_open_tasks,
+    list_fact_review_tasks,
     strike_fact,
 )
 from suyton.domain.record.record import (
@@ -143,9 +143,9 @@ def test_a_year_is_closed_once_it_has_begun_and_only_once():
 
 
 def test_the_standing_body_is_awaited_while_something_is_declared():
-    (task,) = list_open_tasks(SUBJECT, NOW)
+    (task,) = list_fact_review_tasks(SUBJECT, NOW)
     assert (task.act, task.scope_id) == ("confirm_fact", SUBJECT.standing_body_id)
-    assert list_open_tasks(SUBJECT, None) == ()
+    assert list_fact_review_tasks(SUBJECT, None) == ()
 
 
 def test_an_initiative_says_which_case_uses_it():

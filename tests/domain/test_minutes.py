@@ -61,7 +61,7 @@ def held(present: int, opinions: list[Choice], papers: list[Choice]) -> Sitting:
         roll=case.roll,
     )
     tally = tally_ballot(box, [*votes, *(opinion.choices for opinion in written)])
-    return council.conclude_sitting(case, tally, act(SYSTEM_ACTOR)).state
+    return council.record_sitting_tally(case, tally, act(SYSTEM_ACTOR)).state
 
 
 @given(st.integers(10, 15), st.lists(CHOICES, max_size=5), st.lists(CHOICES, max_size=15))
@@ -108,7 +108,7 @@ def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason():
     lines = tuple(
         TallyLine(item.nomination_id, item.unit_name, FLAG, 9, 0, 0, 8, LineResult.TIE_OPEN) for item in case.agenda
     )
-    tied = council.conclude_sitting(case, Tally("b", 15, 9, 10, True, lines), act(SYSTEM_ACTOR)).state
+    tied = council.record_sitting_tally(case, Tally("b", 15, 9, 10, True, lines), act(SYSTEM_ACTOR)).state
     rules = rulebook(replace(rulebook().award(FLAG), council_ballot=ballot_rule(quota=1)))
     who = someone(Role.COUNCIL_MEMBER, account_id="chair-1")
     first = case.agenda[0].nomination_id

@@ -50,7 +50,8 @@ def entry(member_id: str, scan: str = "a") -> RecordOpinion:
 def unanswered_by_member(case: Sitting) -> dict[str, list[str]]:
     return {
         task.account_id: [
-            one.nomination_id for one in vote_entitlement.list_unanswered_items(case, case.seat_of(task.account_id))
+            one.nomination_id
+            for one in vote_entitlement.list_items_owed_written_opinion(case, case.seat_of(task.account_id))
         ]
         for task in list_open_tasks(case)
     }
@@ -79,7 +80,7 @@ def test_who_voted_on_every_item_and_leaves_is_not_asked():
 
 def test_who_left_before_casting_a_paper_is_asked_about_that_item():
     case = vote_on(BY_ITEM, FIRST)
-    case = vote_entitlement.record_turnout(case, Turnout(case.ballot_id, 11, 12, (Voter(M12, ""),)))
+    case = vote_entitlement.record_item_non_voters(case, Turnout(case.ballot_id, 11, 12, (Voter(M12, ""),)))
     assert M12 not in unanswered_by_member(case)
     assert unanswered_by_member(attend(case, *members(11)))[M12] == [FIRST, SECOND]
 

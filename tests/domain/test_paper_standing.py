@@ -5,7 +5,7 @@ from dataclasses import replace
 from datetime import date
 
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
-from suyton.domain.decision.issue import PaperStanding, build_verification_result
+from suyton.domain.decision.issue import PaperStanding, build_public_decision_status
 from tests.domain.cases import decision, paper
 
 ISSUED = replace(
@@ -24,7 +24,7 @@ def change(kind: DecisionKind, *names: str, stage: DecisionStage = DecisionStage
 
 
 def standing_of(issued: Decision, changes: Sequence[Decision]) -> PaperStanding:
-    standing = build_verification_result(issued, changes)
+    standing = build_public_decision_status(issued, changes)
     assert standing is not None
     return standing
 
@@ -38,8 +38,8 @@ def test_an_issued_paper_is_described_as_it_is_printed():
 
 def test_nothing_is_disclosed_about_what_is_not_issued():
     for stage in set(DecisionStage) - {DecisionStage.ISSUED}:
-        assert build_verification_result(replace(ISSUED, stage=stage), ()) is None
-    assert build_verification_result(replace(ISSUED, issued_paper=None), ()) is None
+        assert build_public_decision_status(replace(ISSUED, stage=stage), ()) is None
+    assert build_public_decision_status(replace(ISSUED, issued_paper=None), ()) is None
 
 
 def test_whom_a_later_decision_cancels_is_named_and_the_rest_stands():

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import DecisionStage, build_role_scopes
-from suyton.domain.decision.issue import check_may_print, may_print_certificates
+from suyton.domain.decision.issue import check_may_print_certificates, may_print_certificates
 from suyton.domain.errors import NotAuthorised
 from tests.papers.samples import ISSUED
 from tests.support.people import person
@@ -25,7 +25,7 @@ def test_by_office_only_who_prints_them_may_have_the_certificates(role):
     assert may_print_certificates(DECISION, actor, NOW) == (role in PRINTERS)
     elsewhere = person("someone", (role, "elsewhere"))
     with pytest.raises(NotAuthorised):
-        check_may_print(DECISION, elsewhere, NOW)
+        check_may_print_certificates(DECISION, elsewhere, NOW)
 
 
 def test_whoever_signed_may_have_them_for_as_long_as_he_holds_the_office():
@@ -33,5 +33,5 @@ def test_whoever_signed_may_have_them_for_as_long_as_he_holds_the_office():
     assert may_print_certificates(DECISION, person(DECISION.signer_id, office), NOW)
     assert not may_print_certificates(DECISION, person("another-vice-chairman", office), NOW)
     with pytest.raises(NotAuthorised) as refused:
-        check_may_print(DECISION, person(DECISION.signer_id), NOW)
+        check_may_print_certificates(DECISION, person(DECISION.signer_id), NOW)
     assert refused.value.facts["act"] == "print_certificates"

@@ -26,7 +26,7 @@ def tied_sitting() -> Sitting:
     voting = replace(VOTING, agenda=SLATE, seats=(replace(first_seat, post="chair"), *others))
     whole = {one.nomination_id: Choice.YES for one in SLATE}
     voting = done(voting, of_sitting.GiveOpinion(ABSENT, whole), COUNCIL_BOOK).state
-    return council.conclude_sitting(voting, first(rule_of(1)), act(SYSTEM_ACTOR)).state
+    return council.record_sitting_tally(voting, first(rule_of(1)), act(SYSTEM_ACTOR)).state
 
 
 def hold_at(meeting: Sitting, actor: Actor = CHAIR) -> Sitting:
@@ -66,7 +66,7 @@ def test_no_item_is_set_aside_once_those_tied_are_voted_on_again():
 def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before():
     held = hold_at(tied_sitting())
     tally = second_count(held.second, held.ballot_id, (8, 6))
-    over = council.conclude_sitting(held, tally, act(SYSTEM_ACTOR)).state
+    over = council.record_sitting_tally(held, tally, act(SYSTEM_ACTOR)).state
     assert over.stage is SittingStage.CONCLUDED
     assert over.tally
     assert results(over.tally) == ["carried", "carried", "over_quota", "below_threshold"]
@@ -81,7 +81,7 @@ def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened):
     if is_opened:
         void = council.record_missed_vote_quorum(held.state, missed, act(SYSTEM_ACTOR, "too few")).state
     else:
-        void = council.void_vote(held.state, act(SYSTEM_ACTOR, "shut")).state
+        void = council.void_undecryptable_vote(held.state, act(SYSTEM_ACTOR, "shut")).state
     assert (void.stage, void.tally, void.opinions) == (SittingStage.TIED, tied_sitting().tally, ())
     assert [task.act for task in council.list_open_tasks(void)] == ["hold_second_ballot"]
     signals = outcomes.list_acts_on_count(void, first(rule_of(1)))

@@ -117,7 +117,7 @@ def test_an_outsider_is_refused_before_the_list_of_members_is_looked_at():
 def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off():
     empty = CONVENED
     for item in CONVENED.agenda:
-        empty = council.take_off_agenda(empty, item.nomination_id, act(SYSTEM_ACTOR, "withdrawn")).state
+        empty = council.take_withdrawn_item_off_agenda(empty, item.nomination_id, act(SYSTEM_ACTOR, "withdrawn")).state
     with pytest.raises(errors.NoCandidates):
         presence(empty, members(15))
     assert done(empty, of_sitting.Cancel(SECRETARY, "nothing left")).state.is_closed
@@ -173,7 +173,7 @@ def test_the_vote_is_kept_open_longer_but_never_shortened():
 
 def test_the_count_enters_papers_and_opinions_on_the_whole_membership():
     voted = opine(VOTING, 13, EVERY_YES)
-    step = council.conclude_sitting(voted, Tally("s-1.b1", 15, 13, 12, True, ()), act(SYSTEM_ACTOR))
+    step = council.record_sitting_tally(voted, Tally("s-1.b1", 15, 13, 12, True, ()), act(SYSTEM_ACTOR))
     assert step.state.stage is SittingStage.CONCLUDED
     first, second = VOTING.agenda
     assert step.entry.facts == {

@@ -85,7 +85,7 @@ def test_each_item_has_a_ballot_of_its_own_and_one_is_open_at_a_time():
         opened(case, FIRST)
     case = opened(case, SECOND)
     assert case.ballot_id == "s-1.i2"
-    assert sitting_items.list_unopened_items(case) == ()
+    assert sitting_items.list_items_not_put_to_vote(case) == ()
 
 
 def test_an_item_put_off_in_its_vote_gives_its_ballots_number_to_no_other():

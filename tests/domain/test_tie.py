@@ -148,7 +148,7 @@ def chaired(present: Sequence[int]) -> Sitting:
     seats = tuple(Seat(f"uy-vien-{place:02}", f"Member {place}", post) for place, post in enumerate(posts, start=1))
     there = tuple(f"uy-vien-{place:02}" for place in present)
     voting = replace(sitting(SittingStage.VOTING), seats=seats, present=there)
-    return council.conclude_sitting(voting, TIED, act(SYSTEM_ACTOR)).state
+    return council.record_sitting_tally(voting, TIED, act(SYSTEM_ACTOR)).state
 
 
 @pytest.mark.parametrize(("present", "chairing"), [((1, 2, 3), (1,)), ((2, 3), (2,)), ((3,), (1,)), ((1, 3), (1,))])
@@ -173,5 +173,5 @@ def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_a
 def test_a_tally_without_an_open_tie_concludes_at_once():
     line = TallyLine("n", "A", MERIT, 3, 0, 0, 2, LineResult.CARRIED)
     tally = Tally("b", 3, 3, 2, True, (line,))
-    after = council.conclude_sitting(sitting(SittingStage.VOTING), tally, act(SYSTEM_ACTOR)).state
+    after = council.record_sitting_tally(sitting(SittingStage.VOTING), tally, act(SYSTEM_ACTOR)).state
     assert after.stage is SittingStage.CONCLUDED

@@ -11,7 +11,7 @@ from suyton.domain.documents import (
     MAX_NAME_LENGTH,
     MAX_ORIGINAL_NAME_LENGTH,
     get_file_extension,
-    make_download_name,
+    make_safe_download_name,
     make_safe_file_name,
     sanitize_file_name,
 )
@@ -101,4 +101,4 @@ def test_a_long_name_as_it_was_sent_keeps_its_extension():
     ],
 )
 def test_a_file_is_given_under_no_name_that_would_run_it(asked, name):
-    assert make_download_name(asked) == name
+    assert make_safe_download_name(asked) == name

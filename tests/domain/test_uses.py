@@ -11,9 +11,9 @@ from suyton.domain.nomination.appraisal import (
     RESERVING_STAGES,
     Reservation,
     build_already_used_error,
-    build_honour,
+    build_honour_from_nomination,
     enters_reserving_stage,
-    list_reservations,
+    list_reserved_achievements,
 )
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from tests.domain import cases
@@ -38,24 +38,24 @@ def test_a_case_takes_when_it_passes_and_not_again_on_its_way():
 
 
 def test_what_a_case_uses_is_named_once_and_in_one_order():
-    assert list_reservations(CASE) == (
+    assert list_reserved_achievements(CASE) == (
         Reservation("achievement", f"{CASE.honoured_id}/lu-2023", "lu-2023"),
         Reservation("initiative", "sk-1", "sk-1"),
         Reservation("initiative", "sk-2", "sk-2"),
     )
     turned = replace(CASE, initiatives=("sk-1", "sk-2"))
-    assert list_reservations(turned) == list_reservations(CASE)
-    assert list_reservations(cases.nomination()) == ()
+    assert list_reserved_achievements(turned) == list_reserved_achievements(CASE)
+    assert list_reserved_achievements(cases.nomination()) == ()
 
 
 def test_one_deed_of_two_subjects_is_two_achievements():
     other = replace(CASE, subject_id="nguyen-van-a", initiatives=())
-    assert list_reservations(other)[0].key != list_reservations(CASE)[0].key
+    assert list_reserved_achievements(other)[0].key != list_reserved_achievements(CASE)[0].key
 
 
 @pytest.mark.parametrize(("decision", "said"), [("", "–"), ("12/QĐ", "12/QĐ")])
 def test_a_refusal_names_the_other_case_and_its_decision(decision, said):
-    achievement, initiative, _ = list_reservations(CASE)
+    achievement, initiative, _ = list_reserved_achievements(CASE)
     first, second = (build_already_used_error(use, "n-1", decision) for use in (achievement, initiative))
     assert isinstance(first, AchievementRewarded)
     assert isinstance(second, InitiativeUsed)
@@ -65,6 +65,6 @@ def test_a_refusal_names_the_other_case_and_its_decision(decision, said):
 
 def test_an_honour_is_of_the_day_in_vietnam_that_its_decision_bears():
     late = cases.NOW.replace(hour=20)
-    assert build_honour(replace(CASE, stage_since=late)).decided_on == date(2023, 12, 28)
+    assert build_honour_from_nomination(replace(CASE, stage_since=late)).decided_on == date(2023, 12, 28)
     decided = replace(CASE, decided_at=late.replace(month=11, day=29))
-    assert build_honour(decided).decided_on == date(2023, 11, 30)
+    assert build_honour_from_nomination(decided).decided_on == date(2023, 11, 30)

@@ -10,7 +10,7 @@ from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.audit_order import OrderedEntry
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.webhooks import add_new_signing_key
+from suyton.adapters.webhooks import add_new_webhook_key_pair
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
 from suyton.domain.authority import SYSTEM_ACTOR, Appointment, Role
@@ -239,11 +239,11 @@ def _subscribed(there: Registrar) -> None:
     """Add a webhook subscription with some failed deliveries."""
     admin, subscription_store = there.actor("quan-tri"), there.database.subscriptions
     fields = ("Phần mềm văn thư", "https://vanthu.example.vn/suyton", ("decision:nomination:awarded",))
-    request = add_new_signing_key(Subscribe(admin, *fields), Secrets())
+    request = add_new_webhook_key_pair(Subscribe(admin, *fields), Secrets())
     case = request.build_subscription("s-vanthu", "bac-kan", there.now)
     subscription_store.apply_request(case, request, "subscribe", there.now, there.rulebook)
-    subscription_store.record_receiver_act(case.id, SubscriptionAct.PROVE, there.now)
-    change = add_new_signing_key(ChangeKey(admin), Secrets())
+    subscription_store.record_key_proof_or_opt_out(case.id, SubscriptionAct.PROVE, there.now)
+    change = add_new_webhook_key_pair(ChangeKey(admin), Secrets())
     subscription_store.apply_request(case, change, "change", there.now, there.rulebook)
     there.database.order.assign_and_get_last_position()
     for placed, answer in zip(there.database.order.list_entries_after(10, 3), ("503", "slow", "500"), strict=True):

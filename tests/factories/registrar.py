@@ -38,7 +38,7 @@ from suyton.domain.round.score_table import FinalScore, ScoreLine
 from suyton.domain.round.sheets import ScoredStep
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.requests import Convene, GiveOpinion, RecordPresence
-from suyton.domain.sitting.sitting import conclude_sitting
+from suyton.domain.sitting.sitting import record_sitting_tally
 from suyton.domain.sitting.state import Sitting
 from suyton.ports import Notice
 from tests.factories.blanks import blank_decision, blank_nomination, blank_round, blank_sitting, pack_of
@@ -255,7 +255,7 @@ class Registrar:
         return meeting, [self.process(one, placing, sitting_id=sitting_id) for one in items]
 
     def conclude(self, meeting: Sitting, tally: Tally) -> Sitting:
-        return self.record_and_reload(conclude_sitting(meeting, tally, self.act(SYSTEM_ACTOR)))
+        return self.record_and_reload(record_sitting_tally(meeting, tally, self.act(SYSTEM_ACTOR)))
 
     def attended(self, meeting: Sitting) -> Sitting:
         """Record all but the last two members as present."""

@@ -47,8 +47,8 @@ class Doors(Site):
         """Hang up; tokens run out by themselves."""
         self._http.close()
 
-    def get_signed_in_user(self, login: str) -> SiteUser:
-        person = super().get_signed_in_user(login)
+    def get_or_sign_in_user(self, login: str) -> SiteUser:
+        person = super().get_or_sign_in_user(login)
         self._logins[person.headers["Authorization"]] = login
         return person
 

@@ -42,7 +42,7 @@ async def test_a_decision_is_issued_once_whatever_dies_on_the_way_of_its_paper(s
         keep_dossier(FolderStore(machine.folder / "documents"))
         *nominations, draft = await office.bring_to_signer()
         path = f"/decisions/{draft}"
-        signer, clerk = service.get_signed_in_user("pho-chu-tich"), service.get_signed_in_user("van-thu")
+        signer, clerk = service.get_or_sign_in_user("pho-chu-tich"), service.get_or_sign_in_user("van-thu")
         await died_while(machine, ("signed",), signer, f"{path}/signature")
         await died_while(machine, ("numbered", "filled", "issued"), clerk, f"{path}/issue")
         for nomination in nominations:

@@ -63,7 +63,7 @@ def up_to_the_first_paper(player: StoryPlayer) -> None:
     bloc_story.adopt_checked_scores(player, ECONOMY)
     closes_at = {"closes_at": "2090-01-01T00:00:00Z"}
     player.perform_act(ECONOMY.leader_login, f"{ROUND}/ballot", "ballot", closes_at, "")
-    assert player.site.get_signed_in_user(ECONOMY.leader_login).fetch_json(f"/ballots/{BALLOT}")
+    assert player.site.get_or_sign_in_user(ECONOMY.leader_login).fetch_json(f"/ballots/{BALLOT}")
     cast(player, 0)
 
 
@@ -82,6 +82,6 @@ def restore_backup(machine: Machine, taken: Path) -> None:
 
 
 def cast(player: StoryPlayer, place: int) -> None:
-    paper = bloc_story.build_ballot_choices(ECONOMY, place)
+    paper = bloc_story.build_scripted_voter_choices(ECONOMY, place)
     voter = ECONOMY.candidates[place].unit_id
     player.perform_act(voter, f"/ballots/{BALLOT}/papers", f"paper:{voter}", {"choices": paper}, "")

@@ -32,7 +32,7 @@ async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_agai
     assert "Mọi điều đều khớp." in page
     assert not [one for one in published.sealed if one not in page]
     assert f"suyton verify count {BALLOT}.count.json" in page
-    assert count_file.hash_count_text(count_file.serialize_count(published)) in page
+    assert count_file.hash_count_text(count_file.serialize_published_count(published)) in page
 
 
 async def test_the_file_behind_the_page_is_the_one_that_can_be_counted_again(visitor):

@@ -219,7 +219,7 @@ async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, the
 def test_a_unit_is_reminded_once_and_not_before_its_time(there):
     reminded = []
     for days in (1, 60, 61):
-        there.database.exemplars.send_due_reminders(there.now + timedelta(days))
+        there.database.exemplars.remind_units_of_due_reports(there.now + timedelta(days))
         notices = there.database.records.list_notices(there.actor(AWAITED), there.now).items
         reminded.append([one.code for one in notices].count("uptake_due"))
     assert reminded == [0, 1, 1]

@@ -15,13 +15,13 @@ from api.pages.base.forms import (
     Form,
     FormError,
     FormErrors,
-    read_all_fields,
+    read_fields_collecting_errors,
     receipt_from_cookie,
     receipt_to_cookie,
     to_safe_local_path,
 )
 from api.schemas.fields import Count, Day, Moment, Points, Text
-from api.web.templating import serialize_paper_reference
+from api.web.templating import serialize_file_reference_to_json
 from suyton.domain.audit import Receipt
 from suyton.domain.documents import DocumentReference
 
@@ -78,7 +78,7 @@ def test_all_that_cannot_be_read_is_named_at_once():
         "until": lambda: typed.parse_datetime("until"),
     }
     with pytest.raises(FormErrors) as refused:
-        read_all_fields(readers)
+        read_fields_collecting_errors(readers)
     assert [error.field for error in refused.value.all_errors] == ["score", "until"]
 
 
@@ -90,16 +90,16 @@ def test_an_invalid_time_is_reported(typed):
 
 
 def test_a_form_without_the_sessions_token_is_not_from_here():
-    form(csrf="abc").check_csrf_and_texts("abc")
+    form(csrf="abc").check_csrf_and_text_limits("abc")
     for wrong in ("", "abd", "abcd"):
         with pytest.raises(FormError):
-            form(csrf=wrong).check_csrf_and_texts("abc")
+            form(csrf=wrong).check_csrf_and_text_limits("abc")
 
 
 def test_an_unprintable_character_is_refused_and_located():
     given = form(csrf="abc", reason="Chậm\0 một báo cáo\r\n\tvà hai")
     with pytest.raises(FormError) as error:
-        given.check_csrf_and_texts("abc")
+        given.check_csrf_and_text_limits("abc")
     assert error.value.code == "text_unprintable"
     assert given.get_text("reason") == "Chậm� một báo cáo\r\n\tvà hai"
     assert given.get_all_values("reason") == ("Chậm� một báo cáo\r\n\tvà hai",)
@@ -127,7 +127,7 @@ def test_files_are_read_with_the_kind_of_paper_they_are_and_empty_fields_left_ou
 
 def test_papers_saved_from_an_earlier_try_come_back_whole():
     paper = DocumentReference("ab" * 32, 12, "application/pdf", "báo cáo “1”.pdf", "other")
-    assert form(kept=serialize_paper_reference(paper)).previously_stored_files == (paper,)
+    assert form(kept=serialize_file_reference_to_json(paper)).previously_stored_files == (paper,)
 
 
 def test_a_secret_is_never_shown_again():
@@ -191,5 +191,5 @@ SENT = {
 def test_a_form_gives_nothing_that_api_clients_may_not_send(reader, typed):
     sent = form(csrf="abc", said=typed)
     with suppress(FormError):
-        sent.check_csrf_and_texts("abc")
+        sent.check_csrf_and_text_limits("abc")
         TypeAdapter(SENT[reader]).validate_python(getattr(sent, reader)("said"))

@@ -7,7 +7,7 @@ from datetime import UTC, date, datetime
 from api.pages.nominations import nomination_list
 from suyton.domain.nomination.nomination import Hold, HoldCause
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.nomination.timeliness import StageTime, measure_award_times
+from suyton.domain.nomination.timeliness import StageTime, measure_award_processing_times
 from suyton.domain.rules.terms import CommendationKind, Station
 from tests.api.callers import sign_in_client
 from tests.factories.populated import AWARDED
@@ -22,7 +22,7 @@ def test_a_stay_is_late_by_its_limit_unless_the_case_was_held(populated):
     held = replace(case, holds=(Hold("h1", HoldCause.COMPLAINT, soon, "", late),))
     ends = (case, soon), (case, soon), (case, late), (held, late), (case, soon)
     ways = [(one, [(APPRAISAL, came), (NominationStage.AWARDED, end)]) for one, end in ends]
-    timed = measure_award_times(SUDDEN, ways, lambda _: populated.rulebook)
+    timed = measure_award_processing_times(SUDDEN, ways, lambda _: populated.rulebook)
     assert (timed.days, timed.longest) == (9, 44)
     assert timed.stages == (StageTime(APPRAISAL, 5, (20,), stays=4, late=1),)
 

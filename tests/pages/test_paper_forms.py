@@ -128,7 +128,7 @@ async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(c
 async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offered_it(clerk, populated, recorded):
     meeting = replace(populated.database.records.get_sitting("s-2"), stage=SittingStage.VOTING, tally=None)
     again = _to_be_voted_on_again(meeting.agenda)
-    populated.record_and_reload(sitting.conclude_sitting(meeting, again, populated.act(SYSTEM_ACTOR)))
+    populated.record_and_reload(sitting.record_sitting_tally(meeting, again, populated.act(SYSTEM_ACTOR)))
     for login, offered in (("uy-vien-06", False), ("uy-vien-01", True)):
         page = await open_as(clerk, login, "/sittings/s-2")
         assert ("hold_second_ballot" in page.acts) is offered

@@ -233,7 +233,7 @@ def test_what_a_sitting_recommends_is_submitted_to_the_chairman(sqlite_database)
         for one, yes, result in zip(passed, (14, 2), results, strict=True)
     )
     tally = Tally(meeting.ballot_id, meeting.members, 14, 8, True, lines)
-    there.record_and_reload(sitting.conclude_sitting(meeting, tally, there.act(SYSTEM_ACTOR)))
+    there.record_and_reload(sitting.record_sitting_tally(meeting, tally, there.act(SYSTEM_ACTOR)))
     sources, everything = paper_sources(sqlite_database), Visibility(everything=True)
     for kind in SittingPaper:
         rendered = of_meetings.render_sitting_pdf(sources, "s-1", kind, everything)

@@ -9,7 +9,7 @@ from uuid import uuid4
 import activities.subscriptions
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.accounts import Account
-from suyton.adapters.webhooks import add_new_signing_key
+from suyton.adapters.webhooks import add_new_webhook_key_pair
 from suyton.domain.calendar import HANOI
 from suyton.domain.email_preferences import EmailPreferences
 from suyton.domain.subscription import EndSubscription, Subscribe
@@ -36,7 +36,7 @@ async def book_looked_through(office: Office) -> None:
 async def told_what_happens(office: Office) -> None:
     """A subscriber stays unreachable through repeated retries, until its subscription is ended."""
     now = await office.now()
-    request = add_new_signing_key(Subscribe(ADMINISTRATOR, "Văn thư", "https://127.0.0.1:1/"), Secrets())
+    request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", "https://127.0.0.1:1/"), Secrets())
     case = request.build_subscription(f"s-{uuid4().hex[:10]}", "bac-kan", now)
     subscriptions = office.database.subscriptions
     subscriptions.apply_request(case, request, "begun", now, office.rulebook)

@@ -113,7 +113,7 @@ GUARDS = {
     ),
     Invariant.NO_DEAD_END: Guard("suyton.domain.nomination.tasks._list_complaint_tasks", complaint_about_a_refusal),
     Invariant.OUTCOME_ANNOUNCED: Guard(
-        "suyton.adapters.persistence.member_notices._list_notice_recipients", sitting_is_cancelled
+        "suyton.adapters.persistence.member_notices._list_notice_codes_and_members", sitting_is_cancelled
     ),
     Invariant.VISIBILITY: Guard(
         "api.services.visibility.may_read_unit_data", outsider_reads_a_refusal, lambda *_: True

@@ -19,7 +19,7 @@ from PIL import Image
 from temporalio.client import Client
 
 from api.services.background.tasks import TurnoutRelay, send_signal
-from suyton.adapters.ballot_encryption.configured import build_ballot_keys
+from suyton.adapters.ballot_encryption.configured import build_ballot_key_store
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
@@ -181,7 +181,7 @@ async def new_world(postgres_server: str = "") -> AsyncIterator[World]:
             url = settings.database_url
             if postgres_server:
                 url = stack.enter_context(new_postgres_database(postgres_server))
-            keys = {"ballot_keys": build_ballot_keys(settings), "log_keys": LOG_KEYS}
+            keys = {"ballot_keys": build_ballot_key_store(settings), "log_keys": LOG_KEYS}
             database = stack.enter_context(Database.connect(url, hasher=QUICK_HASHER, **keys))
             database.migrate()
             province.load_province_file(database, path=PROVINCE_FILE)

@@ -47,7 +47,7 @@ class Machine:
             if database.engine.dialect.name == "postgresql":
                 grant_service_role(database.engine, service_role_url(self.database_url))
             province.load_province_file(database)
-            signing.create_and_bind_demo_keys(
+            signing.set_up_demo_signing_keys(
                 read_province_file(province.BAC_KAN),
                 database.accounts,
                 database.certificates,

@@ -240,7 +240,7 @@ class Office(BlocDriver):
             recipients=build_recipients(listed),
             signer_id=self.signer.account_id,
             signer_name=self.signer.name,
-            kind=drafting.choose_decision_kind(listed),
+            kind=drafting.choose_grant_or_forward(listed),
         )
         decision = replace(blank, **terms)
         case = DecisionCase(decision, self.rulebook, history_limit_events=self.history_limit_events)

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import httpx
 
-from suyton.cli.temporal_server import find_temporal_cli
+from suyton.cli.temporal_server import find_or_download_temporal_cli
 
 HOME = Path(__file__).parents[2]
 START_SECONDS = 90
@@ -100,7 +100,7 @@ def processes(folder: Path, environ: Mapping[str, str]) -> Iterator[Processes]:
 def temporal_server(port: int, database: Path) -> list[str]:
     """The dev server with its state on disk."""
     return [
-        str(find_temporal_cli()),
+        str(find_or_download_temporal_cli()),
         *("server", "start-dev", "--headless", "--ip", "127.0.0.1", "--port", str(port)),
         *("--db-filename", str(database), "--log-level", "error"),
         *("--sqlite-pragma", "journal_mode=WAL", "--sqlite-pragma", "synchronous=FULL"),

@@ -9,7 +9,7 @@ from standardwebhooks import Webhook, WebhookAsymmetric, WebhookVerificationErro
 from starlette.requests import Request
 from starlette.responses import Response
 
-from suyton.adapters.webhooks import list_public_keys
+from suyton.adapters.webhooks import list_webhook_public_keys
 from suyton.domain.subscription import Subscription
 
 Json = dict[str, Any]
@@ -32,7 +32,7 @@ class Receiver:
 
     def learn(self, subscription: Subscription) -> None:
         """Enter the endpoint's id and the keys that its page shows."""
-        keys = list_public_keys(subscription, subscription.stage_since)
+        keys = list_webhook_public_keys(subscription, subscription.stage_since)
         self.known = WebhookAsymmetric(subscription.id, list(keys))
 
     async def handle_request(self, request: Request) -> Response:

@@ -52,7 +52,7 @@ class WatchedBallot:
 
     def send(self, unit: str) -> httpx.Response:
         """One request with the unit's paper, always under the same key."""
-        headers = self.player.site.get_signed_in_user(unit).headers | {"Idempotency-Key": "paper"}
+        headers = self.player.site.get_or_sign_in_user(unit).headers | {"Idempotency-Key": "paper"}
         url = f"{self.machine.base_url}/api/v1/ballots/{BALLOT}/papers"
         return self.http.post(url, json={"choices": paper_of(unit)}, headers=headers)
 

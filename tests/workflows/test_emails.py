@@ -179,7 +179,7 @@ def test_nobody_is_written_to_after_their_last_day(settled):
     leaving = DismissPerson(settled.accounts.get_actor("quan-tri"), "Nghỉ hưu", then.astimezone(HANOI).date())
     settled.people.apply_request(settled.people.get_person(UNIT), leaving, "k", then, rule_packs().packs()[-1])
     assert settled.people.get_person(UNIT).closes_at < datetime.now(UTC)
-    assert settled.letters.list_preferences_by_rhythm(EmailFrequency.MORNING) == ()
+    assert settled.letters.list_preferences_by_frequency(EmailFrequency.MORNING) == ()
 
 
 def test_one_persons_bad_address_blocks_nobody_elses_email(settled, mailbox, received):

@@ -29,7 +29,7 @@ from suyton.domain.decision.requests import REQUESTS as ON_DECISIONS
 from suyton.domain.decision.requests import StrikeRecipient
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, TooManyVotes
 from suyton.domain.exemplar.exemplar import ExemplarAct, Uptake, UptakeStanding
-from suyton.domain.exemplar.lifecycle import build_automatic_step
+from suyton.domain.exemplar.lifecycle import build_system_step_on_exemplar
 from suyton.domain.nomination.bodies import AWARD_CHANGING_ACTS, ENTRY_ANNULMENT_ACTS, BodyAct
 from suyton.domain.nomination.incidents import Complaint, Consultation
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
@@ -118,7 +118,7 @@ def decision_notices() -> list[Awaitable[None]]:
     others = (some(request) for request in ON_DECISIONS if request is not StrikeRecipient)
     return [
         *(about.notify_signer(code) for code in ("decision_reminder", "decision_overdue")),
-        about.notify_clerk(),
+        about.notify_clerk_to_issue(),
         *after(about, replace(some(StrikeRecipient), nomination_id="n1"), *others),
     ]
 
@@ -160,7 +160,7 @@ def sitting_notices() -> list[Awaitable[None]]:
     return [
         *after(about, *map(some, ON_SITTINGS), before=convened, stage_to="voting"),
         *after(about, replace(some(AddItems), nomination_ids=added)),
-        about.send_reminder(),
+        about.remind_members_of_meeting(),
         about.remind_missing_voters(),
         *(about.send_count_failure(refusal) for refusal in REFUSALS),
         about.send_tie(),
@@ -188,8 +188,10 @@ def exemplar_notices():
     due = Uptake(NOW.date(), NOW.date(), 1, 2, NOW)
     model = replace(EXEMPLAR, uptakes={"a": due, "b": replace(due, standing=standing)})
     yield from build_unit_report_reminders(model, NOW)
-    step = build_automatic_step(model, ExemplarAct.FOLLOW_AWARD, Act("k", SYSTEM_ACTOR, NOW))
-    yield from build_exemplar_notices(build_automatic_step(model, ExemplarAct.LOSE_AWARD, Act("k", SYSTEM_ACTOR, NOW)))
+    step = build_system_step_on_exemplar(model, ExemplarAct.FOLLOW_AWARD, Act("k", SYSTEM_ACTOR, NOW))
+    yield from build_exemplar_notices(
+        build_system_step_on_exemplar(model, ExemplarAct.LOSE_AWARD, Act("k", SYSTEM_ACTOR, NOW))
+    )
     for sent in ({"stage_from": "to_publish"}, {"tag": "unit:uptake:begun"}, {"facts": {"unit": "b"}}):
         yield from build_exemplar_notices(replace(step, entry=replace(step.entry, **sent)))
 

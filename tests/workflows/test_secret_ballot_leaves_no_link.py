@@ -218,7 +218,7 @@ async def test_nothing_that_is_stored_of_a_secret_ballot_ties_a_choice_to_a_vote
     assert list(polling.keys.iterdir()) == []
     published = database.box.published(polling.ballot_id)
     (row,) = counted.tables["ballot_counts"]
-    assert row == b"|".join((polling.ballot_id.encode(), count_file.serialize_count(published).encode()))
+    assert row == b"|".join((polling.ballot_id.encode(), count_file.serialize_published_count(published).encode()))
     assert not verify_published_count(published).discrepancy_count
     assert {frozenset(one.choices.items()) for one in published.papers} == {
         frozenset(choices.items()) for choices in papers.values()
@@ -247,7 +247,7 @@ CHOICES: Choices = {"2023.a": Choice.YES, "2023.b": Choice.ABSTAIN, "2023.c": Ch
         b"u1 yes,abstain,no",
         hashlib.sha256(b"yes,abstain,no").hexdigest().encode(),
         base64.b64encode(b"yes,abstain,no"),
-        hashlib.md5(paper.serialize_padded_paper(PublishedPaper(CHOICES), 200)).digest(),
+        hashlib.md5(paper.serialize_padded_ballot_paper(PublishedPaper(CHOICES), 200)).digest(),
     ],
 )
 def test_the_search_finds_what_would_reveal_a_paper(planted):

@@ -20,7 +20,7 @@ from suyton.adapters.payloads.keys import PayloadKeys
 from suyton.adapters.persistence import subscriptions
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.subscriptions import Unsent
-from suyton.adapters.webhooks import HttpWebhookSender, add_new_signing_key, list_hmac_secrets
+from suyton.adapters.webhooks import HttpWebhookSender, add_new_webhook_key_pair, list_hmac_secrets
 from suyton.domain.authority import Role
 from suyton.domain.subscription import ChangeKey, OnSubscription, SendAgain, Subscribe, Subscription
 from suyton.ports import SendResult
@@ -76,7 +76,7 @@ async def subscribed(dev_server: WorkflowEnvironment, sqlite_database: Database)
     sender = HttpWebhookSender(sqlite_database, "https://thidua.example.vn", PublicSender(inside=True), CLOSING)
     worker = build_worker(client, sqlite_database, plain_paperwork(), courier=sender, task_queue=queue)
     async with served(receiver.app) as url, worker:
-        request = add_new_signing_key(Subscribe(ADMINISTRATOR, "Văn thư", url), CLOSING)
+        request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url), CLOSING)
         case = request.build_subscription(f"s-{uuid4().hex[:10]}", "bac-kan", datetime.now(UTC))
         running = await client.start_workflow(SubscriptionWorkflow.run, case.id, id=case.chain, task_queue=queue)
         province = Subscribed(sqlite_database, receiver, case, running)
@@ -127,7 +127,7 @@ async def test_a_receiver_that_lost_its_key_gets_all_once_it_has_the_new_one(sub
     receiver.learn(subscribed.now)
     await receiver.has(subscribed.happens("so-y-te"), 2)
 
-    subscribed.do(add_new_signing_key(ChangeKey(ADMINISTRATOR), CLOSING))
+    subscribed.do(add_new_webhook_key_pair(ChangeKey(ADMINISTRATOR), CLOSING))
     # For a week the key of before will do.
     await receiver.has(subscribed.happens("so-tu-phap"), 2)
 
@@ -170,7 +170,7 @@ async def test_a_receiver_gets_what_it_chose_when_it_wants_to_by_a_key_that_nobo
     rulebook, now = rule_packs().packs()[-1], datetime.now(UTC)
     async with served(receiver.app) as url:
         request = Subscribe(ADMINISTRATOR, "Văn thư", url, ("unit:nomination:proposed",))
-        request = add_new_signing_key(request, CLOSING)
+        request = add_new_webhook_key_pair(request, CLOSING)
         case = request.build_subscription("s-choosy", "bac-kan", now)
         subscription_store.apply_request(case, request, "subscribe", now, rulebook)
         receiver.learn(subscription_store.get_subscription(case.id))

@@ -69,11 +69,7 @@ Callback = Callable[[], Awaitable[None]]
 
 
 class Deadline:
-    """Waits for a deadline that may be moved meanwhile.
-
-    `due_at` and `remind_at` are called again after every move. If `remind_at` returns None, no
-    reminder is sent.
-    """
+    """Waits for a deadline that may be moved meanwhile, sending a reminder before it if one is set."""
 
     def __init__(self, due_at: DueAt, remind_at: DueAt, remind: Callback) -> None:
         self._due_at = due_at

@@ -21,10 +21,10 @@ from suyton.domain.decision import requests as on_decision
 from suyton.domain.decision.decision import Decision
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.bodies import AWARD_CHANGING_ACTS, ENTRY_ANNULMENT_ACTS, BodyAct
-from suyton.domain.nomination.nomination import Nomination, build_role_scopes, has_new_outcome
+from suyton.domain.nomination.nomination import Nomination, build_role_scopes, has_unannounced_outcome
 from suyton.domain.nomination.notices import build_notification_facts
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.nomination.requests import TakeBack, find_notified_role
+from suyton.domain.nomination.requests import TakeBack, find_role_notified_of_last_act
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.procedure import CaseT
 from suyton.domain.request import Request
@@ -77,7 +77,7 @@ class Notices(ABC, Generic[CaseT]):
             self._announced = after
 
     def _build_for_act(self, act: RecordedAct[CaseT]) -> Iterator[Notice]:
-        """Yield the notice that the request declares (`Request.notice`). Subclasses add more."""
+        """Yield the notices that an act causes: the one its request declares, and more in subclasses."""
         request = act.cause
         if isinstance(request, Request) and (declared := request.get_notice(self._case)):
             role, code = declared
@@ -159,8 +159,8 @@ class NominationNotices(Notices[Nomination]):
     async def send_outcome(self) -> None:
         """Notify the unit of the outcome, unless this run wrote the notice with its act."""
         is_old_history = not workflow.patched(patches.WRITES_LESS)
-        if is_old_history or has_new_outcome(self._announced, self._case):
-            await self._send([self._build_outcome()])
+        if is_old_history or has_unannounced_outcome(self._announced, self._case):
+            await self._send([self._build_outcome_notice_for_unit()])
 
     async def send_reminder(self) -> None:
         """Remind whoever must act that the deadline is near."""
@@ -181,21 +181,21 @@ class NominationNotices(Notices[Nomination]):
             super().remember_notices_saved(after)
 
     def _build_for_new_stage(self, before: Nomination) -> Iterator[Notice]:
-        if has_new_outcome(self._announced, self._case):
-            yield self._build_outcome()
+        if has_unannounced_outcome(self._announced, self._case):
+            yield self._build_outcome_notice_for_unit()
 
     def _build_for_act(self, act: RecordedAct[Nomination]) -> Iterator[Notice]:
         before = act.before
         match act.cause:
             case BodyAct() as body:
-                yield from self._build_for_later_decision(body)
-            case TakeBack() if before.last_act and (role := find_notified_role(before)) is not None:
+                yield from self._build_award_change_notices(body)
+            case TakeBack() if before.last_act and (role := find_role_notified_of_last_act(before)) is not None:
                 agency = [one.agency_id for one in before.consultations][-1:]
                 scope_id = build_role_scopes(before, *agency)[role]
                 yield self._build("act_taken_back", role, scope_id, {"act": before.last_act.act})
         yield from super()._build_for_act(act)
 
-    def _build_for_later_decision(self, body: BodyAct) -> Iterator[Notice]:
+    def _build_award_change_notices(self, body: BodyAct) -> Iterator[Notice]:
         """Build the unit's notice of a change to its award, keyed so that a repeated signal adds none."""
         if body.act in AWARD_CHANGING_ACTS:
             code = "award_corrected" if body.act is NominationAct.CORRECT else "award_cancelled"
@@ -207,7 +207,7 @@ class NominationNotices(Notices[Nomination]):
             facts = {"number": body.facts["number"]}
             yield self._build_for_unit("decision_entry_annulled", facts, body.key)
 
-    def _build_outcome(self) -> Notice:
+    def _build_outcome_notice_for_unit(self) -> Notice:
         return self._build_for_unit(f"nomination_{self._case.stage.value}")
 
     def _build_for_task_owners(self, code: str) -> Iterator[Notice]:
@@ -234,7 +234,7 @@ class DecisionNotices(Notices[Decision]):
     async def notify_signer(self, code: str) -> None:
         await self._send([self._build_for_signer(code)])
 
-    async def notify_clerk(self) -> None:
+    async def notify_clerk_to_issue(self) -> None:
         """Notify the records clerk that a signed decision awaits its number and the seal."""
         await self._send([self._build_for_clerk()])
 
@@ -301,14 +301,14 @@ class RoundNotices(Notices[BlocRound]):
 
     async def send_tie(self) -> None:
         """Notify the leader of a tie, which needs a casting choice or a second ballot."""
-        await self._send_unless_written([self._build_for_leader(*_describe_tie(self._case.tally))])
+        await self._send_unless_written([self._build_for_leader(*_build_tie_notice_code_and_facts(self._case.tally))])
 
     async def send_round_reported(self) -> None:
         await self._send_unless_written([self._build_for_standing_body("round_reported")])
 
     def _build_for_new_stage(self, before: BlocRound) -> Iterator[Notice]:
         if before.stage is RoundStage.BALLOTING and self._case.stage is RoundStage.TIED:
-            yield self._build_for_leader(*_describe_tie(self._case.tally))
+            yield self._build_for_leader(*_build_tie_notice_code_and_facts(self._case.tally))
         if self._case.is_closed and not before.is_closed:
             yield self._build_for_standing_body("round_reported")
 
@@ -337,30 +337,30 @@ class RoundNotices(Notices[BlocRound]):
                 version = str(self._case.table.version)
                 yield from self._build_for_units("score_table_adopted", {"version": version}, version)
             case on_round.AssignChecks():
-                yield from self._build_checks_assigned()
+                yield from self._build_for_cross_checkers()
             case on_round.CrossCheckScore() | sheets.CrossCheckSheet():
                 if patches.has_earlier_patch(patches.NOTIFIES_OF_CHANGED_SCORES):
-                    yield from self._build_score_checked(request.unit_id, request.explained)
+                    yield from self._build_if_cross_check_differs(request.unit_id, request.explained)
             case on_round.AdoptScores() | sheets.AdoptSheets():
                 if patches.has_earlier_patch(patches.NOTIFIES_OF_CHANGED_SCORES):
                     for final in request.finals:
-                        yield from self._build_score_adopted(final.unit_id, final.explained)
+                        yield from self._build_if_adopted_score_differs(final.unit_id, final.explained)
 
-    def _build_checks_assigned(self) -> Iterator[Notice]:
+    def _build_for_cross_checkers(self) -> Iterator[Notice]:
         for line in self._case.scores:
             if line.checker:
                 variant = f"{self._case.revision}:{line.unit_id}"
                 facts = {"unit": line.unit_name}
                 yield self._build("check_assigned", Role.UNIT_OFFICER, line.checker, facts, variant=variant)
 
-    def _build_score_checked(self, unit_id: str, reason: str) -> Iterator[Notice]:
+    def _build_if_cross_check_differs(self, unit_id: str, reason: str) -> Iterator[Notice]:
         line = self._case.line(unit_id)
         if line.is_checked_otherwise:
             by = self._case.line(line.cross_checked_by).unit_name
             facts = {"by": by, "before": str(line.self_score), "after": str(line.cross_score)}
             yield self._build_score_change("score_checked", unit_id, facts, reason)
 
-    def _build_score_adopted(self, unit_id: str, reason: str) -> Iterator[Notice]:
+    def _build_if_adopted_score_differs(self, unit_id: str, reason: str) -> Iterator[Notice]:
         line = self._case.line(unit_id)
         if line.is_adopted_otherwise:
             facts = {"before": str(line.latest), "after": str(line.final_score)}
@@ -395,12 +395,12 @@ class RoundNotices(Notices[BlocRound]):
         return self._build(code, Role.STANDING_OFFICER, self._case.standing_body_id, facts)
 
     @property
-    def _deadline_text(self) -> str:
+    def _ballot_or_scores_deadline_iso(self) -> str:
         return (self._case.ballot_closes_at or self._case.scores_due_at).isoformat()
 
     @property
     def _deduplication_key(self) -> str:
-        return self._deadline_text
+        return self._ballot_or_scores_deadline_iso
 
     @property
     def _common_facts(self) -> Mapping[str, str]:
@@ -410,13 +410,13 @@ class RoundNotices(Notices[BlocRound]):
             "bloc": round_.bloc_name,
             "year": str(round_.year),
             "title": f"{round_.bloc_name}, {round_.year}",
-            "until": self._deadline_text,
+            "until": self._ballot_or_scores_deadline_iso,
             "units": ", ".join(missing),
         }
 
 
 class SittingNotices(Notices[Sitting]):
-    async def send_reminder(self) -> None:
+    async def remind_members_of_meeting(self) -> None:
         await self._send(self._build_for_members("sitting_convened", variant="reminder"))
 
     async def remind_missing_voters(self) -> None:
@@ -481,7 +481,7 @@ class SittingNotices(Notices[Sitting]):
 
     def _build_for_tie(self) -> Iterator[Notice]:
         for seat in self._case.chairing:
-            code, facts = _describe_tie(self._case.tally)
+            code, facts = _build_tie_notice_code_and_facts(self._case.tally)
             yield self._build_for_member(code, seat.account_id, facts)
 
     def _build_for_members(self, code: str, facts: Mapping[str, str] = NO_FACTS, variant: str = "") -> Iterator[Notice]:
@@ -510,7 +510,6 @@ class SittingNotices(Notices[Sitting]):
         }
 
 
-def _describe_tie(tally: Tally | None) -> tuple[str, Mapping[str, str]]:
-    """Return the code and facts (the tied names) of the notice about a tie."""
+def _build_tie_notice_code_and_facts(tally: Tally | None) -> tuple[str, Mapping[str, str]]:
     names = ", ".join(line.unit_name for line in ties.list_open_ties(tally))
     return "tie_again" if ties.needs_second_ballot(tally) else "tie_open", {"names": names}

@@ -33,7 +33,7 @@ class Outbox:
             return
         self._queue += [(act, send_batch) for act in acts]
         if not self.is_sending:
-            self._sender = asyncio.create_task(self._send_queued())
+            self._sender = asyncio.create_task(self._send_queued_signals())
 
     def move_to_front(self, nomination_id: str) -> None:
         """Send this nomination's signals next, because somebody waits for them."""
@@ -52,12 +52,12 @@ class Outbox:
         while self.is_sending:
             await workflow.wait_condition(lambda: not self.is_sending)
 
-    async def _send_queued(self) -> None:
+    async def _send_queued_signals(self) -> None:
         while self._queue:
-            send, batch = self._take_batch()
+            send, batch = self._take_signal_batch()
             await send(batch)
 
-    def _take_batch(self) -> tuple[SendBatch, list[AddressedAct]]:
+    def _take_signal_batch(self) -> tuple[SendBatch, list[AddressedAct]]:
         """Take the next batch from a single act's signals, since those of two acts could overtake each other."""
         _, send = self._queue[0]
         same_act = takewhile(lambda queued: queued[1] is send, self._queue[:SIGNALS_AT_ONCE])

@@ -15,7 +15,7 @@ from typing import Any, Generic, NoReturn, Protocol, TypeVar
 from temporalio import workflow
 from temporalio.exceptions import ApplicationError
 
-from activities.failures import convert_refusals, find_refusal_in_causes
+from activities.failures import find_refusal_in_causes, refusals_as_application_errors
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.documents import DocumentReference
@@ -87,7 +87,7 @@ class RunningCase(Generic[T]):
     def validate_act(self, check: Callable[[Act], object], act: Act) -> None:
         """Run `check` in an update validator. A repeated act passes, so that it gets its receipt."""
         if act.key not in self._receipts:
-            with convert_refusals(self.state.revision):
+            with refusals_as_application_errors(self.state.revision):
                 check(act)
 
     def check_state_size(self, after: T) -> None:
@@ -143,18 +143,18 @@ class RunningCase(Generic[T]):
             yield
         except Exception:
             # Not `finally`: the garbage collector may close this coroutine in another workflow.
-            self._end_pending_act()
+            self._decrement_pending_acts()
             raise
-        self._end_pending_act()
+        self._decrement_pending_acts()
 
-    def _end_pending_act(self) -> None:
+    def _decrement_pending_acts(self) -> None:
         self.pending_acts -= 1
         if self.writes_less:
             self._workflow.publish_status()
 
     async def _write_act(self, transition: Transition[T], act: Act, before_write: Callback, cause: Cause) -> Receipt:
         while True:
-            with convert_refusals(self.state.revision):
+            with refusals_as_application_errors(self.state.revision):
                 step = transition(act)
             await before_write()
             try:
@@ -199,7 +199,7 @@ class RunningCase(Generic[T]):
             before, self._state_before_catching_up = self._state_before_catching_up, None
             await self._workflow.resend_signals_since(before)
 
-    async def run_between_acts(self, action: Callable[[], Awaitable[bool]]) -> bool:
+    async def run_holding_act_lock(self, action: Callable[[], Awaitable[bool]]) -> bool:
         async with self._act_lock:
             return await action()
 
@@ -216,7 +216,7 @@ class RunningCase(Generic[T]):
             async with self._signal_lock:
                 undelivered = await signals.signal_nominations(batch)
             if if_ended is not None:
-                for withdrawal in await signals.load_withdrawals(undelivered):
+                for withdrawal in await signals.build_withdrawals_for_closed(undelivered):
                     await if_ended(withdrawal)
 
         await self.outbox.send_or_queue(acts, send_batch)

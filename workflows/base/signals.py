@@ -115,10 +115,10 @@ async def _signal_or_reopen_one(nomination_id: str, act: BodyAct, rulebook: Rule
             workflow.logger.info("workflow.already_reopened", extra={"nomination": nomination_id})
 
 
-async def load_withdrawals(nomination_ids: tuple[str, ...]) -> tuple[NominationWithdrawn, ...]:
+async def build_withdrawals_for_closed(nomination_ids: tuple[str, ...]) -> tuple[NominationWithdrawn, ...]:
     """Return a withdrawal message for each of these nominations that is closed."""
     nominations = await load_nominations(nomination_ids)
-    return tuple(build_withdrawal(case) for case in nominations if case.is_closed)
+    return tuple(build_withdrawal_signal(case) for case in nominations if case.is_closed)
 
 
 async def load_nominations(nomination_ids: tuple[str, ...]) -> tuple[Nomination, ...]:
@@ -130,8 +130,8 @@ async def load_nominations(nomination_ids: tuple[str, ...]) -> tuple[Nomination,
     return tuple(found)
 
 
-async def request_resend(nomination_ids: Iterable[str], restarted_id: str) -> None:
-    """Signal nominations to resend their requests to a list that was restarted."""
+async def ask_nominations_to_resend(nomination_ids: Iterable[str], restarted_id: str) -> None:
+    """Signal nominations to resend their withdrawals to a round, sitting or decision that was restarted."""
     restarted = Unheard(restarted_id)
     await asyncio.gather(*(_signal_nomination(id_, "say_again", restarted) for id_ in nomination_ids))
 
@@ -147,8 +147,8 @@ async def answer_already_signed(withdrawal: NominationWithdrawn) -> None:
 # --- from a nomination to the list it is on ------------------------------------------------------
 
 
-def build_withdrawal(nomination: Nomination, key: str = "") -> NominationWithdrawn:
-    """Build the signal that a nomination has left. The default key is stable for a closed case."""
+def build_withdrawal_signal(nomination: Nomination, key: str = "") -> NominationWithdrawn:
+    """Build the signal that a nomination has left its list; its default key is stable once the case closes."""
     key = key or f"{nomination.chain}:{nomination.revision}"
     return NominationWithdrawn(nomination.id, nomination.reason or incidents.NO_LONGER_THERE, key)
 
@@ -166,13 +166,13 @@ async def signal_withdrawal(nomination: Nomination, left: NominationStage, key: 
     """Signal the withdrawal to the round or sitting of the stage `left`. For a draft, use `request_strike`."""
     list_id = find_containing_workflow_id(nomination, left)
     if list_id is not None and left is not NominationStage.IN_SIGNING:
-        await _send_signal(list_id, "nomination_withdrawn", build_withdrawal(nomination, key))
+        await _send_signal(list_id, "nomination_withdrawn", build_withdrawal_signal(nomination, key))
 
 
 async def signal_withdrawal_if_added_late(nomination: Nomination, placing: BodyAct) -> None:
     """Tell a round, sitting or decision that listed the nomination too late to leave it off."""
     if find_containing_workflow_id(nomination, nomination.stage) != placing.source:
-        withdrawal = build_withdrawal(nomination, placing.key)
+        withdrawal = build_withdrawal_signal(nomination, placing.key)
         await _send_signal(placing.source, "nomination_withdrawn", withdrawal)
 
 

@@ -65,7 +65,7 @@ from suyton.domain.person import (
     PersonAct,
     PersonStage,
     Relieve,
-    parse_office,
+    parse_role_and_scope,
     start_of_day,
 )
 from suyton.domain.request import get_request_name
@@ -102,7 +102,7 @@ STAFF_FILTERS: Mapping[str, Callable[[PersonRow], bool]] = {
 
 @router.get("")
 def show_staff_list(ctx: SignedIn) -> Response:
-    province_id = ctx.get_staffed_province_id()
+    province_id = ctx.get_employing_province_id()
     found = ctx.container.database.people.list_province_staff(province_id)
     people = sorted(found, key=lambda one: vietnamese_sort_key(one.name, is_person=True))
     rows = [_build_person_row(one, ctx.now) for one in people]
@@ -116,7 +116,7 @@ def show_staff_list(ctx: SignedIn) -> Response:
         people=[one for one in matching if matches_search_query(f"{one.person.name} {one.person.login}", q)],
         counts={name: sum(map(meant, rows)) for name, meant in STAFF_FILTERS.items()},
         q=q,
-        forms=[build_act_form(ctx, AdmitPerson, _build_office_choices(ctx))] if may_add else [],
+        forms=[build_act_form(ctx, AdmitPerson, _build_assignable_role_options(ctx))] if may_add else [],
         links={one: build_invitation_link_view(ctx, link) for one, link in links.items()},
     )
 
@@ -133,10 +133,10 @@ def _build_person_row(person: Person, at: datetime) -> PersonRow:
     return PersonRow(person, held, min(ends, default=None))
 
 
-def _build_office_choices(ctx: PageContext) -> FormOptions:
+def _build_assignable_role_options(ctx: PageContext) -> FormOptions:
     given = [
-        (str(one), ctx.format_office(one))
-        for one in ctx.name_lookup.list_assignable_roles(ctx.get_staffed_province_id())
+        (str(one), ctx.format_role_and_scope(one))
+        for one in ctx.name_lookup.list_assignable_roles(ctx.get_employing_province_id())
     ]
     return FormOptions({"office": given}, hidden=["replaces"])
 
@@ -150,13 +150,13 @@ async def create_person_account(ctx: SignedIn, form: Form) -> AnyReceipt:
 
 
 async def _confirm_holder_replacement(ctx: PageContext, form: Form, request: GivenT, account_id: str) -> GivenT:
-    """Raise `ConfirmationNeeded` until the user confirms whom the appointment replaces; then set `replaces`."""
+    """Ask the user to confirm that a new appointment replaces the role's present holder, if it has one."""
     if await run_in_threadpool(is_repeated_confirmation, ctx, form):
         return replace(request, replaces=form.get_text("replacing"))
     holder = await run_in_threadpool(_find_holder_to_replace, ctx, request, account_id)
     if holder is None:
         return request
-    role = ctx.get_label("role", parse_office(request.office).role)
+    role = ctx.get_label("role", parse_role_and_scope(request.office).role)
     message = ctx.say("page.people.replaced", role=role, day=request.begins_on)
     review = Review([(holder.name, message)], "people/replacing.html", holder.id)
     await require_review_confirmed(ctx, form, lambda: review, is_required=True)
@@ -164,8 +164,8 @@ async def _confirm_holder_replacement(ctx: PageContext, form: Form, request: Giv
 
 
 def _find_holder_to_replace(ctx: PageContext, request: AdmitPerson | Appoint, account_id: str) -> Person | None:
-    office, begins = parse_office(request.office), start_of_day(request.begins_on)
-    province_id = ctx.get_staffed_province_id()
+    office, begins = parse_role_and_scope(request.office), start_of_day(request.begins_on)
+    province_id = ctx.get_employing_province_id()
     people = (
         ctx.container.database.people.list_province_staff(province_id) if office.role in SINGLE_HOLDER_ROLES else ()
     )
@@ -180,8 +180,8 @@ def show_person(account_id: str, ctx: SignedIn) -> Response:
     given = dict.fromkeys(Office(one.role, one.scope_id) for one in held)
     waiting = _summarise_pending_tasks(ctx, person)
     offers: FormOptionsByRequest = {
-        Appoint: _build_office_choices(ctx),
-        Relieve: FormOptions({"office": [(str(one), ctx.format_office(one)) for one in given]}, lead=waiting),
+        Appoint: _build_assignable_role_options(ctx),
+        Relieve: FormOptions({"office": [(str(one), ctx.format_role_and_scope(one)) for one in given]}, lead=waiting),
         EnterAbsence: FormOptions({"substitute": _list_substitutes(ctx, person)}),
     }
     hidden_acts = set() if person.list_unexpired_substitutes(ctx.now) else {PersonAct.COME_BACK}
@@ -223,7 +223,7 @@ def _list_substitutes(ctx: PageContext, absent: Person) -> Options:
     where = {one.scope_id for one in absent.list_unexpired_appointments(ctx.now)}
     anyone = absent.id != ctx.actor.account_id
     return [
-        (one.id, ctx.format_name_with_offices(one))
+        (one.id, ctx.format_name_with_roles(one))
         for one in ctx.container.database.people.list_province_staff(absent.province_id)
         if one.may_stand_in_for(absent, ctx.now) and one.id != ctx.actor.account_id
         if anyone or where & {held.scope_id for held in one.list_unexpired_appointments(ctx.now)}
@@ -289,9 +289,11 @@ def show_own_account(ctx: SignedIn) -> Response:
             ctx.now,
             timedelta(minutes=ctx.container.settings.session_idle_minutes),
         ),
-        tokens=credentials.list_tokens(account_id),
+        tokens=credentials.list_api_tokens(account_id),
         away=person.list_unexpired_substitutes(ctx.now),
-        forms=build_fillable_act_forms(ctx, [EnterAbsence, *own], offers) if _can_delegate_office(person, ctx) else [],
+        forms=build_fillable_act_forms(ctx, [EnterAbsence, *own], offers)
+        if _has_role_allowing_stand_in(person, ctx)
+        else [],
         keys=ctx.container.database.passkeys.list_passkeys(account_id),
         wish=ctx.container.database.letters.find_preferences(account_id),
         letter=next(iter(ctx.container.database.letters.list_sent_emails(account_id)), None),
@@ -303,17 +305,17 @@ def show_own_account(ctx: SignedIn) -> Response:
 @own_router.get("/account/data.json")
 def download_own_data(ctx: SignedIn) -> Response:
     with ctx.container.exports.hold_slot():
-        written = TypeAdapter(Any).dump_json(_read_own_data(ctx), indent=2)
+        written = TypeAdapter(Any).dump_json(_collect_own_personal_data(ctx), indent=2)
     return build_file_response(written, "application/json", f"{ctx.actor.account_id}.json")
 
 
-def _read_own_data(ctx: PageContext) -> dict[str, object]:
+def _collect_own_personal_data(ctx: PageContext) -> dict[str, object]:
     database, account_id = ctx.container.database, ctx.actor.account_id
     own_acts = partial(database.records.list_audit_entries, HistoryFilter(account_id=account_id))
     return {
         "person": database.people.get_person(account_id),
         "sessions": database.credentials.list_open_sessions(account_id, read_session_secret(ctx.request), ctx.now),
-        "tokens": database.credentials.list_tokens(account_id),
+        "tokens": database.credentials.list_api_tokens(account_id),
         "passkeys": [(one.name, one.created_at, one.used_at) for one in database.passkeys.list_passkeys(account_id)],
         "letters_to": database.letters.find_preferences(account_id),
         "letters": database.letters.list_sent_emails(account_id),
@@ -323,7 +325,7 @@ def _read_own_data(ctx: PageContext) -> dict[str, object]:
     }
 
 
-def _can_delegate_office(person: Person, ctx: PageContext) -> bool:
+def _has_role_allowing_stand_in(person: Person, ctx: PageContext) -> bool:
     return any(
         one.role in STAND_IN_ROLES and not one.in_place_of for one in person.list_unexpired_appointments(ctx.now)
     )
@@ -339,7 +341,7 @@ async def submit_own_absence_act(name: str, ctx: SignedIn) -> Response:
 @form_route(show_own_account, "/account?changed=yes")
 async def change_own_password(ctx: SignedIn, form: Form) -> None:
     """Change the user's password, end their other sessions and revoke their API tokens."""
-    present, new_password = read_form_password(form, "secret"), _read_new_password(form)
+    present, new_password = read_form_password(form, "secret"), _read_twice_typed_password(form)
     account = await run_in_threadpool(ctx.container.database.accounts.get_account, ctx.actor.account_id)
     try:
         await change_password(ctx.request, account, present, new_password, ctx.now)
@@ -384,7 +386,7 @@ async def accept_invitation(code: str, ctx: AnyContext) -> Response:
     try:
         if is_cross_site_form(ctx):
             raise FormError("not_from_here")
-        password, credentials = _read_new_password(form), ctx.container.database.credentials
+        password, credentials = _read_twice_typed_password(form), ctx.container.database.credentials
         account = await run_in_threadpool(credentials.set_password_by_link, code, password, ctx.now)
     except FormError as exc:
         wrong = FieldError(ctx.format_form_error(exc), exc.field)
@@ -396,7 +398,7 @@ async def accept_invitation(code: str, ctx: AnyContext) -> Response:
     return await run_in_threadpool(show_invitation_form, code, ctx)
 
 
-def _read_new_password(form: Form) -> str:
+def _read_twice_typed_password(form: Form) -> str:
     password = read_form_password(form, "password")
     if form.fields.get("again") != password:
         raise FormError("password_differs", "again")

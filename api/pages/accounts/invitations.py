@@ -80,7 +80,7 @@ def _list_pending_invitations(ctx: PageContext) -> list[Invitation]:
         Invitation(
             one,
             build_invitation_link_view(ctx, links[id_]),
-            next(map(ctx.format_office, one.list_unexpired_appointments(ctx.now)), ""),
+            next(map(ctx.format_role_and_scope, one.list_unexpired_appointments(ctx.now)), ""),
         )
         for id_, one in people.items()
         if id_ in links

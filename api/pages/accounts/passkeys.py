@@ -38,21 +38,21 @@ def show_passkey_confirmation(ctx: SignedIn) -> Response:
     """Ask for the user's passkey, or redirect a user who has none to register one."""
     if not ctx.container.database.passkeys.has_passkey(ctx.actor.account_id):
         return RedirectResponse(f"/account/keys/new?next={quote(_read_next_path(ctx))}", 303)
-    return _render_confirmation_prompt(ctx)
+    return _render_passkey_confirmation(ctx)
 
 
 def _read_next_path(ctx: PageContext) -> str:
     return to_safe_local_path(ctx.get_form_or_query_value("next"))
 
 
-def _render_confirmation_prompt(ctx: PageContext) -> Response:
+def _render_passkey_confirmation(ctx: PageContext) -> Response:
     return render_passkey_prompt(
         ctx, read_session_secret(ctx.request), _get_own_account(ctx), _read_next_path(ctx), to="/prove"
     )
 
 
 @router.post("/prove")
-@form_route(_render_confirmation_prompt, str)
+@form_route(_render_passkey_confirmation, str)
 def confirm_with_passkey(ctx: SignedIn, form: Form) -> str:
     secret, credential = read_session_secret(ctx.request), form.get_text("credential")
     try:
@@ -64,7 +64,7 @@ def confirm_with_passkey(ctx: SignedIn, form: Form) -> str:
 
 @router.get("/account/keys/new")
 def show_passkey_registration(ctx: PasskeyEditContext) -> Response:
-    options = passkeys.build_registration_options(
+    options = passkeys.start_passkey_registration(
         ctx.container, read_session_secret(ctx.request), _get_own_account(ctx)
     )
     next_url = ctx.get_form_or_query_value("next")

@@ -164,7 +164,7 @@ def render_passkey_prompt(
     unsent: InterruptedForm | None = None,
     to: str = "/sign-in/key",
 ) -> Response:
-    options = passkeys.build_authentication_options(ctx.container, session_secret, account)
+    options = passkeys.start_passkey_authentication(ctx.container, session_secret, account)
     return ctx.render_page(
         "people/key.html",
         asked=options,
@@ -199,7 +199,7 @@ async def sign_out(ctx: AnyContext) -> Response:
     form = await read_posted_form(ctx.request)
     response = RedirectResponse("/sign-in", 303)
     try:
-        form.check_csrf_and_texts(ctx.csrf)
+        form.check_csrf_and_text_limits(ctx.csrf)
     except FormError:
         return response
     await run_in_threadpool(end_browser_session, ctx.request, response)

@@ -81,7 +81,7 @@ async def finish_sso_sign_in(provider_id: str, ctx: AnyContext) -> Response:
     account = await run_in_threadpool(_find_or_link_account, ctx, provider, attempt, claims)
     if account is None:
         return await _render_sign_in_error(ctx, "fault.provider_unknown", provider)
-    await _sync_offices_from_claims(ctx, provider, account, claims)
+    await _sync_roles_from_sso_claims(ctx, provider, account, claims)
     response = await run_in_threadpool(complete_sign_in, ctx, account, attempt.next)
     response.delete_cookie(name, secure=ctx.container.settings.cookie_secure)
     return response
@@ -110,10 +110,10 @@ def _find_or_link_account(
     return credentials.link_external_identity(named, provider.id, subject) if named else None
 
 
-async def _sync_offices_from_claims(
+async def _sync_roles_from_sso_claims(
     ctx: PageContext, provider: OpenIdProvider, account: Account, claims: Mapping[str, Any]
 ) -> None:
-    """Grant and end offices to match the claims, except those the provider does not manage or withheld."""
+    """Grant and end roles to match the OpenID claims, except those the provider does not manage or withheld."""
     person = await run_in_threadpool(ctx.container.database.people.get_person, account.id)
     held = {f"{one.role}/{one.scope_id}" for one in person.list_unexpired_appointments(ctx.now) if not one.in_place_of}
     claimed = {one.office for one in provider.offices if one.is_granted_by_claims(claims)}

@@ -26,7 +26,7 @@ def list_certificates(ctx: SignedIn) -> Response:
     if not province_id:
         raise HTTPException(404)
     bound = ctx.container.database.certificates.all_bound(province_id)
-    holders, condition = list_certificate_holders(ctx, province_id), ctx.container.health
+    holders, condition = list_signers_and_seal_holder(ctx, province_id), ctx.container.health
     is_fetching = ctx.container.papers.office_of.get_document_settings(province_id).fetches_revocations
     return ctx.render_page(
         "province/certificates.html",
@@ -51,7 +51,7 @@ def list_certificates(ctx: SignedIn) -> Response:
     )
 
 
-def list_certificate_holders(ctx: PageContext, province_id: str) -> dict[str, str]:
+def list_signers_and_seal_holder(ctx: PageContext, province_id: str) -> dict[str, str]:
     signers = ctx.container.database.accounts.list_role_holders(
         {Role.CHAIRMAN, Role.VICE_CHAIRMAN}, province_id, ctx.now
     )

@@ -60,7 +60,7 @@ from suyton.domain.units.province_settings import (
     OnCentre,
     ShareRegister,
     UseTemplate,
-    format_office_field,
+    format_letterhead_setting,
 )
 from suyton.papers.draft_samples import KINDS_WITH_SAMPLES
 from suyton.papers.office import LegalBasis
@@ -202,20 +202,20 @@ def download_archive_package(province_id: str, year: Year, ctx: SignedIn) -> Res
 
 
 @router.get("/{province_id}/papers/{kind}")
-def show_sample_paper(province_id: str, kind: DocumentKind, ctx: SignedIn, page: int = 0) -> Response:
+def show_sample_paper_pdf(province_id: str, kind: DocumentKind, ctx: SignedIn, page: int = 0) -> Response:
     check_province_staff(ctx, province_id)
     paper = render_sample_pdf(ctx.container.papers, province_id, kind, ctx.now)
     return build_paper_or_page_response(paper, page)
 
 
 @router.get("/{province_id}/drafts/{draft}")
-def download_sample_draft(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
+def download_sample_word_document(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
     return build_paper_or_page_response(render_sample_docx(ctx.container.papers, province_id, draft, ctx.now))
 
 
 @router.get("/{province_id}/drafts/{draft}/template")
-def download_province_template(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
+def download_province_word_template(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
     return build_paper_or_page_response(get_word_template(ctx.container.papers, draft, province_id))
 
@@ -275,7 +275,7 @@ def _review_letterhead_changes(ctx: PageContext, province_id: str, request: Ente
     before = _get_current_letterhead(ctx, province_id)
     changed = proposed.find_changed_fields(before)
     rows = [
-        (ctx.get_field_label(get_request_name(EnterOffice), name), format_office_field(one))
+        (ctx.get_field_label(get_request_name(EnterOffice), name), format_letterhead_setting(one))
         for name, one in changed.items()
     ] or [(ctx.say("page.office.changes"), ctx.say("page.office.no_changes"))]
     return Review(rows, details=before)

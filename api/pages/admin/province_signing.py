@@ -6,7 +6,7 @@ from urllib.parse import quote
 from fastapi import HTTPException
 from starlette.responses import Response
 
-from api.pages.admin.certificates import list_certificate_holders
+from api.pages.admin.certificates import list_signers_and_seal_holder
 from api.pages.admin.provinces import check_province_staff, list_allowed_province_acts, render_province_tab
 from api.pages.base.act_forms import (
     FileField,
@@ -48,7 +48,7 @@ def list_certificate_authorities(province_id: str, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
     acts = list_allowed_province_acts(ctx, province_id)
     own = ctx.container.papers.office_of.get_document_settings(province_id)
-    holders = list_certificate_holders(ctx, province_id)
+    holders = list_signers_and_seal_holder(ctx, province_id)
     pictured = {signature_picture_path(one): name for one, name in holders.items()}
     named = [
         (place, ctx.say("page.authorities.picture_of", name=pictured[place]))
@@ -79,7 +79,7 @@ def list_certificate_authorities(province_id: str, ctx: SignedIn) -> Response:
 
 @router.post("/{province_id}/authorities/acts/{name}")
 @allow_uploads_for([EnterAuthority, UsePicture])
-async def submit_authorities_tab_act(province_id: str, name: str, ctx: SignedIn) -> Response:
+async def submit_ca_or_signature_image_act(province_id: str, name: str, ctx: SignedIn) -> Response:
     here = f"/provinces/{quote(province_id)}/authorities"
     again = partial(list_certificate_authorities, province_id, ctx)
     if name != get_request_name(EnterAuthority):
@@ -88,7 +88,7 @@ async def submit_authorities_tab_act(province_id: str, name: str, ctx: SignedIn)
 
     async def add_trusted_authority(form: Form) -> AnyReceipt:
         sent = form.require_uploaded_file("file")
-        enter, content = ctx.container.acts.certificates.add_authority, await sent.read()
+        enter, content = ctx.container.acts.certificates.add_trusted_authority_or_crl, await sent.read()
         return await enter(ctx.actor, form.idempotency_key, content, sent.filename or "")
 
     return await handle_submitted_form(ctx, add_trusted_authority, redirect_to=here, render_form=again)

@@ -10,7 +10,7 @@ from urllib.parse import quote
 
 from starlette.responses import Response
 
-from api.pages.admin.certificates import list_certificate_holders
+from api.pages.admin.certificates import list_signers_and_seal_holder
 from api.pages.base.act_forms import (
     FormOptions,
     build_act_form,
@@ -83,7 +83,7 @@ class SetupChecklistItem:
 
 
 def render_setup_checklist(ctx: PageContext) -> Response:
-    province_id = ctx.get_staffed_province_id()
+    province_id = ctx.get_employing_province_id()
     province = ctx.name_lookup.provinces_by_id[province_id]
     items = list(_list_setup_items(ctx, province, ctx.container.database.people.list_province_staff(province_id)))
     done = sum(one.is_done for one in items)
@@ -108,7 +108,7 @@ def _list_setup_items(ctx: PageContext, province: Province, people: Iterable[Per
     yield SetupChecklistItem("blocs", bool(blocs) and not idle, text, "/blocs")
 
     yield _build_staffing_setup_item(ctx, province, units, people)
-    yield _build_chair_setup_item(ctx, province)
+    yield _build_council_chair_setup_item(ctx, province)
     if assigned := _build_delegation_setup_item(ctx, province):
         yield assigned
     if blocs:
@@ -129,7 +129,7 @@ def _list_signing_setup_items(ctx: PageContext, province: Province) -> Iterator[
     if policy.mode is SigningMode.PAPER:
         return
 
-    yield _build_authorities_setup_item(ctx, province)
+    yield _build_trusted_ca_setup_item(ctx, province)
 
     bound = ctx.container.database.certificates.all_bound(province.id)
     live = [one.certificate for one in bound if one.is_bound_at(ctx.now)]
@@ -137,7 +137,7 @@ def _list_signing_setup_items(ctx: PageContext, province: Province) -> Iterator[
     text = say("page.set_up.signatures", count=len(live))
     if untrusted_count:
         text += " " + say("page.set_up.untrusted", count=untrusted_count)
-    holders = list_certificate_holders(ctx, province.id)
+    holders = list_signers_and_seal_holder(ctx, province.id)
     untried = [
         holders[one.holder]
         for one in bound
@@ -156,9 +156,9 @@ def _has_certificate_been_used(ctx: PageContext, bound: BoundCertificate) -> boo
     return bound.tried_at is not None or bool(ctx.container.records.list_audit_entries(signed, "", 1).items)
 
 
-def _build_authorities_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
+def _build_trusted_ca_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
     trusted = ctx.container.health.list_trusted_authorities()
-    lapsing = ", ".join(dict.fromkeys(one.name for one in trusted if one.has_missing_or_expiring_data(ctx.now)))
+    lapsing = ", ".join(dict.fromkeys(one.name for one in trusted if one.needs_issuer_or_fresh_crl(ctx.now)))
     text = ctx.say("page.set_up.authorities", count=len(trusted))
     if lapsing:
         text = ctx.say("page.set_up.lapsing", names=lapsing)
@@ -204,7 +204,7 @@ def _list_paper_setup_items(ctx: PageContext, province: Province) -> Iterator[Se
 
 
 def _build_rounds_setup_item(ctx: PageContext, bloc_ids: set[str], people: Iterable[Person]) -> SetupChecklistItem:
-    """Build the checklist item for rounds, with the page and invitation link of whoever must open the next."""
+    """Build the setup checklist's item on whether the blocs have opened their rounds, and who must do so next."""
     led = {
         (one.year, one.bloc_id): one.leader_unit_id
         for one in ctx.container.database.units.list_bloc_years()
@@ -246,7 +246,7 @@ def _build_staffing_setup_item(
     return SetupChecklistItem("people", all(held.values()) and not unstaffed, text, "/people", listed)
 
 
-def _build_chair_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
+def _build_council_chair_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
     seats = ctx.container.database.accounts.get_council(province.council_id, ctx.now).seats
     chair = next((one.name for one in seats if one.post == "chair"), "")
     text = chair or ctx.say("page.set_up.no_chair")
@@ -283,7 +283,7 @@ def _format_short_name_list(ctx: PageContext, names: list[str]) -> str:
 
 
 @router.get("/{province_id}")
-def show_province(province_id: str, ctx: SignedIn) -> Response:
+def show_province_council_tab(province_id: str, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
     province = ctx.name_lookup.provinces_by_id[province_id]
     council = ctx.container.database.accounts.get_council(province.council_id, ctx.now)
@@ -352,5 +352,5 @@ def render_province_tab(ctx: PageContext, province_id: str, tab: str, **facts: A
 
 @router.post("/{province_id}/acts/{name}")
 async def submit_province_act(province_id: str, name: str, ctx: SignedIn) -> Response:
-    again = partial(show_province, province_id, ctx)
+    again = partial(show_province_council_tab, province_id, ctx)
     return await submit_act_form(ctx, f"province:{province_id}", ACTS, name, again)

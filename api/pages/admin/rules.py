@@ -22,8 +22,8 @@ from suyton.adapters.rules.own import (
     SettableRule,
     Shape,
     build_rule_path,
-    describe_hypothetical_rule,
     describe_own_rule,
+    describe_rule_without_citation,
     format_as_form_values,
     get_settable_rule,
     list_awards_for_rule,
@@ -61,14 +61,14 @@ def list_rule_packs(ctx: SignedIn) -> Response:
         left_out={
             one: ctx.format_domain_error(why) for one, why in ctx.rules_in_force.list_rejected_rules(ctx.today).items()
         },
-        by_file=[one for one in _get_current_edition(ctx).provisions if one.origin is Origin.FILE],
+        by_file=[one for one in _get_current_rule_pack_edition(ctx).provisions if one.origin is Origin.FILE],
         days=own.days,
         changes=[one.entry for one in entries if one.entry.facts.get("edition")][-RECENT_CHANGES_SHOWN:],
         day_form=build_act_form(ctx, SetDay, FormOptions(is_grave=True)) if _may_set_rules(ctx) else None,
     )
 
 
-def _get_current_edition(ctx: PageContext) -> Edition:
+def _get_current_rule_pack_edition(ctx: PageContext) -> Edition:
     return find_edition_in_force(ctx.rules_in_force.list_editions(), ctx.today)
 
 
@@ -110,8 +110,8 @@ def show_pack_diff(ctx: SignedIn, a: str = "", b: str = "") -> Response:
 
 @router.get("/own")
 def list_settable_rules(ctx: SignedIn) -> Response:
-    _require_rule_permission(ctx)
-    today = _get_current_edition(ctx)
+    _require_may_set_rules(ctx)
+    today = _get_current_rule_pack_edition(ctx)
     now = _index_provisions_by_path(ctx, today)
     offered = (
         one
@@ -128,8 +128,8 @@ def list_settable_rules(ctx: SignedIn) -> Response:
 
 @router.get("/own/{rule}")
 def show_rule_form(rule: str, ctx: SignedIn, award_id: str = "") -> Response:
-    _require_rule_permission(ctx)
-    settable_rule, today = get_settable_rule(rule), _get_current_edition(ctx)
+    _require_may_set_rules(ctx)
+    settable_rule, today = get_settable_rule(rule), _get_current_rule_pack_edition(ctx)
     by_path = _index_provisions_by_path(ctx, today)
     awards = list_awards_for_rule(settable_rule, today.award_ids, by_path) if settable_rule.is_set_per_award else ("",)
     if not awards:
@@ -155,7 +155,7 @@ def show_rule_form(rule: str, ctx: SignedIn, award_id: str = "") -> Response:
     )
 
 
-def _require_rule_permission(ctx: PageContext) -> None:
+def _require_may_set_rules(ctx: PageContext) -> None:
     if not _may_set_rules(ctx):
         raise HTTPException(404)
 
@@ -191,7 +191,7 @@ def _list_rule_value_options(ctx: PageContext, settable_rule: SettableRule, awar
         )
         rows = list_valid_routes(settable_rule.rule, dict(decided_by.facts)["value"])
     return [
-        ("\n".join(row), ctx.format_provision(describe_hypothetical_rule(settable_rule.rule, award_id, row)))
+        ("\n".join(row), ctx.format_provision(describe_rule_without_citation(settable_rule.rule, award_id, row)))
         for row in rows
     ]
 

@@ -11,7 +11,7 @@ from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form
 from api.services.visibility import get_administered_subscription
 from api.web.routing import create_page_router
-from suyton.adapters.webhooks import list_hmac_secrets, list_public_keys
+from suyton.adapters.webhooks import list_hmac_secrets, list_webhook_public_keys
 from suyton.domain.authority import Role
 from suyton.domain.subscription import PROCEDURE, REQUESTS, Subscribe
 
@@ -19,7 +19,7 @@ router = create_page_router("/subscriptions")
 
 
 @router.get("")
-def list_subscriptions(ctx: SignedIn) -> Response:
+def list_webhook_subscriptions(ctx: SignedIn) -> Response:
     province_ids = ctx.actor.scopes(Role.ADMINISTRATOR, ctx.now)
     if not province_ids:
         raise HTTPException(404)
@@ -31,14 +31,14 @@ def list_subscriptions(ctx: SignedIn) -> Response:
 
 
 @router.post("/acts/subscribe")
-@form_route(list_subscriptions)
-async def create_subscription(ctx: SignedIn, form: Form) -> AnyReceipt:
+@form_route(list_webhook_subscriptions)
+async def create_webhook_subscription(ctx: SignedIn, form: Form) -> AnyReceipt:
     request = parse_act_request(form, Subscribe, ctx.actor)
     return await ctx.container.acts.subscriptions.create_subscription(ctx.actor, form.idempotency_key, request)
 
 
 @router.get("/{subscription_id}")
-def show_subscription(subscription_id: str, ctx: SignedIn) -> Response:
+def show_webhook_subscription(subscription_id: str, ctx: SignedIn) -> Response:
     found = get_administered_subscription(ctx.container.database, ctx.actor, subscription_id, ctx.now)
     where = {Role.ADMINISTRATOR: found.province_id}
     acts = PROCEDURE.open_acts(found.stage, ctx.actor, where, ctx.now)
@@ -48,7 +48,7 @@ def show_subscription(subscription_id: str, ctx: SignedIn) -> Response:
     return ctx.render_page(
         "subscription/page.html",
         subscription=found,
-        keys=list_public_keys(found, ctx.now),
+        keys=list_webhook_public_keys(found, ctx.now),
         secrets=() if ctx.actor.is_unproved else list_hmac_secrets(receiver, cipher, ctx.now),
         unsent=ctx.container.database.subscriptions.list_undelivered_events(found.id, case, tag, cursor),
         entries=ctx.container.records.list_chain_entries(found.chain),
@@ -58,5 +58,5 @@ def show_subscription(subscription_id: str, ctx: SignedIn) -> Response:
 
 @router.post("/{subscription_id}/acts/{name}")
 async def submit_subscription_act(subscription_id: str, name: str, ctx: SignedIn) -> Response:
-    again = partial(show_subscription, subscription_id, ctx)
+    again = partial(show_webhook_subscription, subscription_id, ctx)
     return await submit_act_form(ctx, f"subscription:{subscription_id}", REQUESTS, name, again)

@@ -10,7 +10,7 @@ from starlette.responses import Response
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.formatting import Options
-from api.pages.base.forms import AnyReceipt, Form, Review, read_all_fields
+from api.pages.base.forms import AnyReceipt, Form, Review, read_fields_collecting_errors
 from api.pages.base.reviews import require_review_confirmed
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.queries.history_search import matches_search_query
@@ -27,8 +27,8 @@ from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.changes import (
     PROCEDURE,
     UnitStage,
-    build_actor_scopes,
     build_role_scopes,
+    build_unit_manager_scopes,
     format_unit_chain_name,
     get_unit_stage,
 )
@@ -65,7 +65,7 @@ def list_signing_assignments(ctx: SignedIn) -> Response:
 
 
 def _list_provinces_to_record_signers(ctx: PageContext) -> tuple[str, ...]:
-    """List the provinces where the user may record a signing assignment made on paper."""
+    """List the provinces where the user may record that the Chairman delegated signing on paper."""
     entering = assigning.PROCEDURE, assigning.AssignmentAct.ENTER, assigning.AssignmentStage.NEW
     return tuple(one.id for one in ctx.list_provinces_allowing_act(*entering))
 
@@ -74,7 +74,7 @@ def _list_drafts_awaiting_signer(ctx: PageContext, signer_id: str) -> list[str]:
     signer = ctx.container.database.accounts.get_actor(signer_id)
     tasks = ctx.container.records.list_user_tasks(signer, ctx.now)
     ids = [one.subject.partition(":")[2] for one in tasks if one.act in SIGNER_TASKS]
-    return [*map(ctx.format_decision_name, ctx.container.records.find_decisions_by_id(ids).values())]
+    return [*map(ctx.format_decision_by_recipient, ctx.container.records.find_decisions_by_id(ids).values())]
 
 
 def _list_vice_chairman_options(ctx: PageContext, province_ids: tuple[str, ...]) -> Options:
@@ -100,11 +100,11 @@ async def assign_signer(ctx: SignedIn, form: Form) -> AnyReceipt:
     scans = await store_uploaded_files(ctx, form) if is_on_paper else ()
     paper = None
     if is_on_paper:
-        values = read_all_fields(
+        values = read_fields_collecting_errors(
             {"number": partial(form.require_text, "number"), "decided_on": partial(form.parse_date, "decided_on")}
         )
         paper = PaperAssignment(**values)
-    assign = ctx.container.acts.assignments.create_assignment
+    assign = ctx.container.acts.assignments.delegate_signing_authority
     return await run_in_threadpool(
         assign, ctx.actor, form.idempotency_key, province_id, signer_id, period, paper, scans
     )
@@ -147,7 +147,7 @@ def list_units(ctx: SignedInAsOfDay, q: str = "") -> Response:
         (line for line in rows if matches_search_query(" ".join((line.name, *line.before)), q)),
         key=lambda line: vietnamese_sort_key(line.name),
     )
-    where = build_actor_scopes(ctx.actor_for_forms, ctx.now)
+    where = build_unit_manager_scopes(ctx.actor_for_forms, ctx.now)
     may_create = PROCEDURE.open_acts(UnitStage.NEW, ctx.actor_for_forms, where, ctx.now)
     unclassified = (one for one in rows if one.kind is None and one.is_active)
     return ctx.render_page(
@@ -172,7 +172,7 @@ async def create_unit(ctx: SignedIn, form: Form) -> AnyReceipt:
     return await ctx.container.acts.units.create_unit(
         ctx.actor,
         form.idempotency_key,
-        form.require_name("name"),
+        form.require_name_not_all_caps("name"),
         form.get_text("short_name"),
         form.require_text("decision_number"),
         form.parse_choice("kind", UnitKind),
@@ -229,7 +229,7 @@ async def set_unit_kind(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 @form_route(show_unit, "/units/{unit_id}")
 async def rename_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     name = UnitName(
-        form.require_name("name"),
+        form.require_name_not_all_caps("name"),
         form.parse_date("effective_on"),
         form.get_text("decision_number"),
         form.get_text("short_name"),
@@ -241,7 +241,7 @@ async def rename_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 @form_route(show_unit, "/units/{unit_id}")
 async def correct_unit_spelling(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Correct the spelling of a unit's name; unlike renaming, this needs no decision."""
-    name, short_name = form.require_name("name"), form.get_text("short_name")
+    name, short_name = form.require_name_not_all_caps("name"), form.get_text("short_name")
     return await ctx.container.acts.units.correct_unit_name(ctx.actor, form.idempotency_key, unit_id, name, short_name)
 
 

@@ -28,7 +28,7 @@ from api.pages.base.forms import (
     FormError,
     Review,
     parse_count_or_none,
-    read_all_fields,
+    read_fields_collecting_errors,
 )
 from api.pages.base.reviews import require_review_confirmed
 from api.web.middleware.body_limit import Endpoint, accepts_uploads_for_acts
@@ -45,7 +45,7 @@ from suyton.domain.nomination.requests import Consult, ReturnForSupplement
 from suyton.domain.openings import Opening
 from suyton.domain.person import AdmitPerson, DismissPerson, RenamePerson, Successor
 from suyton.domain.procedure import STATE_RESTORING_ACTS, UNDO_ACTS
-from suyton.domain.request import Figure, Request, RequestT, get_request_name, map_field_kinds, map_input_field_types
+from suyton.domain.request import Figure, Request, RequestT, get_request_name, map_field_markers, map_input_field_types
 from suyton.domain.sitting.state import Guest
 from suyton.domain.units.document_settings import OwnBasis
 from suyton.domain.units.province_settings import FoundProvince
@@ -149,15 +149,15 @@ def build_act_form(
 ) -> ActForm:
     optional = {one.name for one in fields(request_class) if one.default is not MISSING}
     form_fields = [
-        _build_field(ctx, name, hint, options, is_required=name not in optional)
+        _build_form_field(ctx, name, hint, options, is_required=name not in optional)
         for name, hint in map_input_field_types(request_class).items()
-        if map_field_kinds(request_class).get(name) not in {"files", "file"}
+        if map_field_markers(request_class).get(name) not in {"files", "file"}
     ]
     # Free-text fields come last, because they comment on the choices.
     form_fields.sort(key=lambda one: one.control in _FREE_TEXT_CONTROLS)
     lead = (*_describe_act_to_be_undone(ctx, request_class), *options.lead)
     extra = options.papers, lead, options.is_grave, options.reveals, options.outlook
-    return ActForm(get_request_name(request_class), tuple(form_fields), *extra, _find_next_case_url(ctx, request_class))
+    return ActForm(get_request_name(request_class), tuple(form_fields), *extra, _find_next_task_url(ctx, request_class))
 
 
 def _describe_act_to_be_undone(ctx: PageContext, request_class: type[Request[Any]]) -> list[str]:
@@ -172,7 +172,7 @@ def list_recent_reasons(ctx: PageContext, request_class: type[Request[Any]]) -> 
     return ctx.container.database.personal.list_recent_reasons(ctx.actor.account_id, tags)
 
 
-def _find_next_case_url(ctx: PageContext, request_class: type[Request[Any]]) -> str:
+def _find_next_task_url(ctx: PageContext, request_class: type[Request[Any]]) -> str:
     """Return the URL of the user's next task, if this act is awaited from them or changes the stage."""
     moves = any(row.to for row in request_class.procedure.transitions if row.act is request_class.act)
     queue = ctx.find_task_queue_position(ctx.case_chain, "" if moves else request_class.act.value)
@@ -187,9 +187,11 @@ def build_fillable_act_forms(
     return [form for form in forms if form.can_be_filled_in]
 
 
-def _build_field(ctx: PageContext, name: str, hint: Any, offer: FormOptions, *, is_required: bool) -> Field:
-    control, options, kind = "", offer.options.get(name, ()), _strip_annotated_and_none(hint)
-    if name in offer.hidden:
+def _build_form_field(
+    ctx: PageContext, name: str, type_hint: Any, form_options: FormOptions, *, is_required: bool
+) -> Field:
+    control, options, kind = "", form_options.options.get(name, ()), _strip_annotated_and_none(type_hint)
+    if name in form_options.hidden:
         control = "hidden"
     elif isinstance(kind, type) and issubclass(kind, StrEnum):
         control = "choice"
@@ -197,18 +199,18 @@ def _build_field(ctx: PageContext, name: str, hint: Any, offer: FormOptions, *, 
     elif kind is bool:
         control = "yes_no"
         options = options or [(one, ctx.say(f"page.{one}")) for one in ("yes", "no")]
-    elif name in offer.options:
-        is_several = get_origin(kind) is tuple or name in offer.takes_more
+    elif name in form_options.options:
+        is_several = get_origin(kind) is tuple or name in form_options.takes_more
         control = "ticks" if is_several else "choice"
-    elif get_origin(hint) is Annotated and kind is str:
-        control = "reason" if hint.__metadata__[0] == "reason" else "area"
-    default = offer.defaults.get(name, "")
-    is_required = offer.required.get(name, is_required)
-    if control == "choice" and not is_required and get_origin(hint) in {Union, UnionType}:
+    elif get_origin(type_hint) is Annotated and kind is str:
+        control = "reason" if type_hint.__metadata__[0] == "reason" else "area"
+    default = form_options.defaults.get(name, "")
+    is_required = form_options.required.get(name, is_required)
+    if control == "choice" and not is_required and get_origin(type_hint) in {Union, UnionType}:
         options = [("", ""), *options]
-    phrases, barred = offer.phrases.get(name, ()), offer.barred.get(name, ())
+    phrases, barred = form_options.phrases.get(name, ()), form_options.barred.get(name, ())
     shown = control or _CONTROLS[kind], is_required, options, default, phrases, barred
-    return Field(name, *shown, takes_more=name in offer.takes_more)
+    return Field(name, *shown, takes_more=name in form_options.takes_more)
 
 
 _FREE_TEXT_CONTROLS = frozenset({"area", "reason", "lines"})
@@ -236,7 +238,7 @@ def _strip_annotated_and_none(hint: Any) -> Any:
 
 
 def allow_uploads_for(requests: Iterable[type[Request[Any]]]) -> Callable[[Endpoint], Endpoint]:
-    taking = (one for one in requests if {"file", "files"} & {*map_field_kinds(one).values()})
+    taking = (one for one in requests if {"file", "files"} & {*map_field_markers(one).values()})
     return accepts_uploads_for_acts(frozenset(map(get_request_name, taking)))
 
 
@@ -266,7 +268,7 @@ async def submit_act_form(
         papers = await store_uploaded_files(ctx, form)
         parsed = parse_act_request(form, kind, ctx.actor, papers).with_input_hash()
         request = await run_in_threadpool(complete_request, parsed)
-        await require_review_confirmed(ctx, form, lambda: Review(_describe_act_effects(ctx, case, request)))
+        await require_review_confirmed(ctx, form, lambda: Review(_describe_next_stage_and_notice(ctx, case, request)))
         is_strict = kind.act in UNDO_ACTS or kind in _ACTS_WITHOUT_REVIEW_PAGE or form.is_review_confirmation
         seen = parse_count_or_none(form.get_text("seen")) if is_strict else None
         return await submit_acts_in_order(
@@ -327,8 +329,8 @@ def find_expected_revision(ctx: PageContext, chain: str, seen_revision: int | No
     )
 
 
-def _describe_act_effects(ctx: PageContext, case: str, request: Request[Any]) -> ActEffects:
-    """Name the next stage and who is notified; raise DomainError if the act is refused."""
+def _describe_next_stage_and_notice(ctx: PageContext, case: str, request: Request[Any]) -> ActEffects:
+    """Build the rows of an act's review page; raise DomainError if the act is refused."""
     case_type, _, subject = case.partition(":")
     state = getattr(ctx.container.records, f"get_{case_type}")(subject)
     stage = request.require_permission(state, ctx.now).transition.to
@@ -370,14 +372,14 @@ def _parse_request_fields(
         if any(form.get_all_values(instead))
     }
     readers = {
-        name: file_readers.get(map_field_kinds(request_class).get(name, ""))
+        name: file_readers.get(map_field_markers(request_class).get(name, ""))
         or partial(_parse_form_field, form, name, hint, is_required=name not in optional)
         for name, hint in map_input_field_types(request_class).items()
         if name not in known
     }
     for name, is_person in _NAME_FIELDS.get(request_class, {}).items():
-        readers[name] = partial(form.require_name, name, is_person=is_person)
-    return {**read_all_fields(readers), **known}
+        readers[name] = partial(form.require_name_not_all_caps, name, is_person=is_person)
+    return {**read_fields_collecting_errors(readers), **known}
 
 
 _OPTIONAL_IF_FILLED: Mapping[type[Request[Any]], Mapping[str, str]] = {ReturnForSupplement: {"reason": "to_bring"}}
@@ -416,7 +418,7 @@ def parse_guests(form: Form, name: str = "guests") -> tuple[Guest, ...]:
     return tuple(Guest(name.strip(), position.strip()) for name, _, position in lines)
 
 
-def parse_own_legal_bases(form: Form, name: str = "bases") -> tuple[OwnBasis, ...]:
+def parse_province_legal_bases(form: Form, name: str = "bases") -> tuple[OwnBasis, ...]:
     rows = form.list_filled_row_prefixes(name, "text")
     return tuple(_parse_legal_basis_row(form, row) for row in rows if form.get_text(f"{row}.text"))
 
@@ -432,7 +434,7 @@ def _parse_legal_basis_row(form: Form, row: str) -> OwnBasis:
     )
 
 
-def parse_successors(form: Form, _: str = "") -> tuple[Successor, ...]:
+def parse_role_successors(form: Form, _: str = "") -> tuple[Successor, ...]:
     chosen = form.get_fields_with_prefix("successor:")
     return tuple(Successor(office, account_id) for office, account_id in chosen.items() if account_id)
 
@@ -485,7 +487,7 @@ _FIELD_PARSERS: dict[Any, Callable[[Form, str], Any]] = {
     tuple[MethodStep, ...]: parse_method_steps,
     tuple[MovementHonour, ...]: parse_movement_honours,
     tuple[Guest, ...]: parse_guests,
-    tuple[OwnBasis, ...]: parse_own_legal_bases,
-    tuple[Successor, ...]: parse_successors,
+    tuple[OwnBasis, ...]: parse_province_legal_bases,
+    tuple[Successor, ...]: parse_role_successors,
     Mapping[str, Choice]: parse_vote_choices,
 }

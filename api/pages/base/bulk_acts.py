@@ -119,9 +119,9 @@ def _render_bulk_review(ctx: PageContext, act: str, ids: list[str], back: str, u
     cases = [one for one in cases if may_read_nomination(ctx.visibility, one)]
     is_undo = act == of_nomination.TakeBack.act
     changed = (
-        _find_cases_acted_on_since(ctx, cases, undone_bulk_id)
+        _find_cases_too_late_to_undo(ctx, cases, undone_bulk_id)
         if undone_bulk_id and is_undo
-        else _find_changed_since_review(ctx, cases)
+        else _map_changed_cases_to_refusals(ctx, cases)
     )
     chosen = [
         ChosenCase(one, refusal=changed[one.id]) if one.id in changed else _dry_run_act(ctx, act, one) for one in cases
@@ -137,7 +137,7 @@ def _render_bulk_review(ctx: PageContext, act: str, ids: list[str], back: str, u
         ),
         fit=fit,
         unclear=unclear,
-        groups=group_by(sorted(fit, key=lambda one: not one.open), partial(_format_group_heading, ctx)),
+        groups=group_by(sorted(fit, key=lambda one: not one.open), partial(_format_award_or_unclear_heading, ctx)),
         unfit=[one for one in chosen if one.refusal],
         most=MAX_BULK_CASES,
         beyond=len(ids[MAX_BULK_CASES:]),
@@ -145,7 +145,7 @@ def _render_bulk_review(ctx: PageContext, act: str, ids: list[str], back: str, u
     )
 
 
-def _find_cases_acted_on_since(ctx: PageContext, cases: Sequence[Nomination], bulk_act_id: str) -> dict[str, str]:
+def _find_cases_too_late_to_undo(ctx: PageContext, cases: Sequence[Nomination], bulk_act_id: str) -> dict[str, str]:
     """Map each case whose last act is not from this bulk act to a refusal message."""
     last = ctx.container.database.watching.find_entries_by_sequence({(one.chain, one.revision) for one in cases})
     of_batch = build_update_id(ctx.actor.account_id, f"{bulk_act_id}:")
@@ -156,7 +156,7 @@ def _find_cases_acted_on_since(ctx: PageContext, cases: Sequence[Nomination], bu
     }
 
 
-def _find_changed_since_review(ctx: PageContext, cases: Sequence[Nomination]) -> dict[str, str]:
+def _map_changed_cases_to_refusals(ctx: PageContext, cases: Sequence[Nomination]) -> dict[str, str]:
     return {
         one.id: ctx.format_domain_error(CaseChanged())
         for one in cases
@@ -224,7 +224,7 @@ def _raise_if_appraisal_needs_remark(ctx: PageContext, ids: tuple[str, ...]) -> 
         raise FormError("missing", "remark")
 
 
-def _format_group_heading(ctx: PageContext, chosen: ChosenCase) -> str:
+def _format_award_or_unclear_heading(ctx: PageContext, chosen: ChosenCase) -> str:
     return ctx.say("page.many.unclear") if chosen.open else ctx.get_label("award", chosen.case.award_id)
 
 

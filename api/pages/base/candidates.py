@@ -44,7 +44,7 @@ def build_candidate_profiles(records: RegisterQueries, cases: Collection[Nominat
     return {one.id: _build_candidate_profile(one, rounds.get(one.round_id)) for one in cases}
 
 
-def _format_name_and_details(case: Nomination, bloc_name: str) -> tuple[str, str]:
+def _format_nominee_and_affiliation(case: Nomination, bloc_name: str) -> tuple[str, str]:
     if not case.subject_name:
         return case.unit_name, bloc_name
     return case.particulars.name(case.subject_name), case.particulars.details(case.unit_name)
@@ -53,13 +53,13 @@ def _format_name_and_details(case: Nomination, bloc_name: str) -> tuple[str, str
 def _build_candidate_profile(case: Nomination, round_: BlocRound | None) -> CandidateProfile:
     order = case.particulars.state_order
     if round_ is None:
-        return CandidateProfile(*_format_name_and_details(case, ""), order)
+        return CandidateProfile(*_format_nominee_and_affiliation(case, ""), order)
     place, score = (0, None) if case.subject_id else _get_rank_and_score(round_, case.unit_id)
     votes = 0, 0
     if tally := round_.tally:
         mine = (line for line in tally.counted_lines if line.nomination_id == case.id)
         votes = next(((line.yes, tally.electorate - line.recused) for line in mine), votes)
-    name = _format_name_and_details(case, round_.bloc_name)
+    name = _format_nominee_and_affiliation(case, round_.bloc_name)
     return CandidateProfile(*name, order, round_.bloc_name, score, place, *votes)
 
 

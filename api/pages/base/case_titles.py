@@ -20,8 +20,8 @@ _DECISION_TITLE_KEYS = {
 _CASES = frozenset({"ballot", "decision", "round", "sitting"})
 
 
-def find_case_in_fact(fact: str, value: str) -> str:
-    """Return the audit chain of the case that the fact names, or an empty string."""
+def find_case_chain_in_audit_fact(fact: str, value: str) -> str:
+    """Return the audit chain of the case that an audit entry's fact names, or an empty string."""
     if fact == "source" and ":" in value:
         return value
     return f"{fact}:{value}" if fact in _CASES else ""
@@ -30,11 +30,11 @@ def find_case_in_fact(fact: str, value: str) -> str:
 class CaseTitles:
     """Looks up the titles of many cases with one database query per case type."""
 
-    def __init__(self, words: PageFormatter, visibility: Visibility, chains: Iterable[str]) -> None:
-        self._words = words
+    def __init__(self, formatter: PageFormatter, visibility: Visibility, chains: Iterable[str]) -> None:
+        self._words = formatter
         self._visibility = visibility
         every = set(chains)
-        self._found = words.container.records.find_case_labels(
+        self._found = formatter.container.records.find_case_titles_and_facts(
             {*every, *map(_get_ballot_owner_chain, every)}, visibility
         )
 

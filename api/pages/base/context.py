@@ -21,7 +21,7 @@ from starlette.responses import HTMLResponse, RedirectResponse, Response
 
 from api.errors import RETRY_AFTER_SECONDS
 from api.pages.base.case_page import QueuePosition, find_queue_position
-from api.pages.base.case_titles import CaseTitles, find_case_in_fact
+from api.pages.base.case_titles import CaseTitles, find_case_chain_in_audit_fact
 from api.pages.base.formatting import PageFormatter
 from api.pages.base.forms import (
     RECEIPT_COOKIE,
@@ -47,7 +47,7 @@ from api.services.visibility import (
     get_visible_sitting,
     may_read_nomination,
 )
-from api.web.auth.identity import get_request_language, identify_browser
+from api.web.auth.identity import get_request_language, identify_user_by_session
 from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import Container, get_app_container
 from api.web.exemplars import get_visible_exemplar
@@ -60,7 +60,7 @@ from suyton.adapters.spreadsheets.workbook import TABLE_ENDINGS
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.decision import Decision
-from suyton.domain.documents import is_scan_paper_kind, is_table_paper_kind
+from suyton.domain.documents import is_importable_table_kind, is_scanned_decision_kind
 from suyton.domain.errors import Unknown
 from suyton.domain.procedure import Procedure
 from suyton.domain.round.bloc_round import BlocRound
@@ -124,7 +124,7 @@ class PageContext(PageFormatter):
 
     @cached_property
     def import_context(self) -> ImportContext:
-        """The context in which the user imports a list."""
+        """The context in which the user imports a spreadsheet."""
         return self.container.build_import_context(self.actor, self.now, self.language)
 
     @property
@@ -177,7 +177,7 @@ class PageContext(PageFormatter):
     def get_visible_decision(self, decision_id: str) -> Decision:
         return get_visible_decision(self.queries_as_of_day, self.visibility, decision_id)
 
-    def get_staffed_province_id(self) -> str:
+    def get_employing_province_id(self) -> str:
         """Return the province in whose central offices the user works, or raise `Unknown`."""
         return get_staff_province_id(self.name_lookup.provinces_by_id.values(), self.actor, self.now)
 
@@ -233,7 +233,7 @@ class PageContext(PageFormatter):
 
     @cached_property
     def sidebar_data(self) -> Sidebar:
-        return self.container.database.personal.read_sidebar(self.actor, self.now)
+        return self.container.database.personal.read_bookmarks_and_unseen_count(self.actor, self.now)
 
     def parse_nomination_filter(self, params: QueryParams) -> NominationFilter:
         return parse_nomination_filter(params, self.visibility, self.actor, self.now, self.name_lookup)
@@ -266,7 +266,7 @@ class PageContext(PageFormatter):
 
     @property
     def role_labels(self) -> tuple[str, ...]:
-        return tuple(dict.fromkeys(map(self.format_office, self.current_appointments)))
+        return tuple(dict.fromkeys(map(self.format_role_and_scope, self.current_appointments)))
 
     def translate_stored_reason(self, text: str) -> str:
         return self.container.wording.translate_stored_reason(self.language, text)
@@ -320,7 +320,7 @@ class PageContext(PageFormatter):
             if case_type == "decision":
                 decision = get_visible_decision(records, self.visibility, subject)
                 award = self.get_label("award_short", decision.award_id)
-                return f"{self.format_decision_name(decision)}, {award}"
+                return f"{self.format_decision_by_recipient(decision)}, {award}"
             if case_type == "exemplar":
                 return get_visible_exemplar(self.container, subject, self.visibility).title
             return records.get_round(subject).bloc_name if case_type == "round" else ""
@@ -336,7 +336,7 @@ class PageContext(PageFormatter):
 
     def map_facts_to_case_titles(self, entries: Iterable[SealedEntry]) -> Mapping[tuple[str, str], str]:
         facts = {fact for one in entries for fact in one.entry.facts.items()}
-        cases = {fact: case for fact in facts if (case := find_case_in_fact(*fact))}
+        cases = {fact: case for fact in facts if (case := find_case_chain_in_audit_fact(*fact))}
         titles = CaseTitles(self, self.visibility, cases.values())
         return {fact: titles.format_case_title(case) for fact, case in cases.items()}
 
@@ -353,12 +353,12 @@ class PageContext(PageFormatter):
         return uuid4().hex
 
     def get_accepted_extensions(self, paper_kind: str) -> str:
-        if is_scan_paper_kind(paper_kind):
+        if is_scanned_decision_kind(paper_kind):
             return ".pdf,.jpg,.jpeg,.png"
-        return TABLE_ENDINGS if is_table_paper_kind(paper_kind) else self.allowed_upload_extensions
+        return TABLE_ENDINGS if is_importable_table_kind(paper_kind) else self.allowed_upload_extensions
 
     def accepts_multiple_files(self, paper_kind: str) -> bool:
-        return is_scan_paper_kind(paper_kind)
+        return is_scanned_decision_kind(paper_kind)
 
     @property
     def allowed_upload_extensions(self) -> str:
@@ -424,7 +424,7 @@ def build_page_context(request: Request) -> PageContext:
     container = get_app_container(request)
     ctx = PageContext(request, container, get_request_language(request), datetime.now(UTC))
     with container.database.outside_moment():
-        found = identify_browser(request, ctx.now)
+        found = identify_user_by_session(request, ctx.now)
     if found is None or found.session is None:
         return ctx
     ctx.name_lookup.provinces_by_id = dict(found.provinces)

@@ -39,13 +39,13 @@ def export_rows_as_file(
     title: str,
     columns: Iterable[str],
     rows: Iterable[Sequence[Value]],
-    vocabulary: str = "column",
+    heading_key_prefix: str = "column",
 ) -> Response:
     """Send the rows as Excel or CSV; raise `ApiFault` (`exports_busy`) if too many exports are running."""
     media_type, write = _WRITERS[kind]
     if kind == "csv" and ctx.query_params.get(SEPARATOR_PARAM) == ";":
         write = partial(write, separator=";")
-    headings = [ctx.get_label(vocabulary, one) for one in columns]
+    headings = [ctx.get_label(heading_key_prefix, one) for one in columns]
     with ctx.container.exports.hold_slot():
         out = TemporaryFile()  # noqa: SIM115 (closed once it is sent)
         write(out, title, headings, rows)

@@ -28,10 +28,10 @@ from api.pages.base.forms import (
     read_posted_form,
     to_safe_local_path,
 )
-from api.web.middleware.request_metrics import record_error_code
+from api.web.middleware.request_metrics import note_error_code_for_request_log
 from suyton.adapters.persistence.form_drafts import FormDraft
 from suyton.domain.audit import Entry
-from suyton.domain.documents import DocumentReference, is_scan_paper_kind
+from suyton.domain.documents import DocumentReference, is_scanned_decision_kind
 from suyton.domain.errors import DomainError, DossierIncomplete, KeyNeeded
 from workflows.base.ids import build_update_id
 
@@ -99,7 +99,7 @@ async def _run_form_handler(
     redirect_to: str | Callable[[ResultT], str],
 ) -> Response | RedisplayedForm:
     try:
-        form.check_csrf_and_texts(ctx.csrf)
+        form.check_csrf_and_text_limits(ctx.csrf)
         if form.get_text("review") == "keep":
             await store_uploaded_files(ctx, form)
             await run_in_threadpool(save_form_draft, ctx, form)
@@ -114,7 +114,7 @@ async def _run_form_handler(
     except ConfirmationNeeded as needed:
         return RedisplayedForm("", form, 200, form.get_text("key"), tuple(form.stored), review=needed.review)
     except FormError as exc:
-        record_error_code(ctx.request, exc.code)
+        note_error_code_for_request_log(ctx.request, exc.code)
         errors = tuple(FieldError(ctx.format_form_error(one), one.field) for one in exc.all_errors)
         return RedisplayedForm(errors[0].sentence, form, 422, papers=tuple(form.stored), faults=errors)
     except KeyNeeded:
@@ -122,11 +122,11 @@ async def _run_form_handler(
             await run_in_threadpool(save_form_draft, ctx, form)
         raise PasskeyNeeded(ctx, redirect_to if isinstance(redirect_to, str) else "") from None
     except DomainError as error:
-        record_error_code(ctx.request, error.code)
+        note_error_code_for_request_log(ctx.request, error.code)
         status = get_http_status(error)
         # Temporal may have accepted the act despite the timeout, so a retry reuses the key.
         key = form.get_text("key") if status == 503 else ""
-        sentence, errors = await run_in_threadpool(_format_refusal, ctx, error, form)
+        sentence, errors = await run_in_threadpool(_format_refusal_and_field_errors, ctx, error, form)
         return RedisplayedForm(sentence, form, status, key, tuple(form.stored), errors)
     forget = ctx.container.database.form_drafts.delete_draft
     await run_in_threadpool(forget, ctx.actor.account_id, ctx.form_draft_path, form.act_name)
@@ -147,7 +147,7 @@ async def store_uploaded_files(ctx: PageContext, form: Form) -> tuple[DocumentRe
             refusal.concerns = (f"{PAPER_FIELD_PREFIX}{kind}",)
             raise
         # A new file replaces those stored for the same kind; a scan can be several photos.
-        pages = uploaded if is_scan_paper_kind(kind) else []
+        pages = uploaded if is_scanned_decision_kind(kind) else []
         form.stored[:] = [kept for kept in form.stored if kept.kind != kind or kept in pages]
         form.stored.append(paper)
         uploaded.append(paper)
@@ -186,7 +186,9 @@ def _find_concurrent_change(ctx: PageContext, form: Form) -> Entry | None:
     return find_conflicting_entry(form.act_name, entries, ctx.actor, ctx.now)
 
 
-def _format_refusal(ctx: PageContext, error: DomainError, form: Form) -> tuple[str, tuple[FieldError, ...]]:
+def _format_refusal_and_field_errors(
+    ctx: PageContext, error: DomainError, form: Form
+) -> tuple[str, tuple[FieldError, ...]]:
     sentence = ctx.format_domain_error(error)
     if isinstance(error, DossierIncomplete):
         missing = (f"{PAPER_FIELD_PREFIX}{kind}" for kind in error.facts["missing"].split(", "))

@@ -10,7 +10,7 @@ from functools import cached_property, partial
 from api.pages.base.forms import PAPER_FIELD_PREFIX, FieldError, FormError
 from api.services.queries.case_names import replace_ids_with_names
 from api.services.queries.display_names import DisplayNames
-from api.services.queries.finding_text import format_entry_actor, format_needed_change, format_refusal_facts
+from api.services.queries.finding_text import format_entry_actor, format_refusal_facts, format_what_would_change_finding
 from api.web.container import Container
 from suyton.adapters.persistence.decision_queries import DecisionLine
 from suyton.domain.alphabet import vietnamese_sort_key
@@ -20,7 +20,7 @@ from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.limits import ExplanationLine
-from suyton.domain.person import Office, Person, parse_office
+from suyton.domain.person import Office, Person, parse_role_and_scope
 from suyton.domain.rules.edition import Stated
 from suyton.domain.rules.own import BASE_WAGE_RULE
 from suyton.domain.rules.rulebook import AwardRule
@@ -165,24 +165,24 @@ class PageFormatter:
         """Now, or the end of the past day that the page shows."""
         return end_of_day(self.on) if self.on else self.now
 
-    def describe_deadline(self, at: datetime) -> DeadlineView:
+    def build_deadline_view(self, at: datetime) -> DeadlineView:
         days = (self.to_hanoi_date(at) - self.to_hanoi_date(self.as_of_time)).days
         formatter = format_day_and_month if abs(days) < HALF_A_YEAR else format_local_date
         return DeadlineView(at, formatter(self.to_hanoi_date(at), self.language), days, at < self.as_of_time)
 
     def format_days_to_deadline(self, at: datetime) -> str:
-        found = self.describe_deadline(at)
+        found = self.build_deadline_view(at)
         if found.days == 0:
             return self.say("page.due.passed_today" if found.is_late else "page.due.today")
         return self.say("page.due.late" if found.is_late else "page.due.left", days=abs(found.days))
 
     def format_day_or_today(self, at: datetime) -> str:
-        found = self.describe_deadline(at)
+        found = self.build_deadline_view(at)
         is_today = found.days == 0 and not self.on
         return self.say("page.due.today") if is_today else found.day
 
     def format_days_waited(self, at: datetime) -> str:
-        days = -self.describe_deadline(at).days
+        days = -self.build_deadline_view(at).days
         return self.say("page.home.days", count=days) if days else self.say("page.due.today")
 
     def format_recent_time(self, at: datetime) -> str:
@@ -199,14 +199,14 @@ class PageFormatter:
     def format_notice(self, notice: Notice) -> str:
         return self.say(f"notice.{notice.code}", **notice.told)
 
-    def format_actor_name(self, hashed_entry: SealedEntry, *besides: str) -> str:
+    def format_actor_name(self, hashed_entry: SealedEntry, *extra_phrases: str) -> str:
         """Name who made the audit entry; for an automatic entry, the person who caused it."""
         entry = hashed_entry.entry
-        if name := format_entry_actor(self.container.wording, self.language, hashed_entry, *besides):
+        if name := format_entry_actor(self.container.wording, self.language, hashed_entry, *extra_phrases):
             return name
         if entry.role == Role.PROCESS:
             return self.get_label("role", entry.role)
-        return ", ".join((entry.account_name or self.say("page.history.destroyed"), *besides))
+        return ", ".join((entry.account_name or self.say("page.history.destroyed"), *extra_phrases))
 
     def format_actor_and_capacity(self, hashed_entry: SealedEntry) -> str:
         """Say who did an act, in whose place, and on behalf of which unit or body."""
@@ -269,7 +269,7 @@ class PageFormatter:
     def get_localized_name(self, item: AwardRule | Ground | TableLine | YearlyTable) -> str:
         return item.name_vi if self.language == "vi" else item.name_en
 
-    def format_decision_name(self, decision: Decision | DecisionLine) -> str:
+    def format_decision_by_recipient(self, decision: Decision | DecisionLine) -> str:
         name = decision.honoured_name
         if decision.names > 1:
             name = self.say("page.decisions.and_more", name=name, count=decision.names - 1)
@@ -352,9 +352,11 @@ class PageFormatter:
                 ("member_units", "honours", "exemplary"), make_list_formatter(self.name_lookup.get_unit_name)
             ),
             "keyed_roles": make_list_formatter(partial(self.get_label, "role")),
-            "office": lambda value: self.format_office(parse_office(value)),
+            "office": lambda value: self.format_role_and_scope(parse_role_and_scope(value)),
             **dict.fromkeys(("vice_chairs", "committee"), make_list_formatter(self.resolve_id_to_name)),
-            "open_questions": make_list_formatter(partial(format_needed_change, self.container.wording, self.language)),
+            "open_questions": make_list_formatter(
+                partial(format_what_would_change_finding, self.container.wording, self.language)
+            ),
             "published": self._format_publish_time_or_hash,
             "own_rule": self.get_rule_label,
             "own_value": make_list_formatter(self._format_rule_value),
@@ -376,12 +378,12 @@ class PageFormatter:
         grounds = (ground for award in awards for ground in award.grounds)
         return next((self.get_localized_name(one) for one in grounds if one.id == ground_id), ground_id)
 
-    def format_office(self, held: Office | Appointment) -> str:
-        where = self.name_lookup.get_role_scope_name(held.role, held.scope_id)
-        return f"{self.get_label('role', held.role)}, {where}"
+    def format_role_and_scope(self, appointment: Office | Appointment) -> str:
+        where = self.name_lookup.get_role_scope_name(appointment.role, appointment.scope_id)
+        return f"{self.get_label('role', appointment.role)}, {where}"
 
-    def format_name_with_offices(self, person: Person) -> str:
-        offices = map(self.format_office, person.list_unexpired_appointments(self.now))
+    def format_name_with_roles(self, person: Person) -> str:
+        offices = map(self.format_role_and_scope, person.list_unexpired_appointments(self.now))
         return ", ".join(dict.fromkeys((person.name, *offices)))
 
     def format_appointment_period(self, appointment: Appointment) -> str:

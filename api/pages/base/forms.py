@@ -93,7 +93,7 @@ def check_not_all_caps(name: str, field: str = "", *, is_person: bool = False) -
         raise FormError("in_capitals", field, better=better)
 
 
-def read_all_fields(readers: Mapping[str, Callable[[], Any]]) -> dict[str, Any]:
+def read_fields_collecting_errors(readers: Mapping[str, Callable[[], Any]]) -> dict[str, Any]:
     """Call each field's reader and return the values; raise `FormErrors` with all errors at once."""
     read: dict[str, Any] = {}
     errors: list[FormError] = []
@@ -116,7 +116,7 @@ class Form:
     """The uploads stored so far; a browser cannot refill a file input."""
     language: Language = "vi"
 
-    def check_csrf_and_texts(self, csrf: str) -> None:
+    def check_csrf_and_text_limits(self, csrf: str) -> None:
         """Raise `FormError` if the CSRF token is wrong or a text is too long or unprintable."""
         if not compare_digest(self.get_text("csrf").encode(), csrf.encode()):
             raise FormError("not_from_here")
@@ -155,10 +155,10 @@ class Form:
             raise FormError("missing", name)
         return self.get_text(name)
 
-    def require_name(self, name: str, *, is_person: bool = False) -> str:
+    def require_name_not_all_caps(self, field_name: str, *, is_person: bool = False) -> str:
         """Return the name in the field; raise `FormError` if it is blank or all in capitals."""
-        check_not_all_caps(self.require_text(name), name, is_person=is_person)
-        return self.get_text(name)
+        check_not_all_caps(self.require_text(field_name), field_name, is_person=is_person)
+        return self.get_text(field_name)
 
     def get_all_values(self, name: str) -> tuple[str, ...]:
         return tuple(_replace_unprintable_chars(value) for value in self.fields.getlist(name) if isinstance(value, str))
@@ -225,7 +225,7 @@ class Form:
             raise FormError("figure_unreadable", name, given=self.get_text(name)) from None
 
     def list_filled_row_prefixes(self, name: str, first_field: str) -> Iterator[str]:
-        """Yield `name.0`, `name.1`, … for the rows that are not blank."""
+        """Yield the field name prefixes (`name.0`, `name.1`, …) of a form table's rows that are not blank."""
         present = takewhile(lambda row: f"{row}.{first_field}" in self.fields, (f"{name}.{at}" for at in count()))
         return (row for row in present if any(self.get_fields_with_prefix(f"{row}.").values()))
 

@@ -18,7 +18,7 @@ MAX_RANGE_ROWS = 100_000
 def read_spreadsheet_and_mapping(
     form: Form, papers: Sequence[DocumentReference], paper_kind: str
 ) -> tuple[ListSource, ListMapping]:
-    """Read the list and its mapping. A newly chosen file replaces pasted cells, and they replace a kept file."""
+    """Read the spreadsheet and its column mapping; a new upload wins over pasted cells, these over a kept file."""
     is_uploaded = any(kind == paper_kind for kind, _ in form.uploads_with_paper_kind)
     pasted = "" if is_uploaded else "".join(form.get_all_values(PASTED_TABLE_FIELD)).lstrip("\r\n").rstrip()
     if pasted:
@@ -26,7 +26,7 @@ def read_spreadsheet_and_mapping(
     source = ListSource(next((one for one in papers if one.kind == paper_kind and not pasted), None), pasted)
     is_same_list = form.get_text("source") == source.content_hash
     numbers = filter(None, map(parse_count_or_none, form.get_all_values("table") if is_same_list else ()))
-    tables = (_read_table_mapping(form, number) for number in dict.fromkeys(numbers))
+    tables = (_read_sheet_layout_corrections(form, number) for number in dict.fromkeys(numbers))
     answers: dict[str, dict[str, str]] = {}
     for question, answer in zip(form.get_all_values("question"), form.get_all_values("answer"), strict=False):
         name, _, text = question.partition(":")
@@ -45,8 +45,8 @@ async def check_preview_unchanged(form: Form, review: ListReview) -> None:
             raise FormError("plan_changed")
 
 
-def _read_table_mapping(form: Form, number: int) -> TableMapping:
-    prefix = f"table.{number}."
+def _read_sheet_layout_corrections(form: Form, table_number: int) -> TableMapping:
+    prefix = f"table.{table_number}."
 
     def read_number_if_not_guessed(name: str) -> int | None:
         given = form.get_text(prefix + name)
@@ -57,7 +57,7 @@ def _read_table_mapping(form: Form, number: int) -> TableMapping:
     ticked = set(filter(None, map(parse_count_or_none, form.get_all_values(f"{prefix}rows"))))
     columns = form.get_fields_with_prefix(f"{prefix}column.")
     return TableMapping(
-        table=number,
+        table=table_number,
         is_read=None if is_read == bool(form.get_text(f"{prefix}is_read.guess")) else is_read,
         header_row=read_number_if_not_guessed("header_row"),
         last_row=read_number_if_not_guessed("last_row"),

@@ -45,7 +45,7 @@ def parse_nomination_filter(
     due_from, due_before = _parse_due_month(params.get("due", ""))
     on = parse_past_day(params.get("on", ""), now)
     as_of = end_of_day(on) if on else now
-    counted = parse_table_cell(params.get("counted", ""))
+    counted = parse_yearly_table_cell_code(params.get("counted", ""))
     return NominationFilter(
         bloc_id=params.get("bloc_id", ""),
         unit_id=params.get("unit_id", ""),
@@ -94,7 +94,7 @@ class YearlyTableCell:
         return self.row.matches_category(category) and self.column.matches_category(category)
 
 
-def parse_table_cell(code: str, *, of_movements: bool = False) -> YearlyTableCell | None:
+def parse_yearly_table_cell_code(code: str, *, of_movements: bool = False) -> YearlyTableCell | None:
     """Parse `2026.0603.05.1` (year, table, row, column) as a cell of honours or movements; None if invalid."""
     year, table, row, column = (*code.split("."), "", "", "", "")[:4]
     found = load_yearly_report_layouts().get(table)

@@ -20,7 +20,7 @@ router = create_page_router("/decisions")
 
 
 @router.get("/{decision_id}/citations")
-def show_citation_form(decision_id: str, ctx: SignedIn) -> Response:
+def show_merit_citation_form(decision_id: str, ctx: SignedIn) -> Response:
     decision = ctx.get_visible_decision(decision_id)
     acts = PROCEDURE.open_acts(decision.stage, ctx.actor_for_forms, build_role_scopes(decision), ctx.now)
     labels, q, chosen_id = (
@@ -43,16 +43,18 @@ def show_citation_form(decision_id: str, ctx: SignedIn) -> Response:
 
 
 @router.post("/{decision_id}/citations")
-@form_route(show_citation_form)
-async def change_citation(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+@form_route(show_merit_citation_form)
+async def change_merit_citation(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Change the chosen name's citation, or on request that of all names with the same text."""
-    request = await run_in_threadpool(_parse_citation_request, ctx, form, decision_id)
-    await require_review_confirmed(ctx, form, lambda: Review(_build_citation_review(ctx, decision_id, request)))
+    request = await run_in_threadpool(_parse_merit_citation_change, ctx, form, decision_id)
+    await require_review_confirmed(
+        ctx, form, lambda: Review(_build_old_and_new_citation_rows(ctx, decision_id, request))
+    )
     seen_revision = parse_count_or_none(form.get_text("seen")) if form.is_review_confirmation else None
     return await submit_acts_in_order(ctx, decision_id, form.idempotency_key, [request], seen_revision)
 
 
-def _parse_citation_request(ctx: PageContext, form: Form, decision_id: str) -> WordMerit:
+def _parse_merit_citation_change(ctx: PageContext, form: Form, decision_id: str) -> WordMerit:
     decision = ctx.get_visible_decision(decision_id)
     chosen, for_all = form.require_text("chosen"), form.get_text("whose") == "alike"
     # The hash covers only what was typed: once the act is done, other names share the text.
@@ -67,7 +69,7 @@ def _list_with_same_citation(decision: Decision, nomination_id: str) -> tuple[st
     return tuple(one for one, merit in merits.items() if merit == merits.get(nomination_id))
 
 
-def _build_citation_review(ctx: PageContext, decision_id: str, request: WordMerit) -> list[tuple[str, str]]:
+def _build_old_and_new_citation_rows(ctx: PageContext, decision_id: str, request: WordMerit) -> list[tuple[str, str]]:
     """Build the review rows; raise DomainError if the change would be refused."""
     decision = ctx.get_visible_decision(decision_id)
     request.require_permission(decision, ctx.now)

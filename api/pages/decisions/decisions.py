@@ -39,7 +39,7 @@ from api.pages.base.forms import (
 from api.pages.base.grouping import group_by
 from api.pages.base.nomination_filter import list_cases_with_selected
 from api.pages.base.reviews import require_review_confirmed
-from api.pages.decisions.higher_decisions import build_higher_decision_url, find_forwarded_nominations
+from api.pages.decisions.higher_decisions import build_url_to_record_higher_award, find_forwarded_nominations
 from api.pages.decisions.paper_entries import (
     PAPER_ENTRY_REQUESTS,
     build_paper_entry_options_by_request,
@@ -252,11 +252,11 @@ def export_decisions(kind: FileKind, ctx: SignedInAsOfDay) -> Response:
     filters = _parse_decision_filter(ctx)
     pages = iterate_pages(lambda cursor: ctx.queries_as_of_day.list_decisions(cursor, 200, filters))
     decisions = (one for page in pages for one in add_expected_prizes(ctx.container.papers, page, ctx.as_of_time))
-    rows = (row for one in decisions for row in _build_recipient_rows(ctx, one))
+    rows = (row for one in decisions for row in _build_recipient_export_rows(ctx, one))
     return export_rows_as_file(ctx, kind, f"quyet-dinh-{ctx.on or ctx.today:%Y-%m-%d}", columns, rows)
 
 
-def _build_recipient_rows(ctx: PageContext, decision: Decision) -> Iterator[tuple[Value, ...]]:
+def _build_recipient_export_rows(ctx: PageContext, decision: Decision) -> Iterator[tuple[Value, ...]]:
     for one in decision.standing:
         yield (
             one.honoured_name,
@@ -345,21 +345,21 @@ def show_draft_form(
         sent_back=before,
         subject=before.title
         if before
-        else _build_default_title(ctx, [one.id for one in nominations if one.id in chosen or not chosen]),
+        else _build_default_grant_title(ctx, [one.id for one in nominations if one.id in chosen or not chosen]),
         may_draft=bool(provinces),
         award_id=award_id,
         awards=awards,
         chosen=chosen,
         nominations=nominations,
-        signers=_list_eligible_signers(ctx, provinces, nominations[0].id) if nominations else None,
+        signers=_list_ready_and_barred_signers(ctx, provinces, nominations[0].id) if nominations else None,
     )
 
 
-def _list_awaiting_decision(ctx: PageContext, chosen: tuple[str, ...]) -> tuple[CaseListRow, ...]:
+def _list_awaiting_decision(ctx: PageContext, selected_ids: tuple[str, ...]) -> tuple[CaseListRow, ...]:
     stages = (NominationStage.AWAITING_DECISION,)
     filters = NominationFilter(stages=stages, is_free=True, visible_to=ctx.visibility)
     return list_cases_with_selected(
-        partial(ctx.queries_as_of_day.list_nomination_rows, order=CaseOrder.NAME), filters, chosen
+        partial(ctx.queries_as_of_day.list_nomination_rows, order=CaseOrder.NAME), filters, selected_ids
     )
 
 
@@ -367,7 +367,7 @@ def read_decision_title(form: Form) -> str:
     return " ".join(form.get_text("title").split())
 
 
-def _build_default_title(ctx: PageContext, nomination_ids: Sequence[str]) -> str:
+def _build_default_grant_title(ctx: PageContext, nomination_ids: Sequence[str]) -> str:
     nominations = list(ctx.queries_as_of_day.find_nominations_by_id(nomination_ids).values())
     if not nominations:
         return ""
@@ -387,7 +387,9 @@ class SignerChoices:
     barred: tuple[str, ...]
 
 
-def _list_eligible_signers(ctx: PageContext, provinces: tuple[Province, ...], nomination_id: str) -> SignerChoices:
+def _list_ready_and_barred_signers(
+    ctx: PageContext, provinces: tuple[Province, ...], nomination_id: str
+) -> SignerChoices:
     offices, award = (Role.CHAIRMAN, Role.VICE_CHAIRMAN), _get_award_rule(ctx, nomination_id)
     database, ready, barred = ctx.container.database, [], []
     for province in provinces:
@@ -458,7 +460,7 @@ def _render_decision_page(ctx: PageContext, decision_id: str, part: str = "text"
         may_change=may_change,
         may_lay_again=decision.stage is DecisionStage.SENT_BACK
         and decision.kind.takes_from_lists
-        and _get_current_province(ctx, decision) in list_provinces_user_may_draft_in(ctx),
+        and _get_province_or_successor(ctx, decision) in list_provinces_user_may_draft_in(ctx),
         standing=[*build_recipient_labels(ctx, decision).items()],
         archived=ctx.visibility.can_read_whole_province(decision.province_id)
         and find_handover_status(ctx.container.database, ctx.container.rulebooks, decision),
@@ -476,7 +478,7 @@ def _render_decision_page(ctx: PageContext, decision_id: str, part: str = "text"
         awaited=[one for one in records.list_case_tasks(decision.chain) if one.act != DecisionAct.ISSUE_ON_PAPER],
         asked_above=find_forwarded_nominations(ctx, decision),
         shows_placing=ctx.visibility.can_read_whole_province(decision.province_id),
-        to_answer=build_higher_decision_url(ctx, decision),
+        to_answer=build_url_to_record_higher_award(ctx, decision),
         entries=entries,
         **(build_decision_preview(ctx, decision) if part == "text" else {}),
     )
@@ -523,9 +525,9 @@ _PROGRESS_STAGES = (DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStag
 
 def _build_progress_steps(ctx: PageContext, decision: Decision, drafted_at: datetime) -> tuple[ProgressStep, ...]:
     drafted = ProgressStep(
-        ctx.get_label("decision_step", "drafted"), StepStatus.DONE, ctx.describe_deadline(drafted_at).day
+        ctx.get_label("decision_step", "drafted"), StepStatus.DONE, ctx.build_deadline_view(drafted_at).day
     )
-    since = ctx.describe_deadline(decision.stage_since).day
+    since = ctx.build_deadline_view(decision.stage_since).day
     if decision.stage in _ENDED_EARLY_STAGES:
         ended = "taken_back" if decision.is_taken_back else decision.stage
         return drafted, ProgressStep(ctx.get_label("stage.office", ended), StepStatus.NOW, since)
@@ -534,7 +536,7 @@ def _build_progress_steps(ctx: PageContext, decision: Decision, drafted_at: date
     until = decision.due_at
     awaited = ctx.format_days_to_deadline(until) if until else ctx.get_label("decision_step", "waiting")
     steps = (
-        (ctx.get_label("decision_step", name), ctx.describe_deadline(at).day if at else "", awaited)
+        (ctx.get_label("decision_step", name), ctx.build_deadline_view(at).day if at else "", awaited)
         for name, at in reached_at.items()
     )
     is_late = until is not None and until < ctx.as_of_time
@@ -588,7 +590,9 @@ def _build_act_forms(ctx: PageContext, decision: Decision, acts: list[DecisionAc
 
 
 def _list_decision_signers(ctx: PageContext, decision: Decision) -> SignerChoices:
-    return _list_eligible_signers(ctx, (_get_current_province(ctx, decision),), decision.recipients[0].nomination_id)
+    return _list_ready_and_barred_signers(
+        ctx, (_get_province_or_successor(ctx, decision),), decision.recipients[0].nomination_id
+    )
 
 
 def has_shared_numbering(ctx: PageContext, province_id: str) -> bool:
@@ -607,11 +611,10 @@ def _build_cancellation_title(ctx: PageContext, decision: Decision) -> str:
 
 def _can_correct_or_cancel(ctx: PageContext, decision: Decision) -> bool:
     is_grant = decision.kind is DecisionKind.GRANT and decision.stage is DecisionStage.ISSUED
-    return is_grant and _get_current_province(ctx, decision) in list_provinces_user_may_draft_in(ctx)
+    return is_grant and _get_province_or_successor(ctx, decision) in list_provinces_user_may_draft_in(ctx)
 
 
-def _get_current_province(ctx: PageContext, decision: Decision) -> Province:
-    """Return the decision's province, or its successor after a merger."""
+def _get_province_or_successor(ctx: PageContext, decision: Decision) -> Province:
     return ctx.queries_as_of_day.get_province(decision.province_id)
 
 

@@ -18,7 +18,7 @@ def find_forwarded_nominations(ctx: PageContext, letter: Decision) -> Mapping[st
     return ctx.queries_as_of_day.find_nominations_by_id(one.nomination_id for one in letter.standing)
 
 
-def build_higher_decision_url(ctx: PageContext, letter: Decision) -> str:
+def build_url_to_record_higher_award(ctx: PageContext, letter: Decision) -> str:
     """Build the URL to record the higher decision; empty if the user may not for any of the nominations."""
     awaiting = [
         one.id

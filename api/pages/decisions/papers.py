@@ -23,11 +23,11 @@ from api.web.routing import create_page_router
 from suyton.domain.decision.issue import (
     PaperStage,
     PaperStanding,
-    build_verification_result,
+    build_public_decision_status,
     format_lookup_code,
     parse_lookup_code,
 )
-from suyton.domain.documents import DraftPaper, make_download_name
+from suyton.domain.documents import DraftPaper, make_safe_download_name
 from suyton.domain.errors import DomainError
 
 uploads_router = create_page_router("/papers")
@@ -41,15 +41,17 @@ def download_file(sha256: str, ctx: SignedIn, name: str = "", page: int = 0) -> 
         check_visible(container.file_access.can_read_file(ctx.actor, sha256, ctx.now), "document", sha256[:64])
         return build_page_image_response(container.previews.picture(sha256, page), page)
     content = container.file_access.open_file_for_user(ctx.actor, sha256, ctx.now)
-    return stream_file(content, make_download_name(name or sha256))
+    return stream_file(content, make_safe_download_name(name or sha256))
 
 
 router = create_page_router()
 
 
 @router.get("/drafts/fields")
-def list_draft_fields(ctx: SignedIn) -> Response:
-    drafts = {one: samples.list_draft_fields(ctx.container.papers, one, ctx.language) for one in DraftPaper}
+def show_word_template_fields(ctx: SignedIn) -> Response:
+    drafts = {
+        one: samples.list_word_template_placeholders(ctx.container.papers, one, ctx.language) for one in DraftPaper
+    }
     bases = samples.list_legal_bases(ctx.container.papers)
     return ctx.render_page("draft_fields.html", drafts=drafts, bases=bases)
 
@@ -60,7 +62,7 @@ def download_word_template(draft: DraftPaper, ctx: SignedIn) -> Response:
 
 
 @router.get("/nominations/{nomination_id}/papers/drafts/{paper}")
-def download_nomination_draft(nomination_id: str, paper: NominationPaper, ctx: SignedIn) -> Response:
+def download_nomination_word_draft(nomination_id: str, paper: NominationPaper, ctx: SignedIn) -> Response:
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
     return build_paper_or_page_response(
         of_nominations.render_nomination_docx(ctx.container.papers, nomination_id, reader, paper)
@@ -68,7 +70,7 @@ def download_nomination_draft(nomination_id: str, paper: NominationPaper, ctx: S
 
 
 @router.get("/decisions/{decision_id}/papers/drafts/decision")
-def download_decision_draft(decision_id: str, ctx: SignedIn) -> Response:
+def download_decision_word_draft(decision_id: str, ctx: SignedIn) -> Response:
     return build_paper_or_page_response(
         of_decisions.render_decision_docx(ctx.container.papers, decision_id, ctx.visibility)
     )
@@ -105,7 +107,7 @@ def render_decision_paper(decision_id: str, kind: DecisionPaper, ctx: SignedInAs
 
 
 @router.get("/nominations/{nomination_id}/papers/notices/{kind}")
-def show_notice_paper(nomination_id: str, kind: NoticePaper, ctx: SignedIn, page: int = 0) -> Response:
+def show_result_notice_pdf(nomination_id: str, kind: NoticePaper, ctx: SignedIn, page: int = 0) -> Response:
     return build_paper_or_page_response(
         of_decisions.render_result_notice(ctx.container.papers, nomination_id, kind, ctx.visibility), page
     )
@@ -158,7 +160,7 @@ def list_published_decisions(ctx: AnyContext, cursor: str = "") -> Response:
     ctx.container.public_limits.questions.consume_token(ctx.actor.account_id or get_client_ip(ctx.request))
     records = ctx.container.records
     found = records.list_published_decisions(cursor)
-    standings = (build_verification_result(one, records.list_decision_changes(one.id)) for one in found.items)
+    standings = (build_public_decision_status(one, records.list_decision_changes(one.id)) for one in found.items)
     response = ctx.render_page(
         "decision/published.html",
         published=[one for one in standings if one],
@@ -186,7 +188,7 @@ def _render_verification_page(
     if checked and checked.stage is not PaperStage.ISSUED:
         verdict = "replaced" if checked.is_replaced else "earlier" if checked.stage else "other"
     if unknown:
-        is_annulled = ctx.container.records.has_annulled_entry(parse_lookup_code(typed))
+        is_annulled = ctx.container.records.was_paper_entry_annulled(parse_lookup_code(typed))
         verdict = "annulled" if is_annulled else "unknown"
     response = ctx.render_page(
         "decision/verify.html",
@@ -204,6 +206,6 @@ def _render_verification_page(
     return response
 
 
-def _is_decision_published(ctx: AnyContext, standing: PaperStanding) -> bool:
-    decision = ctx.container.records.find_issued_decision_by_code(standing.code)
+def _is_decision_published(ctx: AnyContext, paper_status: PaperStanding) -> bool:
+    decision = ctx.container.records.find_issued_decision_by_code(paper_status.code)
     return decision is not None and decision.is_public

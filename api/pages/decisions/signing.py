@@ -22,7 +22,12 @@ from api.pages.base.forms import AnyReceipt, Form, FormError, read_key_password_
 from api.pages.decisions.decisions import build_decision_preview, has_shared_numbering
 from api.pages.decisions.signing_options import build_signing_options
 from api.services.papers.of_decisions import add_expected_prizes
-from api.services.visibility import check_visible, get_own_signing_batch, list_own_certificates, may_read_decision
+from api.services.visibility import (
+    check_visible,
+    get_own_signing_batch,
+    list_own_signing_certificates,
+    may_read_decision,
+)
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.todos import Todo
 from suyton.domain.authority import Assignment, Role
@@ -96,7 +101,7 @@ def show_signing_page(ctx: PasskeyConfirmed, act: str = "", decision_id: str = "
         else "",
         signing=signing,
         others=[] if current else _list_decision_todos(ctx),
-        may_try=signing.has_certificate if signing else _can_test_certificate(ctx),
+        may_try=signing.has_certificate if signing else _can_test_signing_certificate(ctx),
         returning=build_act_form(ctx, SendBack) if batch_act is BatchAct.SIGN else None,
         honoured=partial(format_recipient_counts, ctx),
         batches=ctx.container.database.signing_batches.list_latest_batches(ctx.actor.account_id),
@@ -105,16 +110,16 @@ def show_signing_page(ctx: PasskeyConfirmed, act: str = "", decision_id: str = "
 
 
 @router.get("/all")
-def show_batch_review(ctx: PasskeyConfirmed, act: BatchAct = BatchAct.SIGN) -> Response:
+def show_signing_batch_review(ctx: PasskeyConfirmed, act: BatchAct = BatchAct.SIGN) -> Response:
     taken = [one for one in _list_decisions_to_sign(ctx, act) if one.is_included_in_batch]
     if taken and not build_signing_options(ctx, taken[0].decision).has_key:
         return RedirectResponse(taken[0].signing_url, 303)  # a batch needs a key in the service
     return ctx.render_page("signing/all.html", act=act, taken=taken)
 
 
-def _can_test_certificate(ctx: PageContext) -> bool:
+def _can_test_signing_certificate(ctx: PageContext) -> bool:
     mode = ctx.container.papers.office_of.get_document_settings(ctx.province_id).signing.mode
-    own = list_own_certificates(ctx.container.database.certificates, ctx.actor, ctx.now)
+    own = list_own_signing_certificates(ctx.container.database.certificates, ctx.actor, ctx.now)
     return bool(own) and mode is not SigningMode.PAPER
 
 
@@ -156,7 +161,7 @@ def format_recipient_counts(ctx: PageContext, decisions: Iterable[Decision]) -> 
 def _redisplay_signing_form(ctx: PageContext) -> Response:
     form = ctx.submitted_form
     if form.get_text("unread"):
-        return show_batch_review(ctx, form.parse_choice("act", BatchAct))
+        return show_signing_batch_review(ctx, form.parse_choice("act", BatchAct))
     return show_signing_page(ctx, form.act_name, form.get_text("here"))
 
 
@@ -171,32 +176,32 @@ async def start_signing_batch(ctx: PasskeyConfirmed, form: Form) -> SigningBatch
         raise FormError("nothing_ticked")
     secret = read_key_password_or_pin(form)
     if displayed_id in read_ids and form.get_text("words"):
-        await run_in_threadpool(_record_paper_read, ctx, form, displayed_id)
-    holder = await run_in_threadpool(_get_key_holder_id, ctx, act, read_ids)
+        await run_in_threadpool(_record_decision_read, ctx, form, displayed_id)
+    holder = await run_in_threadpool(_check_read_and_get_key_holder, ctx, act, read_ids)
     account_id = ctx.actor.account_id
-    await ctx.container.acts.signing.check_key_usable(account_id, holder, secret, ctx.now)
+    await ctx.container.acts.signing.check_signing_key_usable(account_id, holder, secret, ctx.now)
     return await ctx.container.batch_signer.start_batch(
         ctx.actor, form.idempotency_key, act, decision_ids, SecretStr(secret), publish=form.get_text("publish") == "yes"
     )
 
 
-def _record_paper_read(ctx: PageContext, form: Form, decision_id: str) -> None:
+def _record_decision_read(ctx: PageContext, form: Form, decision_id: str) -> None:
     """Record that the user has read the decision; raise FormError if it changed since it was displayed."""
     if not _has_task_on_decision(ctx, decision_id):
         return
     found = ctx.get_visible_decision(decision_id)
     (decision,) = add_expected_prizes(ctx.container.papers, [found], ctx.now)
     if form.require_text("words") != hash_decision_content(decision):
-        raise FormError("changed_since_read", names=ctx.format_decision_name(decision))
+        raise FormError("changed_since_read", names=ctx.format_decision_by_recipient(decision))
     ctx.container.database.read_papers.record_paper_read(ctx.actor.account_id, decision, form.require_text("sha256"))
 
 
-def _get_key_holder_id(ctx: PageContext, act: BatchAct, read_ids: list[str]) -> str:
+def _check_read_and_get_key_holder(ctx: PageContext, act: BatchAct, read_ids: list[str]) -> str:
     """Return whose key signs, the user's or the seal's; raise FormError if a paper changed since it was read."""
     pending = {one.decision.id: one for one in _list_decisions_to_sign(ctx, act)}
     changed = [pending[one].decision for one in read_ids if one in pending and not pending[one].is_read]
     if changed:
-        raise FormError("changed_since_read", names="; ".join(map(ctx.format_decision_name, changed)))
+        raise FormError("changed_since_read", names="; ".join(map(ctx.format_decision_by_recipient, changed)))
     if act is BatchAct.ISSUE and pending:
         return seal_holder_id(next(iter(pending.values())).decision.province_id)
     return ctx.actor.account_id
@@ -205,7 +210,7 @@ def _get_key_holder_id(ctx: PageContext, act: BatchAct, read_ids: list[str]) -> 
 @router.post("/papers/{decision_id}/reading")
 @form_route(show_signing_page, "/signing?act={act}")
 def mark_paper_read(decision_id: str, ctx: PasskeyConfirmed, form: Form, act: str = "") -> None:
-    _record_paper_read(ctx, form, decision_id)
+    _record_decision_read(ctx, form, decision_id)
 
 
 _show_papers_to_sign = partial(show_signing_page, act=BatchAct.SIGN)
@@ -225,14 +230,14 @@ def set_paper_postponed(decision_id: str, ctx: PasskeyConfirmed, form: Form) -> 
 
 @router.post("/papers/{decision_id}/acts/send_back")
 @form_route(_show_papers_to_sign, "/signing")
-async def send_paper_back(decision_id: str, ctx: PasskeyConfirmed, form: Form) -> AnyReceipt:
+async def send_decision_back(decision_id: str, ctx: PasskeyConfirmed, form: Form) -> AnyReceipt:
     return await ctx.container.acts.perform_act(
         decision_id, form.idempotency_key, parse_act_request(form, SendBack, ctx.actor)
     )
 
 
 @router.get("/{batch_id}")
-def show_batch_progress(batch_id: str, ctx: PasskeyConfirmed) -> Response:
+def show_signing_batch_progress(batch_id: str, ctx: PasskeyConfirmed) -> Response:
     batch = get_own_signing_batch(ctx.container.database.signing_batches, ctx.actor, batch_id)
     standing = batch.get_status_at(ctx.now)
     return ctx.render_page(
@@ -253,7 +258,7 @@ def _load_visible_decisions(ctx: PageContext, ids: Iterable[str]) -> dict[str, D
 
 
 @router.post("/{batch_id}/stop")
-@form_route(show_batch_progress, "/signing/{batch_id}")
+@form_route(show_signing_batch_progress, "/signing/{batch_id}")
 def stop_signing_batch(batch_id: str, ctx: PasskeyConfirmed, form: Form) -> None:
     get_own_signing_batch(ctx.container.database.signing_batches, ctx.actor, batch_id)
     ctx.container.database.signing_batches.request_stop(batch_id)

@@ -11,7 +11,7 @@ from suyton.domain.decision.signing_mode import AllowedSigningMethods
 
 @dataclass(frozen=True)
 class SigningOptions:
-    """How the next signature can be made: the signer's on a draft, afterwards the office's seal."""
+    """The methods available for a decision's next step: the signer's signature, then the office's seal."""
 
     ways: AllowedSigningMethods
     has_key: bool
@@ -43,9 +43,9 @@ def build_signing_options(ctx: PageContext, decision: Decision) -> SigningOption
     if decision.refers_to and not ctx.on and ctx.container.database.laid_drafts.is_change_obsolete(decision):
         ways = replace(ways, digital=False, on_paper=False)
         return SigningOptions(ways, False, False, print_url="", is_overtaken=True)
-    has_key, url = ctx.container.has_key(decision.signer_id), build_print_url(decision)
+    has_key, url = ctx.container.has_key(decision.signer_id), build_printable_draft_url(decision)
     return SigningOptions(ways, has_key, ways.signer_has_certificate, url if ways.on_paper else "")
 
 
-def build_print_url(decision: Decision) -> str:
+def build_printable_draft_url(decision: Decision) -> str:
     return f"/decisions/{quote(decision.id)}/papers/drawn/printed_draft"

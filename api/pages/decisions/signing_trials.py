@@ -7,7 +7,7 @@ from api.pages.base.context import PageContext, PasskeyConfirmed
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form, read_key_password_or_pin
 from api.services.papers.sources import PDF
-from api.services.visibility import get_own_certificate, list_own_certificates
+from api.services.visibility import get_own_signing_certificate, list_own_signing_certificates
 from api.web.files import build_file_response
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
@@ -17,27 +17,30 @@ router = create_page_router("/signing/test")
 
 
 @router.get("")
-def show_own_certificates(ctx: PasskeyConfirmed) -> Response:
-    own = list_own_certificates(ctx.container.database.certificates, ctx.actor, ctx.now)
+def show_own_signing_certificates(ctx: PasskeyConfirmed) -> Response:
+    own = list_own_signing_certificates(ctx.container.database.certificates, ctx.actor, ctx.now)
     return ctx.render_page("signing/test.html", own=own, has_key=ctx.container.has_key)
 
 
 @router.get("/{fingerprint}/papers/test")
-def download_test_page(fingerprint: str, ctx: PasskeyConfirmed) -> Response:
-    certificate = _get_own_certificate(ctx, fingerprint)
+def download_signing_test_pdf(fingerprint: str, ctx: PasskeyConfirmed) -> Response:
+    certificate = _get_own_signing_certificate(ctx, fingerprint)
     return build_file_response(ctx.container.papers.papers.lay_test(certificate), PDF, "trang-thu-ky.pdf")
 
 
-def _get_own_certificate(ctx: PageContext, fingerprint: str) -> BoundCertificate:
-    return get_own_certificate(ctx.container.database.certificates, ctx.actor, fingerprint, ctx.now)
+def _get_own_signing_certificate(ctx: PageContext, fingerprint: str) -> BoundCertificate:
+    return get_own_signing_certificate(ctx.container.database.certificates, ctx.actor, fingerprint, ctx.now)
 
 
 @router.post("/{fingerprint}")
 @accepts_uploads
-@form_route(show_own_certificates, "/signing/test")
+@form_route(show_own_signing_certificates, "/signing/test")
 async def try_signing_certificate(fingerprint: str, ctx: PasskeyConfirmed, form: Form) -> AnyReceipt:
     """Test a certificate: sign the test page with a PIN, or check an uploaded signed copy."""
-    acts, certificate = ctx.container.acts.signing, await run_in_threadpool(_get_own_certificate, ctx, fingerprint)
+    acts, certificate = (
+        ctx.container.acts.signing,
+        await run_in_threadpool(_get_own_signing_certificate, ctx, fingerprint),
+    )
     if form.find_uploaded_file("signed") or "secret" not in form.fields:
         signed = await form.require_uploaded_file("signed").read()
         return await acts.verify_test_page(ctx.actor, form.idempotency_key, certificate, signed)

@@ -41,7 +41,7 @@ def show_api_overview(ctx: AnyContext, q: str = "") -> Response:
 
 
 @router.get("/{group}")
-def show_operation_group(group: str, ctx: AnyContext) -> Response:
+def show_api_operation_group(group: str, ctx: AnyContext) -> Response:
     if group not in GROUPS:
         raise HTTPException(404)
     return ctx.render_page(

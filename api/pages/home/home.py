@@ -18,7 +18,7 @@ from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.base.forms import parse_count_or_none
 from api.pages.base.grouping import group_by
 from api.pages.base.nomination_filter import OPEN_STATIONS, STAGES_BY_STATION, parse_sort_order
-from api.pages.decisions.signing_options import build_print_url, build_signing_options
+from api.pages.decisions.signing_options import build_printable_draft_url, build_signing_options
 from api.pages.nominations.nomination_list import PAGE_SIZE, list_allowed_bulk_acts
 from api.pages.rounds.rounds import find_case_rulebook, list_own_member_units
 from api.pages.sittings import list_convenable_provinces
@@ -94,12 +94,12 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
         order=parse_sort_order(params, CaseOrder.DUE),
         ticked=params.getlist("nomination_id"),
         acts=list_allowed_bulk_acts(ctx),
-        letters=_group_consultation_letters(ctx, tasks),
+        letters=_count_cases_by_letter_agency(ctx, tasks),
         peek=_build_case_preview(ctx, tasks),
     )
 
 
-def _group_consultation_letters(ctx: PageContext, tasks: Sequence[Todo]) -> Mapping[str, tuple[int, str]]:
+def _count_cases_by_letter_agency(ctx: PageContext, tasks: Sequence[Todo]) -> Mapping[str, tuple[int, str]]:
     """Map each agency consulted by letter to its case count and the URL to enter its answer."""
     case_ids: dict[str, list[str]] = {}
     for one in tasks:
@@ -143,9 +143,9 @@ def _count_tasks_per_quick_filter(
             yield name, count
 
 
-def _count_tasks_by_field(sorts: Counter[TodoCategory], field: str) -> Counter[str]:
+def _count_tasks_by_field(counts_by_category: Counter[TodoCategory], field: str) -> Counter[str]:
     counts: Counter[str] = Counter()
-    for one, count in sorts.items():
+    for one, count in counts_by_category.items():
         counts[getattr(one, field)] += count
     del counts[""]
     return counts
@@ -201,14 +201,14 @@ def _count_cases_by_stage_group(ctx: PageContext) -> list[StationCount]:
     ]
 
 
-def _sum_stage_counts(name: str, counts: Sequence[StageCount], year: int) -> StationCount:
-    year_query = "" if name in OPEN_STATIONS else f"&year={year}"
+def _sum_stage_counts(station_name: str, counts: Sequence[StageCount], year: int) -> StationCount:
+    year_query = "" if station_name in OPEN_STATIONS else f"&year={year}"
     return StationCount(
-        name,
+        station_name,
         sum(one.cases for one in counts),
         sum(one.late for one in counts),
         min((one.oldest for one in counts if one.oldest), default=None),
-        f"/nominations?stage={name}{year_query}",
+        f"/nominations?stage={station_name}{year_query}",
     )
 
 
@@ -297,7 +297,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
         todos=[first for first, *_ in pieces.values()],
         together=Counter(one.task.piece for one in waiting),
         led=led,
-        unopened=_list_unopened_rounds(ctx),
+        unopened=_list_led_blocs_without_round(ctx),
         open_rounds=[one for one in rounds if _can_propose_in_round(ctx, one)],
         cases=alike[:MOST_SHOWN],
         has_more=len(alike) > MOST_SHOWN or len(cases) == MOST_READ,
@@ -322,7 +322,7 @@ def _list_own_open_rounds(ctx: PageContext) -> list[BlocRound]:
     return sorted(found, key=lambda one: (-one.year, vietnamese_sort_key(one.bloc_name)))
 
 
-def _list_unopened_rounds(ctx: PageContext) -> list[tuple[str, int]]:
+def _list_led_blocs_without_round(ctx: PageContext) -> list[tuple[str, int]]:
     """List the (bloc id, working year) pairs that the user leads and that have no round yet."""
     led = {scope for role in BLOC_ROLES for scope in ctx.actor.scopes(role, ctx.now)}
     years = [
@@ -360,11 +360,11 @@ def _render_signing_home(ctx: PageContext) -> Response:
         "home/papers.html",
         papers=papers,
         doing=_choose_headline_act(ctx, *papers[0]) if papers else "",
-        print_url=build_print_url,
+        print_url=build_printable_draft_url,
         money=sum(decision.total_vnd for _, decision in papers),
         named=sum(len(decision.standing) for _, decision in papers),
         todos=[one for one in all_todos if not _is_signing_task(one)],
-        laid=_list_printable_drafts(ctx, found) if is_clerk else (),
+        laid=_list_taskless_paper_drafts(ctx, found) if is_clerk else (),
         archive=f"/provinces/{ctx.province_id}/archive" if is_clerk else "",
     )
 
@@ -374,16 +374,16 @@ def _is_signing_task(todo: Todo) -> bool:
     return todo.task.subject.startswith("decision:") and todo.task.act in acts
 
 
-def _choose_headline_act(ctx: PageContext, first: Todo, decision: Decision) -> str:
-    if first.task.act == DecisionAct.SIGN:
+def _choose_headline_act(ctx: PageContext, first_todo: Todo, decision: Decision) -> str:
+    if first_todo.task.act == DecisionAct.SIGN:
         options = build_signing_options(ctx, decision)
         if options.ways.on_paper and not options.can_sign_digitally:
             return SIGN_ON_PAPER
-    return first.task.act
+    return first_todo.task.act
 
 
-def _list_printable_drafts(ctx: PageContext, chains_with_task: Container[str]) -> list[DecisionLine]:
-    """List the drafts that the clerk has no task for, but that may still come back on paper."""
+def _list_taskless_paper_drafts(ctx: PageContext, chains_with_task: Container[str]) -> list[DecisionLine]:
+    """List the draft decisions that may be signed on paper and for which the clerk has no task."""
     policy = ctx.container.papers.office_of.get_document_settings(ctx.province_id).signing
     in_signing = DecisionFilter(stage=DecisionStage.IN_SIGNING, visible_to=ctx.visibility)
     return [

@@ -49,9 +49,9 @@ async def stream_live_events(
             yield ServerSentEvent(event="work", data={"count": len(update.work)})
 
 
-def _describe_stage_change(ctx: PageContext, chain: str, length: int) -> Mapping[str, str | bool]:
-    """Describe the last stage change after the first `length` audit entries, if any."""
-    entries = ctx.container.database.watching.list_entries_after(chain, length)
+def _describe_stage_change(ctx: PageContext, chain: str, entries_seen: int) -> Mapping[str, str | bool]:
+    """Describe the last stage change after the first `entries_seen` audit entries, if any."""
+    entries = ctx.container.database.watching.list_entries_after(chain, entries_seen)
     entry = find_last_stage_change(entries)
     if entry is None:
         return {"said": ""}

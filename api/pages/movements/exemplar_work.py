@@ -20,7 +20,7 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form, parse_year
 from api.services.visibility import check_visible, get_visible_nomination, may_read_unit_data
-from api.web.exemplars import get_visible_exemplar, keep_visible_adoptions, list_own_exemplars
+from api.web.exemplars import get_visible_exemplar, keep_visible_adoptions, list_exemplars_of_visible_units
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.domain.authority import Role
@@ -44,7 +44,7 @@ def list_own_exemplar_work(ctx: SignedIn) -> Response:
     """List the user's exemplars and suggestions; with a nomination, show the form to create one."""
     nomination_id = ctx.get_form_or_query_value("nomination_id")
     own, years = (
-        list_own_exemplars(ctx.container, ctx.visibility),
+        list_exemplars_of_visible_units(ctx.container, ctx.visibility),
         ctx.queries_as_of_day.get_visible_year_range(ctx.visibility),
     )
     for one in own:
@@ -144,7 +144,7 @@ async def do_exemplar_act(exemplar_id: str, name: str, ctx: SignedIn) -> Respons
 # --- adopting -------------------------------------------------------------------------------------
 
 
-def list_adopting_units(ctx: PageContext, exemplar: Exemplar) -> list[str]:
+def list_own_units_that_may_adopt(ctx: PageContext, exemplar: Exemplar) -> list[str]:
     own_unit_ids = dict.fromkeys(ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now))
     return [one for one in own_unit_ids if one != exemplar.unit_id and ctx.name_lookup.is_unit_active(one)]
 
@@ -152,7 +152,7 @@ def list_adopting_units(ctx: PageContext, exemplar: Exemplar) -> list[str]:
 @router.get("/{exemplar_id}/uptake")
 def show_adoption_page(exemplar_id: str, ctx: SignedIn) -> Response:
     exemplar = get_visible_exemplar(ctx.container, exemplar_id)
-    adopting_units = list_adopting_units(ctx, exemplar)
+    adopting_units = list_own_units_that_may_adopt(ctx, exemplar)
     if not adopting_units:
         return ctx.redirect_with_receipt(f"/exemplars/{exemplar_id}")
     requested_unit = ctx.get_form_or_query_value("unit_id")

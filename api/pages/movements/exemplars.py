@@ -9,7 +9,7 @@ from api.pages.base.context import AnyContext, PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.base.formatting import sort_options_by_name
 from api.pages.base.forms import parse_year
-from api.pages.movements.exemplar_work import list_adopting_units
+from api.pages.movements.exemplar_work import list_own_units_that_may_adopt
 from api.services.visibility import may_read_unit_data
 from api.web.auth.identity import get_client_ip
 from api.web.exemplars import get_visible_exemplar, list_published_exemplars, send_exemplar_attachment
@@ -70,7 +70,7 @@ def show_exemplar_page(exemplar_id: str, ctx: AnyContext) -> Response:
         model=build_public_exemplar(exemplar, ctx.name_lookup.get_unit_name),
         stage=exemplar.stage,
         is_own=may_read_unit_data(ctx.visibility, exemplar.unit_id),
-        may_take_up=exemplar.is_public and (not ctx.is_signed_in or list_adopting_units(ctx, exemplar)),
+        may_take_up=exemplar.is_public and (not ctx.is_signed_in or list_own_units_that_may_adopt(ctx, exemplar)),
     )
 
 

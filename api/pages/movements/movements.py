@@ -21,8 +21,8 @@ from api.pages.base.act_forms import (
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.forms import AnyReceipt, Form
-from api.pages.base.nomination_filter import parse_table_cell
-from api.pages.nominations.nomination_list import format_table_cell_label
+from api.pages.base.nomination_filter import parse_yearly_table_cell_code
+from api.pages.nominations.nomination_list import format_yearly_table_cell_label
 from api.pages.reports.yearly_tables import list_movements_launched_in
 from api.pages.rounds.aims import build_registration_form_options, list_unit_award_targets
 from api.web.middleware.body_limit import accepts_uploads
@@ -49,10 +49,10 @@ router = create_page_router("/movements")
 def list_movements(ctx: SignedInAsOfDay) -> Response:
     can_launch = ctx.actor_for_forms.scopes(Role.STANDING_OFFICER, ctx.now)
     plan = FormOptions(papers=[FileField("year_plan")])
-    cell = parse_table_cell(ctx.query_params.get("counted", ""), of_movements=True)
+    cell = parse_yearly_table_cell_code(ctx.query_params.get("counted", ""), of_movements=True)
     return ctx.render_page(
         "movement/list.html",
-        figure=format_table_cell_label(ctx, cell),
+        figure=format_yearly_table_cell_label(ctx, cell),
         movements=[
             one
             for one in list_movements_launched_in(ctx, cell.year)

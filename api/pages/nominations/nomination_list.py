@@ -13,7 +13,7 @@ from api.pages.base.nomination_filter import (
     SortOrder,
     YearlyTableCell,
     parse_sort_order,
-    parse_table_cell,
+    parse_yearly_table_cell_code,
 )
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.nomination_queries import (
@@ -85,7 +85,7 @@ def _list_active_filters(ctx: PageContext, params: QueryParams) -> Iterator[tupl
         "kind": lambda code: ctx.get_label("kind", code),
         "subject_kind": lambda code: ctx.get_label("subject_kind", code),
         "occupation": lambda code: ctx.get_label("occupation", code),
-        "counted": lambda code: format_table_cell_label(ctx, parse_table_cell(code)),
+        "counted": lambda code: format_yearly_table_cell_label(ctx, parse_yearly_table_cell_code(code)),
         "due": lambda month: ctx.say("page.list.due", month=month.removeprefix("-")),
     }
     yield from (
@@ -95,7 +95,7 @@ def _list_active_filters(ctx: PageContext, params: QueryParams) -> Iterator[tupl
     )
 
 
-def format_table_cell_label(ctx: PageContext, cell: YearlyTableCell | None) -> str:
+def format_yearly_table_cell_label(ctx: PageContext, cell: YearlyTableCell | None) -> str:
     if cell is None:
         return ""
     row, column = ctx.get_localized_name(cell.row), ctx.get_localized_name(cell.column)

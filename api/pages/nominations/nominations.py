@@ -121,7 +121,7 @@ class NominationView:
         return tuple(one for one in found if one.role != Role.UNIT_OFFICER or self._is_nominating_units_task(one))
 
     def _is_nominating_units_task(self, task: Task) -> bool:
-        """Return whether the task is the unit's own work, not a cross-check of another unit."""
+        """Return whether the task is the nominating unit's own work, not its cross-check of another unit."""
         return task.scope_id == self.nomination.unit_id and task.act != RoundAct.CROSS_CHECK_SCORE
 
     @property
@@ -317,7 +317,7 @@ def build_progress_steps(case: NominationView, ctx: PageContext) -> Iterator[Pro
         elif stop.standing is Stand.HERE:
             yield _make_current_step(case, ctx, stop.station)
         elif stop.standing is Stand.ENDED_HERE:
-            ended = ctx.describe_deadline(nomination.stage_since).day
+            ended = ctx.build_deadline_view(nomination.stage_since).day
             yield ProgressStep(ctx.get_label("step", stop.station), StepStatus.ENDED, ended)
         elif stop.standing is Stand.TO_COME:
             time_allowed = _format_days_allowed(ctx, stop)
@@ -334,7 +334,7 @@ def build_progress_steps(case: NominationView, ctx: PageContext) -> Iterator[Pro
 
 
 def _make_done_step(ctx: PageContext, name: str, at: datetime | None) -> ProgressStep:
-    return ProgressStep(ctx.get_label("step", name), StepStatus.DONE, ctx.describe_deadline(at).day if at else "")
+    return ProgressStep(ctx.get_label("step", name), StepStatus.DONE, ctx.build_deadline_view(at).day if at else "")
 
 
 def _make_current_step(case: NominationView, ctx: PageContext, station: Station) -> ProgressStep:
@@ -343,12 +343,14 @@ def _make_current_step(case: NominationView, ctx: PageContext, station: Station)
     if case.nomination.is_held:
         return ProgressStep(name, StepStatus.NOW, ctx.say("page.nomination.held"))
     if case.sitting and case.sitting.stage is SittingStage.CONVENED:
-        meets = ctx.describe_deadline(case.sitting.meets_at).day
+        meets = ctx.build_deadline_view(case.sitting.meets_at).day
         return ProgressStep(name, StepStatus.NOW, ctx.say("page.nomination.meets", day=meets))
     until = min(limits, default=None)
     if until is None:
         return ProgressStep(name, StepStatus.NOW)
-    return ProgressStep(name, StepStatus.NOW, ctx.format_days_to_deadline(until), ctx.describe_deadline(until).is_late)
+    return ProgressStep(
+        name, StepStatus.NOW, ctx.format_days_to_deadline(until), ctx.build_deadline_view(until).is_late
+    )
 
 
 def _format_days_allowed(ctx: PageContext, stop: Stop) -> str:
@@ -424,7 +426,7 @@ def _format_upload_label(case: NominationView, ctx: PageContext, paper: Document
     sent = next(sealed.entry for sealed in case.audit_entries if paper in sealed.entry.attachments)
     is_own = sent.role == Role.UNIT_OFFICER
     key = "page.nomination.by_unit" if is_own else "page.nomination.by_bloc"
-    return ctx.say(key, name=name, day=ctx.describe_deadline(sent.at).day)
+    return ctx.say(key, name=name, day=ctx.build_deadline_view(sent.at).day)
 
 
 def _preview_rendered_paper(ctx: PageContext, render: Callable[[], sources.RenderedFile], url: str) -> PaperPreview:
@@ -540,7 +542,7 @@ def redirect_to_history(nomination_id: str) -> Response:
     return RedirectResponse(f"{build_case_url(f'nomination:{nomination_id}')}/history#why", 308)
 
 
-def _find_namesakes(ctx: PageContext, case: Nomination) -> tuple[Nomination, ...]:
+def _find_namesakes_for_appraiser(ctx: PageContext, case: Nomination) -> tuple[Nomination, ...]:
     """Find nominations that may be for the same nominee, if the user is appraising this one."""
     is_appraiser = case.stage is NominationStage.IN_APPRAISAL and ctx.actor.holds(
         Role.STANDING_OFFICER, case.standing_body_id, ctx.now
@@ -570,22 +572,24 @@ def _render_nomination_tab(
         forms=sorted(forms, key=lambda form: form.name not in awaited_acts),
         may_propose=of_nomination.Propose in offered,
         done_here=done_here,
-        namesakes=_find_namesakes(ctx, nomination),
+        namesakes=_find_namesakes_for_appraiser(ctx, nomination),
         awaited=awaited,
         holder=describe_who_has_case(case, ctx, awaited),
         **facts,
     )
 
 
-def _build_appraisal_form_options(ctx: PageContext, case: NominationView, phrases: tuple[str, ...]) -> FormOptions:
+def _build_appraisal_form_options(
+    ctx: PageContext, case: NominationView, suggested_remarks: tuple[str, ...]
+) -> FormOptions:
     """Build the options; a remark is required if conditions are unclear and the rules still allow a pass."""
     papers = [FileField("appraisal")]
     if case.eligibility is None or case.eligibility.answer is not Answer.CANNOT_TELL:
-        return FormOptions(papers=papers, phrases={"remark": phrases})
+        return FormOptions(papers=papers, phrases={"remark": suggested_remarks})
     may_pass = case.rulebook.unproven is Unproven.NOTE
     unclear = len(case.findings_by_answer[Answer.CANNOT_TELL])
     lead = [ctx.say("page.eligibility.open", count=unclear)] if may_pass else []
-    return FormOptions(papers=papers, lead=lead, required={"remark": may_pass}, phrases={"remark": phrases})
+    return FormOptions(papers=papers, lead=lead, required={"remark": may_pass}, phrases={"remark": suggested_remarks})
 
 
 def _build_act_form_options(

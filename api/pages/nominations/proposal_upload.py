@@ -20,13 +20,13 @@ from api.services.imports.proposal_import import (
     SharedAchievement,
     find_bulk_proposal_option,
     list_bulk_proposal_options,
-    list_known_subjects,
+    list_subject_template_rows,
     prepare_proposal_import,
 )
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
-from suyton.adapters.spreadsheets.list_templates import write_template
+from suyton.adapters.spreadsheets.list_templates import build_import_template_xlsx
 from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.documents import DocumentReference
 
@@ -41,11 +41,11 @@ def download_proposal_template(ctx: SignedIn, unit_id: str = "", year: str = "",
         return RedirectResponse("/proposals", 303)
     columns = list_proposal_columns(ctx.import_context, offer.awards.values(), offer.kind, ctx.language)
     titles = (ctx.say("list.title"), ctx.say("list.choices"))
-    written = write_template(
+    written = build_import_template_xlsx(
         titles,
         ctx.say("list.hint", unit=ctx.name_lookup.get_unit_name(offer.unit_id)),
         columns,
-        list_known_subjects(ctx.import_context, offer),
+        list_subject_template_rows(ctx.import_context, offer),
     )
     return build_file_response(
         written, XLSX_MEDIA_TYPE, f"danh-sach-de-nghi-{offer.year}-{offer.unit_id}-{offer.kind}.xlsx"
@@ -70,12 +70,12 @@ def _dry_run_posted_proposals(
     ctx: PageContext,
     offer: BulkProposalOffer,
     form: Form,
-    shared: SharedAchievement,
+    shared_achievement: SharedAchievement,
     papers: tuple[DocumentReference, ...],
 ) -> ListReview:
     dossier = tuple(paper for paper in papers if paper.kind != LIST_PAPER)
     source, mapping = read_spreadsheet_and_mapping(form, papers, LIST_PAPER)
-    request = prepare_proposal_import(ctx.import_context, offer, shared, dossier, source, mapping)
+    request = prepare_proposal_import(ctx.import_context, offer, shared_achievement, dossier, source, mapping)
     return dry_run_spreadsheet_import(ctx.import_context, request)
 
 

@@ -22,7 +22,7 @@ from api.pages.base.forms import (
     RedisplayedForm,
     Review,
     parse_year,
-    read_all_fields,
+    read_fields_collecting_errors,
     read_posted_form,
 )
 from api.pages.base.reviews import require_review_confirmed
@@ -38,7 +38,7 @@ from api.services.queries.open_awards import (
     list_awards_proposable_today,
 )
 from api.services.typed_proposals import (
-    fill_candidature,
+    fill_candidature_from_form,
     is_state_order_name_missing,
     lacks_occupation,
     suggest_fix_for_all_caps_name,
@@ -57,7 +57,7 @@ from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
     check_candidature_dates,
-    resolve_candidature_route,
+    validate_candidature_get_route,
 )
 from suyton.domain.nomination.nomination import build_nomination_id, check_dossier_complete
 from suyton.domain.nomination.particulars import Honorific, requires_state_order
@@ -201,7 +201,7 @@ def show_open_awards_or_form(
     ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", kind: str = ""
 ) -> Response:
     """List the open awards, or with unit and award show the proposal form, prefilled from query parameters."""
-    if not award_id or not _is_unit_officer(ctx, unit_id):
+    if not award_id or not _is_officer_of_active_unit(ctx, unit_id):
         return ctx.render_page("nomination/openings.html", openings=list_proposable_awards(ctx))
     typed = FormData({**ctx.query_params, "year": str(year or ctx.year), "kind": kind})
     return _render_form_with_saved_draft(ctx, None, Form(typed), unit_id, award_id)
@@ -211,7 +211,7 @@ def show_open_awards_or_form(
 def show_round_proposal_form(round_id: str, ctx: SignedIn, unit_id: str = "", award_id: str = "") -> Response:
     """List the awards open in a round, or with unit and award show the proposal form."""
     round_ = ctx.get_visible_round(round_id)
-    if not award_id or not _is_unit_officer(ctx, unit_id) or not can_unit_still_propose(round_, unit_id):
+    if not award_id or not _is_officer_of_active_unit(ctx, unit_id) or not can_unit_still_propose(round_, unit_id):
         open_in_round = [one for one in list_proposable_awards(ctx) if one.round and one.round.id == round_id]
         if len(open_in_round) == 1 and not award_id:
             return RedirectResponse(
@@ -241,7 +241,7 @@ def _render_form_with_saved_draft(
     return _render_proposal_form(ctx, round_, candidature)
 
 
-def _is_unit_officer(ctx: PageContext, unit_id: str) -> bool:
+def _is_officer_of_active_unit(ctx: PageContext, unit_id: str) -> bool:
     return ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now) and ctx.name_lookup.is_unit_active(unit_id)
 
 
@@ -254,7 +254,7 @@ def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Ca
         asked=requirements,
         drafts=build_links_to_unsigned_papers(round_, requirements.wanted),
         wanted=requirements.wanted,
-        goes_to=get_first_reviewer_name(ctx, round_, requirements),
+        goes_to=get_first_reviewing_body_name(ctx, round_, requirements),
         here=build_proposal_form_url(round_, wanted).partition("?")[0],
         occupations=tuple(Occupation),
         honorifics=tuple(Honorific),
@@ -302,7 +302,7 @@ def download_paper_to_sign(
     round_id: str = "",
 ) -> Response:
     """Generate the submission letter or report from the form's draft, to sign and upload."""
-    check_visible(_is_unit_officer(ctx, unit_id), "unit", unit_id)
+    check_visible(_is_officer_of_active_unit(ctx, unit_id), "unit", unit_id)
     round_ = ctx.get_visible_round(round_id) if round_id else None
     form = Form(FormData({"year": str(year or ctx.year), "kind": kind}))
     _set_form_draft_url_and_title(ctx, round_, parse_candidature(ctx, form, round_, unit_id, award_id))
@@ -378,10 +378,10 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
         }
         if form.asks_for_review:
             readers["papers"] = lambda: _check_required_papers(ctx, round_, papers, candidature)
-        values = await run_in_threadpool(read_all_fields, readers)
+        values = await run_in_threadpool(read_fields_collecting_errors, readers)
         dated = replace(candidature, achieved_from=values["achieved_from"], achieved_to=values["achieved_to"])
         await require_review_confirmed(
-            ctx, form, partial(_build_proposal_review, ctx, round_, dated, values["summary"])
+            ctx, form, partial(_validate_and_build_review, ctx, round_, dated, values["summary"])
         )
         return await ctx.container.acts.openings.propose_nomination(
             ctx.actor, form.idempotency_key, dated, values["summary"], papers
@@ -395,12 +395,12 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
     )
 
 
-def _build_proposal_review(ctx: PageContext, round_: BlocRound | None, wanted: Candidature, summary: str) -> Review:
-    """Raise the DomainError that submitting the proposal would raise, if any."""
+def _validate_and_build_review(ctx: PageContext, round_: BlocRound | None, wanted: Candidature, summary: str) -> Review:
+    """Build the proposal's review; raise the DomainError that submitting it would raise, if any."""
     check_printable(ctx.container.papers.renderer.check_printable, Propose(ctx.actor, summary), wanted)
     requirements = _gather_award_requirements(ctx, round_, wanted)
     check_candidature_dates(wanted, ctx.today)
-    resolve_candidature_route(wanted, requirements.rule)
+    validate_candidature_get_route(wanted, requirements.rule)
     return Review(tuple(_list_review_rows(ctx, round_, wanted, requirements, summary)))
 
 
@@ -442,7 +442,7 @@ def _list_review_rows(
     yield ctx.say("page.proposal.verdict"), ctx.get_label("answer", requirements.eligibility.answer)
     if requirements.prize_vnd:
         yield ctx.say("page.proposal.prize"), ctx.say("page.proposal.vnd", vnd=requirements.prize_vnd)
-    yield ctx.say("page.proposal.goes_to"), get_first_reviewer_name(ctx, round_, requirements)
+    yield ctx.say("page.proposal.goes_to"), get_first_reviewing_body_name(ctx, round_, requirements)
 
 
 def _list_optional_review_rows(
@@ -464,7 +464,7 @@ def _format_printed_name(ctx: PageContext, candidature: Candidature) -> str:
     return candidature.particulars.line(candidature.subject_name, unit)
 
 
-def get_first_reviewer_name(ctx: PageContext, round_: BlocRound | None, requirements: AwardRequirements) -> str:
+def get_first_reviewing_body_name(ctx: PageContext, round_: BlocRound | None, requirements: AwardRequirements) -> str:
     if round_ is not None:
         return ctx.name_lookup.get_bloc_name(round_.bloc_id)
     first = requirements.rule.route(requirements.wanted.kind, within=requirements.is_named)[0]
@@ -510,6 +510,6 @@ def parse_candidature(
         round_id=round_.id if round_ else "",
         initiatives=form.get_all_values("initiatives"),
     )
-    return fill_candidature(
+    return fill_candidature_from_form(
         ctx.container.database, base, ctx.name_lookup.get_unit_name(unit_id), form.get_fields_with_prefix("")
     )

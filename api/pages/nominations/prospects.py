@@ -9,7 +9,7 @@ from starlette.responses import Response
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.formatting import sort_options_by_name
 from api.pages.nominations.proposals import OpenAwards, list_proposable_awards
-from api.services.queries.finding_text import format_needed_change, translate_fact_used_by_rule
+from api.services.queries.finding_text import format_what_would_change_finding, translate_fact_used_by_rule
 from api.services.queries.honours import list_nominable_records
 from api.services.visibility import select_units_to_search
 from api.web.routing import create_page_router
@@ -66,9 +66,9 @@ def _list_attainable_award_rows(ctx: PageContext, year: int, records: tuple[Subj
                 record,
                 one.award_id,
                 tuple(translate_fact_used_by_rule(wording, language, fact.partition(" ")[2]) for fact in one.used),
-                tuple(format_needed_change(wording, language, name) for name in one.lacking),
+                tuple(format_what_would_change_finding(wording, language, name) for name in one.lacking),
                 _build_what_if_url(year, record, one),
-                _build_proposal_url(open_now, year, record, rulebook.award(one.award_id)),
+                _find_open_proposal_form_url(open_now, year, record, rulebook.award(one.award_id)),
             )
 
 
@@ -83,7 +83,9 @@ def _build_what_if_url(year: int, record: SubjectRecord, prospect: Prospect) -> 
     return f"/what-if?{urlencode(params)}"
 
 
-def _build_proposal_url(open_awards: list[OpenAwards], year: int, record: SubjectRecord, rule: AwardRule) -> str:
+def _find_open_proposal_form_url(
+    open_awards: list[OpenAwards], year: int, record: SubjectRecord, rule: AwardRule
+) -> str:
     routes = rule.ways(CommendationKind.MERIT)
     within = record.subject_id != record.unit_id
     route = routes.get(within, routes.get(False, ()))

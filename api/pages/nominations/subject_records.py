@@ -18,7 +18,7 @@ from api.schemas.subject_records import parse_fact
 from api.services.acts.openings import derive_id_from_key
 from api.services.queries.finding_text import translate_fact_used_by_rule
 from api.services.visibility import (
-    get_visible_subject_file,
+    get_visible_subject_facts,
     get_visible_subject_record,
     load_subject_record_and_log_read,
     log_sensitive_record_read,
@@ -354,7 +354,7 @@ router = create_page_router("/subjects")
 @router.get("/{subject_id}")
 def show_subject_record(subject_id: str, ctx: SignedIn) -> Response:
     records = ctx.container.database.subject_records
-    file = get_visible_subject_file(records, subject_id, ctx.visibility)
+    file = get_visible_subject_facts(records, subject_id, ctx.visibility)
     subject = file.subject
     log_sensitive_record_read(ctx.container.database, file, ctx.actor, ctx.now)
     waiting = [one for one in file.facts if one.standing is FactStanding.DECLARED]
@@ -366,23 +366,23 @@ def show_subject_record(subject_id: str, ctx: SignedIn) -> Response:
         closed=[one.year for one in file.closed_years],
         others=[one for one in records.subjects_of(subject.unit_id) if one.id != subject.id],
         may=partial(_can_act_on_fact, ctx, subject),
-        may_close=_can_close_year(ctx, subject),
+        may_close=_can_close_record_year(ctx, subject),
         may_carry=_can_transfer_record(ctx, subject),
         units=[one for one in ctx.unit_choices if one[0] != subject.unit_id and ctx.name_lookup.is_unit_active(one[0])],
         earlier=records.subject(subject.earlier_id) if subject.earlier_id else None,
         fields=FACT_FORM_FIELDS,
         words=partial(format_fact, ctx),
         entries=ctx.container.records.list_chain_entries(subject.chain),
-        readers=ctx.container.database.personal.list_record_readers(subject_id),
+        readers=ctx.container.database.personal.list_discipline_record_readers(subject_id),
     )
 
 
-def _can_act_on_fact(ctx: PageContext, subject: Subject, act: str, standing: FactStanding) -> bool:
-    open_acts = PROCEDURE.open_acts(standing, ctx.actor, build_role_scopes(subject), ctx.now)
+def _can_act_on_fact(ctx: PageContext, subject: Subject, act: str, fact_status: FactStanding) -> bool:
+    open_acts = PROCEDURE.open_acts(fact_status, ctx.actor, build_role_scopes(subject), ctx.now)
     return FactAct(act) in open_acts
 
 
-def _can_close_year(ctx: PageContext, subject: Subject) -> bool:
+def _can_close_record_year(ctx: PageContext, subject: Subject) -> bool:
     open_acts = YEAR_PROCEDURE.open_acts(YearStanding.OPEN, ctx.actor, build_role_scopes(subject), ctx.now)
     return YearAct.CLOSE in open_acts
 
@@ -403,7 +403,7 @@ async def declare_fact(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt
     content = parse_fact(kind, typed)
     papers = await store_uploaded_files(ctx, form)
     await run_in_threadpool(ctx.container.file_access.check_may_attach, ctx.actor, papers)
-    actor, idempotency_key, at = _get_actor_key_and_time(ctx, form)
+    actor, idempotency_key, at = _get_actor_update_id_and_time(ctx, form)
     fact = derive_id_from_key(idempotency_key, "f"), content, next(iter(papers), None)
     declare = ctx.container.database.subject_records.declare
     return await run_in_threadpool(declare, subject_id, *fact, actor, idempotency_key, at)
@@ -412,14 +412,16 @@ async def declare_fact(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt
 @router.post("/{subject_id}/facts/{fact_id}/confirm")
 @form_route(show_subject_record, "/subjects/{subject_id}")
 def confirm_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    return ctx.container.database.subject_records.confirm(subject_id, fact_id, *_get_actor_key_and_time(ctx, form))
+    return ctx.container.database.subject_records.confirm(
+        subject_id, fact_id, *_get_actor_update_id_and_time(ctx, form)
+    )
 
 
 @router.post("/{subject_id}/facts/{fact_id}/strike")
 @form_route(show_subject_record, "/subjects/{subject_id}")
 def strike_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     return ctx.container.database.subject_records.strike(
-        subject_id, fact_id, form.get_text("reason"), *_get_actor_key_and_time(ctx, form)
+        subject_id, fact_id, form.get_text("reason"), *_get_actor_update_id_and_time(ctx, form)
     )
 
 
@@ -427,7 +429,7 @@ def strike_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> Any
 @form_route(show_subject_record, "/subjects/{subject_id}")
 def close_record_year(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     return ctx.container.database.subject_records.close_year(
-        subject_id, form.parse_whole_number("year"), *_get_actor_key_and_time(ctx, form)
+        subject_id, form.parse_whole_number("year"), *_get_actor_update_id_and_time(ctx, form)
     )
 
 
@@ -435,7 +437,7 @@ def close_record_year(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 @form_route(show_subject_record)
 def transfer_record_to_unit(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     return ctx.container.database.subject_records.carry(
-        subject_id, form.require_text("unit_id"), *_get_actor_key_and_time(ctx, form)
+        subject_id, form.require_text("unit_id"), *_get_actor_update_id_and_time(ctx, form)
     )
 
 
@@ -443,9 +445,9 @@ def transfer_record_to_unit(subject_id: str, ctx: SignedIn, form: Form) -> AnyRe
 @form_route(show_subject_record, "/subjects/{subject_id}")
 def separate_subject_records(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     return ctx.container.database.subject_records.part(
-        subject_id, form.get_text("reason"), *_get_actor_key_and_time(ctx, form)
+        subject_id, form.get_text("reason"), *_get_actor_update_id_and_time(ctx, form)
     )
 
 
-def _get_actor_key_and_time(ctx: PageContext, form: Form) -> tuple[Actor, str, datetime]:
+def _get_actor_update_id_and_time(ctx: PageContext, form: Form) -> tuple[Actor, str, datetime]:
     return ctx.actor, build_update_id(ctx.actor.account_id, form.idempotency_key), ctx.now

@@ -14,7 +14,7 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, truncate_export
 from api.pages.base.forms import parse_year
 from api.schemas.fields import MAX_SEARCH_LENGTH
-from api.services.queries.history_search import Names, ParsedQuestion, parse_question
+from api.services.queries.history_search import Names, ParsedQuestion, parse_audit_search_query
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.transactions import iterate_pages
@@ -110,11 +110,11 @@ EXPORT_COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book")
 def export_audit_log(kind: FileKind, ctx: SignedIn) -> Response:
     title = f"lich-su-{ctx.today:%Y-%m-%d}"
     return export_rows_as_file(
-        ctx, kind, title, EXPORT_COLUMNS, truncate_export(ctx, _build_export_rows(ctx, kind)), "history_column"
+        ctx, kind, title, EXPORT_COLUMNS, truncate_export(ctx, _build_audit_export_rows(ctx, kind)), "history_column"
     )
 
 
-def _build_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple[Value, ...]]:
+def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple[Value, ...]]:
     """Yield a row per audit entry; a workbook gets real datetimes, so that it can be sorted and filtered."""
     filters, oldest_first = _parse_audit_filter(ctx), ctx.query_params.get("order") == "oldest"
     load_page = partial(
@@ -152,8 +152,10 @@ def convert_question_to_filters(ctx: PageContext, question: str) -> dict[str, st
 def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:
     """Parse a question; a number that matches no single decision counts as an unknown word."""
     stop_words = ctx.say("page.history.passed_over").split(", ")
-    parse = partial(parse_question, question, partial_fields=("unit_id",), stop_words=stop_words, today=ctx.today)
-    known = dict(_list_searchable_names(ctx))
+    parse = partial(
+        parse_audit_search_query, question, partial_fields=("unit_id",), stop_words=stop_words, today=ctx.today
+    )
+    known = dict(_map_search_terms_by_filter(ctx))
     parsed = parse(known)
     if parsed.unknown and parsed.meant.get("act") in SIGNING_ACTIONS:
         known["account_id"] = _list_accounts_preferring_signers(ctx)
@@ -173,7 +175,10 @@ def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:
 
 def _list_accounts_preferring_signers(ctx: PageContext) -> Names:
     """List the accounts, except non-signers who have the same name as a signer."""
-    signers, people = ctx.container.database.accounts.list_signer_ids(), ctx.name_lookup.names_by_account_id
+    signers, people = (
+        ctx.container.database.accounts.list_all_chairman_and_vice_ids(),
+        ctx.name_lookup.names_by_account_id,
+    )
     taken = {people[one] for one in signers}
     return [(one, name) for one, name in people.items() if one in signers or name not in taken]
 
@@ -211,7 +216,7 @@ def _convert_question_to_url_params(parsed: ParsedQuestion) -> Iterator[tuple[st
     yield "about" if about.keys() & {"unit_id", "honoured"} else "act", action
 
 
-def _list_searchable_names(ctx: PageContext) -> Mapping[str, Names]:
+def _map_search_terms_by_filter(ctx: PageContext) -> Mapping[str, Names]:
     return {
         "unit_id": [
             (unit.unit_id, name)
@@ -330,7 +335,7 @@ def _format_filter_time(ctx: PageContext, text: str) -> str:
 
 
 def _suggest_filter_chips(ctx: PageContext, params: QueryParams) -> tuple[FilterChip, ...]:
-    """Suggest further filters, with counts where the query is cheap."""
+    """Suggest further filters for the audit log, with entry counts where the query is cheap."""
     if params.get("act") == "returned" and not params.get("to_bring"):
         papers = ctx.container.records.count_returns_by_missing_paper(_parse_audit_filter(ctx)).most_common()
         return tuple(

@@ -21,7 +21,7 @@ def list_honours_by_year(ctx: SignedIn, award_id: str = "", since: int = 0, unit
     """List awards by year, starting with those who have had none since the year `since`."""
     years = range(ctx.year - YEARS_SHOWN + 1, ctx.year + 1)
     since = since or years.start
-    found = _list_years_honoured(ctx, award_id, unit_id)
+    found = _list_awards_by_subject_and_year(ctx, award_id, unit_id)
     waiting = {one.subject.subject_id for one in found if one.last < since}
     lacking = set(filter(ctx.name_lookup.is_unit_active, waiting))
     return ctx.render_page(
@@ -37,13 +37,13 @@ def list_honours_by_year(ctx: SignedIn, award_id: str = "", since: int = 0, unit
 
 @router.get(".{kind}")
 def export_honours(kind: FileKind, ctx: SignedIn, award_id: str = "", unit_id: str = "") -> Response:
-    found = _list_years_honoured(ctx, award_id, unit_id)
+    found = _list_awards_by_subject_and_year(ctx, award_id, unit_id)
     years = sorted({year for one in found for year in one.awards})
-    rows = (_build_export_row(ctx, one, years) for one in found)
+    rows = (_build_awards_by_year_row(ctx, one, years) for one in found)
     return export_rows_as_file(ctx, kind, "khen-thuong-theo-nam", ("honoured", "unit", *map(str, years)), rows)
 
 
-def _build_export_row(ctx: PageContext, honoured: YearsHonoured, years: Iterable[int]) -> tuple[Value, ...]:
+def _build_awards_by_year_row(ctx: PageContext, honoured: YearsHonoured, years: Iterable[int]) -> tuple[Value, ...]:
     subject = honoured.subject
     who = (
         ctx.name_lookup.unit_names_by_id.get(subject.subject_id, subject.name),
@@ -53,5 +53,5 @@ def _build_export_row(ctx: PageContext, honoured: YearsHonoured, years: Iterable
     return (*who, *("; ".join(ctx.get_label("award", id_) for id_ in ids) for ids in by_year))
 
 
-def _list_years_honoured(ctx: PageContext, award_id: str, unit_id: str) -> list[YearsHonoured]:
+def _list_awards_by_subject_and_year(ctx: PageContext, award_id: str, unit_id: str) -> list[YearsHonoured]:
     return list_subjects_with_awards(ctx.container.database, ctx.visibility, ctx.actor, award_id, unit_id, ctx.now)

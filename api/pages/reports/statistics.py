@@ -16,7 +16,7 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.base.forms import parse_year
 from api.pages.base.nomination_filter import OPEN_STATIONS
-from api.pages.reports.yearly_tables import find_only_visible_province
+from api.pages.reports.yearly_tables import find_sole_readable_province
 from api.web.exemplars import count_exemplars
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.nomination_queries import NominationFilter
@@ -66,7 +66,7 @@ def show_statistics(ctx: SignedIn) -> Response:
         models=count_exemplars(
             ctx.container, ctx.province_id, parse_year(ctx.query_params.get("year", "")) or ctx.year, ctx.on
         ),
-        reports=find_only_visible_province(ctx) is not None,
+        reports=find_sole_readable_province(ctx) is not None,
         behind=partial(_build_nomination_list_url, ctx, stage="honoured", year=filters.year),
     )
 
@@ -101,19 +101,22 @@ def _assign_award_colours(honoured: Iterable[Honoured]) -> Mapping[str, tuple[st
 
 
 def _build_honour_bars(
-    ctx: PageContext, filters: NominationFilter, honoured: Iterable[Honoured], shades: Mapping[str, tuple[str, int]]
+    ctx: PageContext,
+    filters: NominationFilter,
+    honoured: Iterable[Honoured],
+    colours_by_award: Mapping[str, tuple[str, int]],
 ) -> list[Bar]:
     """Build a bar of honours for each bloc, or for each unit if filtered by bloc or unit."""
     by_unit = bool(filters.bloc_id or filters.unit_id)
     rows: dict[str, Counter[str]] = {}
     for one in honoured:
         row = rows.setdefault(one.unit_id if by_unit else one.bloc_id, Counter())
-        row[one.award_id if one.award_id in shades else ""] += one.cases
+        row[one.award_id if one.award_id in colours_by_award else ""] += one.cases
     longest = max((row.total() for row in rows.values()), default=1)
     field, name = ("unit_id", ctx.name_lookup.get_unit_name) if by_unit else ("bloc_id", ctx.name_lookup.get_bloc_name)
 
     def list_award_segments(row: Counter[str]) -> Iterator[tuple[str, int, str]]:
-        for award, (shade, _) in shades.items():
+        for award, (shade, _) in colours_by_award.items():
             yield shade, row[award], _format_award_count(ctx, award, row[award])
 
     return [
@@ -211,13 +214,13 @@ EXPORT_COLUMNS = ("year", "bloc", "unit", "award", "subject_kind", "kind", "case
 @router.get("/statistics.{kind}")
 def export_statistics(kind: FileKind, ctx: SignedIn) -> Response:
     filters, figures = _load_filtered_statistics(ctx)
-    rows = (_build_export_row(ctx, filters.year, one) for one in figures.honoured)
+    rows = (_build_statistics_export_row(ctx, filters.year, one) for one in figures.honoured)
     return export_rows_as_file(
         ctx, kind, f"thong-ke-{filters.year}{(ctx.on and f'-{ctx.on}') or ''}", EXPORT_COLUMNS, rows
     )
 
 
-def _build_export_row(ctx: PageContext, year: int, honoured: Honoured) -> tuple[Value, ...]:
+def _build_statistics_export_row(ctx: PageContext, year: int, honoured: Honoured) -> tuple[Value, ...]:
     return (
         year,
         ctx.name_lookup.get_bloc_name(honoured.bloc_id),

@@ -31,7 +31,7 @@ DECEMBER = 12
 SELECTABLE_YEARS = 5
 
 
-def find_only_visible_province(ctx: PageContext) -> Province | None:
+def find_sole_readable_province(ctx: PageContext) -> Province | None:
     """Return the province whose cases the user may all read, if there is exactly one."""
     own = [one for one in ctx.name_lookup.provinces_by_id.values() if ctx.visibility.can_read_whole_province(one.id)]
     return own[0] if len(own) == 1 else None
@@ -39,7 +39,7 @@ def find_only_visible_province(ctx: PageContext) -> Province | None:
 
 @dataclass(frozen=True)
 class FilledTable:
-    """A table with the honours or movements of one year."""
+    """A yearly statistical table for the ministry, filled with one year's counts of honours or movements."""
 
     province: Province
     table: YearlyTable
@@ -76,7 +76,7 @@ def list_movements_launched_in(ctx: PageContext, year: int) -> list[Movement | B
 
 def _compute_yearly_table(ctx: PageContext, code: str) -> FilledTable:
     """Fill the table with one year's counts; raise Unknown if it does not exist or the user may not see it."""
-    table, province = load_yearly_report_layouts().get(code), find_only_visible_province(ctx)
+    table, province = load_yearly_report_layouts().get(code), find_sole_readable_province(ctx)
     if table is None or province is None:
         raise Unknown(noun="yearly_table", id=code)
     year = parse_year(ctx.query_params.get("year", "")) or ctx.year
@@ -89,7 +89,7 @@ def _compute_yearly_table(ctx: PageContext, code: str) -> FilledTable:
 
 
 @router.get("/{code}.xlsx")
-def download_table_workbook(code: str, ctx: SignedIn) -> Response:
+def download_yearly_table_xlsx(code: str, ctx: SignedIn) -> Response:
     filled = _compute_yearly_table(ctx, code)
     headings = ["", ctx.say("page.yearly.number"), *map(ctx.get_localized_name, filled.table.columns)]
     rows = (
@@ -101,7 +101,7 @@ def download_table_workbook(code: str, ctx: SignedIn) -> Response:
 
 
 @router.get("/{code}.pdf")
-def download_table_pdf(code: str, ctx: SignedIn) -> Response:
+def download_yearly_table_pdf(code: str, ctx: SignedIn) -> Response:
     filled, sources = _compute_yearly_table(ctx, code), ctx.container.papers
     office = sources.office_of(filled.province.id)
     content = build_yearly_table_paper(filled.table, filled.there, filled.year, office, ctx.today)

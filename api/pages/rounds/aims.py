@@ -28,14 +28,16 @@ class UnitTargets:
 def list_unit_award_targets(
     registrations: Mapping[str, Registration | None], cases: Iterable[CaseListRow]
 ) -> list[UnitTargets]:
-    """List the units in `registrations` first, then other nominated units."""
+    """List each unit's registered and nominated awards, the units in `registrations` first."""
     reached: dict[str, list[CaseListRow]] = {unit: [] for unit in registrations}
     for case in cases:
         reached.setdefault(case.unit_id, []).append(case)
-    return [_build_unit_targets(unit, registrations.get(unit), own) for unit, own in reached.items()]
+    return [_build_unit_award_targets(unit, registrations.get(unit), own) for unit, own in reached.items()]
 
 
-def _build_unit_targets(unit: str, registration: Registration | None, cases: Sequence[CaseListRow]) -> UnitTargets:
+def _build_unit_award_targets(
+    unit: str, registration: Registration | None, cases: Sequence[CaseListRow]
+) -> UnitTargets:
     aimed_at = registration.award_ids if registration else ()
     begun = {case.award_id for case in cases}
     reached = (AwardTarget(case.award_id, case.award_id in aimed_at, case) for case in cases)

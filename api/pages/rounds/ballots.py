@@ -46,7 +46,7 @@ from suyton.domain.errors import NotOnRoll, PaperIncomplete, Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
 from suyton.domain.sitting.state import Aside
-from suyton.wording.counts import format_count_finding, format_vote_arithmetic
+from suyton.wording.counts import format_count_check_result, format_vote_arithmetic
 
 
 def assess_vote_secrecy(
@@ -83,11 +83,11 @@ def build_tie_break_form_options(ctx: PageContext, tied: Iterable[TallyLine]) ->
 
 
 def build_second_ballot_form_options(
-    ctx: PageContext, tied: Iterable[TallyLine], second: SecondBallot | None
+    ctx: PageContext, tied: Iterable[TallyLine], second_ballot: SecondBallot | None
 ) -> FormOptions:
     candidates = list_candidate_options(ctx, (one for one in tied if one.result is LineResult.TIE_AGAIN))
     names = "; ".join(name for _, name in candidates)
-    why = [ctx.translate_stored_reason(second.void)] if second and second.void else []
+    why = [ctx.translate_stored_reason(second_ballot.void)] if second_ballot and second_ballot.void else []
     return FormOptions(lead=[*why, ctx.say("page.ballot.again_lead"), names], reveals=True)
 
 
@@ -98,7 +98,7 @@ router = create_page_router("/ballots")
 def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
     """Show the voting paper if the user has yet to vote, otherwise the turnout or the count."""
     view = _get_visible_ballot(ctx, ballot_id)
-    ballot, voter = view.ballot, _find_pending_voter(ctx, view)
+    ballot, voter = view.ballot, _find_own_pending_roll_entry(ctx, view)
     facts: dict[str, Any] = {
         "view": view,
         "ballot": ballot,
@@ -147,8 +147,8 @@ class CandidateExit:
     at: datetime
 
 
-def _find_removed_candidates(records: RegisterQueries, owner: str) -> dict[str, CandidateExit]:
-    case_type, _, owner_id = owner.partition(":")
+def _find_removed_candidates(records: RegisterQueries, round_or_sitting_chain: str) -> dict[str, CandidateExit]:
+    case_type, _, owner_id = round_or_sitting_chain.partition(":")
     if case_type == "round":
         withdrawn = records.get_round(owner_id).withdrawn
         return {one.candidate.nomination_id: CandidateExit(Aside.WITHDRAWN, one.at) for one in withdrawn}
@@ -156,8 +156,7 @@ def _find_removed_candidates(records: RegisterQueries, owner: str) -> dict[str, 
     return {one.item.nomination_id: CandidateExit(one.way, one.at) for one in set_aside}
 
 
-def _find_pending_voter(ctx: PageContext, view: BallotView) -> Voter | None:
-    """Return the roll entry for which the user has yet to vote, if any."""
+def _find_own_pending_roll_entry(ctx: PageContext, view: BallotView) -> Voter | None:
     if view.stage is not BallotStage.OPEN:
         return None
     try:
@@ -167,12 +166,11 @@ def _find_pending_voter(ctx: PageContext, view: BallotView) -> Voter | None:
         return None
 
 
-def parse_default_choice(form: Form) -> Choice | None:
-    """Return the choice that the voter applies to all blank lines, if any."""
+def parse_vote_for_blank_lines(form: Form) -> Choice | None:
     return form.parse_choice("rest", Choice) if form.get_text("rest") else None
 
 
-def build_unanswered_errors(form: Form, paper_sections: Iterable[BallotPaperSection]) -> FormErrors:
+def build_blank_vote_line_errors(form: Form, paper_sections: Iterable[BallotPaperSection]) -> FormErrors:
     choices = parse_vote_choices(form)
     blank = [one for part in paper_sections for one in part.candidates if part.is_choice_missing(one, choices)]
     return FormErrors(
@@ -188,11 +186,11 @@ async def cast_ballot_paper(ballot_id: str, ctx: SignedIn, form: Form) -> AnyRec
         raise FormError("paper_unread")
     try:
         return await ctx.container.acts.votes.cast_vote(
-            ctx.actor, form.idempotency_key, ballot_id, parse_vote_choices(form), parse_default_choice(form)
+            ctx.actor, form.idempotency_key, ballot_id, parse_vote_choices(form), parse_vote_for_blank_lines(form)
         )
     except PaperIncomplete:
         ballot = (await run_in_threadpool(_get_visible_ballot, ctx, ballot_id)).ballot
-        raise build_unanswered_errors(form, split_paper_by_award(ballot.slate, ballot.rules)) from None
+        raise build_blank_vote_line_errors(form, split_paper_by_award(ballot.slate, ballot.rules)) from None
 
 
 # --- the turnout ---------------------------------------------------------------------------------
@@ -233,8 +231,8 @@ def show_ballot_count(ballot_id: str, ctx: SignedIn, paper: str = "") -> Respons
         published=published,
         parts=split_paper_by_award(ballot.slate, ballot.rules),
         came=build_candidate_results(published.tally),
-        sum=count_file.hash_count_text(count_file.serialize_count(published)),
-        findings=[(one.holds, format_count_finding(wording, ctx.language, one)) for one in found.findings],
+        sum=count_file.hash_count_text(count_file.serialize_published_count(published)),
+        findings=[(one.holds, format_count_check_result(wording, ctx.language, one)) for one in found.findings],
         wrong=found.discrepancy_count,
         arithmetic={
             line.nomination_id: format_vote_arithmetic(wording, ctx.language, ballot, line)

@@ -16,8 +16,8 @@ from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.openings import YearWithPlan, YearWithScores
 from suyton.domain.round.bloc_round import PROCEDURE, RoundAct, RoundStage
 from suyton.domain.units.blocs import PROCEDURE as ROTATION
-from suyton.domain.units.blocs import BlocYearStage, get_or_derive_bloc_year, list_rotation_order
-from suyton.domain.units.changes import build_actor_scopes, build_role_scopes
+from suyton.domain.units.blocs import BlocYearStage, get_or_derive_bloc_year, list_members_leader_first
+from suyton.domain.units.changes import build_role_scopes, build_unit_manager_scopes
 from suyton.domain.units.organisation import Bloc, BlocYear
 
 router = create_page_router("/blocs")
@@ -28,7 +28,7 @@ def list_blocs(ctx: SignedInAsOfDay) -> Response:
     records = ctx.queries_as_of_day
     latest = records.find_latest_round_per_bloc(ctx.visibility)
     creation_acts = ROTATION.open_acts(
-        BlocYearStage.NEW, ctx.actor_for_forms, build_actor_scopes(ctx.actor_for_forms, ctx.now), ctx.now
+        BlocYearStage.NEW, ctx.actor_for_forms, build_unit_manager_scopes(ctx.actor_for_forms, ctx.now), ctx.now
     )
     return ctx.render_page(
         "bloc/list.html",
@@ -43,7 +43,9 @@ def list_blocs(ctx: SignedInAsOfDay) -> Response:
 @router.post("")
 @form_route(list_blocs)
 async def create_bloc(ctx: SignedIn, form: Form) -> AnyReceipt:
-    return await ctx.container.acts.units.create_bloc(ctx.actor, form.idempotency_key, form.require_name("name"))
+    return await ctx.container.acts.units.create_bloc(
+        ctx.actor, form.idempotency_key, form.require_name_not_all_caps("name")
+    )
 
 
 @router.get("/{bloc_id}")
@@ -56,7 +58,7 @@ def show_bloc(bloc_id: str, ctx: SignedIn) -> Response:
     requested_year = parse_year(ctx.get_form_or_query_value("year"))
     year = requested_year if requested_year in years_to_appoint else next(iter(years_to_appoint), 0)
     plan = get_or_derive_bloc_year(bloc.id, year, years, ctx.name_lookup.unit_histories, ctx.today) if year else None
-    members = list_rotation_order(plan) if plan else ()
+    members = list_members_leader_first(plan) if plan else ()
     free = _list_units_without_bloc(ctx, plan) if plan else ()
     return ctx.render_page(
         "bloc/page.html",

@@ -56,7 +56,7 @@ from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import may_cross_check
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.sitting.minutes import build_round_minutes
-from suyton.domain.units.kinds import is_award_open_to_kind
+from suyton.domain.units.kinds import is_award_open_to_unit_kind
 
 router = create_page_router("/rounds")
 
@@ -77,7 +77,7 @@ def list_allowed_round_acts(ctx: PageContext, round_: BlocRound, unit_id: str = 
 
 
 def find_case_rulebook(ctx: PageContext, case: BlocRound | Nomination) -> Rulebook | None:
-    """Return None if the case's rule pack is no longer available."""
+    """Return the case's rulebook, or None if its rule pack is no longer available."""
     return find_rulebook(ctx.container.rulebooks, case)
 
 
@@ -129,7 +129,7 @@ def show_round_history(round_id: str, ctx: SignedInAsOfDay) -> Response:
     return render_round_tab(ctx, ctx.get_visible_round(round_id), "round/history.html")
 
 
-def build_round_header(ctx: PageContext, round_: BlocRound) -> dict[str, Any]:
+def build_round_header_variables(ctx: PageContext, round_: BlocRound) -> dict[str, Any]:
     records = ctx.queries_as_of_day
     entries, ballots = records.list_chain_entries(round_.chain), records.list_ballot_views(round_.chain)
     return {
@@ -143,7 +143,11 @@ def build_round_header(ctx: PageContext, round_: BlocRound) -> dict[str, Any]:
 
 
 def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts: Any) -> Response:
-    records, head, units = ctx.queries_as_of_day, build_round_header(ctx, round_), list_own_member_units(ctx, round_)
+    records, head, units = (
+        ctx.queries_as_of_day,
+        build_round_header_variables(ctx, round_),
+        list_own_member_units(ctx, round_),
+    )
     filters = NominationFilter(round_id=round_.id, on=ctx.on)
     nominations = tuple(iterate_all_items(partial(records.list_nominations, filters)))
     awaiting_revote = [one for one in nominations if one.stage is NominationStage.AWAITING_FRESH_BALLOT]
@@ -214,7 +218,7 @@ _STEP_BY_STAGE = {
 def build_round_progress_steps(
     ctx: PageContext, round_: BlocRound, entries: Iterable[SealedEntry]
 ) -> list[ProgressStep]:
-    last = {sealed.entry.tag: ctx.describe_deadline(sealed.entry.at).day for sealed in entries}
+    last = {sealed.entry.tag: ctx.build_deadline_view(sealed.entry.at).day for sealed in entries}
     lines, unit_count = round_.scores, len(round_.scores)
     self_scored = sum(line.self_score is not None for line in lines)
     checked = sum(line.cross_score is not None for line in lines)
@@ -240,10 +244,10 @@ def build_round_progress_steps(
     return list(build_progress_steps(steps, current_step, is_late=is_late))
 
 
-def _get_current_scoring_step(self_scored: int, checked: int, unit_count: int) -> int:
-    if self_scored < unit_count:
+def _get_current_scoring_step(self_scored_count: int, cross_checked_count: int, unit_count: int) -> int:
+    if self_scored_count < unit_count:
         return 1
-    return 2 if checked < unit_count else 3
+    return 2 if cross_checked_count < unit_count else 3
 
 
 def _format_ballot_status(ctx: PageContext, round_: BlocRound) -> str:
@@ -481,7 +485,7 @@ def _build_round_act_forms(
 def _build_cross_check_form_options(
     ctx: PageContext, round_: BlocRound, checker_unit_ids: Sequence[str]
 ) -> FormOptions:
-    units = _list_cross_check_options(ctx, round_, checker_unit_ids)
+    units = _list_cross_checkable_units(ctx, round_, checker_unit_ids)
     offer = build_unit_choice(ctx.name_lookup.list_unit_options(checker_unit_ids), "by_unit_id", unit_id=units)
     settled = {"unit_id": units[0][0]} if len(units) == 1 else {}
     return replace(offer, defaults={**offer.defaults, **settled})
@@ -502,13 +506,13 @@ def _build_round_registration_form_options(ctx: PageContext, round_: BlocRound, 
     registrations = {line.unit_id: line.registration for line in round_.scores}
     kinds = [ctx.name_lookup.unit_histories.get_history(unit_id).kind for unit_id in units]
     awards = map(rulebook.award, list_yearly_unit_merit_awards(rulebook)) if rulebook else ()
-    fitting = (one.id for one in awards if any(is_award_open_to_kind(one, kind) for kind in kinds))
+    fitting = (one.id for one in awards if any(is_award_open_to_unit_kind(one, kind) for kind in kinds))
     offer = build_registration_form_options(ctx, units, fitting, registrations)
     until = round_.registrations_due_at
     return replace(offer, required={"reason": until is not None and until < ctx.now})
 
 
-def _list_cross_check_options(ctx: PageContext, round_: BlocRound, checker_unit_ids: Collection[str]) -> Options:
+def _list_cross_checkable_units(ctx: PageContext, round_: BlocRound, checker_unit_ids: Collection[str]) -> Options:
     lines = [
         line
         for line in round_.scores

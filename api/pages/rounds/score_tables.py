@@ -121,7 +121,7 @@ def render_score_table_editor(
 ) -> Response:
     """Render the editor with ``rows``, else with this year's table or an earlier one."""
     round_ = ctx.get_visible_round(round_id)
-    head = rounds.build_round_header(ctx, round_)
+    head = rounds.build_round_header_variables(ctx, round_)
     earlier = _find_earlier_round_with_table(ctx, round_)
     initial_rows = convert_table_to_rows(round_.table or (earlier.table if earlier else None))
     if ctx.refusal and not rows:
@@ -144,7 +144,7 @@ def render_score_table_editor(
 
 def _sum_maximum_points(ctx: PageContext, rows: Iterable[TypedCriterion]) -> Decimal:
     """Sum the criteria's maximum points, leaving out invalid rows and bonuses."""
-    criteria, kinds = [], _index_kinds_in_all_languages(ctx)
+    criteria, kinds = [], _map_criterion_kinds_by_label(ctx)
     for row in rows:
         with suppress(FormError):
             criteria.append(parse_criterion_row(row, kinds))
@@ -174,10 +174,10 @@ def redirect_to_score_table(round_id: str, ctx: SignedIn) -> Response:
 async def edit_score_table_rows(round_id: str, ctx: SignedIn) -> Response:
     """Add, remove or move a row, or load rows from a file, without saving anything."""
     async with ctx.request.form() as fields:
-        return await run_in_threadpool(_render_edited_rows, ctx, round_id, Form(fields))
+        return await run_in_threadpool(_apply_row_edit_and_render, ctx, round_id, Form(fields))
 
 
-def _render_edited_rows(ctx: PageContext, round_id: str, form: Form) -> Response:
+def _apply_row_edit_and_render(ctx: PageContext, round_id: str, form: Form) -> Response:
     action, _, index = form.get_text("row").partition(":")
     position = parse_count_or_none(index)
     try:
@@ -197,7 +197,7 @@ def _render_edited_rows(ctx: PageContext, round_id: str, form: Form) -> Response
 async def adopt_score_table(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     if form.get_text("paper:criteria_list"):  # this button submits only the file's name
         raise FormError("table_unread")
-    kinds = _index_kinds_in_all_languages(ctx)
+    kinds = _map_criterion_kinds_by_label(ctx)
     read = await run_in_threadpool(read_submitted_criteria, ctx, form)
     criteria = tuple(parse_criterion_row(row, kinds) for row in read.rows)
     check_criterion_codes_unique(criteria)
@@ -206,7 +206,7 @@ async def adopt_score_table(round_id: str, ctx: SignedIn, form: Form) -> AnyRece
     return await ctx.container.acts.perform_act(round_id, form.idempotency_key, request)
 
 
-def _index_kinds_in_all_languages(ctx: PageContext) -> KindsByLabel:
+def _map_criterion_kinds_by_label(ctx: PageContext) -> KindsByLabel:
     translate = ctx.container.wording.get_label
     return index_criterion_kinds(
         (kind.value, translate(language, "criterion_kind", kind.value))

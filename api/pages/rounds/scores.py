@@ -103,7 +103,7 @@ SheetLinesByUnit = Mapping[tuple[str, SheetKind], Mapping[str, SheetLine]]
 
 
 def build_score_grid(ctx: PageContext, round_: BlocRound) -> ScoreGrid:
-    criteria = round_.table.criteria if round_.table else (_build_total_criterion(ctx, round_),)
+    criteria = round_.table.criteria if round_.table else (_build_single_total_criterion(ctx, round_),)
     sheets, ranks_by_unit = _load_sheet_lines(ctx, round_), compute_unit_ranks(round_.scores)
     units = sorted(round_.scores, key=lambda line: ranks_by_unit.get(line.unit_id, len(round_.scores)))
 
@@ -115,7 +115,7 @@ def build_score_grid(ctx: PageContext, round_: BlocRound) -> ScoreGrid:
     return ScoreGrid(tuple(units), ranks_by_unit, tuple(rows))
 
 
-def _build_total_criterion(ctx: PageContext, round_: BlocRound) -> Criterion:
+def _build_single_total_criterion(ctx: PageContext, round_: BlocRound) -> Criterion:
     rulebook = rounds.find_case_rulebook(ctx, round_)
     maximum = Decimal(rulebook.score_maximum.value) if rulebook else Decimal(0)
     return Criterion(TOTAL_CRITERION_CODE, ctx.say("page.scores.one_total"), maximum=maximum)
@@ -153,7 +153,7 @@ PROJECTOR_REFRESH_SECONDS = 15
 
 def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
     round_ = ctx.get_visible_round(round_id)
-    grid, head = build_score_grid(ctx, round_), rounds.build_round_header(ctx, round_)
+    grid, head = build_score_grid(ctx, round_), rounds.build_round_header_variables(ctx, round_)
     may_adopt = RoundAct.ADOPT_SCORES in head["acts"]
     return ctx.render_page(
         "round/scores.html",
@@ -240,7 +240,7 @@ def _build_final_totals(round_: BlocRound, changes: ScoreChanges) -> tuple[Final
 @router.get("/checks")
 def show_cross_check_assignments(round_id: str, ctx: SignedIn) -> Response:
     round_ = ctx.get_visible_round(round_id)
-    head = rounds.build_round_header(ctx, round_)
+    head = rounds.build_round_header_variables(ctx, round_)
     return ctx.render_page(
         "round/checks.html",
         **head,

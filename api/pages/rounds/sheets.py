@@ -33,13 +33,13 @@ files_router = create_page_router("/rounds/{round_id}/sheets/{unit_id}")
 @files_router.get("/file")
 def download_score_sheet(round_id: str, unit_id: str, ctx: SignedIn) -> Response:
     round_ = ctx.get_visible_round(round_id)
-    sheet = web_files.build_sheet_to_fill(ctx.container.records, round_, unit_id)
-    return web_files.build_sheet_xlsx_response(sheet, ctx.container.wording, ctx.language)
+    sheet = web_files.build_self_score_sheet(ctx.container.records, round_, unit_id)
+    return web_files.build_score_sheet_xlsx_response(sheet, ctx.container.wording, ctx.language)
 
 
 @files_router.post("/reading")
 @accepts_uploads
-async def upload_score_sheet(round_id: str, unit_id: str, ctx: SignedIn) -> Response:
+async def prefill_score_sheet_from_file(round_id: str, unit_id: str, ctx: SignedIn) -> Response:
     """Prefill the form from an uploaded sheet. If the file has errors, only list them."""
     async with ctx.request.form() as fields:
         return await run_in_threadpool(_render_uploaded_sheet, ctx, round_id, unit_id, Form(fields))
@@ -48,9 +48,9 @@ async def upload_score_sheet(round_id: str, unit_id: str, ctx: SignedIn) -> Resp
 def _render_uploaded_sheet(ctx: PageContext, round_id: str, unit_id: str, form: Form) -> Response:
     parsed = NO_SHEET_FILE
     try:
-        form.check_csrf_and_texts(ctx.csrf)
+        form.check_csrf_and_text_limits(ctx.csrf)
         upload = form.require_uploaded_file("file")
-        sheet = web_files.build_sheet_to_fill(ctx.container.records, ctx.get_visible_round(round_id), unit_id)
+        sheet = web_files.build_self_score_sheet(ctx.container.records, ctx.get_visible_round(round_id), unit_id)
         parsed = ParsedSheetFile(sheet_reading.parse_score_sheet_file(upload.file, sheet))
     except FormError as error:
         ctx.refusal = RedisplayedForm(ctx.format_form_error(error), form, 422)

@@ -20,7 +20,7 @@ class AssignmentActs:
     database: Database
     file_access: FileAccess
 
-    def create_assignment(
+    def delegate_signing_authority(
         self,
         actor: Actor,
         key: str,

@@ -26,7 +26,7 @@ class CertificateActs:
     binder: CertificateBinder
     dispatch_act: DoAct
 
-    async def bind_certificate(self, actor: Actor, key: str, holder: str, content: bytes, file: str) -> Receipt:
+    async def bind_certificate(self, actor: Actor, key: str, holder: str, content: bytes, file_name: str) -> Receipt:
         """Bind a signing certificate to a person or to the office's seal."""
         _, act_id, now = get_actor_key_and_time(actor, key)
         province_id = find_administered_province(actor, now)
@@ -34,10 +34,10 @@ class CertificateActs:
         if province_id and holder != seal_holder_id(province_id):
             person = await run_in_threadpool(self.database.people.get_person, holder)
             check_administers_account(actor, person, now)
-        bound = BoundCertificate(holder, province_id, parse_first_certificate(content, file), now)
+        bound = BoundCertificate(holder, province_id, parse_first_certificate(content, file_name), now)
         return await self.binder.validate_and_bind(bound, content, actor, act_id)
 
-    async def add_authority(self, actor: Actor, key: str, content: bytes, name: str) -> Receipt:
+    async def add_trusted_authority_or_crl(self, actor: Actor, key: str, content: bytes, name: str) -> Receipt:
         """Store a trusted authority or its revocation list; may raise AuthorityUnreadable."""
         authority = await run_in_threadpool(describe_authority_file, content, name)
         now, name = datetime.now(UTC), sanitize_file_name(name)

@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 from api.services.acts.openings import CaseOpener
-from api.services.acts.paper_entries import attach_scan, dry_run_paper_issue_or_correction
+from api.services.acts.paper_entries import attach_scan_and_print_version, dry_run_paper_issue_or_correction
 from api.services.acts.signing import SigningActs
 from api.services.files import FileAccess
 from api.services.papers.sources import PaperSources
@@ -84,7 +84,7 @@ class RequestEnricher:
             self.signing.check_signing_method_allowed(act)
         match request:
             case Reassign():
-                return self._add_signer(act, request, receipt)
+                return self._check_and_add_new_signer(act, request, receipt)
             case IssueOnPaper() | CorrectEntry() if receipt is None:
                 return self._add_signer_wages_and_scan(self.sender.load_case(act), request)
             case Prepare() | HandInSigned():
@@ -140,7 +140,7 @@ class RequestEnricher:
         request.require_permission(sitting, datetime.now(UTC))  # before revealing anything
         self.openings.get_nominations_in_order(request.nomination_ids, sitting.province_id)
 
-    def _add_signer(self, act: SentAct, request: Reassign, receipt: Receipt | None) -> Reassign:
+    def _check_and_add_new_signer(self, act: SentAct, request: Reassign, receipt: Receipt | None) -> Reassign:
         decision, now = self.sender.load_case(act), datetime.now(UTC)
         if receipt is not None:
             # Already in the audit log, but the workflow may not know: send it again.
@@ -172,4 +172,4 @@ class RequestEnricher:
         wages = list_base_wages(self.rulebooks, decision)
         request = replace(request, signer=signer, assignment=assignment, base_wages=wages)
         prints = self.database.paper_entries.list_prints(decision.id)
-        return attach_scan(self.file_access, decision, prints, request)
+        return attach_scan_and_print_version(self.file_access, decision, prints, request)

@@ -33,7 +33,7 @@ from suyton.domain.nomination.candidature import (
     Candidature,
     check_candidature_dates,
     match_or_create_achievement_id,
-    resolve_candidature_route,
+    validate_candidature_get_route,
 )
 from suyton.domain.nomination.nomination import Nomination, check_dossier_complete
 from suyton.domain.nomination.procedure import NominationStage
@@ -150,7 +150,7 @@ class CaseOpener:
         """Propose a nomination, or propose it again after a withdrawal.
 
         ``unsaid`` names the omitted fields, which `fill_proposal_defaults` fills in. Raises AlreadyProposed,
-        DossierIncomplete, DocumentMissing, NotAMember and the errors of `resolve_candidature_route`; UnitNeeded or
+        DossierIncomplete, DocumentMissing, NotAMember and the errors of `validate_candidature_get_route`; UnitNeeded or
         BlocTakesNone if an omitted field cannot be inferred.
         """
         request = Propose(actor, summary, tuple(dossier)).with_input_hash(candidature)
@@ -205,7 +205,7 @@ class CaseOpener:
         rulebook = choose_nomination_rulebook(self._rulebooks, candidature, venue, received_on)
         draft = build_initial_nomination(candidature, venue, rulebook, now)
         request.require_permission(draft, now)
-        route = resolve_candidature_route(candidature, rulebook.award(candidature.award_id))
+        route = validate_candidature_get_route(candidature, rulebook.award(candidature.award_id))
         self._check_not_proposed(draft.id, request, now)
         units = self._records.get_unit_histories()
         units.check_active(candidature.unit_id, received_on)
@@ -301,7 +301,7 @@ class CaseOpener:
         sent_act.request.require_permission(state, now)
         nominations = self.get_nominations_in_order(opening.nomination_ids, council.province_id)
         decision.check_ready_for_sitting(nominations, opening.body)
-        nominations = sitting_items.group_by_award_and_bloc(nominations)
+        nominations = sitting_items.sort_by_award_and_bloc(nominations)
         rulebook = self._rulebooks.of(nominations[0]).to_vote_on()
         state = replace(
             state,
@@ -327,9 +327,11 @@ class CaseOpener:
             for one, case in zip(build_recipients(nominations), nominations, strict=True)
         )
         state = self._build_empty_decision(sent_act, opening, opening.award_id, nominations[0].province_id)
-        state = replace(state, recipients=recipients, kind=decision.choose_decision_kind(nominations), **opening.terms)
+        state = replace(
+            state, recipients=recipients, kind=decision.choose_grant_or_forward(nominations), **opening.terms
+        )
         self.get_nominations_in_order(opening.nomination_ids, state.province_id)
-        return self._assign_and_check_signer(sent_act, state, NamedCases(tuple(nominations)))
+        return self._check_draft_and_assign_signer(sent_act, state, NamedCases(tuple(nominations)))
 
     def _build_amending_decision_case(self, sent_act: SentAct, opening: Correction | Cancellation) -> DecisionCase:
         issued = self._records.get_decision(opening.decision_id)
@@ -345,18 +347,20 @@ class CaseOpener:
             ground=opening.ground,
         )
         state = sync_change_with_grant(state, issued, self._records.list_decision_changes(issued.id))
-        return self._assign_and_check_signer(sent_act, state, NamedCases(nominations, issued))
+        return self._check_draft_and_assign_signer(sent_act, state, NamedCases(nominations, issued))
 
     def _build_empty_decision(self, sent_act: SentAct, opening: Drafting, award_id: str, province_id: str) -> Decision:
-        """Check permission, and draft in the province's successor if it has merged."""
+        """Build a draft decision without recipients, in the successor of a merged province; check permission."""
         province, now = self._records.get_province(province_id), datetime.now(UTC)
         state = opening.build_empty_draft(sent_act.case_id, award_id, province, now)
         sent_act.request.require_permission(state, now)
         return replace(state, code=generate_verification_code(), issuer=self._office_of(province.id).committee.symbol)
 
-    def _assign_and_check_signer(self, sent_act: SentAct, state: Decision, named: NamedCases) -> DecisionCase:
+    def _check_draft_and_assign_signer(
+        self, sent_act: SentAct, state: Decision, named_cases: NamedCases
+    ) -> DecisionCase:
         # Report errors in the list before errors about the signer.
-        check_draft_nominations(state, named)
+        check_draft_nominations(state, named_cases)
         now = state.stage_since
         signing = load_colleague_as_actor(self._database, sent_act.request.actor, state.signer_id, now)
         signer = decision.get_current_signer(signing, state.province_id, now)
@@ -364,7 +368,7 @@ class CaseOpener:
         decision.check_signer_has_authority(signer, find_assignment(signer.account_id, state.province_id, now))
         state = replace(state, signer_name=signer.name, signer_role=signer.role)
         decision.check_not_drafted_by_signer(state, sent_act.request.actor.account_id)
-        rulebook = self._rulebooks.of(named.nominations[0]).to_vote_on([state.award_id])
+        rulebook = self._rulebooks.of(named_cases.nominations[0]).to_vote_on([state.award_id])
         _dry_run_opening_act(sent_act, state, rulebook, now)
         return DecisionCase(state, rulebook)
 
@@ -412,7 +416,7 @@ class CaseOpener:
 
 
 def generate_verification_code() -> str:
-    """Generate a random code of 60 bits."""
+    """Generate the random 60-bit code that is printed on a decision so that anyone can verify it."""
     return "".join(secrets.choice(LOOKUP_CODE_ALPHABET) for _ in range(LOOKUP_CODE_LENGTH))
 
 

@@ -9,12 +9,17 @@ from api.services.papers.of_decisions import fill_in_names_and_prizes, get_decis
 from api.services.papers.sources import PaperSources
 from suyton.domain.calendar import end_of_day
 from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.prints import Print, check_scan_is_not_draft, choose_print_version, read_print_version
+from suyton.domain.decision.prints import (
+    Print,
+    check_scan_is_not_draft,
+    choose_print_version,
+    read_print_version_from_qr,
+)
 from suyton.domain.decision.requests import CorrectEntry, IssueOnPaper
 from suyton.domain.procedure import Step
 
 
-def attach_scan(
+def attach_scan_and_print_version(
     files: FileAccess, decision: Decision, prints: Sequence[Print], request: IssueOnPaper | CorrectEntry
 ) -> IssueOnPaper | CorrectEntry:
     """Return the request with its scan as one PDF, and with the print version that the scan shows.
@@ -25,7 +30,7 @@ def attach_scan(
     if not request.attached_files:
         return request
     scan = files.combine_uploads_into_scan(request.actor, request.attached_files)
-    on_scan = read_print_version(decision, scan.qr_codes)
+    on_scan = read_print_version_from_qr(decision, scan.qr_codes)
     check_scan_is_not_draft(decision, scan.text, has_image=scan.has_image)
     if isinstance(request, IssueOnPaper):
         version = choose_print_version(request.print_version, on_scan, prints)

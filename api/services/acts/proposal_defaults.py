@@ -9,7 +9,7 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import BlocTakesNone, UnitNeeded
 from suyton.domain.names import is_same_name
-from suyton.domain.nomination.candidature import Candidature, route_begins_in_bloc, with_default_kinds
+from suyton.domain.nomination.candidature import Candidature, fill_in_only_allowed_kinds, route_begins_in_bloc
 from suyton.domain.record.linking import build_person_subject_id
 from suyton.domain.round.bloc_round import STAGES_TAKING_NOMINATIONS
 from suyton.ports import Rulebooks
@@ -37,10 +37,10 @@ def fill_proposal_defaults(
     rules = rulebooks.in_force(records.get_province_of_unit(candidature.unit_id).id)
     rule = rules.select_rulebook_for_case(candidature.kind, year, today).award(candidature.award_id)
     unit_name = records.get_unit_histories().get_history(candidature.unit_id).name_on(today)
-    candidature = _fill_subject_id_and_name(database, with_default_kinds(candidature, rule, omitted), unit_name)
+    candidature = _fill_subject_id_and_name(database, fill_in_only_allowed_kinds(candidature, rule, omitted), unit_name)
     if not route_begins_in_bloc(candidature, rule):
         return replace(candidature, year=year)
-    for one in records.list_open_rounds(records.list_round_ids([candidature.unit_id])):
+    for one in records.list_open_rounds(records.list_round_ids_of_units_or_blocs([candidature.unit_id])):
         if one.stage in STAGES_TAKING_NOMINATIONS and candidature.year in {0, one.year}:
             return replace(candidature, round_id=one.id, year=one.year)
     raise BlocTakesNone(unit=unit_name, award=candidature.award_id)
@@ -57,10 +57,7 @@ def _fill_subject_id_and_name(database: Database, candidature: Candidature, unit
 
 
 def resolve_subject_by_name(database: Database, unit_id: str, unit_name: str, typed_name: str) -> tuple[str, str]:
-    """Resolve a typed name to a subject's id and name; both are empty for the unit itself.
-
-    Within a unit a name identifies one record. An unknown name gets a new id.
-    """
+    """Resolve a typed name to a unit's subject id and name: a new id if unknown, empty for the unit itself."""
     name = " ".join(typed_name.split())
     if not name or is_same_name(name, unit_name):
         return "", ""

@@ -90,7 +90,7 @@ class ProvinceActs:
                 dossiers = list_awaiting_handover(self.database, self.rulebooks, province_id, request.year, today)
                 request = replace(request, awaiting=tuple(dossier.chain for dossier in dossiers))
             case _:
-                self._validate_setting(province_id, request, now)
+                self._validate_document_setting(province_id, request, now)
         receipt = self._record_act(case, key, request)
         if isinstance(request, ChooseSigningMode):
             self.database.laid_drafts.refresh_draft_tasks(datetime.now(UTC))
@@ -108,7 +108,7 @@ class ProvinceActs:
             # Another rule was set concurrently; retry, as the two may be compatible.
             return self._change_setting(province_id, key, request)
 
-    def _validate_setting(self, province_id: str, request: OnCentre, now: datetime) -> None:
+    def _validate_document_setting(self, province_id: str, request: OnCentre, now: datetime) -> None:
         """Validate a setting that affects papers, by rendering samples where it can."""
         match request:
             case EnterOffice():

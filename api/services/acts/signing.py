@@ -89,7 +89,7 @@ class SigningActs:
         else:
             ways.check_digital_allowed()
 
-    async def check_key_usable(self, account_id: str, holder: str, secret: str, at: datetime) -> None:
+    async def check_signing_key_usable(self, account_id: str, holder: str, secret: str, at: datetime) -> None:
         """Check that the key unlocks and its certificate is valid and bound to the holder.
 
         Call this first, so that no signature or number is wasted. Wrong secrets are rate limited per account, so that
@@ -127,14 +127,14 @@ class SigningActs:
         sent_act.request.require_permission(state, now)
         check_actor_is_signer(state, actor)
         await run_in_threadpool(self.check_signing_method_allowed, sent_act)
-        await self.check_key_usable(actor.account_id, actor.account_id, secret, now)
+        await self.check_signing_key_usable(actor.account_id, actor.account_id, secret, now)
         wages = await run_in_threadpool(self._wages_of, state)
         preparing = Prepare(actor, base_wages=wages)
         await self._sender.send_act(SentAct(decision_id, preparing, f"{key}:prepare"))
         prepared: Decision = await run_in_threadpool(self._sender.load_case, sent_act)
         await run_in_threadpool(self._check_pdf_unchanged_since_read, actor, prepared)
         wish = SigningWish(actor.account_id, SIGNATURE, datetime.now(UTC))
-        signed = await run_in_threadpool(self._sign_and_store, prepared.paper, prepared, wish, secret)
+        signed = await run_in_threadpool(self._sign_and_store_pdf, prepared.paper, prepared, wish, secret)
         return await self.submit_signed_pdf(actor, key, decision_id, signed)
 
     def _check_pdf_unchanged_since_read(self, actor: Actor, prepared: Decision) -> None:
@@ -167,12 +167,12 @@ class SigningActs:
         first = Number(actor) if state.stage is DecisionStage.SIGNED else sent_act.request
         first.require_permission(state, now)
         holder = seal_holder_id(state.province_id)
-        await self.check_key_usable(actor.account_id, holder, secret, now)
+        await self.check_signing_key_usable(actor.account_id, holder, secret, now)
         if state.numbered_paper is None:
             await run_in_threadpool(self.check_signature_still_valid, actor, state)
             state = await self._assign_decision_number(actor, key, state)
         wish = SigningWish(holder, SEAL, datetime.now(UTC))
-        sealed = await run_in_threadpool(self._sign_and_store, state.numbered_paper, state, wish, secret)
+        sealed = await run_in_threadpool(self._sign_and_store_pdf, state.numbered_paper, state, wish, secret)
         return await self.submit_sealed_pdf(actor, key, decision_id, sealed, publish)
 
     def check_signature_still_valid(self, actor: Actor, state: Decision) -> None:
@@ -213,7 +213,7 @@ class SigningActs:
     # --- a test page ---------------------------------------------------------------------------
 
     async def sign_test_page(self, actor: Actor, key: str, bound: BoundCertificate, secret: str) -> Receipt:
-        await self.check_key_usable(actor.account_id, bound.holder, secret, datetime.now(UTC))
+        await self.check_signing_key_usable(actor.account_id, bound.holder, secret, datetime.now(UTC))
         wish = SigningWish(bound.holder, _get_signature_field_name(bound), datetime.now(UTC))
         page = await run_in_threadpool(self._paperwork.papers.lay_test, bound)
         signed = await run_in_threadpool(self._paperwork.signer.sign, page, wish, secret)
@@ -228,15 +228,15 @@ class SigningActs:
         record_test, act_id = self._certificates.note_tried, build_update_id(actor.account_id, key)
         return await run_in_threadpool(record_test, fingerprint, actor, act_id, datetime.now(UTC))
 
-    def _sign_and_store(
-        self, paper: DocumentReference | None, state: Decision, wish: SigningWish, secret: str
+    def _sign_and_store_pdf(
+        self, paper: DocumentReference | None, decision: Decision, wish: SigningWish, secret: str
     ) -> DocumentReference:
         if paper is None:
-            raise DocumentNotPrepared(title=state.title)
+            raise DocumentNotPrepared(title=decision.title)
         with self._paperwork.store.open(paper.sha256) as content:
             before = content.read()
         after = self._paperwork.signer.sign(before, wish, secret)
-        name = f"{state.id}-{wish.field_name.lower()}.pdf"
+        name = f"{decision.id}-{wish.field_name.lower()}.pdf"
         return self._paperwork.store.put(io.BytesIO(after), PDF, name, wish.field_name.lower())
 
     def _check_document_stored(self, document: DocumentReference) -> None:

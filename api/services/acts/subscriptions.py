@@ -11,7 +11,7 @@ from api.services.visibility import get_administered_subscription
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
-from suyton.adapters.webhooks import add_new_signing_key
+from suyton.adapters.webhooks import add_new_webhook_key_pair
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.event import check_event_types
@@ -39,7 +39,7 @@ class SubscriptionActs:
     async def _record_act(self, case: Subscription, key: str, request: OnSubscription) -> Receipt:
         _, act_id, now = get_actor_key_and_time(request.actor, key)
         if isinstance(request, Subscribe | ChangeKey):
-            request = add_new_signing_key(request, self.secrets)
+            request = add_new_webhook_key_pair(request, self.secrets)
         rulebook, do = self.rulebooks.packs()[-1], self.database.subscriptions.apply_request
         receipt = await run_in_threadpool(do, case, request, act_id, now, rulebook)
         self.wake_subscription_starter()

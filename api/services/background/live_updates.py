@@ -137,7 +137,7 @@ class AuditLogWatcher:
         while True:
             await self._wanted.wait()
             try:
-                self._update_last_position(await run_in_threadpool(self._order.get_last_public_position))
+                self._advance_position_and_wake(await run_in_threadpool(self._order.get_last_public_position))
             except Exception as error:
                 log.warning("live_updates.failed %s", type(error).__name__)
             await asyncio.sleep(POLL_INTERVAL_SECONDS)
@@ -170,7 +170,7 @@ class AuditLogWatcher:
         self._is_closed = True
         self._wake_waiters()
 
-    def _update_last_position(self, last: int) -> None:
+    def _advance_position_and_wake(self, last: int) -> None:
         if last > self._last:
             self._last = last
             self._wake_waiters()

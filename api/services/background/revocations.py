@@ -29,7 +29,7 @@ class RevocationRefresher(PeriodicTask):
         everything, self._is_everything_due = self._is_everything_due, False
         if provinces := await run_in_threadpool(self._database.revocations.list_fetching_provinces):
             files = await run_in_threadpool(self._load_unexpired_certificates, provinces)
-            await self._fetcher.refresh_sources(files, everything=everything)
+            await self._fetcher.refresh_revocation_data(files, everything=everything)
 
     def _load_unexpired_certificates(self, provinces: tuple[str, ...]) -> list[bytes]:
         """Load unexpired certificates, even unlinked ones: a lost token's revocation may predate its signatures."""

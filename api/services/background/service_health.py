@@ -15,8 +15,8 @@ from sqlalchemy.exc import SQLAlchemyError
 from temporalio.client import Client
 
 from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
-from suyton.adapters.documents.signing.binding import find_certificate_problem
-from suyton.adapters.documents.signing.certificates import has_trusted_issuer
+from suyton.adapters.documents.signing.binding import find_signing_certificate_problem
+from suyton.adapters.documents.signing.certificates import has_trusted_issuer_with_crl
 from suyton.adapters.documents.signing.trust import Authority, TrustFolder
 from suyton.adapters.monitoring.metrics import TROUBLE
 from suyton.adapters.persistence.database import Database
@@ -76,7 +76,7 @@ class ServiceHealth:
         async with self._one_at_a_time:
             if time.monotonic() - self._looked_at >= CACHE_SECONDS:
                 database, temporal, disk = await asyncio.gather(
-                    run_in_threadpool(self._check_database),
+                    run_in_threadpool(self._run_database_backed_checks),
                     self._check_temporal(),
                     run_in_threadpool(self._check_disk_space),
                 )
@@ -107,7 +107,7 @@ class ServiceHealth:
             return ()
         return (Trouble("version_not_current" if at_work else "worker_away", named=tuple(at_work)),)
 
-    def _check_database(self) -> tuple[Trouble, ...]:
+    def _run_database_backed_checks(self) -> tuple[Trouble, ...]:
         try:
             if self._database.records.is_database_ready():
                 return (*self._check_audit_log(), *self._check_certificates(), *self._check_portal_backlog())
@@ -156,7 +156,7 @@ class ServiceHealth:
         lapsing = {
             one.name: one.revocations_to
             for one in self.list_trusted_authorities()
-            if one.revocations_to and one.revocations_to > now and one.has_missing_or_expiring_data(now)
+            if one.revocations_to and one.revocations_to > now and one.needs_issuer_or_fresh_crl(now)
         }
         if lapsing:
             yield Trouble("revocations_end", {"first": min(lapsing.values())}, tuple(lapsing))
@@ -178,9 +178,9 @@ class ServiceHealth:
 
     def find_certificate_problem(self, certificate: Certificate) -> DomainError | None:
         if file := self._database.certificates.file(certificate.fingerprint):
-            return find_certificate_problem(file, self._trust)
+            return find_signing_certificate_problem(file, self._trust)
         with suppress(ValueError, OSError):
-            if has_trusted_issuer(certificate, self._trust.load_snapshot()):
+            if has_trusted_issuer_with_crl(certificate, self._trust.load_snapshot()):
                 return None
         subject, issuer = certificate.subject, certificate.issuer
         return CertificateUntrusted(subject=subject, issuer=issuer, cause="file_missing", authority=issuer)

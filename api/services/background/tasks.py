@@ -183,7 +183,7 @@ class BatchSigner:
         return await run_in_threadpool(self._batches.get_batch, batch.id)
 
     async def shut_down(self) -> None:
-        """Start no more decisions, and give those in progress time to finish."""
+        """Stop signing further decisions of the running batches, and give those being signed time to finish."""
         self._closing = True
         await self._running_tasks.finish_or_cancel_all()
 
@@ -193,7 +193,7 @@ class BatchSigner:
             while not self._closing:
                 if await run_in_threadpool(self._batches.record_heartbeat, batch.id, datetime.now(UTC)):
                     batch = signing_batch.request_batch_stop(batch)
-                decision_id = signing_batch.find_next_decision_id(batch)
+                decision_id = signing_batch.find_next_decision_in_batch(batch)
                 if decision_id is None:
                     break
                 batch = await self._sign_or_issue_and_record_result(batch, decision_id, secret)
@@ -209,9 +209,9 @@ class BatchSigner:
     ) -> SigningBatch:
         if error := await run_act_catching_refusal(partial(self._sign_or_issue, batch, decision_id, secret)):
             refusal = await run_in_threadpool(self._redact_refusal, batch, decision_id, error)
-            batch = signing_batch.mark_decision_failed(batch, decision_id, refusal, datetime.now(UTC))
+            batch = signing_batch.mark_decision_failed_in_batch(batch, decision_id, refusal, datetime.now(UTC))
         else:
-            batch = signing_batch.mark_decision_done(batch, decision_id, datetime.now(UTC))
+            batch = signing_batch.mark_decision_done_in_batch(batch, decision_id, datetime.now(UTC))
         item = next(one for one in batch.items if one.decision_id == decision_id)
         await run_in_threadpool(self._batches.record_item_result, batch.id, item, batch.beat_at)
         return batch

@@ -5,13 +5,13 @@ from dataclasses import replace
 from functools import partial
 
 from api.services.imports.context import ImportContext
-from api.services.imports.import_steps import ListOutcome, ListStep, build_cell_error, build_dry_run_act
+from api.services.imports.import_steps import ListOutcome, ListStep, build_dry_run_act, convert_refusal_to_cell_error
 from api.services.imports.unit_columns import DEPUTY, LEADER
 from api.services.queries.planned_year import find_year_to_plan
 from suyton.adapters.spreadsheets.choice_lists import ListEntry
 from suyton.domain.errors import DomainError
 from suyton.domain.round.bloc_round import build_round_id
-from suyton.domain.units.blocs import BlocYearStage, set_bloc_year_leaders
+from suyton.domain.units.blocs import BlocYearStage, set_bloc_leaders_and_members
 from suyton.domain.units.changes import build_role_scopes
 from suyton.domain.units.organisation import BlocYear, UnitHistories
 
@@ -44,7 +44,7 @@ def plan_bloc_membership_changes(
             _validate_bloc_membership(ctx, after, units, elsewhere)
         except DomainError as refusal:
             row = next((rows[unit] for unit in elsewhere if unit in rows), next(iter(rows.values())))
-            outcome.faults.append(build_cell_error(ctx, row, "bloc", refusal))
+            outcome.faults.append(convert_refusal_to_cell_error(ctx, row, "bloc", refusal))
         for unit in leaving:
             bloc_of_unit.pop(unit, None)
         outcome.steps.append(_build_bloc_membership_step(ctx, after, rows, leaving))
@@ -72,12 +72,14 @@ def _sort_members(year: BlocYear) -> BlocYear:
     return replace(year, member_unit_ids=tuple(sorted(year.member_unit_ids)))
 
 
-def _validate_bloc_membership(ctx: ImportContext, year: BlocYear, units: UnitHistories, elsewhere: list[str]) -> None:
-    """Raise what storing the bloc's year would raise."""
-    has_round = ctx.database.records.find_rounds_by_id([build_round_id(year.bloc_id, year.year)])
+def _validate_bloc_membership(
+    ctx: ImportContext, bloc_year: BlocYear, units: UnitHistories, units_in_other_blocs: list[str]
+) -> None:
+    """Dry-run setting a bloc's leaders and members for a year, and raise any refusal."""
+    has_round = ctx.database.records.find_rounds_by_id([build_round_id(bloc_year.bloc_id, bloc_year.year)])
     stage = BlocYearStage.BEGUN if has_round else BlocYearStage.PLANNED
     where = build_role_scopes(ctx.name_lookup.provinces_by_id[ctx.province_id].standing_body_id, ctx.province_id)
-    set_bloc_year_leaders(year, units, stage, where, build_dry_run_act(ctx), elsewhere)
+    set_bloc_leaders_and_members(bloc_year, units, stage, where, build_dry_run_act(ctx), units_in_other_blocs)
 
 
 def _build_bloc_membership_step(ctx: ImportContext, year: BlocYear, rows: MemberRows, leaving: list[str]) -> ListStep:

@@ -61,7 +61,7 @@ class ImportContext:
         """The province's working years."""
         return self.rulebooks.in_force(self.province_id).list_open_award_years(self.today)
 
-    def find_staffed_province(self) -> str:
+    def get_staff_user_province_id(self) -> str:
         """Return the province in whose central offices the user works, or raise Unknown."""
         return get_staff_province_id(self.name_lookup.provinces_by_id.values(), self.actor, self.now)
 

@@ -147,15 +147,14 @@ def build_dry_run_act(ctx: ImportContext) -> Act:
     return Act("trial", replace(ctx.actor, is_unproved=False), ctx.now)
 
 
-def build_cell_error(ctx: ImportContext, row: ListEntry, column: str, refusal: DomainError) -> CellError:
+def convert_refusal_to_cell_error(ctx: ImportContext, row: ListEntry, column: str, refusal: DomainError) -> CellError:
     """Place a refusal at the cell that it concerns, or else in ``column``."""
     column = next((name for name in refusal.concerns if name in row.places), column)
     facts = format_refusal_facts(ctx.wording, ctx.language, refusal.facts)
     return row.build_cell_error(column, f"error.{refusal.code}", **facts)
 
 
-def find_invalid_texts(row: ListEntry) -> Iterator[CellError]:
-    """Yield an error for each value that is too long or has control characters."""
+def find_long_or_unprintable_cells(row: ListEntry) -> Iterator[CellError]:
     for column, text in row.values.items():
         most = MAX_TEXT_LENGTH if column == "summary" else MAX_LINE_LENGTH
         if len(text) > most:
@@ -227,7 +226,7 @@ class Translator(Protocol):
     def say(self, key: str, /, **facts: object) -> str: ...
 
 
-def describe_import_steps(ctx: ImportContext, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
+def summarize_steps_for_preview(ctx: ImportContext, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
     """Yield the preview rows: each kind of step with its count and names."""
     by_kind: dict[str, list[str]] = {}
     doubtful = {one.name for one in outcome.doubts if not one.answer}
@@ -249,15 +248,15 @@ def describe_skipped_rows(ctx: Translator, passed: Sequence[SkippedRow]) -> Iter
     """Yield preview rows for the skipped spreadsheet rows, grouped by reason."""
     for why in dict.fromkeys(one.why for one in passed):
         alike = (one for one in passed if one.why == why)
-        rows = [f"{_format_place(ctx, one.place)} “{one.text[:MAX_ROW_CHARS_SHOWN]}”" for one in alike]
+        rows = [f"{_format_cell_reference(ctx, one.place)} “{one.text[:MAX_ROW_CHARS_SHOWN]}”" for one in alike]
         yield ctx.say(f"passed_as.{why}", count=len(rows)), _join_first_names_and_count_rest(ctx, rows, MAX_NAMES_SHOWN)
 
 
 MAX_ROW_CHARS_SHOWN = 60
 
 
-def _format_place(ctx: Translator, place: str) -> str:
-    """Name a cell of a Word table in the user's language; a worksheet has a name of its own."""
+def _format_cell_reference(ctx: Translator, place: str) -> str:
+    """Format a Word table's cell reference in the user's language; leave a worksheet's unchanged."""
     title, _, cell = place.rpartition("!")
     table = WORD_TABLE_TITLE.fullmatch(title)
     return ctx.say("list.word_cell", table=table[1], cell=cell) if table else place
@@ -269,11 +268,11 @@ def _join_first_names_and_count_rest(ctx: Translator, names: Sequence[str], limi
     return ctx.say("page.entry_list.more", names=shown, count=more) if more > 0 else shown
 
 
-def group_cell_errors(ctx: Translator, faults: Iterable[CellError]) -> list[str]:
+def format_grouped_cell_errors(ctx: Translator, faults: Iterable[CellError]) -> list[str]:
     """Format each distinct error once, with the cells in which it occurs."""
     places: dict[str, list[str]] = {}
     for one in faults:
-        places.setdefault(ctx.say(one.sentence, **one.facts), []).append(_format_place(ctx, one.place))
+        places.setdefault(ctx.say(one.sentence, **one.facts), []).append(_format_cell_reference(ctx, one.place))
     cells_by_message = {
         message: _join_first_names_and_count_rest(ctx, cells, MAX_CELLS_SHOWN) for message, cells in places.items()
     }

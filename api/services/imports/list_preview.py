@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from openpyxl.utils import get_column_letter
 
 from api.services.imports.context import ImportContext
-from api.services.imports.import_steps import NEW, SAME_AS, group_cell_errors
+from api.services.imports.import_steps import NEW, SAME_AS, format_grouped_cell_errors
 from api.services.imports.list_review import ListReview
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry, Question
@@ -22,7 +22,7 @@ OPTIONS_PER_TEXT_ANSWER = 20
 
 @dataclass(frozen=True)
 class ListOption:
-    """A value that can be chosen."""
+    """A value and its label, offered as a choice in the preview of a spreadsheet import."""
 
     value: str
     label: str
@@ -128,11 +128,11 @@ def build_import_preview(ctx: ImportContext, review: ListReview) -> ListPreview:
             *(ListOption(column.id, column.heading) for column in columns.values()),
         ],
         questions=[
-            *_describe_similar_names(ctx, review),
+            *_build_similar_name_questions(ctx, review),
             *_build_cell_value_questions(ctx, review.filled.questions, columns),
         ],
         has_capitals=has_capitals or not review.request.mapping.fix_capitals,
-        errors=group_cell_errors(ctx, plan.faults),
+        errors=format_grouped_cell_errors(ctx, plan.faults),
         warnings=list(review.request.list_warnings(review.filled)),
         missing_papers=list(plan.missing_papers),
         changes=[PlannedChange(*change) for change in plan.summary],
@@ -169,12 +169,12 @@ class _RowDescriber:
             text=_shorten(row.text),
             is_taken=table.should_import_row(row),
             reason=row.reason,
-            entries=[self._label_values(entry) for entry in entries],
+            entries=[self._map_fields_to_value_labels(entry) for entry in entries],
             errors=list(dict.fromkeys(errors)),
             original_name=_shorten(entries[0].original_name) if entries else "",
         )
 
-    def _label_values(self, entry: ListEntry) -> dict[str, str]:
+    def _map_fields_to_value_labels(self, entry: ListEntry) -> dict[str, str]:
         return {
             name: _shorten(self._columns[name].labels.get(value, value))
             for name, value in entry.values.items()
@@ -219,7 +219,7 @@ def _describe_columns(table: Table) -> Iterator[ColumnPreview]:
         )
 
 
-def _describe_similar_names(ctx: ImportContext, review: ListReview) -> Iterator[QuestionPreview]:
+def _build_similar_name_questions(ctx: ImportContext, review: ListReview) -> Iterator[QuestionPreview]:
     for name in review.plan.similar_names:
         options = [
             ListOption(name.code, " ".join((ctx.say("page.entry_list.alike"), name.known))),
@@ -232,7 +232,7 @@ def _describe_similar_names(ctx: ImportContext, review: ListReview) -> Iterator[
 def _build_cell_value_questions(
     ctx: ImportContext, questions: Sequence[Question], columns: Mapping[str, Column]
 ) -> Iterator[QuestionPreview]:
-    """Describe the questions, those without a guess first."""
+    """Yield the preview's questions about unrecognised cell values, those without a guess first."""
     options = {name: _list_column_value_options(ctx, column) for name, column in columns.items()}
     shown = 0
     for question in sorted(questions, key=lambda question: bool(question.guess)):

@@ -6,7 +6,7 @@ from io import BytesIO
 from typing import BinaryIO
 
 from api.services.imports.context import ImportContext
-from api.services.imports.import_steps import AmbiguousName, group_cell_errors
+from api.services.imports.import_steps import AmbiguousName, format_grouped_cell_errors
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import FilledList, ListEntry, ListFormat, read_spreadsheet_list
 from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping, SavedMapping
@@ -158,14 +158,14 @@ async def run_reviewed_import(
     plan, request = review.plan, review.request
     open_names = (name.name for name in plan.similar_names if not name.answer)
     errors = [ctx.say("cell_fault.similar_name", given=name) for name in open_names]
-    if errors := errors + group_cell_errors(ctx, plan.faults):
+    if errors := errors + format_grouped_cell_errors(ctx, plan.faults):
         raise ListFaulty(count=str(len(errors)), first=errors[0])
     if plan.missing_papers:
         raise DossierIncomplete(missing=", ".join(plan.missing_papers))
     if await review.differs_from_preview(key, previewed_hashes):
         raise ListChanged()
     result = await plan.start(key)
-    corrections = review.filled.collect_corrections()
+    corrections = review.filled.collect_reusable_corrections()
     if corrections.columns or corrections.answers:
         save = ctx.database.list_mappings.save_import_corrections
         await run_in_threadpool(save, request.kind, request.owner_id, corrections.columns, corrections.answers)

@@ -23,10 +23,10 @@ def distinguish_namesakes(rows: Sequence[ListEntry]) -> Iterator[ListEntry]:
     for row in rows:
         name, address = row.values["subject_name"], row.values["address"]
         is_shared = address and name and len(workplaces[canonicalize_name(name)]) > 1
-        yield _qualify_name(row, address) if is_shared else row
+        yield _append_detail_to_nominee_name(row, address) if is_shared else row
 
 
-def _qualify_name(row: ListEntry, detail: str) -> ListEntry:
+def _append_detail_to_nominee_name(row: ListEntry, detail: str) -> ListEntry:
     name, suffix = row.values["subject_name"], " ".join(re.sub("[()]", "", detail).split())
     changed = {"subject_name": f"{name} ({suffix})"}
     if row.values["subject_kind"] not in NON_UNIT_SUBJECT_KINDS:  # papers print its name in full
@@ -34,19 +34,19 @@ def _qualify_name(row: ListEntry, detail: str) -> ListEntry:
     return replace(row, values={**row.values, **changed})
 
 
-def _join(*texts: str) -> str:
+def _join_nonempty_with_commas(*texts: str) -> str:
     return " ".join(", ".join(filter(None, texts)).split())
 
 
 def _list_name_variants(row: ListEntry) -> list[ListEntry]:
-    """List the row under each name that would tell it from a namesake, and last under its own."""
+    """List copies of a row with workplace or post added to the nominee's name, then the unchanged row."""
     post, address = row.values.get("post", ""), row.values["address"]
-    details = dict.fromkeys(filter(None, (address, post, _join(post, address))))
-    return [*(_qualify_name(row, detail) for detail in details), row]
+    details = dict.fromkeys(filter(None, (address, post, _join_nonempty_with_commas(post, address))))
+    return [*(_append_detail_to_nominee_name(row, detail) for detail in details), row]
 
 
-def _contradicts(row: ListEntry, known: Particulars) -> bool:
-    """Return whether a row gives another post or workplace. Without an address, one works at the unit itself."""
+def _differs_in_post_or_workplace(row: ListEntry, known: Particulars) -> bool:
+    """Compare a row with a nominee on record; a post with an empty address cell means the proposing unit."""
     post, address = row.values.get("post", ""), row.values["address"]
     if post and known.post and not is_same_name(post, known.post):
         return True
@@ -62,36 +62,36 @@ class RecordMatcher:
         self._answers = answers
         subjects = ctx.database.subject_records.subjects_of(unit_id) if rows else ()
         self._records = {canonicalize_name(one.name): one for one in reversed(subjects) if one.id != unit_id}
-        named = (self._find_record(variant) for row in rows for variant in _list_name_variants(row))
+        named = (self._find_subject_by_row_name(variant) for row in rows for variant in _list_name_variants(row))
         self._particulars: dict[str, list[Particulars]] = {record.id: [] for record in named if record}
         for case in ctx.database.records.list_subject_nominations(unit_id, list(self._particulars)) if rows else ():
             self._particulars[case.subject_id].append(case.particulars)
 
-    def _find_record(self, row: ListEntry) -> Subject | None:
+    def _find_subject_by_row_name(self, row: ListEntry) -> Subject | None:
         return self._records.get(canonicalize_name(row.values["subject_name"]))
 
-    def match_row(self, row: ListEntry) -> ListEntry | None:
+    def match_row_to_known_nominee(self, row: ListEntry) -> ListEntry | None:
         """Return the row under the name of its existing or new record; None while the user has to answer."""
         variants = _list_name_variants(row)
-        on_record = [(variant, record) for variant in variants if (record := self._find_record(variant))]
+        on_record = [(variant, record) for variant in variants if (record := self._find_subject_by_row_name(variant))]
         for variant, record in on_record:
             known = self._particulars[record.id]
-            if not (known and all(_contradicts(variant, one) for one in known)):
+            if not (known and all(_differs_in_post_or_workplace(variant, one) for one in known)):
                 return variant
         if not on_record:
             return row
         same, record = on_record[0]
-        answer = self._ask(row, record)
+        answer = self._ask_if_same_nominee(row, record)
         if answer == NEW:
-            unused = (variant for variant in variants if not self._find_record(variant))
+            unused = (variant for variant in variants if not self._find_subject_by_row_name(variant))
             return next(unused, None) or replace(row, faults=[row.build_cell_error("subject_name", "fault.namesake")])
         return same if answer else None
 
-    def _ask(self, row: ListEntry, record: Subject) -> str:
-        """Note the question about a row, and return its answer if there is one."""
-        text = _join(row.values["subject_name"], row.values.get("post", ""), row.values["address"])
+    def _ask_if_same_nominee(self, row: ListEntry, record: Subject) -> str:
+        """Add the question whether a row is the nominee on record, and return the user's answer or ""."""
+        text = _join_nonempty_with_commas(row.values["subject_name"], row.values.get("post", ""), row.values["address"])
         given, latest = self._answers.get(text, ""), self._particulars[record.id][-1]
         answer = given if given in {record.id, NEW} else ""
-        known = _join(record.name, latest.post, latest.address)
+        known = _join_nonempty_with_commas(record.name, latest.post, latest.address)
         self.questions[text] = AmbiguousName(text, record.id, known, answer, is_nominee=True)
         return answer

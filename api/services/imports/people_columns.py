@@ -10,7 +10,12 @@ from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.domain.authority import Role
 from suyton.domain.names import KnownNames, fix_all_caps
-from suyton.domain.office_phrases import guess_role, is_doubtful_name, is_person_rather_than_unit, split_person_cell
+from suyton.domain.office_phrases import (
+    guess_user_role,
+    has_several_names_or_remark,
+    is_person_rather_than_unit,
+    split_person_cell,
+)
 from suyton.domain.person import Office
 from suyton.domain.units.similar_names import SimilarUnitNames
 
@@ -26,20 +31,20 @@ _WORKPLACES: dict[str, str] = {
 """Where the holders of these roles work. The clerk of a department is not the province's clerk."""
 
 
-def format_office(ctx: ImportContext, office: Office) -> str:
+def format_role_and_scope(ctx: ImportContext, office: Office) -> str:
     return f"{ctx.get_label('role', office.role)}, {ctx.name_lookup.get_role_scope_name(office.role, office.scope_id)}"
 
 
 def list_template_columns(ctx: ImportContext) -> list[Column]:
     """List the template's columns, in which one drop-down gives both role and unit."""
     name, login, role, _ = _list_staff_spreadsheet_columns(ctx)
-    offices = ctx.name_lookup.list_assignable_roles(ctx.find_staffed_province())
-    choices = {format_office(ctx, office): str(office) for office in offices}
+    offices = ctx.name_lookup.list_assignable_roles(ctx.get_staff_user_province_id())
+    choices = {format_role_and_scope(ctx, office): str(office) for office in offices}
     return [name, login, replace(role, choices=choices)]
 
 
 def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
-    province_id = ctx.find_staffed_province()
+    province_id = ctx.get_staff_user_province_id()
     roles = dict.fromkeys(office.role for office in ctx.name_lookup.list_assignable_roles(province_id))
     unit_ids = ctx.name_lookup.list_active_units(province_id)
     units = {
@@ -67,11 +72,11 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
             70,
             {ctx.wording.get_label(lang, "role", role): role for lang in ctx.languages for role in roles},
             is_needed=True,
-            guess=lambda text: "" if "," in text else guess_role(text),
+            guess=lambda text: "" if "," in text else guess_user_role(text),
             clues=Clues(
                 pattern="vai tro|(phan |nhom )?quyen|chuc (danh|vu) (trong )?hoi dong",
-                recognize=guess_role,
-                read_label=guess_role,
+                recognize=guess_user_role,
+                read_label=guess_user_role,
             ),
             asks_if_empty=True,
         ),
@@ -94,7 +99,7 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
 
 def build_staff_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
     columns = _list_staff_spreadsheet_columns(ctx)
-    offices = ctx.name_lookup.list_assignable_roles(ctx.find_staffed_province())
+    offices = ctx.name_lookup.list_assignable_roles(ctx.get_staff_user_province_id())
     scopes = {
         one.role.value: normalize_heading_text(ctx.name_lookup.get_role_scope_name(one.role, one.scope_id))
         for one in offices
@@ -103,7 +108,7 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> 
     def normalise_staff_row(texts: dict[str, str], find_code: FindCode) -> None:
         person = split_person_cell(texts["name"])
         texts["name"] = fix_all_caps(person.name, is_person=True) if mapping.fix_capitals else person.name
-        if guess_role(last := re.split("[,:] | [-–] ", person.post)[-1]) and last != person.post:
+        if guess_user_role(last := re.split("[,:] | [-–] ", person.post)[-1]) and last != person.post:
             texts["office"] = texts["office"] or last  # “Ông Lê Văn An, Giám đốc Sở Y tế - Ủy viên”
         role_text, workplace = _split_role_and_workplace(columns[2], texts["office"])
         workplace = texts["unit"] = workplace or texts["unit"]
@@ -122,7 +127,7 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> 
         columns,
         normalise_staff_row,
         is_unused=lambda texts, _: not (texts["name"] or texts["login"]),
-        has_doubtful_name=lambda texts, _: is_doubtful_name(texts["name"], is_person=True),
+        has_doubtful_name=lambda texts, _: has_several_names_or_remark(texts["name"], is_person=True),
     )
 
 

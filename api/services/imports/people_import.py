@@ -8,12 +8,12 @@ from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import (
     ListOutcome,
     ListStep,
-    build_cell_error,
     build_dry_run_act,
+    convert_refusal_to_cell_error,
     find_all_caps_name_errors,
     find_unprintable_name_errors,
 )
-from api.services.imports.people_columns import UNIT_ROLES, format_office
+from api.services.imports.people_columns import UNIT_ROLES, format_role_and_scope
 from suyton.adapters.spreadsheets.choice_lists import ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.authority import Role
@@ -28,12 +28,12 @@ SEATS = 9
 
 def list_vacant_office_template_rows(ctx: ImportContext) -> Iterator[dict[str, str]]:
     """Yield template rows for each required office that nobody holds."""
-    people = ctx.database.people.list_province_staff(ctx.find_staffed_province())
+    people = ctx.database.people.list_province_staff(ctx.get_staff_user_province_id())
     held = {Office(one.role, one.scope_id) for person in people for one in person.list_unexpired_appointments(ctx.now)}
-    for one in ctx.name_lookup.list_assignable_roles(ctx.find_staffed_province()):
+    for one in ctx.name_lookup.list_assignable_roles(ctx.get_staff_user_province_id()):
         if one.role in {*REQUIRED_ROLES, Role.UNIT_OFFICER} and one not in held:
             for _ in range(SEATS if one.role is Role.COUNCIL_MEMBER else 1):
-                yield {"office": format_office(ctx, one)}
+                yield {"office": format_role_and_scope(ctx, one)}
 
 
 def _make_login(name: str) -> str:
@@ -55,14 +55,14 @@ class _PeoplePlanner:
 
     def __init__(self, ctx: ImportContext) -> None:
         self.outcome = ListOutcome()
-        self._ctx, self._province_id = ctx, ctx.find_staffed_province()
+        self._ctx, self._province_id = ctx, ctx.get_staff_user_province_id()
         people = ctx.database.people
         self._people = {person.login: person for person in people.list_province_staff(self._province_id)}
         self._stored = dict(self._people)
         self._taken_logins = people.list_taken_logins()
         self._rulebook = ctx.rulebooks.packs()[-1]
         offices = ctx.name_lookup.list_assignable_roles(self._province_id)
-        self._office_names = {str(office): format_office(ctx, office) for office in offices}
+        self._office_names = {str(office): format_role_and_scope(ctx, office) for office in offices}
         self._central_offices = {office.role.value: str(office) for office in offices if office.role not in UNIT_ROLES}
 
     def add_row(self, row: ListEntry) -> None:
@@ -71,7 +71,7 @@ class _PeoplePlanner:
         login = row.values["login"].lower() or _make_login(name)
         if not row.values["login"] and self._holds_office(self._stored.get(login), office):
             self.outcome.known += 1  # the same list was imported before
-        elif errors := list(self._check_row(row, login)):
+        elif errors := list(self._find_row_errors(row, login)):
             self.outcome.faults += errors
         elif self._holds_office(self._people.get(login), office):
             self.outcome.known += 1
@@ -79,9 +79,9 @@ class _PeoplePlanner:
             try:
                 self.outcome.steps.append(self._plan_account_or_appointment(login, name, office))
             except DomainError as refusal:
-                self.outcome.faults.append(build_cell_error(self._ctx, row, "office", refusal))
+                self.outcome.faults.append(convert_refusal_to_cell_error(self._ctx, row, "office", refusal))
 
-    def _check_row(self, row: ListEntry, login: str) -> Iterator[CellError]:
+    def _find_row_errors(self, row: ListEntry, login: str) -> Iterator[CellError]:
         """Yield errors for missing cells, and for a login or a name that cannot be used."""
         name, owner = row.values["name"], self._people.get(login)
         needed = ["name", "office", *(["unit"] if row.values["office"] in UNIT_ROLES else [])]

@@ -37,7 +37,7 @@ _NAME_CLUES = Clues(
 )
 _AWARD_CLUES = Clues(
     pattern="hinh thuc|danh hieu|de nghi( khen| tang| cong nhan| xet|$)|(muc|loai) khen|khen thuong$",
-    read_label=phrases.read_award_label,
+    read_label=phrases.get_label_if_names_award,
     split=phrases.split_awards,
 )
 _SUMMARY_CLUES = Clues(
@@ -168,11 +168,10 @@ def build_proposal_spreadsheet_format(
 
 def _has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
     is_person = find_code("subject_kind", texts["subject_kind"]) == SubjectKind.INDIVIDUAL
-    return phrases.is_doubtful_name(texts["subject_name"], is_person=is_person)
+    return phrases.has_several_names_or_remark(texts["subject_name"], is_person=is_person)
 
 
 def _row_lacks_award_and_summary(texts: Mapping[str, str], mapped: Collection[str]) -> bool:
-    """Return whether a row proposes nothing, like a name that the template had filled in."""
     return "award_id" in mapped and not (texts["award_id"] or texts["summary"])
 
 

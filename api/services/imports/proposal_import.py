@@ -14,7 +14,7 @@ from urllib.parse import urlencode
 
 from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.imports.context import ImportContext
-from api.services.imports.import_steps import SAME_AS, build_cell_error, find_invalid_texts
+from api.services.imports.import_steps import SAME_AS, convert_refusal_to_cell_error, find_long_or_unprintable_cells
 from api.services.imports.list_review import ListImport, ListPlan, ListSource
 from api.services.imports.namesakes import RecordMatcher, distinguish_namesakes
 from api.services.imports.proposal_columns import build_proposal_spreadsheet_format
@@ -22,7 +22,7 @@ from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.queries.finding_text import format_finding
 from api.services.queries.open_awards import AwardOpening, list_awards_open_to_unit_kind, list_awards_proposable_today
 from api.services.typed_proposals import (
-    fill_candidature,
+    fill_candidature_from_form,
     is_state_order_name_missing,
     lacks_occupation,
     suggest_fix_for_all_caps_name,
@@ -71,7 +71,6 @@ class BulkProposalOffer:
 
     @property
     def upload_page_url(self) -> str:
-        """The URL of the upload page."""
         return f"/proposals/list?{self.url_query_string}"
 
     @property
@@ -120,7 +119,7 @@ def find_bulk_proposal_option(ctx: ImportContext, unit_id: str, year: str, kind:
     return next(fit, None)
 
 
-def require_offer(ctx: ImportContext, unit_id: str, year: str, kind: str) -> BulkProposalOffer:
+def require_bulk_proposal_option(ctx: ImportContext, unit_id: str, year: str, kind: str) -> BulkProposalOffer:
     """Return the offer that `find_bulk_proposal_option` finds, or raise NotAuthorised, NotOwnUnit or YearNotOpen."""
     if offer := find_bulk_proposal_option(ctx, unit_id, year, kind):
         return offer
@@ -134,14 +133,13 @@ def require_offer(ctx: ImportContext, unit_id: str, year: str, kind: str) -> Bul
     raise YearNotOpen(choices=choices)
 
 
-def list_known_subjects(ctx: ImportContext, offer: BulkProposalOffer) -> list[dict[str, str]]:
+def list_subject_template_rows(ctx: ImportContext, offer: BulkProposalOffer) -> list[dict[str, str]]:
     """List a template row for each of the unit's subjects that has a record."""
     subjects = ctx.database.subject_records.subjects_of(offer.unit_id)
     return [_build_subject_template_row(ctx, one) for one in subjects if one.id != offer.unit_id]
 
 
 def _build_subject_template_row(ctx: ImportContext, subject: Subject) -> dict[str, str]:
-    """Build a template row from a subject's record."""
     initiatives = ctx.database.subject_records.record(subject.id).initiatives
     return {
         "subject_name": subject.name,
@@ -195,8 +193,12 @@ def prepare_proposal_import(
         listed: dict[str, ListedProposal] = {}
         rows = [] if faults else list(distinguish_namesakes(rows))
         matcher = RecordMatcher(ctx, offer.unit_id, rows, mapping.answers.get(SAME_AS, {}))
-        for row in filter(None, map(matcher.match_row, rows)):
-            found = row.faults or [*find_invalid_texts(row)] or _parse_proposal_row(ctx, offer, awards, shared, row)
+        for row in filter(None, map(matcher.match_row_to_known_nominee, rows)):
+            found = (
+                row.faults
+                or [*find_long_or_unprintable_cells(row)]
+                or _parse_proposal_row(ctx, offer, awards, shared, row)
+            )
             if isinstance(found, list):
                 faults += found
             elif listed.setdefault(found.candidature.nomination_id, found) is not found:
@@ -216,7 +218,13 @@ def prepare_proposal_import(
 
     list_format = build_proposal_spreadsheet_format(ctx, offer.unit_id, awards, offer.kind, mapping)
     return ListImport(
-        "proposals", offer.unit_id, source, mapping, list_format, plan, partial(_list_warnings, ctx, offer)
+        "proposals",
+        offer.unit_id,
+        source,
+        mapping,
+        list_format,
+        plan,
+        partial(_list_year_and_summary_warnings, ctx, offer),
     )
 
 
@@ -230,7 +238,7 @@ def _find_count_or_achievement_errors(
     return [] if rows else [CellError("", "cell_fault.nobody", {})]
 
 
-def _list_warnings(ctx: ImportContext, offer: BulkProposalOffer, filled: FilledList) -> list[str]:
+def _list_year_and_summary_warnings(ctx: ImportContext, offer: BulkProposalOffer, filled: FilledList) -> list[str]:
     warnings = []
     rows = (row for table in filled.tables if table.should_be_imported for row in table.rows)
     years = {year for row in rows if row.reason in {"title", "part"} for year in read_title_years(row.text)}
@@ -294,7 +302,7 @@ def _parse_proposal_row(
     except RoundNeeded:
         return [row.build_cell_error("award_id", "fault.no_open_round", year=str(offer.year))]
     except DomainError as error:
-        return [build_cell_error(ctx, row, "subject_name", error)]
+        return [convert_refusal_to_cell_error(ctx, row, "subject_name", error)]
 
 
 def _build_candidature(
@@ -307,7 +315,7 @@ def _build_candidature(
         "achievement": shared.name,
     }
     base = Candidature(offer.unit_id, rule.id, offer.year, kind=offer.kind)
-    candidature = fill_candidature(ctx.database, base, ctx.name_lookup.get_unit_name(offer.unit_id), typed)
+    candidature = fill_candidature_from_form(ctx.database, base, ctx.name_lookup.get_unit_name(offer.unit_id), typed)
     return replace(
         candidature,
         round_id=offer.find_round_id(candidature),

@@ -9,9 +9,9 @@ from api.services.imports.import_steps import (
     SAME_AS,
     ListOutcome,
     count_done_steps,
-    describe_import_steps,
-    find_invalid_texts,
+    find_long_or_unprintable_cells,
     run_import_steps,
+    summarize_steps_for_preview,
 )
 from api.services.imports.list_review import ListImport, ListPlan, ListSource
 from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry, ListFormat
@@ -79,7 +79,7 @@ def prepare_unit_or_staff_import(ctx: ImportContext, kind: str, source: ListSour
         raise NotAuthorised(act=f"enter_{kind}", roles=", ".join(setup.roles))
 
     def plan(rows: Sequence[ListEntry]) -> ListPlan:
-        faults = [fault for row in rows for fault in (*row.faults, *find_invalid_texts(row))]
+        faults = [fault for row in rows for fault in (*row.faults, *find_long_or_unprintable_cells(row))]
         outcome = ListOutcome(faults=faults)
         if rows and not faults:
             outcome = setup.plan(ctx, rows, mapping.answers.get(SAME_AS, {}))
@@ -91,7 +91,7 @@ def prepare_unit_or_staff_import(ctx: ImportContext, kind: str, source: ListSour
             start=lambda key: run_import_steps(ctx, kind, key, outcome.steps, papers, next_page),
             count_started=lambda key: count_done_steps(ctx, key),
             faults=outcome.faults,
-            summary=list(describe_import_steps(ctx, outcome)) if rows and not faults else (),
+            summary=list(summarize_steps_for_preview(ctx, outcome)) if rows and not faults else (),
             hashes=[step.content_hash for step in outcome.steps],
             similar_names=outcome.doubts,
         )

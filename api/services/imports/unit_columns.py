@@ -9,7 +9,12 @@ from suyton.adapters.spreadsheets.choice_lists import Column, FindCode, ListForm
 from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text, strip_bullet
 from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping
 from suyton.domain.names import fix_all_caps, is_same_name
-from suyton.domain.office_phrases import guess_bloc_position, is_doubtful_name, is_unit_name, read_bloc_label
+from suyton.domain.office_phrases import (
+    guess_bloc_leader_or_deputy,
+    has_several_names_or_remark,
+    is_unit_name,
+    read_bloc_name_from_label,
+)
 from suyton.domain.rules.terms import UnitKind
 from suyton.wording import Language
 
@@ -30,7 +35,7 @@ def build_unit_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> L
         columns,
         partial(_normalise_unit_row, mapping),
         expand=_split_bloc_row_into_unit_rows,
-        has_doubtful_name=lambda texts, _: is_doubtful_name(texts["name"], is_person=False),
+        has_doubtful_name=lambda texts, _: has_several_names_or_remark(texts["name"], is_person=False),
     )
 
 
@@ -63,8 +68,8 @@ def _list_unit_spreadsheet_columns(ctx: ImportContext, *languages: Language) -> 
             40,
             clues=Clues(
                 pattern="(thuoc |ten )?(khoi|cum)(?! (truong|pho))",
-                recognize=read_bloc_label,
-                read_label=read_bloc_label,
+                recognize=read_bloc_name_from_label,
+                read_label=read_bloc_name_from_label,
                 spans_rows=True,
             ),
         ),
@@ -74,10 +79,12 @@ def _list_unit_spreadsheet_columns(ctx: ImportContext, *languages: Language) -> 
             18,
             places,
             also_headed=("Trưởng khối, phó khối", "Khối trưởng, khối phó"),
-            guess=lambda text: guess_bloc_position(text) or IGNORED,
+            guess=lambda text: guess_bloc_leader_or_deputy(text) or IGNORED,
             clues=Clues(
                 pattern="(chuc danh|vai tro|nhiem vu)( trong (khoi|cum)|$)",
-                recognize=lambda text: guess_bloc_position(text) or normalize_heading_text(text) == "thanh vien",
+                recognize=lambda text: (
+                    guess_bloc_leader_or_deputy(text) or normalize_heading_text(text) == "thanh vien"
+                ),
             ),
         ),
         Column("kind", ctx.say("page.unit_page.kind"), 30, kinds, also_headed=("Loại",)),
@@ -88,7 +95,7 @@ def _split_bloc_row_into_unit_rows(texts: dict[str, str]) -> Iterator[dict[str, 
     """Divide a row that lists a whole bloc, with its leaders in columns of their own."""
     leaders = {texts.pop(place).replace("\n", " "): place for place in (LEADER, DEPUTY)}
     leaders.pop("", None)
-    names = _split_names(texts["name"]) if texts["bloc"] else [texts["name"]]
+    names = _split_cell_into_unit_names(texts["name"]) if texts["bloc"] else [texts["name"]]
     if len(names) > 1:
         names += [one for one in leaders if not any(is_same_name(one, name) for name in names)]
     for name in names:
@@ -96,7 +103,7 @@ def _split_bloc_row_into_unit_rows(texts: dict[str, str]) -> Iterator[dict[str, 
         yield texts | {"name": name, "place": place}
 
 
-def _split_names(text: str) -> list[str]:
+def _split_cell_into_unit_names(text: str) -> list[str]:
     """Split at semicolons, and at the line breaks where another name begins."""
     names: list[str] = []
     for part in filter(None, text.split(";")):
@@ -117,7 +124,7 @@ def _normalise_unit_row(mapping: ListMapping, texts: dict[str, str], _: FindCode
     """Move a position such as “(Khối trưởng)” out of the name, and convert capitals if asked to."""
     texts["name"] = texts["name"].rstrip(".,;")
     remark = _REMARK.fullmatch(texts["name"][:300])
-    if remark and guess_bloc_position(remark[2]):
+    if remark and guess_bloc_leader_or_deputy(remark[2]):
         texts["name"], texts["place"] = remark[1], texts["place"] or remark[2]
     texts["bloc"] = texts["bloc"].replace("\n", " ")
     if mapping.fix_capitals:

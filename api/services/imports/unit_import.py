@@ -10,8 +10,8 @@ from api.services.imports.import_steps import (
     ImportNameMatcher,
     ListOutcome,
     ListStep,
-    build_cell_error,
     build_dry_run_act,
+    convert_refusal_to_cell_error,
     find_all_caps_name_errors,
     find_unprintable_name_errors,
 )
@@ -120,7 +120,7 @@ def _dry_run_unit_changes(
                     changes.set_unit_kind(stored, unit_id, unit.kind, where, act)
         except DomainError as refusal:
             if reported.isdisjoint(row.places.values()):
-                outcome.faults.append(build_cell_error(ctx, row, "name", refusal))
+                outcome.faults.append(convert_refusal_to_cell_error(ctx, row, "name", refusal))
     return UnitHistories(after)
 
 

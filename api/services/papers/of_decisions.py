@@ -17,7 +17,7 @@ from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.citing import sync_change_with_grant
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
 from suyton.domain.decision.issue import (
-    check_may_print,
+    check_may_print_certificates,
     deduct_other_title_prizes,
     get_decision_date,
     get_signing_date,
@@ -97,7 +97,7 @@ _NOT_AWARDED_STAGES = frozenset(
 )
 
 
-def list_decision_papers(sources: PaperSources, decision: Decision) -> tuple[DecisionPaper, ...]:
+def list_renderable_decision_papers(sources: PaperSources, decision: Decision) -> tuple[DecisionPaper, ...]:
     """List a decision's available papers.
 
     A draft can be read before signing. An issued grant has certificates, or an order sheet if the
@@ -135,7 +135,7 @@ def apply_later_amendments(sources: PaperSources, decision: Decision) -> Decisio
 
 def list_papers_for_reader(sources: PaperSources, decision: Decision, reader: Reader) -> tuple[DecisionPaper, ...]:
     """List the papers that the user can get; certificates need permission to print them."""
-    papers = list_decision_papers(sources, decision)
+    papers = list_renderable_decision_papers(sources, decision)
     if DecisionPaper.PRINTED_DRAFT in papers and not _get_allowed_signing_methods(sources, decision).on_paper:
         return (DecisionPaper.DRAFT,)
     if may_print_certificates(decision, reader.actor, reader.at):
@@ -161,11 +161,11 @@ def render_decision_pdf(
 ) -> RenderedFile:
     """Render one of a decision's papers; raise NotAuthorised for a certificate that the user may not print."""
     decision = get_visible_decision(sources.records, reader.visibility, decision_id)
-    check_paper_available(paper, list_decision_papers(sources, decision))
+    check_paper_available(paper, list_renderable_decision_papers(sources, decision))
     if paper is DecisionPaper.PRINTED_DRAFT:
         _get_allowed_signing_methods(sources, decision).check_paper_allowed()
     if paper in _CERTIFICATES:
-        check_may_print(decision, reader.actor, reader.at)
+        check_may_print_certificates(decision, reader.actor, reader.at)
     if paper in DRAFT_PAPERS:
         is_printed = paper is DecisionPaper.PRINTED_DRAFT
         return _render_draft_pdf(sources, decision, is_printed=is_printed, is_download=is_download)
@@ -257,7 +257,7 @@ def _build_non_award_notice(sources: PaperSources, nomination: Nomination) -> Co
         replace(nomination, reason=reason),
         sources.get_issuing_office(nomination),
         sources.rulebooks.of(nomination).award(nomination.award_id),
-        sources.translate_to_vietnamese("outcome.unit", nomination.outcome or nomination.stage.value),
+        sources.get_vietnamese_label("outcome.unit", nomination.outcome or nomination.stage.value),
         _find_rejecting_vote_count(sources, nomination),
     )
 

@@ -20,14 +20,14 @@ from suyton.papers.vote_count import build_round_vote_record, build_sitting_vote
 
 
 class RoundPaper(StrEnum):
-    """Papers of a bloc's year."""
+    """The documents rendered for a bloc's round: its minutes and its vote count record."""
 
     BLOC_MINUTES = DocumentKind.BLOC_MINUTES.value
     VOTE_COUNT_RECORD = DocumentKind.VOTE_COUNT_RECORD.value
 
 
 class SittingPaper(StrEnum):
-    """Papers of a sitting."""
+    """The documents rendered for a council's sitting: minutes, vote count record, submission to the chairman."""
 
     COUNCIL_MINUTES = DocumentKind.COUNCIL_MINUTES.value
     VOTE_COUNT_RECORD = DocumentKind.VOTE_COUNT_RECORD.value
@@ -88,7 +88,7 @@ def render_sitting_pdf(
         content = build_sitting_vote_record(sitting, _get_ballot_count_time(sources, sitting), office, awards, course)
     else:
         submitted = {name: SubmittedCase(one.subject_kind, one.is_decided_above) for name, one in cases.items()}
-        content = build_submission_to_chairman(sitting, submitted, office, awards, sources.translate_to_vietnamese)
+        content = build_submission_to_chairman(sitting, submitted, office, awards, sources.get_vietnamese_label)
     return sources.render_pdf(DocumentKind(paper.value), content, sitting.stage_since, sitting_id)
 
 

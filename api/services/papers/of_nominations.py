@@ -16,7 +16,7 @@ from suyton.papers.submission_letter import build_submission_letter, get_proposa
 
 
 class NominationPaper(StrEnum):
-    """Papers of a nomination, which its unit may use as a starting point."""
+    """The documents rendered for a nomination, for its unit to adapt: submission letter, achievement report."""
 
     SUBMISSION_LETTER = DocumentKind.SUBMISSION_LETTER.value
     ACHIEVEMENT_REPORT = DocumentKind.ACHIEVEMENT_REPORT.value
@@ -53,14 +53,14 @@ def _build_nomination_content(
     sources: PaperSources, nomination: Nomination, paper: NominationPaper, reader: Reader
 ) -> Content:
     if paper is NominationPaper.ACHIEVEMENT_REPORT:
-        return _build_report_content(sources, nomination, reader)
+        return _build_achievement_report_data(sources, nomination, reader)
     unit = _get_unit_as_proposed(sources, nomination)
     award = sources.rulebooks.of(nomination).award(nomination.award_id)
     office = sources.get_issuing_office(nomination, get_proposal_time(nomination))
-    return build_submission_letter(nomination, unit, award, office, sources.translate_to_vietnamese)
+    return build_submission_letter(nomination, unit, award, office, sources.get_vietnamese_label)
 
 
-def _build_report_content(sources: PaperSources, nomination: Nomination, reader: Reader) -> Content:
+def _build_achievement_report_data(sources: PaperSources, nomination: Nomination, reader: Reader) -> Content:
     at = get_proposal_time(nomination)
     # A unit revising a returned report needs the facts recorded since it proposed.
     until = None if nomination.stage is NominationStage.RETURNED else at
@@ -75,7 +75,7 @@ def _build_report_content(sources: PaperSources, nomination: Nomination, reader:
         _find_unit_score(sources, nomination),
         sources.get_all_award_rules(nomination),
         sources.get_issuing_office(nomination, at),
-        sources.translate_to_vietnamese,
+        sources.get_vietnamese_label,
         sources.get_award_names_by_case(granted.values()),
     )
 

@@ -44,10 +44,12 @@ def get_word_template(sources: PaperSources, draft: DraftPaper, province_id: str
     return RenderedFile(own or sources.drafts.read_default_template(kind), DOCX, f"mau-{FILE_NAMES[kind]}.docx")
 
 
-def list_draft_fields(sources: PaperSources, draft: DraftPaper, language: Language) -> tuple[FieldShown, ...]:
+def list_word_template_placeholders(
+    sources: PaperSources, draft: DraftPaper, language: Language
+) -> tuple[FieldShown, ...]:
     # Derive the fields from a sample draft, so that the list cannot go stale.
     office = sources.office_of(sources.records.list_provinces()[0].id)
-    sample = _build_sample_for_office(sources, DocumentKind(draft.value), office, SAMPLE_TIME)
+    sample = _build_sample_paper_content(sources, DocumentKind(draft.value), office, SAMPLE_TIME)
     return tuple(
         FieldShown(
             one.path, sources.wording.format_message(language, f"draft_field.{one.path}"), one.written, one.example
@@ -67,7 +69,7 @@ def list_legal_bases(sources: PaperSources) -> tuple[BasisShown, ...]:
 
 def render_sample_pdf(sources: PaperSources, province_id: str, kind: DocumentKind, at: datetime) -> RenderedFile:
     check_paper_available(kind, KINDS_WITH_SAMPLES)
-    content = _build_sample_for_office(sources, kind, sources.office_of(province_id), at)
+    content = _build_sample_paper_content(sources, kind, sources.office_of(province_id), at)
     return sources.render_pdf(kind, content, at, "mau")
 
 
@@ -79,7 +81,7 @@ def render_print_alignment_page(sources: PaperSources, province_id: str, award_i
 
 def render_sample_docx(sources: PaperSources, province_id: str, draft: DraftPaper, at: datetime) -> RenderedFile:
     kind = DocumentKind(draft.value)
-    content = _build_sample_for_office(sources, kind, sources.office_of(province_id), at)
+    content = _build_sample_paper_content(sources, kind, sources.office_of(province_id), at)
     return sources.render_docx(kind, content, province_id, "mau")
 
 
@@ -89,7 +91,7 @@ def render_letterhead_samples(
     """Render sample papers with office details that are not saved yet."""
     office = sources.office_of.get_default_office(province_id).apply_province_overrides(proposed)
     rulebook = sources.rulebooks.packs()[-1]
-    return render_sample_papers(office, sources.renderer, rulebook, at, sources.translate_to_vietnamese)
+    return render_sample_papers(office, sources.renderer, rulebook, at, sources.get_vietnamese_label)
 
 
 def check_word_template(
@@ -97,10 +99,12 @@ def check_word_template(
 ) -> None:
     """Raise TemplateFailed or FileTooHard unless the template renders with sample data."""
     kind = DocumentKind(draft.value)
-    content = _build_sample_for_office(sources, kind, sources.office_of(province_id), SAMPLE_TIME)
+    content = _build_sample_paper_content(sources, kind, sources.office_of(province_id), SAMPLE_TIME)
     sources.drafts.render_draft(kind, content, sources.read_uploaded_template(template))
 
 
-def _build_sample_for_office(sources: PaperSources, kind: DocumentKind, office: IssuingOffice, at: datetime) -> Content:
+def _build_sample_paper_content(
+    sources: PaperSources, kind: DocumentKind, office: IssuingOffice, at: datetime
+) -> Content:
     day = at.astimezone(HANOI).date()
-    return build_sample_content(kind, office, sources.rulebooks.packs()[-1], day, sources.translate_to_vietnamese)
+    return build_sample_content(kind, office, sources.rulebooks.packs()[-1], day, sources.get_vietnamese_label)

@@ -114,7 +114,7 @@ class PaperSources:
         day = (at or case.stage_since).astimezone(HANOI).date()
         return self.office_of(self.records.get_province(case.province_id, day).id)
 
-    def translate_to_vietnamese(self, vocabulary: str, code: str, /) -> str:
+    def get_vietnamese_label(self, vocabulary: str, code: str, /) -> str:
         return self.wording.get_label("vi", vocabulary, code)
 
     def get_award_names_by_case(self, cases: Iterable[Nomination]) -> dict[str, str]:

@@ -53,7 +53,7 @@ def _format_nomination_name(
     database: Database, wording: Wording, language: Language, chain: str, visibility: Visibility
 ) -> str:
     """Return a nomination's display name, or "" if the reader may not see it."""
-    found = database.records.find_case_labels([chain], visibility).get(chain)
+    found = database.records.find_case_titles_and_facts([chain], visibility).get(chain)
     if found is None:
         return ""
     return wording.format_message(language, "named.nomination", name=found.title, **found.facts)

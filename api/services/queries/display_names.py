@@ -26,7 +26,7 @@ class DisplayNames:
 
     @cached_property
     def unit_names_by_id(self) -> dict[str, str]:
-        """Current names; a unit that has ended keeps its last name."""
+        """Map unit ids to current names; a merged or dissolved unit keeps its last name."""
         every = self.unit_histories.by_id.values()
         return {unit.unit_id: unit.name_on(self._today) for unit in every}
 
@@ -42,7 +42,7 @@ class DisplayNames:
         return self.unit_names_by_id.get(unit_id, unit_id)
 
     def get_unit_short_name(self, unit_id: str) -> str:
-        """Fall back to the full name if the unit has no short one."""
+        """Return a unit's current short name, or its full name if it has none."""
         unit = self.unit_histories.by_id.get(unit_id)
         return (unit.short_name_on(self._today) if unit else "") or self.get_unit_name(unit_id)
 
@@ -62,7 +62,7 @@ class DisplayNames:
         return ", ".join(map(self.get_unit_name, unit_ids))
 
     def is_unit_active(self, unit_id: str) -> bool:
-        """Treat an unknown id as active."""
+        """Return whether a unit has not been merged or dissolved by today; an unknown id counts as active."""
         unit = self.unit_histories.by_id.get(unit_id)
         return unit is None or unit.is_active_on(self._today)
 

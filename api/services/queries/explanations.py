@@ -4,8 +4,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from api.services.queries.finding_text import format_finding, format_needed_change
-from api.services.visibility import redact_subject_record
+from api.services.queries.finding_text import format_finding, format_what_would_change_finding
+from api.services.visibility import redact_holds_in_subject_record
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.errors import RulesMissing
@@ -146,7 +146,7 @@ def judge_eligibility_for_reader(
 ) -> Judgement:
     """Judge eligibility from the subject's record as redacted for this reader."""
     evidence = records.evidence(build_evidence_query(nomination))
-    visible = replace(evidence, record=redact_subject_record(evidence.record, visibility))
+    visible = replace(evidence, record=redact_holds_in_subject_record(evidence.record, visibility))
     return judge_nomination_eligibility(nomination, visible, rulebook, at)
 
 
@@ -159,13 +159,15 @@ def build_eligibility_response(
         nomination.pack_id,
         verdict.answer,
         verdict.ground_id,
-        tuple(_build_finding_views(verdict.findings, wording, language)),
+        tuple(_translate_findings_for_display(verdict.findings, wording, language)),
     )
 
 
-def _build_finding_views(findings: tuple[Finding, ...], wording: Wording, language: Language) -> Iterator[FindingShown]:
+def _translate_findings_for_display(
+    findings: tuple[Finding, ...], wording: Wording, language: Language
+) -> Iterator[FindingShown]:
     for one in findings:
-        changes = (format_needed_change(wording, language, change) for change in one.would_change)
+        changes = (format_what_would_change_finding(wording, language, change) for change in one.would_change)
         yield FindingShown(
             one.rule_id,
             one.ground_id,

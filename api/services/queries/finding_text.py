@@ -57,8 +57,7 @@ def format_finding(wording: Wording, language: Language, code: str, facts: Mappi
     return wording.format_message(language, f"finding.{code}", **facts)
 
 
-def format_needed_change(wording: Wording, language: Language, change: str) -> str:
-    """Format the paper or fact that would change a finding."""
+def format_what_would_change_finding(wording: Wording, language: Language, change: str) -> str:
     head, facts = parse_needed_fact_code(change)
     key = f"change.{head}"
     return wording.format_message(language, key, **facts) if wording.has_message(language, key) else change
@@ -68,12 +67,12 @@ def format_entry_actor(wording: Wording, language: Language, audit_entry: Sealed
     """Format who is responsible for an audit entry, or "" if that is simply its actor."""
     signature, cause = audit_entry.signature, audit_entry.caused_by
     if signature and signature.entered_by:
-        return format_signature(wording, language, signature, cause.number if cause else "", *details)
+        return format_signer_and_entered_by(wording, language, signature, cause.number if cause else "", *details)
     return format_entry_cause(wording, language, cause, *details) if cause else ""
 
 
-def format_signature(
-    wording: Wording, language: Language, signature: RecordedSignature, number: str, *details: str
+def format_signer_and_entered_by(
+    wording: Wording, language: Language, signature: RecordedSignature, decision_number: str, *details: str
 ) -> str:
     """Format the signer and who entered the signature; ``details`` describe the latter."""
     entered_by = ", ".join((signature.entered_by, *details))
@@ -81,7 +80,7 @@ def format_signature(
         key = f"signature.{signature.status}"
         return wording.format_message(language, key, name=signature.name, entered_by=entered_by)
     key = "cause.signed_for" if signature.capacity == "for_the_chairman" else "cause.signed"
-    signed = ", ".join(filter(None, (wording.format_message(language, key, name=signature.name), number)))
+    signed = ", ".join(filter(None, (wording.format_message(language, key, name=signature.name), decision_number)))
     return wording.format_message(language, "signature.current", signed=signed, entered_by=entered_by)
 
 

@@ -52,9 +52,9 @@ class NameMatch(NamedTuple):
     value: str
 
 
-def parse_question(
+def parse_audit_search_query(
     question: str,
-    known: Mapping[str, Names],
+    names_by_field: Mapping[str, Names],
     partial_fields: Iterable[str] = (),
     stop_words: Iterable[str] = (),
     today: date = date.max,
@@ -75,7 +75,7 @@ def parse_question(
     taken = {*dated, *([] if year is None else [year])}
     clear = set(taken)
     meant: dict[str, str] = {}
-    matches = sorted(set(_find_name_matches(words, known, frozenset(partial_fields))), reverse=True)
+    matches = sorted(set(_find_name_matches(words, names_by_field, frozenset(partial_fields))), reverse=True)
     for _, alike in groupby(matches, key=lambda one: one[:4]):
         find, *others = alike
         positions = range(find.start, find.start + find.length)

@@ -9,7 +9,7 @@ from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
-from suyton.domain.record.honoured import YearsHonoured, list_awards_by_subject, move_honours_to_successors
+from suyton.domain.record.honoured import YearsHonoured, list_subjects_by_longest_wait, move_honours_to_successors
 from suyton.domain.record.record import SubjectRecord
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.organisation import UnitHistories
@@ -35,7 +35,7 @@ def list_subjects_with_awards(
         move_honours_to_successors((*records, *unrecorded), units, today),
         key=lambda one: vietnamese_sort_key(names.get(one.subject_id, one.name)),
     )
-    return list_awards_by_subject(all_records, award_id)
+    return list_subjects_by_longest_wait(all_records, award_id)
 
 
 def list_nominable_records(

@@ -13,7 +13,7 @@ from suyton.domain.errors import DomainError
 from suyton.domain.round.bloc_round import BlocRound, check_may_propose
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import CommendationKind, Station, UnitKind
-from suyton.domain.units.kinds import is_award_open_to_kind
+from suyton.domain.units.kinds import is_award_open_to_unit_kind
 from suyton.ports import Rulebooks
 
 
@@ -64,12 +64,12 @@ def list_awards_proposable_today(
 
 
 def list_awards_open_to_unit_kind(
-    unit_kind: UnitKind | None, rulebook: Rulebook, kind: CommendationKind, *, in_bloc: bool
+    unit_kind: UnitKind | None, rulebook: Rulebook, commendation_kind: CommendationKind, *, in_bloc: bool
 ) -> tuple[AwardRule, ...]:
     """List a unit's awards of this kind whose route starts in a bloc, or outside one."""
     return tuple(
         rule
         for rule in rulebook.awards
-        if is_award_open_to_kind(rule, unit_kind)
-        and any((way[0] is Station.BLOC) is in_bloc for way in rule.ways(kind).values())
+        if is_award_open_to_unit_kind(rule, unit_kind)
+        and any((way[0] is Station.BLOC) is in_bloc for way in rule.ways(commendation_kind).values())
     )

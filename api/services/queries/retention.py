@@ -93,7 +93,7 @@ def get_dossier_end_date(case: Dossier) -> date:
     return (case.decided_at or case.stage_since).astimezone(HANOI).date()
 
 
-def format_dossier_title(term: Callable[[str, str], str], case: Dossier) -> str:
+def format_dossier_title(get_label: Callable[[str, str], str], case: Dossier) -> str:
     if isinstance(case, Decision):
         return f"{case.number}: {case.title}"
-    return f"{term('award', case.named_award)}: {case.title}"
+    return f"{get_label('award', case.named_award)}: {case.title}"

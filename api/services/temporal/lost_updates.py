@@ -49,7 +49,9 @@ class LostUpdateRecovery(PeriodicTask):
         until = now - SETTLED_AFTER
         since = self._seen_until or until - INITIAL_LOOKBACK
         latest = await run_in_threadpool(lambda: list(self._list_latest_user_entries(since, until)))
-        notified = [await self._notify_workflow(one) for one in latest if not await self._is_known_to_temporal(one)]
+        notified = [
+            await self._signal_lost_act_to_workflow(one) for one in latest if not await self._is_known_to_temporal(one)
+        ]
         self._seen_until = until
         return sum(notified)
 
@@ -75,7 +77,7 @@ class LostUpdateRecovery(PeriodicTask):
             return False
         return True
 
-    async def _notify_workflow(self, audit_entry: SealedEntry) -> bool:
+    async def _signal_lost_act_to_workflow(self, audit_entry: SealedEntry) -> bool:
         chain, unknown = audit_entry.entry.chain, UnknownAct(audit_entry.entry.key)
         if not await send_signal(self._client, chain, "look_up", unknown):
             # Restart a lost workflow. A closed case finished its follow-up work before it ended.

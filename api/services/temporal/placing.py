@@ -15,7 +15,7 @@ STALLED_SECONDS = 10.0
 
 
 async def wait_for_nomination_updates(count_pending: Callable[[], int]) -> bool:
-    """Poll while the count keeps changing; return True at zero, False if it stalls."""
+    """Poll the number of nominations awaiting an update; return True at zero, False if it stops changing."""
     pending = await run_in_threadpool(count_pending)
     changed_at = monotonic()
     while pending and monotonic() - changed_at < STALLED_SECONDS:

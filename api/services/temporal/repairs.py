@@ -120,7 +120,7 @@ class WorkflowRepairer:
         for chain in await run_in_threadpool(self._registered.list_cases_owing_signals):
             # A closed list keeps running until it has signalled all its nominations.
             if chain not in found and not await self._is_workflow_running(chain):
-                standing = await run_in_threadpool(self._registered.get_stored_progress, chain)
+                standing = await run_in_threadpool(self._registered.get_revision_and_closed_flag, chain)
                 found[chain] = CaseGap(chain, Gap.UNHEARD, standing.revision, standing.revision)
         return tuple(found.values())
 
@@ -132,15 +132,15 @@ class WorkflowRepairer:
 
     async def find_sync_gap(self, chain: str) -> CaseGap | None:
         """Return how the database and Temporal differ on a case, or None if they agree."""
-        before = await self._compare_with_database(chain)
+        before = await self._compare_workflow_with_database(chain)
         if before is None or before.gap is not Gap.BEHIND:
             return before
         await asyncio.sleep(CATCH_UP_SECONDS)
-        now = await self._compare_with_database(chain)
+        now = await self._compare_workflow_with_database(chain)
         has_moved = now is not None and now.gap is Gap.BEHIND and now.known >= before.registered
         return None if has_moved else now
 
-    async def _compare_with_database(self, chain: str) -> CaseGap | None:
+    async def _compare_workflow_with_database(self, chain: str) -> CaseGap | None:
         # Read the worker, then Temporal, then the database: each should know at least as much as
         # the one before.
         handle = self._client.get_workflow_handle(chain)
@@ -151,7 +151,7 @@ class WorkflowRepairer:
             is_running, run_id = run.status is WorkflowExecutionStatus.RUNNING, run.run_id
         except NotRunning:
             is_running, run_id, known = False, "", WorkerProgress(0, "", 0)
-        standing = await run_in_threadpool(self._registered.get_stored_progress, chain)
+        standing = await run_in_threadpool(self._registered.get_revision_and_closed_flag, chain)
         gap: Gap | None
         if known is not None and known.revision > standing.revision:
             gap = Gap.AHEAD
@@ -170,7 +170,7 @@ class WorkflowRepairer:
 
     # --- why an act failed ---
 
-    async def diagnose_failure(self, chain: str, error: NotRunning | DomainError) -> Obstacle:
+    async def diagnose_failed_act_and_repair(self, chain: str, error: NotRunning | DomainError) -> Obstacle:
         """Diagnose a failed act and restart its workflow if lost or stale; raise EngineAway if Temporal is down."""
         with suppress(NotRunning), translate_temporal_errors():
             if isinstance(error, NotRunning):
@@ -182,7 +182,7 @@ class WorkflowRepairer:
         return Obstacle.LASTING
 
     async def _classify_refusal_permanence(self, chain: str, refusal: DomainError) -> Obstacle:
-        """Diagnose any kind of refusal: after a restore, a workflow may refuse on stale state."""
+        """Tell whether a refusal's cause is gone, going or lasting; a restored workflow may refuse on stale state."""
         if isinstance(refusal, Unavailable):
             # Temporal may have repeated an old result, so a retry may succeed.
             return Obstacle.GONE
@@ -226,7 +226,7 @@ class WorkflowRepairer:
             await self.restart_if_lost(one)
 
     async def _is_case_closed(self, chain: str) -> bool:
-        standing = await run_in_threadpool(self._registered.get_stored_progress, chain)
+        standing = await run_in_threadpool(self._registered.get_revision_and_closed_flag, chain)
         return standing.is_closed
 
     async def _find_and_repair_gap(self, chain: str) -> CaseGap | None:

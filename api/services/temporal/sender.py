@@ -130,7 +130,7 @@ class ActSender:
             may_wait = may_repeat and sent_act.request.procedure.noun == "nomination"
             if may_wait and await self.wait_for_pending_updates(sent_act):
                 return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
-            obstacle = await self._repairs.diagnose_failure(sent_act.chain, error)
+            obstacle = await self._repairs.diagnose_failed_act_and_repair(sent_act.chain, error)
             if obstacle is Obstacle.GONE and may_repeat:
                 return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
             if isinstance(error, DomainError):
@@ -180,7 +180,9 @@ class ActSender:
         except Unavailable:
             raise
         except DomainError as refusal:
-            _raise_refusal_or_retry_error(refusal, await self._repairs.diagnose_failure(sent_act.chain, refusal))
+            _raise_refusal_or_retry_error(
+                refusal, await self._repairs.diagnose_failed_act_and_repair(sent_act.chain, refusal)
+            )
 
     async def _await_receipt(self, sent_act: SentAct, pending: Awaitable[Any]) -> Receipt:
         """Await the update's receipt; raise its refusal, NotRunning or EngineAway."""

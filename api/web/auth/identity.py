@@ -111,13 +111,13 @@ def authenticate_read_only_post(
     if bearer is not None:
         found = _identify_by_token(request, bearer.credentials, now, is_read_only_post=True)
     else:
-        found = identify_browser(request, now)
+        found = identify_user_by_session(request, now)
     if found is None:
         raise ApiFault("not_signed_in")
     return Caller(found.account, found.actor, now)
 
 
-def identify_browser(request: Request, now: datetime) -> Identity | None:
+def identify_user_by_session(request: Request, now: datetime) -> Identity | None:
     """Return the identity of the browser's session, unless it still awaits a passkey."""
     found = _identify_by_cookie(request, now)
     return found if found and found.session and not found.session.awaits_key else None
@@ -165,7 +165,7 @@ def _identify_by_token(
 
 
 def _identify_with_csrf_check(request: Request, now: datetime) -> Identity | None:
-    found = identify_browser(request, now)
+    found = identify_user_by_session(request, now)
     if found and found.session and request.method not in READ_METHODS:
         # The browser also sends the cookie with cross-site requests.
         csrf_token = request.headers.get("x-csrf-token", "")

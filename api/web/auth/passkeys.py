@@ -46,7 +46,7 @@ def get_passkey_origin(container: Container) -> str:
     return "" if host.replace(".", "").isdigit() or ":" in host else origin
 
 
-def build_registration_options(container: Container, session_secret: str, account: Account) -> str:
+def start_passkey_registration(container: Container, session_secret: str, account: Account) -> str:
     import webauthn
     from webauthn.helpers import structs
 
@@ -64,7 +64,7 @@ def build_registration_options(container: Container, session_secret: str, accoun
     return _save_challenge_and_serialise(container, session_secret, options)
 
 
-def build_authentication_options(container: Container, session_secret: str, account: Account) -> str:
+def start_passkey_authentication(container: Container, session_secret: str, account: Account) -> str:
     import webauthn
     from webauthn.helpers import structs
 
@@ -88,7 +88,7 @@ def register_passkey(
     try:
         verified = webauthn.verify_registration_response(
             credential=credential,
-            expected_challenge=_load_challenge(container, session_secret),
+            expected_challenge=_consume_passkey_challenge(container, session_secret),
             expected_rp_id=host,
             expected_origin=origin,
         )
@@ -97,7 +97,9 @@ def register_passkey(
     id_ = bytes_to_base64url(verified.credential_id)
     key = Passkey(id_, account.id, name, verified.credential_public_key, verified.sign_count, now)
     container.database.passkeys.add_passkey(key, hash_secret(session_secret))
-    container.database.passkeys.record_passkey_check(hash_secret(session_secret), key, verified.sign_count, now)
+    container.database.passkeys.mark_session_passkey_verified(
+        hash_secret(session_secret), key, verified.sign_count, now
+    )
 
 
 def verify_passkey(container: Container, session_secret: str, account: Account, credential: str, now: datetime) -> None:
@@ -115,7 +117,7 @@ def verify_passkey(container: Container, session_secret: str, account: Account, 
         key = next(one for one in _list_account_passkeys(container, account) if one.id == credential_id)
         verified = webauthn.verify_authentication_response(
             credential=credential,
-            expected_challenge=_load_challenge(container, session_secret),
+            expected_challenge=_consume_passkey_challenge(container, session_secret),
             expected_rp_id=host,
             expected_origin=origin,
             credential_public_key=key.public_key,
@@ -123,7 +125,9 @@ def verify_passkey(container: Container, session_secret: str, account: Account, 
         )
     except (WebAuthnException, ValueError, KeyError, TypeError, StopIteration) as error:
         raise _log_and_build_passkey_error(account, error) from error
-    container.database.passkeys.record_passkey_check(hash_secret(session_secret), key, verified.new_sign_count, now)
+    container.database.passkeys.mark_session_passkey_verified(
+        hash_secret(session_secret), key, verified.new_sign_count, now
+    )
 
 
 def _list_account_passkeys(container: Container, account: Account) -> tuple[Passkey, ...]:
@@ -144,7 +148,7 @@ def _save_challenge_and_serialise(container: Container, session_secret: str, opt
     return text
 
 
-def _load_challenge(container: Container, session_secret: str) -> bytes:
+def _consume_passkey_challenge(container: Container, session_secret: str) -> bytes:
     from webauthn import base64url_to_bytes
 
     challenge = container.database.passkeys.consume_challenge(hash_secret(session_secret))

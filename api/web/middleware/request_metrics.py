@@ -16,7 +16,7 @@ CASE_TYPES = ("nomination", "round", "sitting", "decision")
 log = logging.getLogger("suyton.requests")
 
 
-def record_error_code(request: Request, code: str) -> None:
+def note_error_code_for_request_log(request: Request, code: str) -> None:
     request.state.refused = code
 
 

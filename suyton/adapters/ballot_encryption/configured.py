@@ -11,7 +11,7 @@ class BallotKeysFault(SettingsFault):
     """A worker cannot store ballot keys. The message says how to fix that."""
 
 
-def build_ballot_keys(settings: Settings) -> FolderKeys:
+def build_ballot_key_store(settings: Settings) -> FolderKeys:
     """Return a worker's key store; raise BallotKeysFault if its folder is unset, read-only or lacks hard links."""
     folder = settings.ballot_keys_dir
     if folder is None:

@@ -29,7 +29,7 @@ class CountFileFault(ValueError):
         super().__init__(f"{place}: {problem}")
 
 
-def serialize_count(published: PublishedCount) -> str:
+def serialize_published_count(published: PublishedCount) -> str:
     document = _COUNT_ADAPTER.dump_python(published, mode="json", exclude_defaults=True)
     document["format"] = published.format
     return to_canonical_json(document)
@@ -59,7 +59,7 @@ def parse_count_text(text: str) -> PublishedCount:
     except RecursionError:
         raise CountFileFault("(file)", "is nested too deep") from None
     # Pydantic accepts numbers written as strings and unknown keys; reject them here.
-    for path in _find_differences(document, _COUNT_ADAPTER.dump_python(published, mode="json"), ()):
+    for path in _find_differing_json_paths(document, _COUNT_ADAPTER.dump_python(published, mode="json"), ()):
         raise CountFileFault(_format_json_path(path), "is not known here, or not written as it must be")
     return published
 
@@ -95,17 +95,17 @@ def _reject_nan_or_infinity(constant: str) -> NoReturn:
     raise CountFileFault(constant, "is not a number of JSON")
 
 
-def _find_differences(given: Any, parsed: Any, path: tuple[str | int, ...]) -> Iterator[tuple[str | int, ...]]:
+def _find_differing_json_paths(given: Any, parsed: Any, path: tuple[str | int, ...]) -> Iterator[tuple[str | int, ...]]:
     """Yield the paths at which the input differs from the parsed and re-serialized count."""
     if isinstance(given, dict) and isinstance(parsed, dict):
         for name, value in given.items():
             if name not in parsed:
                 yield (*path, name)
             else:
-                yield from _find_differences(value, parsed[name], (*path, name))
+                yield from _find_differing_json_paths(value, parsed[name], (*path, name))
     elif isinstance(given, list) and isinstance(parsed, list) and len(given) == len(parsed):
         for index, (one, other) in enumerate(zip(given, parsed, strict=True)):
-            yield from _find_differences(one, other, (*path, index))
+            yield from _find_differing_json_paths(one, other, (*path, index))
     elif type(given) is not type(parsed) or given != parsed:
         yield path
 

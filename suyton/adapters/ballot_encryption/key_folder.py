@@ -8,12 +8,17 @@ from pathlib import Path
 from urllib.parse import quote
 
 from suyton import secret_file
-from suyton.adapters.ballot_encryption.sealed_box import KeyPair, decrypt_paper, derive_key_pair, generate_key_pair
+from suyton.adapters.ballot_encryption.sealed_box import (
+    KeyPair,
+    decrypt_ballot_paper,
+    derive_key_pair,
+    generate_key_pair,
+)
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable
 
 
 class FolderKeys:
-    """Implements the BallotKeys port on a folder that all workers share. Needs hard links."""
+    """Stores each ballot's decryption key as a file, in a folder with hard links that all workers share."""
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
@@ -30,7 +35,7 @@ class FolderKeys:
         decrypted: list[bytes] = []
         for paper in sealed:
             with suppress(ValueError):
-                decrypted.append(decrypt_paper(key, paper))
+                decrypted.append(decrypt_ballot_paper(key, paper))
         if len(decrypted) < len(sealed):
             raise PaperUnreadable(ballot=ballot_id, papers=len(sealed) - len(decrypted))
         return decrypted

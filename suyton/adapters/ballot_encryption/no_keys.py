@@ -9,7 +9,7 @@ class KeysOutOfReach(Exception):
 
 
 class NoKeys:
-    """Implements the BallotKeys port by raising KeysOutOfReach."""
+    """The ballot key store of a process that may hold no keys: every call raises KeysOutOfReach."""
 
     def make(self, ballot_id: str) -> bytes:
         _raise_keys_unavailable(ballot_id)

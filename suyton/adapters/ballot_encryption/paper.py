@@ -18,26 +18,26 @@ _PAPER_ADAPTER = TypeAdapter(PublishedPaper)
 
 
 def compute_padded_size(ballot: Ballot) -> int:
-    """Return the longest possible paper's padded bytes, from the public slate and roll, so it reveals nothing."""
+    """Return the padded size of the longest possible ballot paper; it uses public data, so reveals no vote."""
     longest = _find_longest_in_json(Choice)
     paper = PublishedPaper(
         {candidate.nomination_id: Choice(longest) for candidate in ballot.slate},
         "" if ballot.secret else _find_longest_in_json(voter.id for voter in ballot.roll),
         "" if ballot.secret else _find_longest_in_json(voter.name for voter in ballot.roll),
     )
-    return len(_serialize_paper(paper)) + len(_PADDING_MARK)
+    return len(_serialize_ballot_paper(paper)) + len(_PADDING_MARK)
 
 
-def serialize_padded_paper(paper: PublishedPaper, size: int) -> bytes:
+def serialize_padded_ballot_paper(paper: PublishedPaper, size: int) -> bytes:
     """Serialize a paper, padded to ``size`` bytes; raise ValueError if it is longer, as it would stand out."""
-    text = _serialize_paper(paper) + _PADDING_MARK
+    text = _serialize_ballot_paper(paper) + _PADDING_MARK
     if len(text) > size:
         message = f"a paper of {len(text)} bytes does not fit into {size}"
         raise ValueError(message)
     return text.ljust(size, b"\x00")
 
 
-def parse_padded_paper(content: bytes) -> PublishedPaper:
+def parse_padded_ballot_paper(content: bytes) -> PublishedPaper:
     """Remove the padding and parse a paper. Raises ValueError if it is invalid."""
     text, mark, rest = content.rpartition(_PADDING_MARK)
     if not mark or rest.strip(b"\x00"):
@@ -48,7 +48,7 @@ def parse_padded_paper(content: bytes) -> PublishedPaper:
     raise ValueError("a sealed paper holds no choices")
 
 
-def _serialize_paper(paper: PublishedPaper) -> bytes:
+def _serialize_ballot_paper(paper: PublishedPaper) -> bytes:
     return to_canonical_json(_PAPER_ADAPTER.dump_python(paper, mode="json")).encode()
 
 

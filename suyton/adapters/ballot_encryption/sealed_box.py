@@ -30,12 +30,12 @@ def derive_key_pair(secret: bytes) -> KeyPair:
         raise ValueError(str(error)) from error
 
 
-def encrypt_paper(public_key: bytes, content: bytes) -> bytes:
+def encrypt_ballot_paper(public_key: bytes, content: bytes) -> bytes:
     """Encrypt the content. The ciphertext is 48 bytes longer and differs on each call."""
     return SealedBox(PublicKey(public_key)).encrypt(content)
 
 
-def decrypt_paper(key: KeyPair, ciphertext: bytes) -> bytes:
+def decrypt_ballot_paper(key: KeyPair, ciphertext: bytes) -> bytes:
     """Decrypt a ciphertext. Raises ValueError if that fails with this key."""
     try:
         return SealedBox(PrivateKey(key.secret)).decrypt(ciphertext)
@@ -43,8 +43,8 @@ def decrypt_paper(key: KeyPair, ciphertext: bytes) -> bytes:
         raise ValueError("a sealed paper does not open with this key") from error
 
 
-def hash_encrypted_paper(ciphertext: bytes) -> str:
-    """Return the hex SHA-256 of an encrypted paper, by which its voter finds it in the list."""
+def hash_encrypted_ballot_paper(ciphertext: bytes) -> str:
+    """Return the hex SHA-256 by which a voter finds their encrypted ballot paper in the published list."""
     return hashlib.sha256(ciphertext).hexdigest()
 
 

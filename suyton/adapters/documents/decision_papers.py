@@ -19,7 +19,7 @@ HANDWRITING_GAP = "\u00a0" * 7
 
 
 class DecisionRenderer:
-    """Implements the DecisionPapers port with Typst and PDF form fields."""
+    """Renders a decision's PDF with Typst, and later fills its number and date into form fields."""
 
     def __init__(
         self, renderer: TypstRenderer, fields: NumberFields, offices: Callable[[str], IssuingOffice], public_url: str

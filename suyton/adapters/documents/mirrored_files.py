@@ -17,9 +17,9 @@ ListServiceFiles = Callable[[], Mapping[str, DocumentReference]]
 class MirroredFiles:
     """A process's temporary mirror of the files listed in the database, which is queried on every use."""
 
-    def __init__(self, store: DocumentStore, named: ListServiceFiles) -> None:
+    def __init__(self, store: DocumentStore, list_files: ListServiceFiles) -> None:
         self._store = store
-        self._named = named
+        self._named = list_files
         self._copied: dict[str, DocumentReference] = {}
         self._lock = threading.Lock()
         self._home: Path | None = None
@@ -39,11 +39,11 @@ class MirroredFiles:
                 del self._copied[path]
             for path, file in listed.items():
                 if self._copied.get(path) != file:
-                    self._copy_file(file, mirror_dir / path)
+                    self._copy_from_store_atomically(file, mirror_dir / path)
                     self._copied[path] = file
         return mirror_dir
 
-    def _copy_file(self, file: DocumentReference, path: Path) -> None:
+    def _copy_from_store_atomically(self, file: DocumentReference, path: Path) -> None:
         path.parent.mkdir(exist_ok=True)
         # Replace atomically, so that a concurrent reader never sees a partial file.
         temporary = path.with_name(f".{path.name}")
@@ -53,4 +53,4 @@ class MirroredFiles:
 
 
 def find_no_mirrored_folder() -> None:
-    """Return None. This is the default lookup when there is no database."""
+    """Return None, as the default lookup of the uploaded files' folder when there is no database."""

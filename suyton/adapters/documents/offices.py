@@ -53,9 +53,11 @@ class IssuingOffices:
     fixed.
     """
 
-    def __init__(self, templates_dir: Path | None, heading: ProvinceSettingsLookup = find_no_province_settings) -> None:
+    def __init__(
+        self, templates_dir: Path | None, find_settings: ProvinceSettingsLookup = find_no_province_settings
+    ) -> None:
         self._templates_dir = templates_dir
-        self._heading = heading
+        self._heading = find_settings
         self._read = cache(read_office_file)
 
     def __call__(self, province_id: str) -> IssuingOffice:
@@ -92,7 +94,7 @@ def render_sample_papers(
     Raises SignUnprintable, TemplateFailed, and the errors of :meth:`Office.check`.
     """
     on = at.astimezone(HANOI).date()
-    office.check_required_details(on)
+    office.check_symbols_and_legal_bases(on)
     return {
         kind: renderer.render(kind, build_sample_content(kind, office, rulebook, on, terms), at).pdf
         for kind in KINDS_WITH_SAMPLES[:3]
@@ -119,7 +121,7 @@ def read_office_file(province_id: str, templates_dir: Path | None = None) -> Iss
         listed_up_to=decisions.get_positive_int("listed_up_to"),
         flags=decisions.get_texts("flags") if decisions.has_key("flags") else (),
         overprint=_parse_print_positions(root.get_table("overprint")),
-        stock=_parse_certificate_stock(root.get_table("stock")) if root.has_key("stock") else CertificateStock(),
+        stock=_parse_preprinted_sheet_layout(root.get_table("stock")) if root.has_key("stock") else CertificateStock(),
     )
     if office.province_id != province_id:
         root.raise_invalid_key("province_id", f"is {office.province_id!r}", province_id)
@@ -165,7 +167,7 @@ def _parse_print_positions(section: Section) -> dict[str, TextPosition]:
     return {name: _parse_print_position(section.get_table(name)) for name in section.list_keys()}
 
 
-def _parse_certificate_stock(section: Section) -> CertificateStock:
+def _parse_preprinted_sheet_layout(section: Section) -> CertificateStock:
     stock = CertificateStock(
         width=_parse_number(section, "width"),
         height=_parse_number(section, "height"),

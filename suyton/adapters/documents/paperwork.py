@@ -10,7 +10,7 @@ from suyton.ports.documents import RevocationStore
 from suyton.settings import Settings
 
 
-def build_paper_adapters(
+def build_decision_pdf_adapters(
     settings: Settings,
     store: DocumentStore,
     find_settings: ProvinceSettingsLookup = find_no_province_settings,

@@ -67,7 +67,7 @@ _MISSING_GLYPH = re.compile(r'the text `"(?P<sign>.+)"` could not be displayed')
 
 
 class TypstRenderer:
-    """A thread-safe renderer. ``system_fonts`` allows Times New Roman, so output may differ between machines."""
+    """Renders papers to PDF, thread-safely. ``system_fonts`` allows Times New Roman, so output may vary by host."""
 
     def __init__(self, province_dir: Path | None = None, *, system_fonts: bool = True) -> None:
         """Load templates and fonts. Raises TemplateFailed if ``province_dir`` is unusable."""
@@ -90,13 +90,13 @@ class TypstRenderer:
             TemplateFailed: the template has an error; names the template, line and field.
             SignUnprintable: no available font has one of the text's characters.
         """
-        return self._render_cached(kind, _serialize_content(content), at)
+        return self._render_cached(kind, _serialize_content_with_qr_code(content), at)
 
     def check_printable(self, text: str) -> None:
         """Raise SignUnprintable if no available font has one of the text's characters."""
         if _COVERED_BY_ALL_FONTS.fullmatch(text):
             return
-        content_json = _serialize_content({"title": SIGNS, "text": text})
+        content_json = _serialize_content_with_qr_code({"title": SIGNS, "text": text})
         with self._lock:
             try:
                 self._glyph_checker.compile(
@@ -142,7 +142,7 @@ class TypstRenderer:
         return self._compilers[kind]
 
 
-def _serialize_content(content: Content) -> str:
+def _serialize_content_with_qr_code(content: Content) -> str:
     """Serialize the cleaned content, adding a QR code (ISO/IEC 18004) of the verification URL."""
     verification = content.get("verification")
     if isinstance(verification, dict):

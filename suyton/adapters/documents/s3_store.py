@@ -34,7 +34,7 @@ CLIENT_CONFIG = Config(
 
 
 class S3Store:
-    """Implements the DocumentStore port on a bucket. S3 never exposes a partial object."""
+    """Stores documents by SHA-256 in an S3 bucket, which never exposes a partial object."""
 
     def __init__(self, url: str, limit_mb: int, *, endpoint: str = "", region: str = "") -> None:
         """Connect to ``s3://bucket/prefix``, at ``endpoint`` if not on AWS; boto3 finds the credentials itself."""

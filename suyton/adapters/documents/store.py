@@ -20,7 +20,7 @@ _SHA256 = re.compile(r"[0-9a-f]{64}")
 
 
 class FolderStore:
-    """Implements the DocumentStore port on a local or mounted folder. ``limit_mb`` is per file."""
+    """Stores documents of at most ``limit_mb`` each by their SHA-256, in a local or mounted folder."""
 
     def __init__(self, directory: Path, limit_mb: float = math.inf) -> None:
         self._directory = directory

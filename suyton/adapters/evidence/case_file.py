@@ -67,7 +67,7 @@ def verify_case_file(file: IO[bytes], keys: Collection[Verifier] = ()) -> CaseFi
             key = _read_zip_member_text(archive, top + KEY).strip()
             trusted = tuple(keys) or (Verifier.parse_public_key(key),)
             problems: list[CaseFileProblem] = []
-            proofs = dict(_iter_valid_proofs(archive, top, trusted, problems))
+            proofs = dict(_iter_verified_inclusion_proofs(archive, top, trusted, problems))
             hashes = {name: _hash_zip_member(archive, name) for name in _list_zip_members(archive, top + FILES)}
     except (BadZipFile, KeyError, OSError, ValueError, RuntimeError, ProofFault) as error:
         raise NoCaseFile(str(error)) from error
@@ -100,7 +100,7 @@ def _hash_zip_member(archive: ZipFile, name: str) -> str:
     return digest.hexdigest()
 
 
-def _iter_valid_proofs(
+def _iter_verified_inclusion_proofs(
     archive: ZipFile, root_folder: str, keys: Collection[Verifier], problems: list[CaseFileProblem]
 ) -> Iterator[tuple[int, Proof]]:
     """Yield each valid proof with its log position; add invalid ones to ``problems``."""

@@ -65,7 +65,7 @@ class DatabaseMetrics:
     def collect(self) -> Iterable[Metric]:
         """Return the metrics, cached for `METRICS_CACHE_SECONDS`."""
         if time.monotonic() - self._counted_at > METRICS_CACHE_SECONDS:
-            self._counted = [*self._collect_connection_metrics(), *self._collect_case_metrics()]
+            self._counted = [*self._collect_connection_metrics(), *self._collect_case_and_backlog_gauges()]
             self._counted_at = time.monotonic()
         return self._counted
 
@@ -74,7 +74,7 @@ class DatabaseMetrics:
         yield _build_gauge("connections_in_use", f"{prefix}uses.", {(): self._database.connections_in_use})
         yield _build_gauge("connections_allowed", f"{prefix}may use.", {(): self._database.connections})
 
-    def _collect_case_metrics(self) -> Iterator[Metric]:
+    def _collect_case_and_backlog_gauges(self) -> Iterator[Metric]:
         up_description = "Whether this process can reach the database."
         try:
             metrics = self._database.records.collect_metrics(datetime.now(UTC))

@@ -44,7 +44,7 @@ class Cipher:
 
 
 class Secrets:
-    """Encrypts database secrets as `key-id base64`. Without keys they are plain text, which stays readable."""
+    """Encrypts and decrypts secrets stored in the database; without a key file they are stored unencrypted."""
 
     def __init__(self, keys: PayloadKeys | None = None) -> None:
         self._cipher = Cipher(keys) if keys else None

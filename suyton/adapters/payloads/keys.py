@@ -26,7 +26,7 @@ class KeysFault(SettingsFault):
 
 @dataclass(frozen=True)
 class PayloadKeys:
-    """Keys by id, in file order. The first encrypts; all of them decrypt."""
+    """The encryption keys of Temporal payloads by id, in file order: the first encrypts, all decrypt."""
 
     keys: Mapping[str, bytes]
 
@@ -73,8 +73,8 @@ def create_key_file(file: Path) -> str:
     return key_id
 
 
-def add_key(file: Path) -> str:
-    """Append a new key and return its id. It only decrypts until it is promoted."""
+def append_new_key_to_file(file: Path) -> str:
+    """Append a new encryption key to the key file and return its id; until promoted, it only decrypts."""
     PayloadKeys.read(file)
     key_id, line = _generate_key_line()
     text = file.read_text(encoding="utf-8")

@@ -36,7 +36,7 @@ class RulesByHashCodec(PayloadCodec):
         self._run = run_query
         self._archive = archive
         self._next = next_codec
-        self._rules_named = lru_cache(RULES_CACHE_SIZE)(self._read_rules)
+        self._rules_named = lru_cache(RULES_CACHE_SIZE)(self._read_verified_rules_by_hash)
 
     async def encode(self, payloads: Sequence[Payload]) -> list[Payload]:
         """Store the rules in the database and replace them by their hash, then run the next codec."""
@@ -70,7 +70,7 @@ class RulesByHashCodec(PayloadCodec):
         restored = from_json(payload.data) | {RULEBOOK_FIELD: from_json(rules)}
         return Payload(metadata=payload.metadata, data=to_json(restored))
 
-    def _read_rules(self, sha256: str) -> bytes:
+    def _read_verified_rules_by_hash(self, sha256: str) -> bytes:
         rules = (self._archive.find_rules_by_hash(sha256) or "").encode()
         if hashlib.sha256(rules).hexdigest() != sha256:
             raise PayloadUnreadable(

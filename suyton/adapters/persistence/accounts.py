@@ -121,7 +121,7 @@ class Accounts(Queries):
 
         return tuple(sorted(held, key=get_sort_key))
 
-    def list_signer_ids(self) -> frozenset[str]:
+    def list_all_chairman_and_vice_ids(self) -> frozenset[str]:
         """Return the ids of everyone who is or ever was Chairman or vice-chairman."""
         offices = AppointmentRow.role.in_((Role.CHAIRMAN, Role.VICE_CHAIRMAN))
         return frozenset(self._list_values(select(AppointmentRow.account_id).where(offices)))
@@ -212,7 +212,7 @@ class Accounts(Queries):
             if session.get(AssignmentRow, assignment.id) is not None:
                 raise IdempotencyKeyReused(key=key)
             session.add(to_row(step.state, AssignmentRow))
-            _notify_of_assignment(session, step)
+            _notify_of_paper_assignment(session, step)
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
     def list_signing_assignments(self, province_id: str) -> tuple[Assignment, ...]:
@@ -240,7 +240,7 @@ class Accounts(Queries):
             chain = assigning.assignment_chain_id(assignment_id)
             head = lock_audit_chain(session, chain)
             assignment = from_row(row, Assignment)
-            by_office = assigning.is_non_chairman_ending_paper_entry(assignment, act)
+            by_office = assigning.is_office_ending_paper_authority(assignment, act)
             tag = assigning.ENDED if by_office else assigning.REVOKED
             if receipt := find_receipt_by_key(session, chain, tag, act):
                 return receipt
@@ -254,7 +254,7 @@ class Accounts(Queries):
                     append_audit_entry(
                         session, lock_audit_chain(session, overlapping.entry.chain), overlapping.entry, NO_FILTER_KEYS
                     )
-            _notify_of_assignment(session, step)
+            _notify_of_paper_assignment(session, step)
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
 
@@ -321,7 +321,7 @@ def _load_signer_actor(session: Session, account_id: str) -> Actor:
     return Actor(account_id, row.name if row else account_id, appointments)
 
 
-def _notify_of_assignment(session: Session, step: Step[Assignment]) -> None:
+def _notify_of_paper_assignment(session: Session, step: Step[Assignment]) -> None:
     for notice in build_assignment_notices(step, _load_signer_actor(session, step.state.signer_id).name):
         insert_notice(session, notice)
 

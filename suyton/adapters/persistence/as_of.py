@@ -139,7 +139,7 @@ SNAPSHOT_ROWS: dict[str, type[CaseRow | MovementRow]] = {**CASE_ROW_TYPES, "move
 _CASE_TYPE_BY_ROW = {row: noun for noun, row in SNAPSHOT_ROWS.items()}
 
 
-def build_chain_name_column(row: type[CaseRow | MovementRow]) -> ColumnElement[str]:
+def build_audit_chain_id_column(row: type[CaseRow | MovementRow]) -> ColumnElement[str]:
     return literal(f"{_CASE_TYPE_BY_ROW[row]}:").concat(row.id)
 
 
@@ -148,7 +148,7 @@ def build_state_column_as_of(row: type[CaseRow | MovementRow], day: date | None)
     if day is None:
         return row.state.expression
     snapshots = select(type_coerce(CaseSnapshotRow.state, row.state.type)).where(
-        CaseSnapshotRow.chain == build_chain_name_column(row), CaseSnapshotRow.since <= day
+        CaseSnapshotRow.chain == build_audit_chain_id_column(row), CaseSnapshotRow.since <= day
     )
     last = snapshots.order_by(CaseSnapshotRow.since.desc()).limit(1)
     return last.correlate(row).scalar_subquery()

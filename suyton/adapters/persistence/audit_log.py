@@ -186,15 +186,15 @@ def insert_notices(session: Session, notices: Iterable[Notice]) -> None:
 def find_receipt(session: Session, entry: Entry) -> Receipt | None:
     """Return the act's receipt if it is logged; raise IdempotencyKeyReused if its key has other content."""
     content_hash = entry.facts.get(INPUT_HASH_FACT, "")
-    return _find_matching_receipt(session, entry.chain, entry.key, (entry.tag, entry.account_id), content_hash)
+    return _find_receipt_or_reject_reuse(session, entry.chain, entry.key, (entry.tag, entry.account_id), content_hash)
 
 
 def find_receipt_by_key(session: Session, chain: str, tag: str, act: Act) -> Receipt | None:
-    """Do as :func:`find_receipt`, but by the act's key, for when its entry cannot be built again."""
-    return _find_matching_receipt(session, chain, act.key, (tag, act.actor.account_id), act.asked)
+    """Return the receipt of the act logged under this idempotency key, when its entry cannot be rebuilt."""
+    return _find_receipt_or_reject_reuse(session, chain, act.key, (tag, act.actor.account_id), act.asked)
 
 
-def _find_matching_receipt(
+def _find_receipt_or_reject_reuse(
     session: Session, chain: str, key: str, tag_and_account: tuple[str, str], input_hash: str
 ) -> Receipt | None:
     found = find_entry_by_key(session, chain, key)

@@ -51,14 +51,14 @@ class AuditMarks(Queries):
                 digest.update(f"{chain} {length} {hash_}\n".encode())
         return f"{number}:{digest.hexdigest()}"
 
-    def matches_earlier_hash(self, earlier_hash: str) -> bool:
+    def old_chain_heads_match_hash(self, earlier_hash: str) -> bool:
         last = earlier_hash.partition(":")[0]
         return last.isdecimal() and self.hash_recorded_chain_heads(int(last)) == earlier_hash
 
-    def choose_hash_to_store(self, earlier_hash: str) -> str:
+    def get_new_hash_unless_old_broken(self, earlier_hash: str) -> str:
         """Return the current hash, or keep ``earlier_hash`` if it no longer matches."""
         return (
             self.hash_recorded_chain_heads()
-            if not earlier_hash or self.matches_earlier_hash(earlier_hash)
+            if not earlier_hash or self.old_chain_heads_match_hash(earlier_hash)
             else earlier_hash
         )

@@ -107,7 +107,7 @@ class AuditLogOrder(Queries):
     def assign_and_get_last_position(self) -> int:
         """Assign all missing positions, keeping each case's order, and return the last; 0 for an empty log."""
         while self._has_unassigned_positions():
-            self._assign_positions()
+            self._assign_position_batch()
         return self._find_first_value(LAST_POSITION) or 0
 
     def get_last_public_position(self) -> int:
@@ -130,7 +130,7 @@ class AuditLogOrder(Queries):
     def _has_unassigned_positions(self) -> bool:
         return self._find_first_value(_SELECT_UNASSIGNED.limit(1)) is not None
 
-    def _assign_positions(self) -> None:
+    def _assign_position_batch(self) -> None:
         with self._transactions.open_write_session() as session:
             take_advisory_lock(session.connection(), _LOCK)
             last = session.scalar(LAST_POSITION) or 0

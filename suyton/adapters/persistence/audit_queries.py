@@ -59,9 +59,9 @@ from suyton.domain.nomination.causes import (
     COUNCIL_COUNT_TAGS,
     find_causing_chain_id,
     find_causing_signature,
-    find_entry_cause,
+    find_who_caused_audit_entry,
 )
-from suyton.domain.nomination.redaction import redact_entry_for_unit, redact_nomination_entry
+from suyton.domain.nomination.redaction import redact_entry_for_other_units, remove_hold_cause_from_entry
 from suyton.domain.round.bloc_round import split_round_id
 from suyton.domain.units.organisation import Seat
 from suyton.ports import DocumentStore
@@ -233,7 +233,7 @@ def build_entries_for_reader(
             return chained
         return replace(
             chained,
-            caused_by=find_entry_cause(entry, logs[body], chairing.get(body, ()), signers[body]),
+            caused_by=find_who_caused_audit_entry(entry, logs[body], chairing.get(body, ()), signers[body]),
             signature=find_causing_signature(entry, logs[body], signers[body]),
         )
 
@@ -252,8 +252,8 @@ def _redact_entries_for_reader(
         if row.noun != "nomination" or visibility.everything:
             return chained
         if row.unit_id not in visibility.unit_ids:
-            return redact_nomination_entry(chained)
-        return chained if visibility.is_provincial_staff else redact_entry_for_unit(chained)
+            return redact_entry_for_other_units(chained)
+        return chained if visibility.is_provincial_staff else remove_hold_cause_from_entry(chained)
 
     return tuple(map(redact_entry, rows))
 
@@ -349,7 +349,7 @@ def _build_provincial_entry_filter(visibility: Visibility) -> ColumnElement[bool
 
 
 def _select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[str]]:
-    """Select the chains of the reader's provinces that belong to no unit or bloc."""
+    """Select the ids of the audit chains of the reader's provinces that belong to no unit or bloc."""
     owned: Mapping[str, Any] = {
         "sitting": SittingRow,
         "decision": DecisionRow,

@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.ballot_encryption.count_file import CountFileFault
-from suyton.adapters.ballot_encryption.sealed_box import hash_encrypted_paper
+from suyton.adapters.ballot_encryption.sealed_box import hash_encrypted_ballot_paper
 from suyton.adapters.persistence.as_of import SNAPSHOT_ROWS, derive_end_of_day_states
 from suyton.adapters.persistence.audit_log import read_chain_entries
 from suyton.adapters.persistence.ballot_box import read_encrypted_papers
@@ -112,7 +112,7 @@ def find_broken_links(
     check_document = None if documents is None else _make_document_checker(documents)
     verified = 0
     for batch in names.partitions():
-        for chain in _read_chains(session, batch):
+        for chain in _load_chain_data_to_verify(session, batch):
             broken = _find_first_chain_problem(session, chain)
             if broken is None and check_document is not None:
                 broken = _verify_chain_documents(session, chain, check_document)
@@ -122,7 +122,7 @@ def find_broken_links(
         on_progress(verified)
 
 
-def _read_chains(session: Session, names: Sequence[str]) -> Iterator[ChainData]:
+def _load_chain_data_to_verify(session: Session, names: Sequence[str]) -> Iterator[ChainData]:
     entries: dict[str, list[SealedEntry]] = {name: [] for name in names}
     for chained in read_chain_entries(session, *names):
         entries[chained.entry.chain].append(chained)
@@ -185,7 +185,7 @@ def _find_first_chain_problem(session: Session, chain: ChainData) -> BrokenLink 
         or verify_ballot_chain(session, chain.name, chain.entries)
         or verify_score_sheets(session, chain.name, chain.entries)
         or _verify_state_hash(chain)
-        or _verify_case_row(chain)
+        or _verify_revision_and_columns(chain)
         or _verify_nomination_history(chain)
         or _verify_daily_snapshots(chain)
         or _verify_undo_state(chain)
@@ -221,10 +221,10 @@ def _verify_state_hash(chain: ChainData) -> BrokenLink | None:
     acts = [chained for chained in chain.entries if chained.entry.tag != CAST_TAG]
     if not acts or acts[-1].entry.state_sum in ("", chain.state_sum):
         return None
-    return _report_problem_at_entry(acts[-1], "what is kept of its subject was changed after it")
+    return _build_broken_link_at_entry(acts[-1], "what is kept of its subject was changed after it")
 
 
-def _verify_case_row(chain: ChainData) -> BrokenLink | None:
+def _verify_revision_and_columns(chain: ChainData) -> BrokenLink | None:
     """Check that a case's revision counts its entries, and that its columns match its state."""
     case_type = chain.name.partition(":")[0]
     if case_type not in _CASE_TYPES:
@@ -237,10 +237,10 @@ def _verify_case_row(chain: ChainData) -> BrokenLink | None:
     try:
         derived = row_kind(state=get_type_adapter(kind).validate_python(chain.state))
     except ValidationError:
-        return _report_problem_at_chain_end(chain.entries, "the state of its subject cannot be read")
+        return _build_broken_link_at_end(chain.entries, "the state of its subject cannot be read")
     for name in derived.__mapper__.columns.keys():  # noqa: SIM118 (it is no dict)
         if name != "state" and name in derived.__dict__ and getattr(derived, name) != getattr(stored, name):
-            return _report_problem_at_chain_end(chain.entries, f"its subject's {name} is not what the state says")
+            return _build_broken_link_at_end(chain.entries, f"its subject's {name} is not what the state says")
     return None
 
 
@@ -250,7 +250,7 @@ def _verify_nomination_history(chain: ChainData) -> BrokenLink | None:
     expected = [(one.since, one.until, one.last.stage_to) for one in periods]
     if expected == [(row.since, row.until, row.stage) for row in chain.stood]:
         return None
-    return _report_problem_at_chain_end(chain.entries, "its stored history for lists differs from the audit log")
+    return _build_broken_link_at_end(chain.entries, "its stored history for lists differs from the audit log")
 
 
 def _verify_daily_snapshots(chain: ChainData) -> BrokenLink | None:
@@ -260,7 +260,7 @@ def _verify_daily_snapshots(chain: ChainData) -> BrokenLink | None:
     days = max(1, len(chain.stood_whole))
     for one in [*derive_end_of_day_states([chained.entry for chained in chain.entries])][-days:]:
         if one.last.state_sum not in ("", chain.stood_whole.get(one.since)):
-            return _report_problem_at_chain_end(chain.entries, f"what is kept of it on {one.since} was changed")
+            return _build_broken_link_at_end(chain.entries, f"what is kept of it on {one.since} was changed")
     return None
 
 
@@ -268,7 +268,7 @@ def _verify_undo_state(chain: ChainData) -> BrokenLink | None:
     """Check that the state that an undo would restore has the hash in its audit entry."""
     revision, state_hash = chain.before or (0, "")
     if revision and chain.entries[revision - 1].entry.state_sum not in ("", state_hash):
-        return _report_problem_at_entry(chain.entries[revision - 1], "what is kept of how it stood then was changed")
+        return _build_broken_link_at_entry(chain.entries[revision - 1], "what is kept of how it stood then was changed")
     return None
 
 
@@ -281,7 +281,7 @@ def _verify_bloc_leaders(session: Session, chain: ChainData) -> BrokenLink | Non
         row = session.get(BlocYearRow, (bloc_id, int(year)))
         leaders = (row.leader_unit_id, row.deputy_unit_id) if row else ()
         if leaders != (chained.entry.facts["leader"], chained.entry.facts["deputy"]):
-            return _report_problem_at_entry(chained, f"the leaders of {year} were changed after it")
+            return _build_broken_link_at_entry(chained, f"the leaders of {year} were changed after it")
     return None
 
 
@@ -293,7 +293,7 @@ def _verify_substitutes(chain: ChainData) -> BrokenLink | None:
         substitute = Substitute(one.account_id, from_row(one, Appointment))
         is_own = (one.role, one.scope_id) in own
         if one.in_place_of and not (is_own and is_absence_in_audit_log(substitute, entries)):
-            return _report_problem_at_chain_end(chain.entries, f"nobody entered that {one.account_id} stands in")
+            return _build_broken_link_at_end(chain.entries, f"nobody entered that {one.account_id} stands in")
     return None
 
 
@@ -318,7 +318,7 @@ def _verify_chain_documents(
 ) -> BrokenLink | None:
     for document in _list_chain_documents(session, chain):
         if problem := check_document(document.sha256):
-            return _report_problem_at_chain_end(chain.entries, f"its document {document.sha256} is {problem}")
+            return _build_broken_link_at_end(chain.entries, f"its document {document.sha256} is {problem}")
     return None
 
 
@@ -352,7 +352,7 @@ def verify_ballot_chain(session: Session, chain: str, entries: Sequence[SealedEn
         return None  # its papers are gone, and nobody may ever read them
     if row.stage is BallotStage.COUNTED:
         return _verify_published_count(session, row, entries)
-    return _verify_papers_in_box(session, row, entries)
+    return _verify_encrypted_ballot_papers(session, row, entries)
 
 
 def _verify_casts_match_roll(row: BallotRow, entries: Sequence[SealedEntry]) -> BrokenLink | None:
@@ -360,34 +360,36 @@ def _verify_casts_match_roll(row: BallotRow, entries: Sequence[SealedEntry]) -> 
     for chained in entries:
         if chained.entry.tag == CAST_TAG:
             if chained.entry.on_behalf_of not in marked:
-                return _report_problem_at_entry(chained, "the voter is not marked on the roll")
+                return _build_broken_link_at_entry(chained, "the voter is not marked on the roll")
             marked.discard(chained.entry.on_behalf_of)
     if marked:
-        return _report_problem_at_chain_end(entries, f"{len(marked)} marked on the roll cast no paper")
+        return _build_broken_link_at_end(entries, f"{len(marked)} marked on the roll cast no paper")
     return None
 
 
-def _verify_papers_in_box(session: Session, row: BallotRow, entries: Sequence[SealedEntry]) -> BrokenLink | None:
+def _verify_encrypted_ballot_papers(
+    session: Session, row: BallotRow, entries: Sequence[SealedEntry]
+) -> BrokenLink | None:
     papers = read_encrypted_papers(session, row.id)
     for paper_id, encrypted in papers.items():
-        if hash_encrypted_paper(encrypted) != paper_id:
-            return _report_problem_at_chain_end(entries, f"the sealed paper {paper_id} was changed in the box")
+        if hash_encrypted_ballot_paper(encrypted) != paper_id:
+            return _build_broken_link_at_end(entries, f"the sealed paper {paper_id} was changed in the box")
     return _verify_casts_match_papers(entries, list(papers), "in the box")
 
 
 def _verify_published_count(session: Session, row: BallotRow, entries: Sequence[SealedEntry]) -> BrokenLink | None:
     counted = next((one for one in entries if one.entry.tag == COUNTED_TAG), None)
     if counted is None:
-        return _report_problem_at_chain_end(entries, "the ballot is counted, and no entry says so")
+        return _build_broken_link_at_end(entries, "the ballot is counted, and no entry says so")
     count_row = session.get(CountRow, row.id)
     if count_row is None:
-        return _report_problem_at_entry(counted, "the published count is gone")
+        return _build_broken_link_at_entry(counted, "the published count is gone")
     if count_file.hash_count_text(count_row.published) != counted.entry.facts.get(PUBLISHED_FACT):
-        return _report_problem_at_entry(counted, "the published count was changed")
+        return _build_broken_link_at_entry(counted, "the published count was changed")
     try:
         published = count_file.parse_count_text(count_row.published)
     except CountFileFault as error:
-        return _report_problem_at_entry(counted, str(error))
+        return _build_broken_link_at_entry(counted, str(error))
     return _verify_casts_match_papers(entries, published.sealed, "in the published list") or _verify_by_recounting(
         row, published, counted
     )
@@ -395,9 +397,9 @@ def _verify_published_count(session: Session, row: BallotRow, entries: Sequence[
 
 def _verify_by_recounting(row: BallotRow, published: PublishedCount, counted: SealedEntry) -> BrokenLink | None:
     if wrong := verify_published_count(published).discrepancies:
-        return _report_problem_at_entry(counted, f"the published count does not agree: {', '.join(wrong)}")
+        return _build_broken_link_at_entry(counted, f"the published count does not agree: {', '.join(wrong)}")
     if row.tally != published.tally:
-        return _report_problem_at_entry(counted, "the tally kept is not the one published")
+        return _build_broken_link_at_entry(counted, "the tally kept is not the one published")
     return None
 
 
@@ -410,16 +412,16 @@ def _verify_casts_match_papers(
         if chained.entry.tag == CAST_TAG:
             paper = chained.entry.facts.get(PAPER_FACT, "")
             if paper not in remaining:
-                return _report_problem_at_entry(chained, f"the paper cast here is not {location_text}")
+                return _build_broken_link_at_entry(chained, f"the paper cast here is not {location_text}")
             remaining.discard(paper)
     if remaining:
-        return _report_problem_at_chain_end(entries, f"{len(remaining)} papers {location_text} were never cast")
+        return _build_broken_link_at_end(entries, f"{len(remaining)} papers {location_text} were never cast")
     return None
 
 
-def _report_problem_at_entry(chained: SealedEntry, problem: str) -> BrokenLink:
+def _build_broken_link_at_entry(chained: SealedEntry, problem: str) -> BrokenLink:
     return BrokenLink(chained.entry.chain, chained.sequence, problem)
 
 
-def _report_problem_at_chain_end(entries: Sequence[SealedEntry], problem: str) -> BrokenLink:
-    return _report_problem_at_entry(entries[-1], problem)
+def _build_broken_link_at_end(entries: Sequence[SealedEntry], problem: str) -> BrokenLink:
+    return _build_broken_link_at_entry(entries[-1], problem)

@@ -25,7 +25,7 @@ MAX_STORED_FINDINGS = 100
 
 
 class SqlVerifications(Queries):
-    """The Verifications port on SQLAlchemy, and the queries that pages need."""
+    """Verifies the integrity of the whole audit log, and stores and lists the results in the database."""
 
     def __init__(
         self, transactions: Transactions, records: RegisterQueries, marks: AuditMarks, log: TransparencyLog
@@ -54,7 +54,7 @@ class SqlVerifications(Queries):
         for link in self._records.find_broken_audit_links(documents, on_progress):
             broken.add(link.chain)
             yield link
-        if earlier_hash and not self._marks.matches_earlier_hash(earlier_hash):
+        if earlier_hash and not self._marks.old_chain_heads_match_hash(earlier_hash):
             yield BrokenLink("book", 1, f"its hash was {earlier_hash}; it has since been restored or rewritten")
         yield from self._log.verify_against_checkpoints(checkpoints)
         self._marks.record_verified_chain_heads(failed_chains=broken)
@@ -80,7 +80,7 @@ class SqlVerifications(Queries):
             chains=self._records.count_audit_chains(),
             broken=len(broken),
             links=broken[:MAX_STORED_FINDINGS],
-            book_sum=self._marks.choose_hash_to_store(earlier_hash),
+            book_sum=self._marks.get_new_hash_unless_old_broken(earlier_hash),
             undestroyed=tuple(islice(self._delete_reappeared_files(documents), MAX_STORED_FINDINGS)),
             violated=len(violations),
             violations=violations[:MAX_STORED_FINDINGS],

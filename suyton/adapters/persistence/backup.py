@@ -114,7 +114,7 @@ def restore_to_temp_database(file: Path, server_url: str) -> Iterator[str]:
         _run_postgres_client(url, "psql", "--no-psqlrc", f'--command=DROP DATABASE "{temporary.database}"')
 
 
-def describe_database_contents(database_url: str) -> str:
+def describe_act_count_and_last_time(database_url: str) -> str:
     """Describe the number of acts and the latest's time, ignoring errors so a corrupt database can be replaced."""
     engine = make_engine(database_url)
     try:

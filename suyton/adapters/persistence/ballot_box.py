@@ -9,7 +9,7 @@ from sqlalchemy import Text, bindparam, delete, func, insert, select, update
 from sqlalchemy.orm import Session
 
 from suyton.adapters.ballot_encryption import count_file, paper
-from suyton.adapters.ballot_encryption.sealed_box import encrypt_paper, hash_encrypted_paper
+from suyton.adapters.ballot_encryption.sealed_box import encrypt_ballot_paper, hash_encrypted_ballot_paper
 from suyton.adapters.persistence.audit_log import (
     AuditFilterKeys,
     ChainHead,
@@ -76,7 +76,7 @@ _OPEN, _CLOSED, _COUNTED, _VOID = (stage.value for stage in BallotStage)
 
 
 class SqlBallotBox:
-    """The BallotBox port on SQLAlchemy."""
+    """Opens and closes ballots, and stores their rolls, encrypted ballot papers and counts in the database."""
 
     def __init__(self, transactions: Transactions, keys: BallotKeys) -> None:
         self._transactions = transactions
@@ -107,7 +107,7 @@ class SqlBallotBox:
                 "closes_at": ballot.closes_at.isoformat(),
             }
             entry = _build_ballot_entry(ballot.id, "opened", act_key, at, ("", _OPEN), facts)
-            append_audit_entry(session, head, entry, build_owner_filter_keys(session, ballot.owner))
+            append_audit_entry(session, head, entry, build_bloc_audit_filter_keys(session, ballot.owner))
 
     def extend(self, ballot_id: str, closes_at: datetime, act_key: str, at: datetime) -> None:
         with self._transactions.open_write_session() as session:
@@ -179,7 +179,7 @@ class SqlBallotBox:
             drop_voter_task(session, ballot, voter)
             queue_turnout_update(session, ballot)
             entry = build_cast_audit_entry(box, voter, actor, key, at, paper_hash=paper_hash)
-            cast = append_entry_after_head(session, box.head, entry, build_voter_filter_keys(box, voter))
+            cast = append_entry_after_head(session, box.head, entry, build_voter_audit_filter_keys(box, voter))
             return build_ballot_receipt(cast)
 
     def close(self, ballot_id: str, act_key: str, at: datetime) -> Turnout:
@@ -198,7 +198,7 @@ class SqlBallotBox:
 
     def papers(self, ballot_id: str) -> OpenedBox:
         with self._transactions.open_read_session() as session:
-            row = _require_ballot(session.get(BallotRow, ballot_id), ballot_id)
+            row = _require_ballot_row_found(session.get(BallotRow, ballot_id), ballot_id)
             _check_ballot_closed(row)
             encrypted = read_encrypted_papers(session, ballot_id)
         decrypted = [
@@ -214,7 +214,7 @@ class SqlBallotBox:
             if row.stage is BallotStage.COUNTED:
                 return
             _check_ballot_closed(row)
-            text = count_file.serialize_count(published)
+            text = count_file.serialize_published_count(published)
             row.stage, row.tally = BallotStage.COUNTED, tally
             session.add(CountRow(ballot_id=row.id, published=text))
             delete_ballot_papers(session, row.id)
@@ -238,12 +238,12 @@ class SqlBallotBox:
 
     def list_voters(self, ballot_id: str) -> tuple[str, ...]:
         with self._transactions.open_read_session() as session:
-            row = _require_ballot(session.get(BallotRow, ballot_id), ballot_id)
+            row = _require_ballot_row_found(session.get(BallotRow, ballot_id), ballot_id)
             return tuple(one.voter_id for one in row.roll if one.has_voted)
 
     def tally(self, ballot_id: str) -> Tally | None:
         with self._transactions.open_read_session() as session:
-            return _require_ballot(session.get(BallotRow, ballot_id), ballot_id).tally
+            return _require_ballot_row_found(session.get(BallotRow, ballot_id), ballot_id).tally
 
     def drop_key(self, ballot_id: str) -> None:
         if self.tally(ballot_id) is None:
@@ -265,7 +265,7 @@ class SqlBallotBox:
 
     def published(self, ballot_id: str) -> PublishedCount:
         with self._transactions.open_read_session() as session:
-            row = _require_ballot(session.get(BallotRow, ballot_id), ballot_id)
+            row = _require_ballot_row_found(session.get(BallotRow, ballot_id), ballot_id)
             if row.stage is not BallotStage.COUNTED:
                 raise WrongStage(stage=row.stage, act="read_count", allowed=BallotStage.COUNTED)
             count_row = session.get(CountRow, ballot_id)
@@ -275,7 +275,7 @@ class SqlBallotBox:
 
     def turnout(self, ballot_id: str) -> Turnout:
         with self._transactions.open_read_session() as session:
-            return build_turnout_from_row(_require_ballot(session.get(BallotRow, ballot_id), ballot_id))
+            return build_turnout_from_row(_require_ballot_row_found(session.get(BallotRow, ballot_id), ballot_id))
 
 
 def _check_ballot_closed(row: BallotRow) -> None:
@@ -285,16 +285,16 @@ def _check_ballot_closed(row: BallotRow) -> None:
 
 def _parse_decrypted_paper(ballot_id: str, content: bytes) -> PublishedPaper:
     try:
-        return paper.parse_padded_paper(content)
+        return paper.parse_padded_ballot_paper(content)
     except ValueError as error:
         raise PaperUnreadable(ballot=ballot_id, papers=1) from error
 
 
 def _lock_ballot(session: Session, ballot_id: str) -> BallotRow:
-    return _require_ballot(session.get(BallotRow, ballot_id, with_for_update=True), ballot_id)
+    return _require_ballot_row_found(session.get(BallotRow, ballot_id, with_for_update=True), ballot_id)
 
 
-def _require_ballot(row: BallotRow | None, ballot_id: str) -> BallotRow:
+def _require_ballot_row_found(row: BallotRow | None, ballot_id: str) -> BallotRow:
     if row is None:
         raise Unknown(noun="ballot", id=ballot_id)
     return row
@@ -303,7 +303,7 @@ def _require_ballot(row: BallotRow | None, ballot_id: str) -> BallotRow:
 def _append_ballot_entry(session: Session, row: BallotRow, entry: Entry) -> None:
     """Append an audit entry to the chain of a ballot whose row is already locked."""
     head = lock_audit_chain(session, entry.chain)
-    append_audit_entry(session, head, entry, build_owner_filter_keys(session, row.owner))
+    append_audit_entry(session, head, entry, build_bloc_audit_filter_keys(session, row.owner))
 
 
 def _build_ballot_entry(
@@ -383,9 +383,9 @@ class BallotBoxLocker:
         )
 
 
-def find_owner_bloc_id(session: Session, owner: str) -> str | None:
+def find_owner_bloc_id(session: Session, ballot_owner_chain: str) -> str | None:
     """Return the id of the bloc whose round owns a ballot, or None for a sitting's ballot."""
-    case_type, _, owner_id = owner.partition(":")
+    case_type, _, owner_id = ballot_owner_chain.partition(":")
     if case_type != "round":
         return None
     return session.scalar(select(RoundRow.bloc_id).where(RoundRow.id == owner_id))
@@ -435,7 +435,7 @@ def build_voting_tasks(ballot: Ballot) -> tuple[Task, ...]:
             subject=format_ballot_chain_name(ballot.id),
             act=CAST,
             role=ballot.voter_role,
-            scope_id=_get_voter_scope_id(ballot.voter_role, voter.id, ballot.owner),
+            scope_id=_get_voter_unit_or_ballot_owner(ballot.voter_role, voter.id, ballot.owner),
             since=ballot.opens_at,
             until=ballot.closes_at,
             account_id=_get_task_account_id(ballot.voter_role, voter.id),
@@ -445,8 +445,8 @@ def build_voting_tasks(ballot: Ballot) -> tuple[Task, ...]:
     )
 
 
-def _get_voter_scope_id(role: Role, voter_id: str, owner: str) -> str:
-    """Return the scope of a voter's role: their unit, or else the ballot's owner, as it knows no council."""
+def _get_voter_unit_or_ballot_owner(role: Role, voter_id: str, owner: str) -> str:
+    """Return the scope of a voter's role: their unit, or else the round or sitting that owns the ballot."""
     return voter_id if role is Role.UNIT_OFFICER else owner
 
 
@@ -482,7 +482,7 @@ def mark_as_voted(session: Session, ballot_id: str, voter: Voter) -> None:
 
 
 def drop_voter_task(session: Session, ballot: Ballot, voter: Voter) -> None:
-    scope_id = _get_voter_scope_id(ballot.voter_role, voter.id, ballot.owner)
+    scope_id = _get_voter_unit_or_ballot_owner(ballot.voter_role, voter.id, ballot.owner)
     delete_user_task(
         session, format_ballot_chain_name(ballot.id), scope_id, _get_task_account_id(ballot.voter_role, voter.id)
     )
@@ -507,7 +507,7 @@ def build_cast_audit_entry(
         account_id=actor.account_id,
         account_name=actor.name,
         role=box.ballot.voter_role.value,
-        scope_id=_get_voter_scope_id(box.ballot.voter_role, voter.id, box.ballot.owner),
+        scope_id=_get_voter_unit_or_ballot_owner(box.ballot.voter_role, voter.id, box.ballot.owner),
         stage_from=box.stage.value,
         stage_to=box.stage.value,
         on_behalf_of=voter.id,
@@ -522,12 +522,12 @@ def build_repeated_cast_receipt(earlier_entry: SealedEntry, actor: Actor) -> Bal
     return build_ballot_receipt(earlier_entry)
 
 
-def build_owner_filter_keys(session: Session, owner: str) -> AuditFilterKeys:
-    """Return the keys by which a ballot's system audit entry is filtered: the round's bloc."""
-    return AuditFilterKeys(bloc_id=find_owner_bloc_id(session, owner))
+def build_bloc_audit_filter_keys(session: Session, ballot_owner_chain: str) -> AuditFilterKeys:
+    """Return a ballot's audit filter keys: the bloc of its round, or none for a sitting."""
+    return AuditFilterKeys(bloc_id=find_owner_bloc_id(session, ballot_owner_chain))
 
 
-def build_voter_filter_keys(box: LockedBox, voter: Voter) -> AuditFilterKeys:
+def build_voter_audit_filter_keys(box: LockedBox, voter: Voter) -> AuditFilterKeys:
     """Return the keys by which a voter's audit entry is filtered: bloc and unit."""
     unit_id = voter.id if box.ballot.voter_role is Role.UNIT_OFFICER else None
     return AuditFilterKeys(unit_id=unit_id, bloc_id=box.bloc_id)
@@ -560,8 +560,8 @@ def store_encrypted_paper(session: Session, box: LockedBox, voter: Voter, choice
     """
     secret = box.ballot.secret
     plaintext = PublishedPaper(choices) if secret else PublishedPaper(choices, voter.id, voter.name)
-    encrypted = encrypt_paper(box.public_key, paper.serialize_padded_paper(plaintext, box.paper_bytes))
-    paper_hash = hash_encrypted_paper(encrypted)
+    encrypted = encrypt_ballot_paper(box.public_key, paper.serialize_padded_ballot_paper(plaintext, box.paper_bytes))
+    paper_hash = hash_encrypted_ballot_paper(encrypted)
     values = {"id": paper_hash, "ballot_id": box.ballot.id, "sealed": encrypted}
     session.connection().execute(_INSERT_PAPER, values)
     return paper_hash

@@ -43,9 +43,9 @@ NOT_STORED = StoredProgress(0, is_closed=True)
 
 
 class ProgressQueries(Queries):
-    """Looks up cases by chain name, which is also the workflow id."""
+    """Reads cases' stored revision, open state and pending signals, for comparison with their workflows."""
 
-    def get_stored_progress(self, chain: str) -> StoredProgress:
+    def get_revision_and_closed_flag(self, chain: str) -> StoredProgress:
         """Return the progress of a case, or NOT_STORED if there is no such case."""
         case_type, _, case_id = chain.partition(":")
         row = _ROWS.get(case_type)
@@ -105,7 +105,7 @@ class ProgressQueries(Queries):
                 return False
             if isinstance(case, Sitting) and items.is_between_item_votes(case):
                 # The last item's box stays closed for as long as the sitting waits for people.
-                return not (items.list_unopened_items(case) or vote_entitlement.list_seats_owing_opinion(case))
+                return not (items.list_items_not_put_to_vote(case) or vote_entitlement.list_seats_owing_opinion(case))
             box = select(BallotRow.stage).where(BallotRow.id == case.ballot_id)
             if session.scalar(box) in {BallotStage.CLOSED, BallotStage.COUNTED, BallotStage.VOID}:
                 return True

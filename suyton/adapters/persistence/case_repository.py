@@ -50,7 +50,7 @@ from suyton.adapters.persistence.tables.cases import (
 from suyton.adapters.persistence.tables.documents import DocumentUseRow
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, FactRow, SubjectRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.adapters.persistence.undo_notices import notify_author_of_undo
+from suyton.adapters.persistence.undo_notices import notify_author_of_undone_act
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import SYSTEM_ACTOR, Assignment
 from suyton.domain.decision.annulment import STAGE_AFTER_ISSUE
@@ -61,13 +61,17 @@ from suyton.domain.nomination import appraisal
 from suyton.domain.nomination import procedure as nomination_procedure
 from suyton.domain.nomination import tasks as nomination_tasks
 from suyton.domain.nomination.appraisal import Reservation
-from suyton.domain.nomination.bodies import LISTING_STAGES, check_may_join_sitting_or_decision, is_reservation_released
+from suyton.domain.nomination.bodies import (
+    LISTING_STAGES,
+    check_may_join_sitting_or_decision,
+    is_freed_from_sitting_or_draft,
+)
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.procedure import Act, CaseT, Step
 from suyton.domain.record import fact_acts as fact_keeping
 from suyton.domain.record.fact_acts import Subject
-from suyton.domain.record.naming import can_share_record
+from suyton.domain.record.naming import can_subject_be_both_kinds
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreSheet
@@ -77,7 +81,7 @@ from suyton.ports import Notice, Placing, RecordedDecision
 
 
 class SqlCaseRepository(Queries):
-    """The CaseRegister port on SQLAlchemy. Each write first locks the case's chain, which serializes writers."""
+    """Stores and loads nominations, rounds, sittings and decisions; each write locks the case's audit chain."""
 
     def record_nomination(self, step: Step[Nomination], notices: Sequence[Notice] = ()) -> Receipt:
         after = step.state
@@ -89,7 +93,7 @@ class SqlCaseRepository(Queries):
             stored = writer.stored_state
             before = stored.stage if stored else None
             _check_undo_not_reserved(session, before, step)
-            notify_author_of_undo(session, step, after.title)
+            notify_author_of_undone_act(session, step, after.title)
             if stored is not None:
                 check_undo_keeps_corrections(session, stored, after)
             release_nomination_reservations(session, before, after)
@@ -122,7 +126,7 @@ class SqlCaseRepository(Queries):
             if after.last_act is not None:
                 writer.save_state_for_undo()
             writer.write_state()
-            notify_author_of_undo(session, step, f"{after.bloc_name} {after.year}")
+            notify_author_of_undone_act(session, step, f"{after.bloc_name} {after.year}")
             store_score_table(session, after)
             store_score_sheets(session, after.id, sheets)
             writer.replace_tasks(bloc_round.list_open_tasks(after))
@@ -148,7 +152,7 @@ class SqlCaseRepository(Queries):
             member_notices = build_council_member_notices(stored, step) if stored else ()
             insert_notices(session, (*member_notices, *notices))
             writer.write_state(convened_at=step.entry.at)
-            notify_author_of_undo(session, step, after.council_name)
+            notify_author_of_undone_act(session, step, after.council_name)
             writer.replace_tasks(sitting.list_open_tasks(after))
             return writer.append_audit_entry(NO_FILTER_KEYS)
 
@@ -174,12 +178,12 @@ class SqlCaseRepository(Queries):
             if after.is_closed:
                 release_case_reservations(session, "decision", after.chain)
             if earlier.stage.has_number and not after.stage.has_number:
-                _undo_numbering(session, earlier)
+                _free_number_and_reserve_again(session, earlier)
             insert_notices(session, (*build_signer_notices(earlier, step), *notices))
             row = stored or DecisionRow(drafted_at=step.entry.at)
             row.state = after
             session.add(row)
-            notify_author_of_undo(session, step, after.title)
+            notify_author_of_undone_act(session, step, after.title)
             record_decision_files(session, after)
             if before is after.stage and earlier.is_public != after.is_public:
                 sync_exemplars_with_decision(session, list_decision_nominations(session, after), step)
@@ -294,7 +298,7 @@ def reserve_nominations(session: Session, case_type: str, holder_chain: str, nom
     session.execute(insert(ReservationRow), rows)
 
 
-def _undo_numbering(session: Session, numbered: Decision) -> None:
+def _free_number_and_reserve_again(session: Session, numbered: Decision) -> None:
     """Free the number that a decision has lost, and restore the reservations it had before.
 
     Raises:
@@ -306,7 +310,7 @@ def _undo_numbering(session: Session, numbered: Decision) -> None:
         if numbered.kind.takes_from_lists:
             insert_if_absent(session, ReservationRow, nomination_id=case.id, noun="decision", holder=numbered.chain)
         elif numbered.kind is DecisionKind.CANCEL:
-            for use in appraisal.list_reservations(case):
+            for use in appraisal.list_reserved_achievements(case):
                 _reserve_award_ground(session, use, case.id)
 
 
@@ -345,7 +349,7 @@ _DELETE_RESERVATION = delete(ReservationRow).where(
 def release_nomination_reservations(session: Session, before: NominationStage | None, after: Nomination) -> None:
     """Release a nomination's reservation once it has left an agenda or a draft."""
     for case_type in LISTING_STAGES:
-        if is_reservation_released(case_type, before, after):
+        if is_freed_from_sitting_or_draft(case_type, before, after):
             session.connection().execute(_DELETE_RESERVATION, {"case": after.id, "list": case_type})
 
 
@@ -366,7 +370,7 @@ def sync_subject_with_nomination(session: Session, stored: Nomination | None, st
     if appraisal.enters_reserving_stage(before, after.stage):
         # Lock the subject, so that two of its cases cannot check for each other concurrently.
         session.execute(select(SubjectRow.id).filter_by(id=after.honoured_id).with_for_update())
-        for use in appraisal.list_reservations(after):
+        for use in appraisal.list_reserved_achievements(after):
             _reserve_award_ground(session, use, after.id)
     if after.stage in appraisal.RELEASING_STAGES:
         session.execute(delete(ClaimedAchievementRow).where(ClaimedAchievementRow.nomination_id == after.id))
@@ -383,13 +387,17 @@ def _insert_subject(session: Session, subject: Subject) -> None:
 def _update_subject_name(session: Session, before: Nomination, step: Step[Nomination]) -> None:
     row = session.get(SubjectRow, before.subject_id)
     if row is not None and row.unit_id == before.unit_id:
-        row.name = appraisal.derive_record_name_after(row.name, before, step)
+        row.name = appraisal.derive_subject_name_after_step(row.name, before, step)
 
 
 def _correct_subject_kind(session: Session, proposed: Nomination) -> None:
-    """Give the record the kind of a new proposal, which `check_proposed_kind` has allowed."""
+    """Set the subject record's kind to that of a new proposal, which `check_nominee_kind_fits_record` has allowed."""
     row = session.get(SubjectRow, proposed.subject_id)
-    if row is not None and row.unit_id == proposed.unit_id and not can_share_record(row.kind, proposed.subject_kind):
+    if (
+        row is not None
+        and row.unit_id == proposed.unit_id
+        and not can_subject_be_both_kinds(row.kind, proposed.subject_kind)
+    ):
         row.kind = proposed.subject_kind
 
 
@@ -446,7 +454,10 @@ def _record_granted_honour(session: Session, step: Step[Nomination]) -> None:
     subject = _get_or_create_subject(session, step.state)
     head = lock_audit_chain(session, subject.chain)
     granted = fact_keeping.grant_honour(
-        subject, appraisal.build_honour_id(step.state), appraisal.build_honour(step.state), _build_system_act(step)
+        subject,
+        appraisal.build_honour_id(step.state),
+        appraisal.build_honour_from_nomination(step.state),
+        _build_system_act_for_honour(step),
     )
     session.merge(build_fact_row(granted.state, step.entry.at))
     append_audit_entry(session, head, granted.entry, _build_audit_filter_keys(step.state))
@@ -466,7 +477,9 @@ def _sync_honour_with_nomination(session: Session, step: Step[Nomination]) -> No
         return  # awarded before records were kept
     subject = _get_or_create_subject(session, step.state)
     head = lock_audit_chain(session, subject.chain)
-    updated = appraisal.retract_annul_or_amend_honour(subject, build_fact_from_row(row), step, _build_system_act(step))
+    updated = appraisal.retract_annul_or_amend_honour(
+        subject, build_fact_from_row(row), step, _build_system_act_for_honour(step)
+    )
     row.standing = updated.state.standing
     row.content = fact_content_to_json(updated.state.content, updated.state.kind)
     append_audit_entry(session, head, updated.entry, _build_audit_filter_keys(step.state))
@@ -478,8 +491,8 @@ def _get_or_create_subject(session: Session, nomination: Nomination) -> Subject:
     return from_row(row, Subject) if row else appraisal.build_nomination_subject(nomination)
 
 
-def _build_system_act(step: Step[Nomination]) -> Act:
-    """Build the system act that updates a subject's record. The case's audit entry names the signer."""
+def _build_system_act_for_honour(step: Step[Nomination]) -> Act:
+    """Build the system's act that records or updates an honour; only the case's audit entry names the signer."""
     key = f"{step.state.chain}:{step.state.revision}"
     return Act(key, SYSTEM_ACTOR, step.entry.at, step.entry.reason)
 

@@ -38,7 +38,7 @@ def check_next_revision(after: Case, stored_revision: int) -> None:
 
 
 class CaseWriter(Generic[CaseT]):
-    """Writes one step. Creating it locks the case's chain and reads the stored row."""
+    """Writes one act's case state, tasks and audit entry; creating it locks the case's audit chain."""
 
     def __init__(self, session: Session, kind: type[CaseRow], case_id: str, step: Step[CaseT]) -> None:
         self._session, self._kind, self._id, self._step = session, kind, case_id, step
@@ -57,7 +57,7 @@ class CaseWriter(Generic[CaseT]):
 
     def find_receipt(self) -> Receipt | None:
         """Return the step's receipt if it was written before; raises IdempotencyKeyReused."""
-        return find_receipt(self._session, self._step.entry) if self._may_have_stored("key") else None
+        return find_receipt(self._session, self._step.entry) if self._may_have_stored_key_or_tasks("key") else None
 
     def check_next_revision(self) -> None:
         check_next_revision(self._step.state, self._stored["revision"] if self._stored else 0)
@@ -79,7 +79,7 @@ class CaseWriter(Generic[CaseT]):
         self._state_sum = hash_case_state(result.scalar_one())
 
     def replace_tasks(self, tasks: Iterable[Task]) -> None:
-        if self._may_have_stored("tasks"):
+        if self._may_have_stored_key_or_tasks("tasks"):
             replace_tasks(self._session, self._head.chain, tasks)
         else:
             insert_tasks(self._session, tasks)
@@ -89,7 +89,7 @@ class CaseWriter(Generic[CaseT]):
         entry = replace(self._step.entry, state_sum=self._state_sum)
         return build_receipt(append_entry_after_head(self._session, self._head, entry, filter_keys))
 
-    def _may_have_stored(self, key_or_tasks: str) -> bool:
+    def _may_have_stored_key_or_tasks(self, key_or_tasks: str) -> bool:
         return bool(self._stored[f"has_{key_or_tasks}"] if self._stored else self._head.length)
 
 

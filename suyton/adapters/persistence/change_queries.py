@@ -15,7 +15,7 @@ MAX_CHANGES = 200
 
 
 class ChangeQueries(Queries):
-    """Queries that run every second; each is one index lookup."""
+    """Polls for new audit entries and tasks for open pages, every second, with one index lookup per query."""
 
     def get_chain_lengths(self, chains: Collection[str]) -> Mapping[str, int]:
         query = select(ChainRow.chain, ChainRow.length).where(ChainRow.chain.in_(chains))

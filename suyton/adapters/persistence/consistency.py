@@ -70,7 +70,7 @@ _ROWS: Mapping[type, type[CaseRow]] = {
 
 @dataclass(frozen=True)
 class Snapshot:
-    """One read transaction, and the chains whose last act may not have had all its effects yet."""
+    """A consistency check's read transaction, with the cases whose latest act may still be taking effect."""
 
     session: Session
     now: datetime
@@ -234,9 +234,9 @@ def _find_decision_violations(
     prints = {(row.decision_id, row.version): row.content for row in session.scalars(printed)}
     tasks = _read_tasks_by_chain(session, [one.chain for one in page.values()])
     for one in page.values():
-        yield from decisions.verify_decision_tasks(one, tasks[one.chain])
+        yield from decisions.verify_tasks_exist_iff_open(one, tasks[one.chain])
         if is_change_obsolete(session, one):
-            yield from decisions.verify_obsolete_draft_tasks(one, tasks[one.chain])
+            yield from decisions.verify_no_task_to_sign_obsolete(one, tasks[one.chain])
         if one.stage.has_number and snapshot.has_no_recent_acts(one.chain):
             yield from numbers.add_and_find_duplicates(one)
         if snapshot.has_no_recent_acts(one.chain, *(change.chain for change in changes[one.id])):
@@ -245,7 +245,7 @@ def _find_decision_violations(
             )
     for one in issued:
         if log := logs[one.chain]:
-            yield from decisions.verify_separation_of_duties(one, log)
+            yield from decisions.verify_drafter_is_not_signer(one, log)
             yield from decisions.verify_decision_date(one, log, grants.get(one.refers_to))
             yield from decisions.verify_paper_matches_print(one, log, prints.get((one.id, one.print_version)))
         yield from decisions.verify_prize_base_wage(one, wage_tables, changes[one.id])
@@ -293,14 +293,14 @@ def _find_nomination_violations(snapshot: Snapshot, ids: Sequence[str]) -> Itera
     is_listed = _make_held_by_open_case_predicate(session, {nominations.find_awaited_chain_id(case) for case in cases})
     for case in cases:
         yield from nominations.verify_nomination_tasks(case, tasks[case.chain])
-        yield from nominations.verify_award_date(case)
+        yield from nominations.verify_award_not_dated_too_early(case)
         fact = honours.get(build_honour_id(case))
         yield from records.verify_recorded_honour(case, fact, was_cancelled=case.chain in cancelled)
         if snapshot.has_no_recent_acts(case.chain, nominations.find_awaited_chain_id(case)):
             yield from nominations.verify_awaited_case_lists_it(case, is_listed=is_listed(case))
             yield from nominations.verify_outcome_notified(case, notices[case.chain])
     for case, names in list_name_mismatches(session, cases):
-        yield from records.verify_case_matches_record(case, names)
+        yield from records.verify_nominee_name_on_record(case, names)
 
 
 def read_recorded_honours(session: Session, cases: Iterable[Nomination]) -> dict[str, RecordedFact]:
@@ -352,20 +352,22 @@ _SELECT_RENAMED_SUBJECTS = select(SubjectRow.id).where(
 
 
 def _find_subject_name_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violation]:
-    for subject, own, decided in _read_name_sources(snapshot.session, ids):
+    for subject, own, decided in _read_subject_cases_and_grants(snapshot.session, ids):
         if snapshot.has_no_recent_acts(*(case.chain for case in own), *(one.chain for one in decided)):
-            yield from records.verify_record_name(subject, records.derive_expected_record_name(subject, own, decided))
+            yield from records.verify_subject_has_expected_name(
+                subject, records.derive_expected_subject_name(subject, own, decided)
+            )
             yield from records.verify_grants_use_new_name(subject, own, decided)
 
 
-def derive_subject_names(session: Session, ids: Sequence[str]) -> Iterator[tuple[Subject, str, list[str]]]:
+def derive_expected_subject_names(session: Session, ids: Sequence[str]) -> Iterator[tuple[Subject, str, list[str]]]:
     """Yield each subject with the name that it should have, and the chains that this follows from."""
-    for subject, own, decided in _read_name_sources(session, ids):
+    for subject, own, decided in _read_subject_cases_and_grants(session, ids):
         sources = [*(case.chain for case in own), *(one.chain for one in decided)]
-        yield subject, records.derive_expected_record_name(subject, own, decided), sources
+        yield subject, records.derive_expected_subject_name(subject, own, decided), sources
 
 
-def _read_name_sources(
+def _read_subject_cases_and_grants(
     session: Session, ids: Sequence[str]
 ) -> Iterator[tuple[Subject, list[Nomination], list[Decision]]]:
     """Yield each subject with its cases, their grants and the decisions that change those."""

@@ -298,7 +298,7 @@ class Credentials(Queries):
             session.add(to_row(token, TokenRow, secret_sha256=hash_secret(secret), account_id=account_id))
         return secret, token
 
-    def list_tokens(self, account_id: str) -> tuple[TokenInfo, ...]:
+    def list_api_tokens(self, account_id: str) -> tuple[TokenInfo, ...]:
         query = select(TokenRow).where(TokenRow.account_id == account_id)
         return self._list_as_dataclasses(TokenInfo, query.order_by(TokenRow.created_at.desc(), TokenRow.id))
 

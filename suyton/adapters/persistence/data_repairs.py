@@ -22,7 +22,7 @@ from suyton.adapters.persistence.audit_log import (
     replace_tasks,
 )
 from suyton.adapters.persistence.consistency import (
-    derive_subject_names,
+    derive_expected_subject_names,
     find_cancelled_award_chains,
     read_recorded_honours,
     read_wage_tables,
@@ -90,13 +90,13 @@ class DataRepairs(Queries):
                 case Invariant.NO_DEAD_END, _:
                     replace_tasks(session, violation.subject, _derive_tasks(session, subject_type, id_))
                 case Invariant.OUTCOME_ANNOUNCED, _:
-                    for notice in _derive_notices(session, subject_type, id_):
+                    for notice in _rebuild_case_closing_notices(session, subject_type, id_):
                         insert_notice(session, replace(notice, at=max(at, notice.at)))
 
     def accept_violation(self, violation: Violation, reason: str, at: datetime) -> None:
         """Record in the province's audit log that a violation was reviewed and stays as it is."""
         with self._transactions.open_write_session() as session:
-            head = _lock_and_verify_chain(session, f"province:{_get_subject_province_id(session, violation.subject)}")
+            head = _lock_and_verify_chain(session, f"province:{_get_violation_province_id(session, violation.subject)}")
             facts = {"violation": violation.code, "invariant": violation.invariant.value}
             entry = _make_repair_entry(head, VIOLATION_ACCEPTED, at, facts)
             append_audit_entry(session, head, replace(entry, reason=reason), NO_FILTER_KEYS)
@@ -160,7 +160,7 @@ def _repair_recorded_honour(session: Session, case: Nomination, at: datetime) ->
 
 def _repair_subject_name(session: Session, head: ChainRow, subject_id: str, at: datetime) -> None:
     row = session.get_one(SubjectRow, subject_id, with_for_update=True)
-    ((_, name, _),) = derive_subject_names(session, [subject_id])
+    ((_, name, _),) = derive_expected_subject_names(session, [subject_id])
     if name not in {"", row.name}:
         entry = _make_repair_entry(head, RECORD_REPAIRED, at, {"before": row.name, "after": name})
         row.name = name
@@ -203,7 +203,7 @@ def _derive_tasks(session: Session, case_type: str, id_: str) -> tuple[Task, ...
     return nomination_tasks.list_open_tasks(session.get_one(NominationRow, id_).state)
 
 
-def _derive_notices(session: Session, case_type: str, id_: str) -> Iterator[Notice]:
+def _rebuild_case_closing_notices(session: Session, case_type: str, id_: str) -> Iterator[Notice]:
     if case_type == "sitting":
         cancelled = session.get_one(SittingRow, id_).state
         *_, last = read_chain_entries(session, cancelled.chain)
@@ -216,9 +216,9 @@ def _derive_notices(session: Session, case_type: str, id_: str) -> Iterator[Noti
         yield Notice(key, *to, case.chain, code, case.stage_since, facts=build_notification_facts(case))
 
 
-def _get_subject_province_id(session: Session, subject: str) -> str:
-    """Return the province of a case or signing authority, and for anything else the first one."""
-    subject_type, _, id_ = subject.partition(":")
+def _get_violation_province_id(session: Session, chain: str) -> str:
+    """Return the province id of a case or signing assignment, and the first province's for anything else."""
+    subject_type, _, id_ = chain.partition(":")
     queries = {
         "nomination": select(NominationRow.state["province_id"].as_string()).filter_by(id=id_),
         "round": select(RoundRow.state["province_id"].as_string()).filter_by(id=id_),
@@ -229,5 +229,5 @@ def _get_subject_province_id(session: Session, subject: str) -> str:
     first = select(ProvinceRow.id).order_by(ProvinceRow.merged_into, ProvinceRow.id).limit(1)
     province_id: str | None = session.scalar(queries.get(subject_type, first))
     if province_id is None:
-        raise Unknown(noun="province", id=subject)
+        raise Unknown(noun="province", id=chain)
     return province_id

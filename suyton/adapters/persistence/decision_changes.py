@@ -24,7 +24,7 @@ def refresh_cited_grant_details(session: Session, change: Decision) -> Decision:
     return citing.sync_change_with_grant(change, grant, list_changes_to_grants(session, grant.id)) if grant else change
 
 
-def lock_unissued_changes(session: Session, grant_id: str) -> Sequence[Decision]:
+def lock_unissued_grant_changes(session: Session, grant_id: str) -> Sequence[Decision]:
     stages = DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED
     unissued = DecisionRow.stage.in_(stages)
     query = select(DecisionRow.state).where(DecisionRow.refers_to == grant_id, unissued)
@@ -70,7 +70,7 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
     citing.check_awards_changeable(change, changes, nominations)
     is_unsigned = previous_stage in {None, DecisionStage.IN_SIGNING}
     if grant and is_unsigned and change.kind is DecisionKind.CORRECT:
-        citing.check_correction_has_effect(change, grant, changes, each=previous_stage is None)
+        citing.check_correction_has_effect(change, grant, changes, for_every_recipient=previous_stage is None)
     if grant is None or not advances:
         return
     try:

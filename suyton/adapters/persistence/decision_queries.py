@@ -23,7 +23,7 @@ from suyton.domain.decision.redaction import redact_decision
 
 @dataclass(frozen=True)
 class DecisionFilter:
-    """Empty fields do not filter; ``year`` is the year of drafting, in Hanoi time."""
+    """Filters for a list of decisions: empty fields match all; ``year`` is that of drafting, in Hanoi time."""
 
     award_id: str = ""
     stage: DecisionStage | None = None
@@ -166,9 +166,9 @@ class DecisionQueries(DatedQueries):
         )
         return self._find_first_value(query)
 
-    def has_annulled_entry(self, code: str) -> bool:
+    def was_paper_entry_annulled(self, verification_code: str) -> bool:
         """Return whether the decision with this code was entered from paper and annulled."""
-        found = select(DecisionRow.state).where(DecisionRow.code == code, DecisionRow.code != "")
+        found = select(DecisionRow.state).where(DecisionRow.code == verification_code, DecisionRow.code != "")
         decision = self._find_first_value(found)
         return decision is not None and bool(decision.annulled_entries)
 

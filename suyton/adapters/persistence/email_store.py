@@ -53,13 +53,13 @@ class EmailStore(Queries):
                 of_theirs = EmailPreferenceRow.account_id == preferences.account_id
                 session.execute(delete(EmailPreferenceRow).where(of_theirs))
 
-    def list_preferences_by_rhythm(self, rhythm: EmailFrequency) -> tuple[EmailPreferences, ...]:
+    def list_preferences_by_frequency(self, frequency: EmailFrequency) -> tuple[EmailPreferences, ...]:
         """List the preferences of all open accounts that want some topic at this frequency."""
         columns = (getattr(EmailPreferenceRow, one.value) for one in EmailTopic)
         query = (
             select(EmailPreferenceRow)
             .join(AccountRow, AccountRow.id == EmailPreferenceRow.account_id)
-            .where(AccountRow.build_active_filter(datetime.now(UTC)), or_(*(one == rhythm for one in columns)))
+            .where(AccountRow.build_active_filter(datetime.now(UTC)), or_(*(one == frequency for one in columns)))
             .order_by(EmailPreferenceRow.account_id)
         )
         return self._list_as_dataclasses(EmailPreferences, query)

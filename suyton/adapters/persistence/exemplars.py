@@ -115,8 +115,8 @@ class Exemplars(Queries):
                 _check_consent_form_not_published(session, step.state)
             return _save_exemplar_step(session, step, request.get_concerned_unit_id(model))
 
-    def send_due_reminders(self, at: datetime) -> None:
-        """Notify each unit whose result is due soon. Idempotent."""
+    def remind_units_of_due_reports(self, at: datetime) -> None:
+        """Notify each unit whose report on applying an exemplary model is due soon. Idempotent."""
         due = [
             one
             for model in self.list_exemplars(ExemplarStage.ON_SHOW)
@@ -147,7 +147,9 @@ def sync_exemplar_with_nomination(session: Session, step: Step[Nomination]) -> N
         if movement and case.unit_id in movement.exemplary:
             begun = lifecycle.build_new_exemplar(case, _read_exemplar_award(session, case), act.at)
             named = replace(begun, title=movement.name)
-            _save_exemplar_step(session, lifecycle.build_automatic_step(named, ExemplarAct.OPEN, act), case.unit_id)
+            _save_exemplar_step(
+                session, lifecycle.build_system_step_on_exemplar(named, ExemplarAct.OPEN, act), case.unit_id
+            )
 
 
 def sync_exemplars_with_decision(session: Session, cases: Iterable[Nomination], step: Step[Decision]) -> None:

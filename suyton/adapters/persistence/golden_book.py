@@ -9,7 +9,7 @@ from sqlalchemy import delete, insert, or_, select, update
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit_log import insert_if_absent
-from suyton.adapters.persistence.signing import NumberSeries, read_last_number
+from suyton.adapters.persistence.signing import NumberSeries, read_last_number_of_series
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, DecisionRow, NumberGivenRow
 from suyton.domain.decision.decision import (
     GOLDEN_BOOK_SERIES,
@@ -49,7 +49,7 @@ def assign_or_free_golden_numbers(session: Session, step: Step[Decision], before
     _set_last_number(session, new, max(last, numbers[-1]) if decision.is_on_paper else numbers[-1])
     given = dict(zip((one.nomination_id for one in decision.standing), numbers, strict=True))
     rows = [
-        {**asdict(new), "number": number, "decision_id": _format_number_holder_id(decision, nomination_id)}
+        {**asdict(new), "number": number, "decision_id": _join_decision_nomination_ids(decision, nomination_id)}
         for nomination_id, number in given.items()
     ]
     session.execute(insert(NumberGivenRow), rows)
@@ -60,7 +60,7 @@ def assign_or_free_golden_numbers(session: Session, step: Step[Decision], before
 
 
 def peek_next_golden_number(session: Session, series: NumberSeries) -> int:
-    last = read_last_number(session, series)
+    last = read_last_number_of_series(session, series)
     return next(_iter_free_numbers(session, series, _find_last_number_including_legacy(session, series, last) + 1))
 
 
@@ -70,7 +70,7 @@ def _find_golden_book_series(decision: Decision | None) -> NumberSeries | None:
     return NumberSeries(decision.province_id, get_decision_date(decision).year, GOLDEN_BOOK_SERIES)
 
 
-def _format_number_holder_id(decision: Decision, nomination_id: str) -> str:
+def _join_decision_nomination_ids(decision: Decision, nomination_id: str) -> str:
     return f"{decision.id}:{nomination_id}"
 
 
@@ -138,7 +138,7 @@ def _release_golden_numbers(session: Session, series: NumberSeries, decision: De
     last = _lock_number_series(session, series)
     # Earlier versions entered a number under the nomination's id alone.
     ids = [one.nomination_id for one in decision.standing]
-    holders = [*ids, *(_format_number_holder_id(decision, one) for one in ids)]
+    holders = [*ids, *(_join_decision_nomination_ids(decision, one) for one in ids)]
     held = NumberGivenRow.number.in_(numbers) & NumberGivenRow.decision_id.in_(holders)
     session.execute(delete(NumberGivenRow).filter_by(**asdict(series)).where(held))
     if last in numbers:

@@ -16,7 +16,7 @@ Texts = Mapping[str, str]
 
 
 class ListMappings(Queries):
-    """Stores field ids by column heading, and answers by field and text."""
+    """Stores users' corrections to list imports: the field of each column heading, and the value of each text."""
 
     def find_import_corrections(self, kind: str, owner_id: str) -> tuple[Texts, Mapping[str, Texts]]:
         """Return the saved columns and answers; both are empty if nothing was saved."""

@@ -17,13 +17,13 @@ def build_council_member_notices(before: Sitting, step: Step[Sitting]) -> Iterat
         "by": entry.account_name,
         "reason": entry.reason,
     }
-    for code, account_id in _list_notice_recipients(before, step):
+    for code, account_id in _list_notice_codes_and_members(before, step):
         key = f"{after.chain}:{after.revision}:{code}:{account_id}"
         role, council = Role.COUNCIL_MEMBER, after.council_id
         yield Notice(key, role, council, after.chain, code, entry.at, account_id, facts)
 
 
-def _list_notice_recipients(before: Sitting, step: Step[Sitting]) -> Iterator[tuple[str, str]]:
+def _list_notice_codes_and_members(before: Sitting, step: Step[Sitting]) -> Iterator[tuple[str, str]]:
     """Yield each notice's code with the id of the account that gets it."""
     after = step.state
     # An undone convening is announced as an undo.

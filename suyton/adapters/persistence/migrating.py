@@ -109,11 +109,11 @@ def _backfill_column_batch(transactions: Transactions, kind: type[CaseRow]) -> b
 
 def is_schema_up_to_date(connection: Connection) -> bool:
     """Return whether the database is at exactly the revision that this code expects."""
-    return MigrationContext.configure(connection).get_current_revision() == get_head_revision()
+    return MigrationContext.configure(connection).get_current_revision() == get_latest_migration_revision()
 
 
 @cache
-def get_head_revision() -> str | None:
+def get_latest_migration_revision() -> str | None:
     return ScriptDirectory.from_config(_build_alembic_config()).get_current_head()
 
 

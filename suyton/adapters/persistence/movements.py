@@ -46,7 +46,7 @@ def _list_active_unit_ids(session: Session, movement: Movement, at: datetime) ->
             yield unit_id
 
 
-def _list_nominated_unit_ids(session: Session, movement: Movement) -> set[str]:
+def _list_self_nominated_unit_ids(session: Session, movement: Movement) -> set[str]:
     state = NominationRow.state
     found = select(NominationRow.unit_id).where(
         NominationRow.year >= movement.begins_on.year,
@@ -72,7 +72,7 @@ def complete_movement_dossier_task(session: Session, case: Nomination) -> None:
 
 
 class Movements(Queries):
-    """Stores movements. Repeating an idempotency key returns the same receipt."""
+    """Stores emulation movements and applies acts to them; a repeated idempotency key gets the same receipt."""
 
     def list_movements(self, as_of: date | None = None) -> tuple[Movement, ...]:
         """List all movements, latest end first, optionally as of the end of a day."""
@@ -97,7 +97,9 @@ class Movements(Queries):
             step = request.validate_and_apply(row.state if row else case, act, rulebook)
             request.check_expected_revision(head.length)
             session.merge(MovementRow(state=step.state))
-            replace_tasks(session, case.chain, list_open_tasks(step.state, _list_nominated_unit_ids(session, case)))
+            replace_tasks(
+                session, case.chain, list_open_tasks(step.state, _list_self_nominated_unit_ids(session, case))
+            )
             if step.state.stage is MovementStage.LAUNCHED and row is None:
                 for notice in build_movement_invitations(
                     step.state, _list_active_unit_ids(session, step.state, at), at

@@ -64,7 +64,7 @@ EVERYTHING = Visibility(everything=True)
 
 @dataclass(frozen=True)
 class NominationFilter:
-    """Empty fields do not filter. ``visible_to`` limits to what an actor may read."""
+    """Filters for a list of nominations: empty fields match all; ``visible_to`` limits it to readable ones."""
 
     round_id: str = ""
     bloc_id: str = ""
@@ -218,7 +218,7 @@ class CaseLists(Queries):
         *,
         turned: bool = False,
     ) -> Page[CaseListRow]:
-        row = choose_nomination_table(filters)
+        row = choose_current_or_past_table(filters)
         by = _list_sort_columns(row, order, reverse=turned)
         statement = select(bundle_columns(CaseListRow, row)).where(*build_nomination_conditions(filters, row))
         with self._transactions.open_read_session() as session:
@@ -233,7 +233,7 @@ class CaseLists(Queries):
 
     def list_nominations(self, wanted: NominationFilter, cursor: str = "", limit: int = 50) -> Page[Nomination]:
         """Return a page of full nominations, latest year first, then by id."""
-        row = choose_nomination_table(wanted)
+        row = choose_current_or_past_table(wanted)
         by = SortColumn(row.year, int, falls=True), SortColumn(row.id, str)
         selected = row.state if wanted.on is None else select_past_columns(row)
         statement = select(selected).where(*build_nomination_conditions(wanted, row))
@@ -256,7 +256,7 @@ class CaseLists(Queries):
     def count_cases_by_stage(self, filters: NominationFilter, now: datetime) -> Mapping[NominationStage, StageCount]:
         """Count the cases and overdue cases at each stage. Empty stages are left out."""
         open_filters = replace(filters, is_open=True)
-        row = choose_nomination_table(open_filters)
+        row = choose_current_or_past_table(open_filters)
         awaited = (
             select(row.stage, func.count(), func.count().filter(row.due_at < now), func.min(row.stage_since))
             .where(*build_nomination_conditions(open_filters, row))
@@ -309,10 +309,10 @@ def choose_count_source(
 
     The precomputed counts are used where they can be: for today, and for filters on their columns.
     """
-    if filters.on is None and not _build_per_case_conditions(filters, NominationRow):
+    if filters.on is None and not _build_non_count_table_filters(filters, NominationRow):
         counts = NominationCountRow
-        return counts, func.sum(counts.cases), build_category_conditions(filters, counts)
-    row = choose_nomination_table(filters)
+        return counts, func.sum(counts.cases), build_count_table_conditions(filters, counts)
+    row = choose_current_or_past_table(filters)
     return row, func.count(), build_nomination_conditions(filters, row)
 
 
@@ -323,21 +323,21 @@ def split_closed_and_open_filter(filters: NominationFilter) -> tuple[NominationF
     return replace(filters, stages=tuple(sorted(CLOSED_STAGES))), replace(filters, is_open=True)
 
 
-def choose_nomination_table(filters: NominationFilter) -> type[NominationRow]:
-    """Return the entity to query: the current nominations, or those of the filter's day."""
+def choose_current_or_past_table(filters: NominationFilter) -> type[NominationRow]:
+    """Return the table to query: the current nominations, or those of the filter's past day."""
     return alias_nominations_as_of(filters.on, open_only=filters.matches_only_open_cases)
 
 
 def build_nomination_conditions(
     filters: NominationFilter, row: type[NominationRow] = NominationRow
 ) -> list[ColumnElement[bool]]:
-    return [*build_category_conditions(filters, row), *_build_per_case_conditions(filters, row)]
+    return [*build_count_table_conditions(filters, row), *_build_non_count_table_filters(filters, row)]
 
 
-def build_category_conditions(
+def build_count_table_conditions(
     filters: NominationFilter, row: type[NominationRow] | type[NominationCountRow]
 ) -> list[ColumnElement[bool]]:
-    """Build the conditions on the columns that the precomputed counts have too."""
+    """Build a nomination filter's conditions on the columns that the precomputed counts table has too."""
     equal = {
         row.bloc_id: filters.bloc_id,
         row.unit_id: "" if filters.credits_successor_units else filters.unit_id,
@@ -399,8 +399,8 @@ def select_visible_account_ids(visibility: Visibility) -> Select[str]:
     return select(AppointmentRow.account_id).where(AppointmentRow.scope_id.in_(scopes)).distinct()
 
 
-def _build_per_case_conditions(filters: NominationFilter, row: type[NominationRow]) -> list[ColumnElement[bool]]:
-    """Build the conditions that the precomputed counts cannot answer."""
+def _build_non_count_table_filters(filters: NominationFilter, row: type[NominationRow]) -> list[ColumnElement[bool]]:
+    """Build a nomination filter's conditions that the precomputed counts table cannot answer."""
     wheres = build_nomination_text_search(filters.text, filters.units, row)
     if filters.ids:
         wheres.append(row.id.in_(filters.ids))

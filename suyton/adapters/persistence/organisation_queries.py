@@ -83,7 +83,7 @@ class OrganisationQueries(DatedQueries):
     def get_province_of_unit(self, unit_id: str) -> Province:
         return self.get_province(self.get_unit(unit_id).province_id)
 
-    def list_open_provincial_cases(self, province_id: str) -> tuple[str, ...]:
+    def list_open_sittings_and_decisions(self, province_id: str) -> tuple[str, ...]:
         """List the province's open sittings and decisions, as ``type:id``."""
         with self._transactions.open_read_session() as session:
             return tuple(
@@ -119,7 +119,7 @@ class OrganisationQueries(DatedQueries):
         years = select(BlocYearRow).where(BlocYearRow.bloc_id == bloc_id)
         return self._list_as_dataclasses(BlocYear, years.order_by(BlocYearRow.year.desc()))
 
-    def list_round_ids(self, unit_ids: Collection[str], bloc_ids: Collection[str] = ()) -> set[str]:
+    def list_round_ids_of_units_or_blocs(self, unit_ids: Collection[str], bloc_ids: Collection[str] = ()) -> set[str]:
         """Return the ids of all rounds, begun or not, of these blocs or with these units as members."""
         found = self._fetch_rows(_YEARS_IN_BLOCS, units=[*unit_ids], blocs=[*bloc_ids])
         return {build_round_id(bloc_id, year) for bloc_id, year in found}

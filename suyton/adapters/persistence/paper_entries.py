@@ -34,7 +34,7 @@ from suyton.domain.procedure import Step
 
 
 class PaperEntries(Queries):
-    """Records prints, and validates an entry without recording it."""
+    """Records printed drafts of decisions, and dry-runs the checks for entering a hand-signed decision."""
 
     def record_print(self, decision: Decision, at: datetime, *, shows_version: bool) -> int:
         """Record a print of the draft and return its version, which is new only if the content has changed."""
@@ -79,13 +79,13 @@ def check_paper_entry_step(session: Session, step: Step[Decision], stored: Decis
             get_decision_date(after), stored.drafted_at, list_changes_to_grants(session, after.id)
         )
         if tag == ENTRY_CORRECTED:
-            prints.check_letter_predates_answers(after, list_decision_nominations(session, after))
+            prints.check_submission_before_answers(after, list_decision_nominations(session, after))
     if after.issued_paper and after.issued_paper != before.issued_paper:
         _check_scan_not_reused(session, after.id, after.issued_paper.sha256)
     complete = _check_against_printed_version if tag == ISSUED_ON_PAPER else _update_prizes_for_new_date
     step = complete(session, step, before)
     if after.dated_on != before.dated_on and not step.state.print_version:
-        _check_draft_unchanged(session, after)
+        _check_no_edits_after_paper_date(session, after)
     return step
 
 
@@ -127,16 +127,16 @@ def _check_against_printed_version(session: Session, step: Step[Decision], draft
     return Step(replace(entered, print_version=printed.version), replace(step.entry, facts=facts))
 
 
-def _check_draft_unchanged(session: Session, entered: Decision) -> None:
+def _check_no_edits_after_paper_date(session: Session, entered: Decision) -> None:
     """Check that the draft has not changed since the paper's date; used when no print was recorded."""
     changes = select(func.max(EntryRow.at)).where(
         EntryRow.chain == entered.chain, EntryRow.tag.in_(prints.DRAFT_CHANGE_TAGS)
     )
-    prints.check_unchanged_after_signing(get_decision_date(entered), session.scalar(changes))
+    prints.check_no_edit_after_signing_day(get_decision_date(entered), session.scalar(changes))
 
 
 def _update_prizes_for_new_date(session: Session, step: Step[Decision], before: Decision) -> Step[Decision]:
-    """Deduct what other titles paid on the corrected day, and log a total that has changed."""
+    """Deduct the prizes of other titles awarded on the corrected date; add a changed total to the audit entry."""
     after = step.state
     if after.is_title and after.dated_on != before.dated_on:
         after = deduct_other_title_prizes(

@@ -68,7 +68,7 @@ class Passkeys(Queries):
                 row.challenge = ""
             return challenge
 
-    def record_passkey_check(self, session_sha256: str, key: Passkey, sign_count: int, at: datetime) -> None:
+    def mark_session_passkey_verified(self, session_sha256: str, key: Passkey, sign_count: int, at: datetime) -> None:
         with self._transactions.open_write_session() as session:
             row = session.get_one(PasskeyRow, key.id)
             row.sign_count, row.used_at = sign_count, at

@@ -63,7 +63,7 @@ from suyton.domain.units.organisation import Province
 
 
 class People(Queries):
-    """Stores provinces' staff. Repeating an idempotency key returns the same receipt."""
+    """Stores staff accounts and applies administrators' acts to them, idempotently by key."""
 
     def list_province_staff(self, province_id: str) -> tuple[Person, ...]:
         """List everyone who works or worked for the province."""
@@ -81,7 +81,7 @@ class People(Queries):
         with self._transactions.open_read_session() as session:
             return _load_person(session, require_account(session, account_id))
 
-    def list_managed_account_ids(self) -> frozenset[str]:
+    def list_ids_with_audit_chain(self) -> frozenset[str]:
         """Return the ids of the accounts that have an audit chain, which administrators manage."""
         chains = select(ChainRow.chain).where(ChainRow.chain.startswith(account_chain_id("")))
         return frozenset(one.removeprefix(account_chain_id("")) for one in self._list_values(chains))
@@ -178,11 +178,13 @@ def _apply_request_to_account(
         substitute = _require_eligible_substitute(session, case, request, at)
         for notice in build_absence_notices(step.entry, case, substitute):
             insert_notice(session, notice)
-    _store_person(session, step.state, ends_access=request.invalidates_password(case, step.state), at=at)
+    _store_account_and_appointments(
+        session, step.state, ends_access=request.invalidates_password(case, step.state), at=at
+    )
     return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
 
-def _store_person(session: Session, after: Person, *, ends_access: bool, at: datetime) -> None:
+def _store_account_and_appointments(session: Session, after: Person, *, ends_access: bool, at: datetime) -> None:
     row = session.get(AccountRow, after.id)
     if row is None:
         row = AccountRow(id=after.id, login=after.login, password_hash=make_password_placeholder(at))

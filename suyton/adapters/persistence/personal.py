@@ -41,9 +41,9 @@ class Sidebar:
 
 
 class UserDataStore(Queries):
-    """Stores per-user data. A query for one account reveals nothing of another."""
+    """Stores each user's own bookmarks, seen notices and bulk acts, and logs who read disciplinary records."""
 
-    def read_sidebar(self, actor: Actor, at: datetime) -> Sidebar:
+    def read_bookmarks_and_unseen_count(self, actor: Actor, at: datetime) -> Sidebar:
         query = select(BookmarkRow).where(BookmarkRow.account_id == actor.account_id)
         seen_at = select(NoticesSeenRow.at).where(NoticesSeenRow.account_id == actor.account_id).scalar_subquery()
         unseen = select(func.count()).where(
@@ -100,7 +100,7 @@ class UserDataStore(Queries):
         with self._transactions.open_write_session() as session:
             insert_if_absent(session, RecordReaderRow, **read)
 
-    def list_record_readers(self, subject_id: str) -> tuple[tuple[date, str], ...]:
+    def list_discipline_record_readers(self, subject_id: str) -> tuple[tuple[date, str], ...]:
         """List who read this subject's disciplinary measures, by day, latest first."""
         found = select(RecordReaderRow.day, RecordReaderRow.account_id)
         of_subject = found.where(RecordReaderRow.subject_id == subject_id)

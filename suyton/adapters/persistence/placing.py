@@ -12,7 +12,7 @@ from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.nomination.bodies import LISTING_STAGES, AddressedAct
 from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
 from suyton.domain.placing import STAGES_BEFORE_PLACING, PlacingProgress
-from suyton.domain.round.bloc_round import BlocRound, RoundStage, list_remaining_candidates
+from suyton.domain.round.bloc_round import BlocRound, RoundStage, list_unwithdrawn_candidates
 from suyton.domain.sitting import outcomes as sitting_outcomes
 from suyton.domain.sitting.state import Sitting, SittingStage
 
@@ -26,7 +26,7 @@ _ROWS = {"round": RoundRow, "sitting": SittingRow, "decision": DecisionRow}
 def get_nomination_update_progress(session: Session, chain: str) -> PlacingProgress:
     """Count the nominations that a round, sitting or decision has updated so far."""
     (case,) = _load_cases_by_chain(session, [chain])
-    return _build_update_progress(*_find_listed_and_pending_ids(session, case))
+    return _count_updated_nominations(*_find_listed_and_pending_ids(session, case))
 
 
 def count_nominations_awaiting_update(session: Session, chain: str, nomination_ids: Collection[str]) -> int:
@@ -38,12 +38,12 @@ def count_nominations_awaiting_update(session: Session, chain: str, nomination_i
     for case in _load_cases_by_chain(session, {chain, *_find_cases_listing_nominations(session, nomination_ids)}):
         named, unplaced = _find_listed_and_pending_ids(session, case)
         matters = case.chain == chain or not unplaced.isdisjoint(nomination_ids)
-        if matters and _build_update_progress(named, unplaced).is_long_list_pending:
+        if matters and _count_updated_nominations(named, unplaced).is_long_list_pending:
             count += len(unplaced)
     return count
 
 
-def _build_update_progress(listed_ids: set[str], pending_ids: set[str]) -> PlacingProgress:
+def _count_updated_nominations(listed_ids: set[str], pending_ids: set[str]) -> PlacingProgress:
     return PlacingProgress(len(listed_ids - pending_ids), len(listed_ids | pending_ids))
 
 
@@ -92,7 +92,7 @@ def _find_round_listed_and_pending_ids(session: Session, round_: BlocRound) -> t
     match round_.stage:
         case RoundStage.BALLOTING if round_.second is None:
             left_behind = (NominationStage.IN_BLOC,)
-            among = (one.nomination_id for one in list_remaining_candidates(round_))
+            among = (one.nomination_id for one in list_unwithdrawn_candidates(round_))
         case RoundStage.ADOPTED | RoundStage.COUNTED:
             left_behind = (NominationStage.IN_BALLOT,)
         case RoundStage.REPORTED:

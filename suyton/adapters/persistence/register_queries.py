@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.as_of import (
     CASE_ROW_TYPES,
-    build_chain_name_column,
+    build_audit_chain_id_column,
     build_state_column_as_of,
     select_case_states_as_of,
 )
@@ -94,7 +94,7 @@ def _build_past_ballot_view(row: BallotRow, entries: Sequence[Entry]) -> BallotV
 
 
 class RegisterQueries(OrganisationQueries, DecisionQueries, AuditQueries, CaseLists, Tasks, Todos, Search, Statistics):
-    """All read queries. None of them needs Temporal. A missing subject raises Unknown."""
+    """Joins all read-only database queries on cases, organisation, tasks, audit log, search and statistics."""
 
     def count_cases_without_snapshot(self, case_type: str, visibility: Visibility) -> int:
         """Count the rounds, sittings or decisions that existed on ``day`` but have no snapshot.
@@ -105,7 +105,9 @@ class RegisterQueries(OrganisationQueries, DecisionQueries, AuditQueries, CaseLi
             return 0
         row = CASE_ROW_TYPES[case_type]
         begun = select(EntryRow.id).where(
-            EntryRow.chain == build_chain_name_column(row), EntryRow.sequence == 1, EntryRow.at <= end_of_day(self.day)
+            EntryRow.chain == build_audit_chain_id_column(row),
+            EntryRow.sequence == 1,
+            EntryRow.at <= end_of_day(self.day),
         )
         lacking = (
             build_state_column_as_of(row, self.day).is_(None),

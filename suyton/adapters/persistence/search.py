@@ -70,11 +70,11 @@ class Search(Queries):
         unless another now has it.
         """
         query = select(DecisionRow).where(
-            _build_number_prefix_condition(DecisionRow.number.expression, number),
+            _build_decision_number_condition(DecisionRow.number.expression, number),
             *build_visibility_conditions(visibility, DecisionRow),
         )
         with self._transactions.open_read_session() as session:
-            rows = [row for row in session.scalars(query) if _matches_number_symbol(row.number, number)]
+            rows = [row for row in session.scalars(query) if _has_typed_decision_symbol(row.number, number)]
             found = _filter_decisions_by_year(rows, year) if year else rows
             if not found:
                 earlier = _find_by_former_number(session, number, visibility)
@@ -93,7 +93,7 @@ class Search(Queries):
         )
         return self._list_values(names.distinct().limit(MAX_NAMES))
 
-    def find_case_labels(self, chains: Iterable[str], visibility: Visibility) -> Mapping[str, Found]:
+    def find_case_titles_and_facts(self, chains: Iterable[str], visibility: Visibility) -> Mapping[str, Found]:
         """Look up nominations, sittings and decisions by ``type:id``, one query per type; omit invisible ones."""
         ids = group_chain_ids_by_type(chains)
         found: list[Found] = []
@@ -109,14 +109,14 @@ MAX_NAMES = 500
 _DECISION_NUMBER = re.compile(r"[0-9]{1,9}(/\S+)?")
 
 
-def _build_number_prefix_condition(column: ColumnElement[str], number: str) -> ColumnElement[bool]:
+def _build_decision_number_condition(column: ColumnElement[str], number: str) -> ColumnElement[bool]:
     digits = int(number.partition("/")[0])
     return or_(*(column.startswith(f"{digits:{form}}/") for form in ("", "02")))
 
 
-def _matches_number_symbol(number: str, typed: str) -> bool:
-    symbol = fold_for_search(typed.partition("/")[2])
-    return symbol in {"", fold_for_search(number.partition("/")[2])}
+def _has_typed_decision_symbol(decision_number: str, typed_number: str) -> bool:
+    symbol = fold_for_search(typed_number.partition("/")[2])
+    return symbol in {"", fold_for_search(decision_number.partition("/")[2])}
 
 
 def _filter_decisions_by_year(rows: Iterable[DecisionRow], year: int) -> list[DecisionRow]:
@@ -131,11 +131,13 @@ def _find_by_former_number(session: Session, number: str, visibility: Visibility
         select(DecisionRow, *numbers)
         .join(EntryRow, DecisionRow.id == func.substr(EntryRow.chain, len("decision:") + 1))
         .where(EntryRow.tag.in_((*PAPER_ENTRY_TAGS, RENUMBERED)), *build_visibility_conditions(visibility, DecisionRow))
-        .where(or_(*(_build_number_prefix_condition(one, number) for one in numbers)))
+        .where(or_(*(_build_decision_number_condition(one, number) for one in numbers)))
         .order_by(DecisionRow.id)
     )
     rows = {
-        row.id: row for row, given, before in session.execute(found) if _matches_number_symbol(given or before, number)
+        row.id: row
+        for row, given, before in session.execute(found)
+        if _has_typed_decision_symbol(given or before, number)
     }
     return list(rows.values())
 

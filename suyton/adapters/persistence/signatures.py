@@ -41,7 +41,7 @@ def build_current_signature_filter() -> ColumnElement[bool]:
 
 
 def build_signing_period_filter(since: datetime | None, before: datetime | None) -> list[ColumnElement[bool]]:
-    """Build the conditions for a period. A paper counts on its own date, whenever it was entered."""
+    """Build SQL conditions for signatures in a period; one on paper counts on its date, not when entered."""
     on_paper, dated_on = EntryRow.tag.in_(PAPER_ENTRY_TAGS), _FACTS["dated_on"].as_string()
     wheres = []
     if since is not None:

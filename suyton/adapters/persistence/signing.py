@@ -20,7 +20,7 @@ from suyton.adapters.persistence.audit_log import (
 )
 from suyton.adapters.persistence.decision_changes import list_changes_to_grants, refresh_cited_grant_details
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, to_row
-from suyton.adapters.persistence.subject_names import find_current_names
+from suyton.adapters.persistence.subject_names import find_current_nominee_names
 from suyton.adapters.persistence.tables.bodies import AssignmentRow, OwnPapersRow
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, DecisionRow, NominationRow, NumberGivenRow
 from suyton.adapters.persistence.tables.signing import (
@@ -65,7 +65,9 @@ from suyton.domain.procedure import Act, Step
 from suyton.domain.units.organisation import UnitHistories
 
 
-def check_and_number_decision(session: Session, step: Step[Decision], before: DecisionStage | None) -> Step[Decision]:
+def check_and_number_decision(
+    session: Session, step: Step[Decision], previous_stage: DecisionStage | None
+) -> Step[Decision]:
     """Check a signing step, or give a numbering step its number. Other steps pass unchanged.
 
     Raises:
@@ -75,12 +77,12 @@ def check_and_number_decision(session: Session, step: Step[Decision], before: De
     decision = step.state
     if step.entry.tag in {RENUMBERED, ENTRY_CORRECTED}:
         if decision.is_on_paper:
-            _check_assigned_on_paper_date(session, decision)
+            _check_hand_signer_was_assigned(session, decision)
         return _correct_decision_number(session, step)
-    if decision.stage is before or step.entry.tag == NUMBER_RELEASED:
+    if decision.stage is previous_stage or step.entry.tag == NUMBER_RELEASED:
         return step
     if decision.is_on_paper and decision.dated_on is not None:
-        _check_assigned_on_paper_date(session, decision)
+        _check_hand_signer_was_assigned(session, decision)
         return _assign_decision_number(session, step, decision.dated_on.year)
     if decision.stage is DecisionStage.SIGNED and decision.signed_at is not None:
         if decision.assignment_id:
@@ -93,10 +95,9 @@ def check_and_number_decision(session: Session, step: Step[Decision], before: De
 
 
 def list_recipients_as_of(session: Session, decision: Decision, at: datetime) -> tuple[Recipient, ...]:
-    """Return the recipients with the names and prize money that apply on that day in Hanoi.
+    """Return the recipients with that day's names, and prizes less what other titles of that day pay.
 
-    What other titles of the same day pay is deducted. A correction or cancellation names them as
-    its grant does.
+    A correction or cancellation uses the details of the grant it refers to.
     """
     if decision.refers_to:
         return refresh_cited_grant_details(session, decision).recipients
@@ -146,7 +147,7 @@ def _check_assignment_live(session: Session, decision: Decision, at: datetime) -
         raise NoLiveAssignment(signer=decision.signer_name)
 
 
-def _check_assigned_on_paper_date(session: Session, decision: Decision) -> None:
+def _check_hand_signer_was_assigned(session: Session, decision: Decision) -> None:
     """Raise NoLiveAssignment unless the assignment was valid on the date of a hand signature."""
     row = session.get(AssignmentRow, decision.assignment_id, with_for_update=True)
     if decision.assignment_id and not (
@@ -169,7 +170,7 @@ def _assign_decision_number(session: Session, step: Step[Decision], year: int) -
     """Give the decision its number; the audit entry names the numbers that were skipped."""
     decision, facts = step.state, dict(step.entry.facts)
     series = NumberSeries(decision.province_id, year, decision.symbol)
-    previous_last = read_last_number(session, series)
+    previous_last = read_last_number_of_series(session, series)
     requested = int(decision.number.partition("/")[0] or 0)
     settings_row = session.get(OwnPapersRow, decision.province_id)
     if not requested and settings_row and settings_row.said.is_register_shared:
@@ -211,7 +212,7 @@ def release_decision_number(session: Session, decision: Decision) -> None:
 
 
 def peek_next_number(session: Session, series: NumberSeries) -> int:
-    last = read_last_number(session, series)
+    last = read_last_number_of_series(session, series)
     taken = select(NumberGivenRow.number).filter_by(**asdict(series))
     ahead = {*session.scalars(taken.where(NumberGivenRow.number > last))}
     return next(number for number in count(last + 1) if number not in ahead)
@@ -234,17 +235,15 @@ def _continue_series_from_highest(session: Session, series: NumberSeries, minimu
     session.execute(update(DecisionNumberRow).filter_by(**asdict(series)).values(last=last))
 
 
-def read_last_number(session: Session, series: NumberSeries) -> int:
-    """Return the last number assigned in the series, or 0 if there is none."""
+def read_last_number_of_series(session: Session, series: NumberSeries) -> int:
     found = select(DecisionNumberRow.last).filter_by(**asdict(series))
     return session.scalar(found) or 0
 
 
-def allocate_number(session: Session, series: NumberSeries, holder: str, requested: int = 0) -> int:
-    """Assign the requested number, or else the next free one, to ``holder`` and return it.
+def allocate_number(session: Session, series: NumberSeries, holder_id: str, requested: int = 0) -> int:
+    """Give ``holder_id`` the requested or next free number, unless it has one; raise NumberTaken.
 
-    A holder that already has a number keeps it. The series continues from that number. A rollback
-    returns it, so a failure leaves no gap. Raises NumberTaken.
+    The series continues from that number, and a rollback frees it, so a failure leaves no gap.
     """
     key = asdict(series)
     insert_if_absent(session, DecisionNumberRow, **key, last=0)
@@ -253,8 +252,8 @@ def allocate_number(session: Session, series: NumberSeries, holder: str, request
     counted = last.values(last=DecisionNumberRow.last + 1).returning(DecisionNumberRow.last)
     following = session.execute(counted).scalar_one()
     number = requested or following
-    while not insert_if_absent(session, NumberGivenRow, **key, number=number, decision_id=holder):
-        has = select(NumberGivenRow.number).filter_by(decision_id=holder)
+    while not insert_if_absent(session, NumberGivenRow, **key, number=number, decision_id=holder_id):
+        has = select(NumberGivenRow.number).filter_by(decision_id=holder_id)
         if (own := session.scalar(has)) is not None:
             number = own
             break
@@ -323,7 +322,7 @@ class SqlCertificates(Queries):
             if receipt := find_receipt_by_key(session, chain, certificates.UNBOUND, act):
                 return receipt
             row = session.get_one(CertificateRow, fingerprint, populate_existing=True)
-            step = certificates.unbind_from_holder(_build_bound_certificate(row), act)
+            step = certificates.unbind_signing_certificate(_build_bound_certificate(row), act)
             row.unbound_at = step.state.unbound_at
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
@@ -376,7 +375,7 @@ def with_current_recipient_names(session: Session, recipients: Sequence[Recipien
     is_listed = NominationRow.id.in_([one.nomination_id for one in recipients])
     cases = {case.id: case for case in session.scalars(select(NominationRow.state).where(is_listed))}
     names = {case.id: case.subject_name for case in cases.values() if case.subject_id}
-    names |= find_current_names(session, cases.values())
+    names |= find_current_nominee_names(session, cases.values())
     named = (one if one.struck else replace(one, name=names.get(one.nomination_id) or one.name) for one in recipients)
     return tuple(_set_recipient_unit_name(one, cases.get(one.nomination_id), units, day) for one in named)
 
@@ -395,7 +394,10 @@ def _set_recipient_unit_name(
 
 
 class SigningBatches(Queries):
-    """Stores batches signed with one confirmation. Writers update only their own columns; raises Unknown."""
+    """Stores batches of decisions signed with one confirmation; each writer updates only its own columns.
+
+    An unknown batch raises Unknown.
+    """
 
     def begin_batch(self, batch: SigningBatch) -> bool:
         """Store a new batch, or return False if begun; raise IdempotencyKeyReused if another has its id."""
@@ -455,7 +457,7 @@ class SigningBatches(Queries):
 
 
 class ReadPapers(Queries):
-    """Records which papers each user has read on the signing page, or left for later."""
+    """Records which draft decisions each user has read on the signing page, or left for later."""
 
     def record_paper_read(self, account_id: str, decision: Decision, sha256: str) -> None:
         """Record that a user has read this file, with the decision's current wording."""

@@ -17,7 +17,7 @@ from suyton.domain.units.province_settings import SIGNING_MODE_CHOSEN
 
 @dataclass(frozen=True)
 class SigningSetup:
-    """A province's signing policy, and who has a valid certificate, at one time."""
+    """A province's signing policy, and who has a valid signing certificate, at one time."""
 
     province_id: str
     policy: SigningPolicy

@@ -9,7 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit_log import insert_notice, lock_audit_chain, replace_tasks
-from suyton.adapters.persistence.decision_changes import is_change_obsolete, lock_unissued_changes
+from suyton.adapters.persistence.decision_changes import is_change_obsolete, lock_unissued_grant_changes
 from suyton.adapters.persistence.signing import find_live_assignment
 from suyton.adapters.persistence.signing_modes import read_signing_options, read_signing_setup
 from suyton.adapters.persistence.tables.audit_log import TaskRow
@@ -39,10 +39,10 @@ class UnsignedDrafts(Queries):
         with self._transactions.open_read_session() as session:
             return read_signing_options(session, draft, at)
 
-    def is_change_obsolete(self, change: Decision) -> bool:
+    def is_change_obsolete(self, amending_decision: Decision) -> bool:
         """Return whether a correction or cancellation can no longer be issued."""
         with self._transactions.open_read_session() as session:
-            return is_change_obsolete(session, change)
+            return is_change_obsolete(session, amending_decision)
 
     def refresh_draft_tasks(self, at: datetime) -> None:
         """Update the tasks of unsigned drafts after a change in who can sign, or how.
@@ -53,7 +53,7 @@ class UnsignedDrafts(Queries):
         acts: dict[str, set[str]] = defaultdict(set)
         expected: dict[str, set[str]] = {}
         with self._transactions.open_read_session() as session:
-            standing = cache(partial(_read_signer_status, session, at))
+            standing = cache(partial(_read_signer_authority, session, at))
             setup = cache(partial(read_signing_setup, session, at))
             for task in session.scalars(select(TaskRow).where(TaskRow.act.in_(_DRAFT_TASK_ACTS))):
                 acts[task.subject].add(task.act)
@@ -75,7 +75,7 @@ class UnsignedDrafts(Queries):
             if is_change_obsolete(session, draft):
                 _save_tasks_and_notify_clerk(session, draft, list_obsolete_draft_tasks(draft), at)
                 return
-            standing = _read_signer_status(session, at, draft.signer_id, draft.signer_role, draft.province_id)
+            standing = _read_signer_authority(session, at, draft.signer_id, draft.signer_role, draft.province_id)
             tasks = list_open_tasks(draft, standing, read_signing_options(session, draft, at))
             if {one.act for one in tasks} == stored_acts:
                 return
@@ -94,7 +94,7 @@ def update_decision_tasks(session: Session, decision: Decision, at: datetime) ->
 
 def update_pending_change_tasks(session: Session, grant_id: str, at: datetime) -> None:
     """Update the tasks of a grant's unissued corrections and cancellations."""
-    for change in lock_unissued_changes(session, grant_id):
+    for change in lock_unissued_grant_changes(session, grant_id):
         _update_tasks_of_one_decision(session, change, at)
 
 
@@ -114,7 +114,7 @@ def _save_tasks_and_notify_clerk(session: Session, decision: Decision, tasks: Se
         insert_notice(session, make_clerk_print_request_notice(decision, at))
 
 
-def _read_signer_status(
+def _read_signer_authority(
     session: Session, at: datetime, account_id: str, role: Role, province_id: str
 ) -> SignerAuthority:
     held = select(AppointmentRow).filter_by(account_id=account_id, role=role, scope_id=province_id)

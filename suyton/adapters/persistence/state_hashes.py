@@ -110,7 +110,7 @@ def hash_case_state(state_json: object) -> str:
 
 
 def hash_subject_rows(rows: Iterable[Mapping[str, Any]]) -> str:
-    """Hash the rows of one subject, regardless of their order."""
+    """Hash the database rows of one audited object, regardless of their order."""
     return hash_canonical_json(sorted(map(hash_canonical_json, rows)))
 
 

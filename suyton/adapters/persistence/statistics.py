@@ -13,11 +13,11 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 from suyton.adapters.persistence.nomination_queries import (
     NominationFilter,
     Visibility,
-    build_category_conditions,
+    build_count_table_conditions,
     build_credited_unit_column,
     build_nomination_conditions,
     choose_count_source,
-    choose_nomination_table,
+    choose_current_or_past_table,
 )
 from suyton.adapters.persistence.tables.audit_log import BackupRow, EntryRow, TaskRow
 from suyton.adapters.persistence.tables.ballots import TurnoutRow
@@ -37,7 +37,7 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.timeliness import Arrivals, KindTime, measure_award_times
+from suyton.domain.nomination.timeliness import Arrivals, KindTime, measure_award_processing_times
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.yearly_table import HonourCategory
@@ -164,7 +164,7 @@ class WorkloadMetrics:
 
 class Statistics(Queries):
     def count_by_report_category(self, filters: NominationFilter) -> Mapping[HonourCategory, int]:
-        row = choose_nomination_table(filters)
+        row = choose_current_or_past_table(filters)
         category = (row.award_id, row.kind, row.subject_kind, row.occupation)
         counted = select(*category, func.count()).where(*build_nomination_conditions(filters, row)).group_by(*category)
         return {
@@ -186,12 +186,16 @@ class Statistics(Queries):
         with self._transactions.open_read_session() as session:
             awarded_kinds = {one.kind for one in _count_honours_by_category(session, honoured)}
             arrivals_by_kind = {
-                one: _read_stage_arrival_times(session, replace(honoured, kind=one))
+                one: _read_stage_histories(session, replace(honoured, kind=one))
                 for one in CommendationKind
                 if one in awarded_kinds
             }
             waiting_cases = tuple(LyingCase(*one) for one in session.execute(longest))
-        kinds = (measure_award_times(kind, cases, get_rulebook) for kind, cases in arrivals_by_kind.items() if cases)
+        kinds = (
+            measure_award_processing_times(kind, cases, get_rulebook)
+            for kind, cases in arrivals_by_kind.items()
+            if cases
+        )
         sudden_first = sorted(kinds, key=lambda one: one.kind is not CommendationKind.SUDDEN)
         return Timeliness(year, tuple(sudden_first), waiting_cases)
 
@@ -240,7 +244,7 @@ class Statistics(Queries):
                 tuple(_count_open_cases_by_age(session, every_year, now)),
                 _count_overdue_by_month(session, every_year, now),
                 _average_days_per_stage(session, honoured),
-                _count_workers_by_year(session, replace(every_year, stages=HONOURED_STAGES)),
+                _count_worker_honourees_by_year(session, replace(every_year, stages=HONOURED_STAGES)),
             )
 
 
@@ -251,7 +255,7 @@ def _count_rows_by_column(
     return {(str(value),): count for value, count in session.execute(counted)}
 
 
-def _build_stage_count_query(row_type: type[RoundRow] | type[SittingRow]) -> Select[str, int]:
+def _build_open_stage_count_query(row_type: type[RoundRow] | type[SittingRow]) -> Select[str, int]:
     """Build a count of open rounds or sittings by the stage in their JSON; there are only dozens a year."""
     stage = type_coerce(row_type.state, JSON)["stage"].as_string()
     return select(stage, func.count()).where(~row_type.is_closed).group_by(stage)
@@ -259,10 +263,10 @@ def _build_stage_count_query(row_type: type[RoundRow] | type[SittingRow]) -> Sel
 
 _OPEN_CASE_QUERIES: Mapping[str, Select[Any, int]] = {
     "nomination": select(NominationCountRow.stage, func.sum(NominationCountRow.cases))
-    .where(*build_category_conditions(NominationFilter(is_open=True), NominationCountRow))
+    .where(*build_count_table_conditions(NominationFilter(is_open=True), NominationCountRow))
     .group_by(NominationCountRow.stage),
-    "round": _build_stage_count_query(RoundRow),
-    "sitting": _build_stage_count_query(SittingRow),
+    "round": _build_open_stage_count_query(RoundRow),
+    "sitting": _build_open_stage_count_query(SittingRow),
     "decision": select(DecisionRow.stage, func.count()).where(~DecisionRow.is_closed).group_by(DecisionRow.stage),
 }
 
@@ -271,7 +275,7 @@ def _count_honours_by_category(session: Session, filters: NominationFilter) -> l
     row, cases, wheres = choose_count_source(filters)
     unit: Any = row.unit_id
     if filters.credits_successor_units:  # the precomputed counts lack the date of the decision
-        row = choose_nomination_table(filters)
+        row = choose_current_or_past_table(filters)
         cases, wheres = func.count(), build_nomination_conditions(filters, row)
         unit = build_credited_unit_column(filters.units, row)
     category = (row.bloc_id, unit, row.award_id, row.kind, row.subject_kind)
@@ -286,8 +290,8 @@ def _count_cases_by_year(session: Session, filters: NominationFilter) -> dict[in
     return dict(found.all())
 
 
-def _count_workers_by_year(session: Session, filters: NominationFilter) -> tuple[Working, ...]:
-    row = choose_nomination_table(filters)
+def _count_worker_honourees_by_year(session: Session, filters: NominationFilter) -> tuple[Working, ...]:
+    row = choose_current_or_past_table(filters)
     workers = func.count().filter(row.occupation == Occupation.WORKER)
     counted = (
         select(row.year, func.count(), workers)
@@ -301,7 +305,7 @@ def _count_workers_by_year(session: Session, filters: NominationFilter) -> tuple
 
 def _count_open_cases_by_age(session: Session, filters: NominationFilter, now: datetime) -> list[OpenCases]:
     under_way = replace(filters, is_open=True)
-    row = choose_nomination_table(under_way)
+    row = choose_current_or_past_table(under_way)
     since = row.stage_since
     month, quarter = now - MONTH, now - QUARTER
     counted = (
@@ -322,7 +326,7 @@ def _count_overdue_by_month(session: Session, filters: NominationFilter, now: da
     firsts = _list_last_twelve_months(now)
     starts = [datetime(first.year, first.month, 1, tzinfo=HANOI) for first in firsts]
     late = replace(filters, is_open=True, late=now)
-    row = choose_nomination_table(late)
+    row = choose_current_or_past_table(late)
     due = row.due_at
     counts = (
         func.count().filter(due < end, *([due >= start] if start != starts[0] else []))
@@ -339,7 +343,7 @@ def _list_last_twelve_months(now: datetime) -> list[date]:
 
 
 def _average_days_per_stage(session: Session, filters: NominationFilter) -> Pace:
-    row = choose_nomination_table(filters)
+    row = choose_current_or_past_table(filters)
     latest = (
         select(literal("nomination:").concat(row.id))
         .where(*build_nomination_conditions(filters, row))
@@ -362,7 +366,7 @@ def _average_days_per_stage(session: Session, filters: NominationFilter) -> Pace
     return Pace(len(chains), days)
 
 
-def _read_stage_arrival_times(session: Session, filters: NominationFilter) -> list[tuple[Nomination, Arrivals]]:
+def _read_stage_histories(session: Session, filters: NominationFilter) -> list[tuple[Nomination, Arrivals]]:
     latest = (
         select(NominationRow.state)
         .where(*build_nomination_conditions(filters))

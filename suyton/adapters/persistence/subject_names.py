@@ -31,11 +31,8 @@ def list_name_mismatches(session: Session, cases: Collection[Nomination]) -> Ite
             yield case, _read_current_and_former_names(session, name, _list_same_subject_nominations(session, case))
 
 
-def find_current_names(session: Session, cases: Collection[Nomination]) -> dict[str, str]:
-    """Find the names that a decision prints in place of those proposed, by nomination id.
-
-    A case that an earlier version linked to another person's record keeps its name.
-    """
+def find_current_nominee_names(session: Session, cases: Collection[Nomination]) -> dict[str, str]:
+    """Find the current names of renamed nominees, by nomination id; skip cases linked to the wrong person."""
     differing = list_name_mismatches(session, cases)
     return {case.id: names.name for case, names in differing if names.includes_similar_name(case.subject_name)}
 
@@ -49,7 +46,7 @@ def check_nominee_name_matches_record(session: Session, draft: Nomination) -> No
         naming.check_name_matches_record(draft.subject_name, names, withdrawn_as=withdrawn_as, is_shared=is_shared)
 
 
-def check_proposed_kind(session: Session, draft: Nomination) -> None:
+def check_nominee_kind_fits_record(session: Session, draft: Nomination) -> None:
     """Raise RecordOfAnotherKind if, say, a collective is proposed on a person's record.
 
     A record with nothing but withdrawn nominations may change its kind, which corrects a mistake.
@@ -57,7 +54,7 @@ def check_proposed_kind(session: Session, draft: Nomination) -> None:
     is_unit = draft.subject_id == draft.unit_id
     query = select(SubjectRow.kind).filter_by(id=draft.subject_id, unit_id=draft.unit_id)
     kind = SubjectKind.COLLECTIVE if is_unit else session.scalar(query)
-    if kind is None or naming.can_share_record(kind, draft.subject_kind):
+    if kind is None or naming.can_subject_be_both_kinds(kind, draft.subject_kind):
         return
     stages = {case.stage for case in _list_same_subject_nominations(session, draft)}
     if is_unit or stages != {NominationStage.WITHDRAWN} or _has_facts(session, draft.subject_id):

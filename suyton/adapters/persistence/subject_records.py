@@ -19,9 +19,9 @@ from suyton.adapters.persistence.audit_log import (
 from suyton.adapters.persistence.mapping import build_fact_from_row, build_fact_row, from_row, to_row
 from suyton.adapters.persistence.organisation_queries import find_responsible_province
 from suyton.adapters.persistence.subject_names import (
+    check_nominee_kind_fits_record,
     check_nominee_name_matches_record,
-    check_proposed_kind,
-    find_current_names,
+    find_current_nominee_names,
 )
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.bodies import UnitRow
@@ -61,7 +61,7 @@ _CLOSED_TAG = next(row.tag for row in fact_keeping.YEAR_PROCEDURE.transitions if
 
 
 class SqlSubjectRecords(Queries):
-    """The SubjectRecords port on SQLAlchemy. Every act first locks the subject's audit chain."""
+    """Stores nominees' facts, such as ratings and honours; every act first locks the nominee's audit chain."""
 
     def subject(self, subject_id: str) -> Subject:
         with self._transactions.open_read_session() as session:
@@ -75,11 +75,11 @@ class SqlSubjectRecords(Queries):
         if draft.subject_id:
             with self._transactions.open_read_session() as session:
                 check_nominee_name_matches_record(session, draft)
-                check_proposed_kind(session, draft)
+                check_nominee_kind_fits_record(session, draft)
 
     def current_names(self, cases: Collection[Nomination]) -> dict[str, str]:
         with self._transactions.open_read_session() as session:
-            return find_current_names(session, cases)
+            return find_current_nominee_names(session, cases)
 
     def file(self, subject_id: str) -> SubjectFile:
         with self._transactions.open_read_session() as session:
@@ -98,7 +98,7 @@ class SqlSubjectRecords(Queries):
 
     def evidence(self, question: EvidenceQuestion) -> Evidence:
         with self._transactions.open_read_session() as session:
-            return read_case_evidence(session, question)
+            return read_eligibility_evidence(session, question)
 
     def declare(
         self,
@@ -152,7 +152,7 @@ class SqlSubjectRecords(Queries):
         act = Act(key, actor, at, asked=hash_user_input(subject_id, unit_id))
         with self._transactions.open_write_session() as session:
             earlier = read_subject(session, subject_id)
-            target = _find_or_build_unit_subject(session, unit_id, earlier)
+            target = _find_or_build_person_at_unit(session, unit_id, earlier)
             head = lock_audit_chain(session, target.chain)
             if receipt := find_receipt_by_key(session, target.chain, linking.CARRIED, act):
                 return receipt
@@ -194,7 +194,7 @@ def _save_subject_step(session: Session, step: Step[Subject], head: ChainRow) ->
     return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=step.state.unit_id))
 
 
-def _find_or_build_unit_subject(session: Session, unit_id: str, person: Subject) -> Subject:
+def _find_or_build_person_at_unit(session: Session, unit_id: str, person: Subject) -> Subject:
     """Find the unit's record of a person who transfers to it, or build a new one."""
     unit_subject, *people = list_unit_subjects(session, unit_id)
     for one in people:
@@ -212,7 +212,7 @@ def _refresh_fact_confirmation_task(session: Session, subject: Subject) -> None:
             FactRow.subject_id == subject.id, FactRow.standing == FactStanding.DECLARED
         )
     )
-    replace_tasks(session, subject.chain, fact_keeping.list_open_tasks(subject, since))
+    replace_tasks(session, subject.chain, fact_keeping.list_fact_review_tasks(subject, since))
 
 
 def read_subject(session: Session, subject_id: str) -> Subject:
@@ -329,8 +329,8 @@ def _count_honoured_unit_members(
     return counted
 
 
-def read_case_evidence(session: Session, query: EvidenceQuestion) -> Evidence:
-    """Read the evidence that a case is judged on, in one transaction."""
+def read_eligibility_evidence(session: Session, query: EvidenceQuestion) -> Evidence:
+    """Read the nominee's record, whether it leads its round, and which other case uses its achievement."""
     subject = query.subject
     row = session.get(SubjectRow, subject.id)
     # A record that belongs to another unit is neither used nor revealed.

@@ -111,7 +111,7 @@ def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type
 def _build_bloc_years_filter(
     role: Role, scope: str, row: type[TaskRow] | type[NoticeRow]
 ) -> tuple[ColumnElement[bool], ...]:
-    """Build the condition by which a role held in a whole bloc matches each of the bloc's years."""
+    """Build the condition by which a role held in a bloc also matches that bloc's per-year scopes."""
     if role in BLOC_ROLES and scope and scope == extract_bloc_id(scope):
         return (row.scope_id.startswith(f"{scope}/", autoescape=True),)
     return ()

@@ -118,7 +118,7 @@ def _begin_sqlite_transaction(connection: Connection) -> None:
 
 
 @contextmanager
-def _translate_value_errors() -> Iterator[None]:
+def _refuse_unstorable_values() -> Iterator[None]:
     """Raise Unrecordable for values that the database can never store, such as a NUL in a text.
 
     A lost connection, a lock or a serialization failure passes unchanged, so that it is retried.
@@ -126,12 +126,12 @@ def _translate_value_errors() -> Iterator[None]:
     try:
         yield
     except (StatementError, OverflowError, UnicodeError) as error:
-        if isinstance(error, StatementError) and not _is_permanent_error(error):
+        if isinstance(error, StatementError) and not _is_unstorable_value_error(error):
             raise
         raise Unrecordable() from error
 
 
-def _is_permanent_error(error: StatementError) -> bool:
+def _is_unstorable_value_error(error: StatementError) -> bool:
     if isinstance(error, DBAPIError):
         # PostgreSQL's error class 54: a value exceeds a limit of an index or a statement.
         state = getattr(error.orig, "sqlstate", None) or ""
@@ -167,7 +167,7 @@ class Transactions:
     def open_read_session(self) -> Iterator[Session]:
         """Open a session on one snapshot of the database, or join the shared snapshot."""
         snapshot = self._find_shared_snapshot()
-        with _translate_value_errors():
+        with _refuse_unstorable_values():
             if snapshot is None:
                 with self._create_read_session() as session:
                     yield session
@@ -186,7 +186,7 @@ class Transactions:
             with self.open_read_session() as session:
                 yield session
         else:
-            with _translate_value_errors(), Session(self._autocommit) as session:
+            with _refuse_unstorable_values(), Session(self._autocommit) as session:
                 yield session
 
     def fetch_rows(self, statement: Select[*ColumnsT], values: Mapping[str, object]) -> Sequence[Row[*ColumnsT]]:
@@ -197,7 +197,7 @@ class Transactions:
         if self._find_shared_snapshot():
             with self.open_read_session() as session:
                 return session.connection().execute(statement, values).all()
-        with _translate_value_errors(), self._autocommit.connect() as connection:
+        with _refuse_unstorable_values(), self._autocommit.connect() as connection:
             return connection.execute(statement, values).all()
 
     def _find_shared_snapshot(self) -> "_ReadSnapshot | None":
@@ -230,7 +230,7 @@ class Transactions:
 
     @contextmanager
     def bypass_unstarted_snapshot(self) -> Iterator[None]:
-        """Query without starting the shared snapshot, so that no connection is held afterwards."""
+        """Run the block outside the shared read snapshot if that has not begun, so no connection stays held."""
         snapshot = self._find_shared_snapshot()
         before = self._moment.set(snapshot if snapshot and snapshot.session.in_transaction() else None)
         try:
@@ -244,7 +244,7 @@ class Transactions:
             # End the snapshot: it would miss this write, and nobody may hold two connections.
             snapshot.session.rollback()
         with (
-            _translate_value_errors(),
+            _refuse_unstorable_values(),
             self._turn,
             Session(self._writer, expire_on_commit=False) as session,
             session.begin(),

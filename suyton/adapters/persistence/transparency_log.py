@@ -48,7 +48,7 @@ log = logging.getLogger("suyton.log")
 
 
 class TransparencyLog(Queries):
-    """Without signing keys, the log has no checkpoints and gives no proofs."""
+    """The Merkle tree over the audit log; it gives signed checkpoints and proofs only if it has keys."""
 
     def __init__(self, transactions: Transactions, order: AuditLogOrder, keys: LogKeys | None) -> None:
         super().__init__(transactions)

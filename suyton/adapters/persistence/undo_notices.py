@@ -13,7 +13,7 @@ from suyton.domain.procedure import CaseT, Step
 from suyton.ports import Notice
 
 
-def notify_author_of_undo(session: Session, step: Step[CaseT], title: str) -> None:
+def notify_author_of_undone_act(session: Session, step: Step[CaseT], title: str) -> None:
     undo = step.entry
     if undo.tag not in UNDO_TAGS:
         return

@@ -244,7 +244,7 @@ def _build_leader_rotation_step(
     begun = session.get(RoundRow, build_round_id(bloc_id, year)) is not None
     stage = BlocYearStage.BEGUN if begun else BlocYearStage.PLANNED
     elsewhere = session.scalars(others).all() if members else ()
-    return blocs.set_bloc_year_leaders(requested, units, stage, role_scopes, act, elsewhere)
+    return blocs.set_bloc_leaders_and_members(requested, units, stage, role_scopes, act, elsewhere)
 
 
 def _store_bloc_year(session: Session, year: BlocYear) -> None:
@@ -258,7 +258,7 @@ _NO_PROVINCE = Province("", "", "", "", "")
 
 
 def _lock_and_get_province(session: Session, row: UnitRow | BlocRow | None) -> Province:
-    """Lock all provinces, since two concurrent mergers could otherwise form a cycle."""
+    """Return a unit's or bloc's province, locking all provinces so concurrent mergers cannot form a cycle."""
     session.scalars(select(ProvinceRow).order_by(ProvinceRow.id).with_for_update()).all()
     return find_responsible_province(session, row.province_id if row else "") or _NO_PROVINCE
 

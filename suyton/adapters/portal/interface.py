@@ -141,7 +141,7 @@ class FiledDossier(BaseModel):
 
 
 class PortalSession:
-    """A signed-in HTTP session. Any failure, also of signing in, raises PortalAway."""
+    """A signed-in HTTP session with the National Public Service Portal; any failure raises PortalAway."""
 
     def __init__(self, access: PortalConfig) -> None:
         self.access = access

@@ -64,7 +64,7 @@ class ArchivedRulebooks:
         return packs
 
     def proposed(self, province_id: str, own: OwnRules, on: date) -> RulePacks:
-        return self._loaded.apply_province_rules(own).require_no_new_rejections(self.in_force(province_id), on)
+        return self._loaded.apply_province_rules(own).require_no_newly_rejected_rule(self.in_force(province_id), on)
 
     def of(self, nomination: Nomination | BlocRound) -> Rulebook:
         """Return the rulebook of the case's edition and hash, loaded or archived.

@@ -53,7 +53,7 @@ def build_rulebook(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebo
         days_worked=calendar.days_worked,
         limits=limits,
         general=tuple(_build_general_rule(name, found) for name, found in _list_provisions_under(pack, "general.")),
-        base_wages=tuple(sorted(_list_values_of_type(pack, "money.", BaseWage), key=lambda w: w.valid_from)),
+        base_wages=tuple(sorted(_list_provision_values_of_type(pack, "money.", BaseWage), key=lambda w: w.valid_from)),
         prize_rounding=_get_prize_rounding(pack),
         silence=Silence(policy.get("silence", Silence.ESCALATE)),
         escalation_role=Role(policy.get("escalation_role", Role.CHAIRMAN)),
@@ -94,15 +94,18 @@ def _build_award_rule(pack: Pack, award: AwardName) -> AwardRule:
         signed_for_by=cast(tuple[Role, ...], find_provision_value("signed_for_by")),
         bloc_ballot=_build_ballot_rule(pack, award.id, "bloc_ballot"),
         council_ballot=_build_ballot_rule(pack, award.id, "council_ballot"),
-        requirements=tuple(_list_values_of_type(pack, f"{base}requirement.", Condition)),
+        requirements=tuple(_list_provision_values_of_type(pack, f"{base}requirement.", Condition)),
         grounds=tuple(
             replace(
-                ground, conditions=tuple(_list_values_of_type(pack, f"{base}ground.{ground.id}.condition.", Condition))
+                ground,
+                conditions=tuple(
+                    _list_provision_values_of_type(pack, f"{base}ground.{ground.id}.condition.", Condition)
+                ),
             )
-            for ground in _list_values_of_type(pack, f"{base}ground.", Ground)
+            for ground in _list_provision_values_of_type(pack, f"{base}ground.", Ground)
         ),
-        routes=tuple(_list_values_of_type(pack, f"{base}route.", Route)),
-        prizes=tuple(_list_values_of_type(pack, f"{base}prize.", Prize)),
+        routes=tuple(_list_provision_values_of_type(pack, f"{base}route.", Route)),
+        prizes=tuple(_list_provision_values_of_type(pack, f"{base}prize.", Prize)),
         cut_off=cast(CutOff | None, find_provision_value("cut_off")),
         decision_citation=pack.provisions[f"{base}decided_by"].citation,
         units=cast(tuple[UnitKind, ...], find_provision_value("units") or ()),
@@ -150,7 +153,7 @@ def _join_citations(citations: list[Citation]) -> Citation:
     return Citation("; ".join(sources), all(citation.confirmed for citation in citations))
 
 
-def _list_values_of_type(pack: Pack, prefix: str, value_type: type[TermT]) -> Iterator[TermT]:
+def _list_provision_values_of_type(pack: Pack, prefix: str, value_type: type[TermT]) -> Iterator[TermT]:
     for _, found in _list_provisions_under(pack, prefix):
         if isinstance(found.value, value_type):
             yield found.value

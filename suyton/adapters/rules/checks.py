@@ -109,7 +109,7 @@ def check_pack_complete(pack: Pack) -> None:
         for body in BALLOT_TABLES:
             _check_ballot_choice_limits(pack, award.id, body)
             _check_revote_has_quota(pack, award.id, body)
-            _check_minimum_only_if_secret_vote(pack, award.id, body)
+            _check_secrecy_minimum_applies(pack, award.id, body)
     _check_tiebreak_group_named(pack)
     _check_no_orphan_provisions(pack)
 
@@ -162,8 +162,8 @@ def _check_revote_has_quota(pack: Pack, award_id: str, body: str) -> None:
         raise Unfounded(found.file, key, "stands where no quota makes a tie", "a quota", "quota")
 
 
-def _check_minimum_only_if_secret_vote(pack: Pack, award_id: str, body: str) -> None:
-    """Check that ``secrecy_least`` is set only for a secret vote."""
+def _check_secrecy_minimum_applies(pack: Pack, award_id: str, body: str) -> None:
+    """Check that the minimum number of voters for secrecy is set only for a secret vote."""
     found = find_award_provision(pack, award_id, f"{body}.secrecy_least")
     secret = find_award_provision(pack, award_id, f"{body}.secret")
     if found and not (secret and secret.value):

@@ -24,15 +24,15 @@ def describe_edition(pack: Pack) -> Edition:
         based_on=pack.based_on,
         award_ids=tuple(award.id for award in pack.awards),
         provisions=tuple(
-            describe_provision(path, found, its_own=path in its_own) for path, found in pack.provisions.items()
+            describe_provision(path, found, is_uninherited=path in its_own) for path, found in pack.provisions.items()
         ),
         text=text,
     )
 
 
-def describe_provision(path: str, provision: Provision, *, its_own: bool = True) -> Stated:
+def describe_provision(path: str, provision: Provision, *, is_uninherited: bool = True) -> Stated:
     value = provision.value
-    code, facts = _describe_value(path, value)
+    code, facts = _describe_provision_value(path, value)
     return Stated(
         path=path,
         code=code,
@@ -42,7 +42,7 @@ def describe_provision(path: str, provision: Provision, *, its_own: bool = True)
         confirmed=provision.citation.confirmed,
         phrase=provision.phrase,
         note=provision.note,
-        its_own=its_own,
+        its_own=is_uninherited,
         name_vi=value.name_vi if isinstance(value, Ground) else "",
         name_en=value.name_en if isinstance(value, Ground) else "",
         origin=provision.origin,
@@ -66,7 +66,7 @@ def list_award_routes(pack: Pack, award_id: str) -> tuple[tuple[str, tuple[str, 
     )
 
 
-def _describe_value(path: str, value: object) -> tuple[str, Facts]:
+def _describe_provision_value(path: str, value: object) -> tuple[str, Facts]:
     match value:
         case Route():
             return "route", {"stations": ", ".join(value.stations)}

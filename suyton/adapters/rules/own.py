@@ -210,7 +210,7 @@ def describe_own_rule(own_rule: OwnRule) -> Stated:
     return describe_provision(build_rule_path(own_rule.rule, own_rule.award_id), parse_own_rule(own_rule))
 
 
-def describe_hypothetical_rule(rule: str, award_id: str, value: tuple[str, ...]) -> Stated:
+def describe_rule_without_citation(rule: str, award_id: str, value: tuple[str, ...]) -> Stated:
     return describe_own_rule(OwnRule(rule, award_id, value, Citation("…", confirmed=False)))
 
 

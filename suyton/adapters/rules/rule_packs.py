@@ -94,8 +94,8 @@ class RulePacks:
             found |= {} if is_over else rejected_rules
         return found
 
-    def require_no_new_rejections(self, before: "RulePacks", on: date) -> "RulePacks":
-        rejected_before = before.list_rejected_rules(on)
+    def require_no_newly_rejected_rule(self, previous_packs: "RulePacks", on: date) -> "RulePacks":
+        rejected_before = previous_packs.list_rejected_rules(on)
         for one, error in self.list_rejected_rules(on).items():
             if one not in rejected_before:
                 raise error
@@ -158,7 +158,7 @@ class RulePacks:
         return self
 
     def proposed(self, _province_id: str, own: OwnRules, on: date) -> "RulePacks":
-        return self.apply_province_rules(own).require_no_new_rejections(self, on)
+        return self.apply_province_rules(own).require_no_newly_rejected_rule(self, on)
 
     def read(self, _province_id: str, edition_id: str) -> tuple[Edition, Rulebook]:
         found = get_edition(self._editions, edition_id)

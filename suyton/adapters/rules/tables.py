@@ -82,7 +82,7 @@ ProvisionsByPath = dict[str, Provision]
 def parse_non_award_provisions(root: Section) -> ProvisionsByPath:
     policies = (*POLICY_ROLES, *POLICY_TEXTS, *POLICY_ENUMS, LAST_YEAR_UNTIL.partition(".")[2])
     found = _parse_table_entries(
-        root, "limit", _parse_limit_value, (*CORE_LIMITS, *FURTHER_LIMITS, *CALENDAR_DAY_LIMITS)
+        root, "limit", _parse_positive_int_value, (*CORE_LIMITS, *FURTHER_LIMITS, *CALENDAR_DAY_LIMITS)
     )
     found |= _parse_table_entries(root, "policy", _parse_policy_value, policies)
     found |= _parse_table_entries(root, "general", _parse_general_rule_value, tuple(GeneralRuleId))
@@ -92,7 +92,7 @@ def parse_non_award_provisions(root: Section) -> ProvisionsByPath:
             read = values.parse_base_wage(wage)
             found[f"money.base_wage.{read.valid_from}"] = read_provision(wage, read)
         if money.has_key("rounding"):
-            found["money.rounding"] = _parse_provision(money, "rounding", _parse_limit_value)
+            found["money.rounding"] = _parse_provision(money, "rounding", _parse_positive_int_value)
         money.check_all_keys_read()
     if root.has_key("default"):
         default = root.get_table("default")
@@ -119,10 +119,11 @@ def parse_award_provisions(award: Section) -> ProvisionsByPath:
 def _parse_simple_and_ballot_rules(section: Section, keys: tuple[str, ...]) -> ProvisionsByPath:
     present = filter(section.has_key, keys)
     found = {
-        section.format_key_path(name): _parse_provision(section, name, values.parse_award_value) for name in present
+        section.format_key_path(name): _parse_provision(section, name, values.parse_award_provision_value)
+        for name in present
     }
     for body in BALLOT_TABLES:
-        found |= _parse_table_entries(section, body, values.parse_award_value, BALLOT_KEYS)
+        found |= _parse_table_entries(section, body, values.parse_award_provision_value, BALLOT_KEYS)
     return found
 
 
@@ -150,7 +151,7 @@ def _parse_provision(parent: Section, name: str, parse_value: ValueParser) -> Pr
     return read_provision(section, parse_value(section, name))
 
 
-def _parse_limit_value(section: Section, _: str) -> int:
+def _parse_positive_int_value(section: Section, _: str) -> int:
     return section.get_positive_int("value")
 
 

@@ -45,7 +45,7 @@ _ENUM_PROVISIONS: dict[str, type[StrEnum]] = {
 _ENUM_LIST_PROVISIONS: dict[str, type[StrEnum]] = {"subjects": SubjectKind, "units": UnitKind, "signed_for_by": Role}
 
 
-def parse_award_value(section: Section, key: str) -> object:
+def parse_award_provision_value(section: Section, key: str) -> object:
     match key:
         case "subjects" | "units" | "signed_for_by":
             return _parse_enum_list(section, "value", _ENUM_LIST_PROVISIONS[key])

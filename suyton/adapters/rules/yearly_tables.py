@@ -26,7 +26,7 @@ def load_yearly_report_layouts() -> Mapping[str, YearlyTable]:
     found = {}
     for code in tables.list_keys():
         table = tables.get_table(code)
-        columns = [_parse_row_or_column(one, str(at)) for at, one in enumerate(table.get_tables("column"), 2)]
+        columns = [_parse_report_row_or_column(one, str(at)) for at, one in enumerate(table.get_tables("column"), 2)]
         awards = chain.from_iterable(one.award_id for one in columns)
         found[code] = YearlyTable(
             code,
@@ -34,10 +34,10 @@ def load_yearly_report_layouts() -> Mapping[str, YearlyTable]:
             table.get_text("name_en"),
             citation,
             (TableLine("1", "Tổng số", "All", tuple(dict.fromkeys(awards))), *columns),
-            tuple(_parse_row_or_column(row, row.get_text("number", "")) for row in table.get_tables("row"))
+            tuple(_parse_report_row_or_column(row, row.get_text("number", "")) for row in table.get_tables("row"))
             if table.has_key("row")
             else tuple(
-                _parse_row_or_column(row, number.get_text(code) if number else "")
+                _parse_report_row_or_column(row, number.get_text(code) if number else "")
                 for row, number in zip(rows, numbers, strict=True)
                 if number is None or number.has_key(code)
             ),
@@ -46,7 +46,7 @@ def load_yearly_report_layouts() -> Mapping[str, YearlyTable]:
     return found
 
 
-def _parse_row_or_column(section: Section, number: str) -> TableLine:
+def _parse_report_row_or_column(section: Section, number: str) -> TableLine:
     def parse_enum_list(name: str, enum_type: type[TermT]) -> tuple[TermT, ...]:
         allowed = ", ".join(enum_type)
         given = section.get_texts(name) if section.has_key(name) else ()

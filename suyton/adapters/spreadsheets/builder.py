@@ -73,9 +73,9 @@ class WorkbookBuilder:
 
     def build(self) -> tuple[WorksheetPage, ...]:
         """Return the worksheets that are not empty."""
-        return tuple(self._build_page(sheet) for sheet in self._sheets if sheet.rows)
+        return tuple(self._build_worksheet(sheet) for sheet in self._sheets if sheet.rows)
 
-    def _build_page(self, sheet: _Sheet) -> WorksheetPage:
+    def _build_worksheet(self, sheet: _Sheet) -> WorksheetPage:
         last_row, last_column = max(sheet.rows), max(sheet.columns)
         merged = []
         for top, left, bottom, right in sheet.merged:
@@ -88,16 +88,16 @@ class WorkbookBuilder:
             sheet.title, rows, tuple(merged), sheet.is_hidden, frozenset(sheet.hidden_rows), self._lacks_formatting
         )
 
-    def _count_against_size_limits(self, cells: int, text: str) -> None:
-        self._cells += cells
-        self._characters += cells * len(text)
+    def _count_against_size_limits(self, cell_count: int, text: str) -> None:
+        self._cells += cell_count
+        self._characters += cell_count * len(text)
         _check_limit(self._cells, MAX_CELLS, "too_many_cells")
         _check_limit(self._characters, MAX_CHARACTERS, "too_much_text")
 
 
-def _check_limit(count: int, limit: int, code: str) -> None:
+def _check_limit(count: int, limit: int, error_code: str) -> None:
     if count > limit:
-        raise FileUnusable(code, most=str(limit))
+        raise FileUnusable(error_code, most=str(limit))
 
 
 def format_cell_reference(title: str, column: int, row: int) -> str:

@@ -20,7 +20,7 @@ class FileUnusable(Exception):
 
 @dataclass(frozen=True)
 class Cell:
-    """A non-empty cell."""
+    """A non-empty spreadsheet cell, with its reference and displayed text."""
 
     place: str
     """Such as ``Phiếu chấm!C5``."""
@@ -53,9 +53,9 @@ class WorksheetPage:
     lacks_formatting: bool = False
     """Whether only values could be read, so that hidden and struck-through rows are not marked."""
 
-    def is_struck(self, number: int) -> bool:
+    def is_struck(self, row_number: int) -> bool:
         """Return whether a row is struck through: most of its cells, or most of its text."""
-        cells = self.rows[number].values()
+        cells = self.rows[row_number].values()
         struck = [cell for cell in cells if cell.is_struck]
         length = sum(len(cell.text) for cell in cells)
         return 2 * len(struck) > len(cells) or 2 * sum(len(cell.text) for cell in struck) > length

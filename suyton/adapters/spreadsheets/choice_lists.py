@@ -80,7 +80,7 @@ class Column:
         """Return the code of which the text is a label, an alias or the code itself, or ""."""
         return text if text in self.labels else self._codes.get(canonicalize_award_name(text), "")
 
-    def is_valid_answer(self, answer: str) -> bool:
+    def accepts_as_value(self, answer: str) -> bool:
         return bool(answer) and (answer == IGNORED or not self.choices or answer in self.labels)
 
 
@@ -127,7 +127,7 @@ class ListEntry:
 
 @dataclass
 class Question:
-    """A text that is none of its field's choices, a doubtful or changed name, or an empty text for a missing value."""
+    """A cell text that the user must confirm on import: an unknown choice, a doubtful name or a blank."""
 
     field: str
     text: str
@@ -144,14 +144,14 @@ class Question:
 
 @dataclass(frozen=True)
 class FilledList:
-    """A list as it was read: its entries, the tables that they come from, and the questions."""
+    """A parsed spreadsheet list: its entries, their tables, and the texts that the user must confirm."""
 
     rows: tuple[ListEntry, ...] = ()
     tables: tuple[Table, ...] = ()
     questions: tuple[Question, ...] = ()
 
-    def collect_corrections(self) -> SavedMapping:
-        """Collect the corrections that are not tied to this file's rows."""
+    def collect_reusable_corrections(self) -> SavedMapping:
+        """Collect the user's column and value corrections that also apply to later files."""
         columns = {
             key: table.columns.get(column, IGNORED)
             for table in self.tables
@@ -182,7 +182,7 @@ def read_spreadsheet_list(
 
 
 class _EntryReader:
-    """Converts the taken rows of tables to entries, and collects the questions."""
+    """Converts the imported rows of tables to entries, and collects the texts that the user must confirm."""
 
     def __init__(self, list_format: ListFormat, mapping: ListMapping, saved: SavedMapping) -> None:
         self._format, self._mapping, self._saved = list_format, mapping, saved
@@ -190,10 +190,10 @@ class _EntryReader:
         self._name = next(column.id for column in list_format.columns if column.is_needed)
         self._repeated = next((one.id for one in list_format.columns if one.clues.split), "")
         self._look_up = cache(self._resolve_value_or_question)
-        self.headings = {column.id: self._build_heading(column) for column in list_format.columns}
+        self.headings = {column.id: self._build_heading_matcher(column) for column in list_format.columns}
         self.questions: dict[tuple[str, str], Question] = {}
 
-    def _build_heading(self, column: Column) -> Heading:
+    def _build_heading_matcher(self, column: Column) -> Heading:
         def is_choice(text: str) -> bool:
             found = self._look_up(column.id, text)
             return (found.guess if isinstance(found, Question) else found) not in {"", IGNORED}
@@ -204,23 +204,23 @@ class _EntryReader:
         words = (column.heading, *column.also_headed)
         return Heading(column.id, words, column.is_needed, clues, bool(column.choices))
 
-    def _resolve_value_or_question(self, name: str, text: str) -> str | Question:
-        """Return the value for which a text stands, or the question about it."""
-        column = self._columns[name]
+    def _resolve_value_or_question(self, field_id: str, text: str) -> str | Question:
+        """Return the value that a cell's text stands for, or a question for the user if it is unclear."""
+        column = self._columns[field_id]
         if not (column.choices if text else column.asks_if_empty):
             return text
         text = " ".join(text.split())
         if code := column.find_choice(text):
             return code
-        guess = self._saved.answers.get(name, {}).get(text, "")
-        if not column.is_valid_answer(guess) and column.guess and text and UNCLEAR_MARK not in text:
+        guess = self._saved.answers.get(field_id, {}).get(text, "")
+        if not column.accepts_as_value(guess) and column.guess and text and UNCLEAR_MARK not in text:
             guess = column.guess(text)
-        answer = self._mapping.answers.get(name, {}).get(text, "")
-        guess, answer = (value if column.is_valid_answer(value) else "" for value in (guess, answer))
-        return Question(name, text, guess, answer)
+        answer = self._mapping.answers.get(field_id, {}).get(text, "")
+        guess, answer = (value if column.accepts_as_value(value) else "" for value in (guess, answer))
+        return Question(field_id, text, guess, answer)
 
-    def _find_code(self, name: str, text: str) -> str:
-        found = self._look_up(name, text)
+    def _find_choice_code(self, field_id: str, text: str) -> str:
+        found = self._look_up(field_id, text)
         return found.value if isinstance(found, Question) else found
 
     def read_table(self, table: Table) -> Iterator[ListEntry]:
@@ -231,7 +231,7 @@ class _EntryReader:
             if not table.should_import_row(row):
                 above = {}
                 continue
-            texts, repeats, blank = self._read_cells(table, row, lacking)
+            texts, repeats, blank = self._read_row_texts_and_references(table, row, lacking)
             if repeats and not texts[self._name] and not has_row_number(row.cells):
                 texts = above | {name: text for name, text in texts.items() if text}  # a second award
             above = dict.fromkeys(self._columns, "") | texts
@@ -244,9 +244,9 @@ class _EntryReader:
             for text, cell in variants or [({}, {})]:
                 placed = replace(blank, places={**blank.places, **cell})
                 for one in self._format.expand(above | text):
-                    yield from filter(None, self._build_entries(one, placed))
+                    yield from filter(None, self._build_entry_per_name(one, placed))
 
-    def _read_cells(
+    def _read_row_texts_and_references(
         self, table: Table, row: SheetRow, lacking: Mapping[str, str]
     ) -> tuple[dict[str, str], dict[str, str], ListEntry]:
         """Return a row's texts, the cell of each repeated value, and an entry without values."""
@@ -280,42 +280,44 @@ class _EntryReader:
         blank = ListEntry({}, dict.fromkeys(lacking, first) | places, faults, lacking, origin)
         return texts, repeats, blank
 
-    def _refine(self, texts: Mapping[str, str]) -> dict[str, str]:
+    def _apply_cross_field_rules(self, texts: Mapping[str, str]) -> dict[str, str]:
         refined = dict(texts)
         if self._format.refine:
-            self._format.refine(refined, self._find_code)
+            self._format.refine(refined, self._find_choice_code)
         return refined
 
-    def _build_entries(self, texts: dict[str, str], blank: ListEntry) -> Iterator[ListEntry | None]:
+    def _build_entry_per_name(self, texts: dict[str, str], empty_entry: ListEntry) -> Iterator[ListEntry | None]:
         """Build the entry for the name in the list, or one for each name that the user typed instead."""
-        original, refined = " ".join(texts[self._name].split()), self._refine(texts)
+        original, refined = " ".join(texts[self._name].split()), self._apply_cross_field_rules(texts)
         name, has_doubt = refined[self._name].replace("\n", " "), self._format.has_doubtful_name
         answer = normalize_text_keeping_lines(self._mapping.answers.get(self._name, {}).get(original, ""))
-        is_doubtful = bool(name and has_doubt and has_doubt(refined, self._find_code))
+        is_doubtful = bool(name and has_doubt and has_doubt(refined, self._find_choice_code))
         if answer or is_doubtful or name not in {original, strip_honorific(original)}:
             question = Question(self._name, original, "" if is_doubtful else name, answer, is_name=True)
             self.questions.setdefault((self._name, original), question).rows += 1
             if question.value:
-                blank = replace(blank, original_name=original)
+                empty_entry = replace(empty_entry, original_name=original)
             else:
-                error = blank.build_cell_error(self._name, "cell_fault.doubtful_name", given=original)
-                blank = replace(blank, faults=[*blank.faults, error])
+                error = empty_entry.build_cell_error(self._name, "cell_fault.doubtful_name", given=original)
+                empty_entry = replace(empty_entry, faults=[*empty_entry.faults, error])
         if not answer:
-            yield self._build_entry(texts, refined | {self._name: name}, blank)
+            yield self._build_entry(texts, refined | {self._name: name}, empty_entry)
         elif answer != IGNORED:
             for typed in (" ".join(part.split()) for part in answer.strip("; ").split(";")):
-                refined = self._refine(texts | {self._name: typed})
-                yield self._build_entry(texts, refined | {self._name: strip_honorific(typed)}, blank)
+                refined = self._apply_cross_field_rules(texts | {self._name: typed})
+                yield self._build_entry(texts, refined | {self._name: strip_honorific(typed)}, empty_entry)
 
-    def _build_entry(self, cells: Mapping[str, str], texts: Mapping[str, str], blank: ListEntry) -> ListEntry | None:
+    def _build_entry(
+        self, cells: Mapping[str, str], texts: Mapping[str, str], empty_entry: ListEntry
+    ) -> ListEntry | None:
         """Build an entry from the refined ``texts``; return None if the user leaves out a value that it needs."""
         empty = [name for name, text in cells.items() if not text]
         found = {name: self._look_up(name, text) for name, text in texts.items()}
         questions = [one for one in found.values() if isinstance(one, Question)]
         dropped = [q for q in questions if q.value == IGNORED and self._columns[q.field].is_needed]
         derived = {name: self._columns[name].derived_from for name in empty if texts.get(name)}
-        places = {name: blank.places[other] for name, other in derived.items() if other}
-        entry = replace(blank, places={**blank.places, **places}, faults=list(blank.faults))
+        places = {name: empty_entry.places[other] for name, other in derived.items() if other}
+        entry = replace(empty_entry, places={**empty_entry.places, **places}, faults=list(empty_entry.faults))
         for question in dropped or questions:
             self.questions.setdefault((question.field, question.text), question).rows += 1
             if question.text and not question.value:

@@ -125,7 +125,7 @@ class _Line:
     level: int
     points: Decimal
 
-    def skip(self, why: str) -> SkippedRow:
+    def to_skipped_row(self, why: str) -> SkippedRow:
         return SkippedRow(self.place, f"{self.typed.name} {self.typed.maximum}".strip(), why)
 
 
@@ -166,14 +166,14 @@ def _is_criterion_row(row: SheetRow) -> bool:
 def _list_skipped_rows_and_columns(table: Table) -> Iterator[SkippedRow]:
     """Yield a whole table that is not read, or else its rows and columns that are not."""
     if not (table.should_be_imported and _has_needed_columns(table)):
-        yield _skip_row(table.rows[0], table.reason or "sheet")
+        yield _build_skipped_row(table.rows[0], table.reason or "sheet")
         return
     if table.lacks_formatting:
-        yield _skip_row(table.rows[0], "formatting")
+        yield _build_skipped_row(table.rows[0], "formatting")
     for row in table.rows:
         if not _is_criterion_row(row) and row.reason not in {"title", "heading"}:
-            yield _skip_row(row, "note" if row.reason == "blank" else row.reason)
-    read = _find_columns(table).values()
+            yield _build_skipped_row(row, "note" if row.reason == "blank" else row.reason)
+    read = _map_fields_to_first_column(table).values()
     unread = {
         column: cell
         for row in reversed(table.rows)
@@ -185,12 +185,11 @@ def _list_skipped_rows_and_columns(table: Table) -> Iterator[SkippedRow]:
         yield SkippedRow(cell.place, " ".join(table.header.texts.get(column, [cell.text])), "column")
 
 
-def _skip_row(row: SheetRow, why: str) -> SkippedRow:
+def _build_skipped_row(row: SheetRow, why: str) -> SkippedRow:
     return SkippedRow(next(iter(row.cells.values())).place, row.text, why)
 
 
-def _find_columns(table: Table) -> dict[str, int]:
-    """Return the first column of each field."""
+def _map_fields_to_first_column(table: Table) -> dict[str, int]:
     return {name: column for column, name in sorted(table.columns.items(), reverse=True)}
 
 
@@ -199,7 +198,7 @@ _UNIT = re.compile(r" ?(điểm|đ|points?)$", re.IGNORECASE)
 
 
 def _parse_criterion_row(table: Table, row: SheetRow, merged: Container[str]) -> _Line:
-    columns = _find_columns(table)
+    columns = _map_fields_to_first_column(table)
     cells = {name: row.cells[column] for name, column in columns.items() if column in row.cells}
     merged_from_above = {
         name
@@ -227,7 +226,7 @@ def _parse_criterion_row(table: Table, row: SheetRow, merged: Container[str]) ->
 def _list_criteria_of_flat_table(lines: Sequence[_Line]) -> Iterator[TypedCriterion | SkippedRow]:
     """Read a table that names each criterion's group in a column."""
     for line in lines:
-        yield line.typed if line.typed.code or line.typed.maximum else line.skip("detail")
+        yield line.typed if line.typed.code or line.typed.maximum else line.to_skipped_row("detail")
 
 
 _KINDS = {
@@ -258,15 +257,15 @@ def _flatten_nested_criteria(lines: Sequence[_Line], parent: TypedCriterion) -> 
         points = sum(child.points for child, _ in _group_rows_under_top_level(children))
         if line.level < _PART_LEVELS and any(child.points for child in children):
             if points and line.points not in {0, points}:
-                yield line.skip("part_points")
+                yield line.to_skipped_row("part_points")
             yield from _flatten_nested_criteria(children, replace(typed, group=typed.name))
         elif points and line.points in {0, points}:
             yield from _flatten_nested_criteria(children, typed)
         elif typed.maximum or "code" in line.filled:
             yield typed
-            yield from (child.skip("detail") for child in children)
+            yield from (child.to_skipped_row("detail") for child in children)
         else:
-            yield from (detail.skip("detail") for detail in (line, *children))
+            yield from (detail.to_skipped_row("detail") for detail in (line, *children))
 
 
 def _group_rows_under_top_level(lines: Sequence[_Line]) -> list[tuple[_Line, list[_Line]]]:

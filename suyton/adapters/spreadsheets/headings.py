@@ -16,7 +16,7 @@ MAX_HEADING_LENGTH = 200
 
 @dataclass(frozen=True)
 class Clues:
-    """How to find a field besides by its exact heading. Patterns match `normalize_heading_text` of a heading."""
+    """Patterns and tests that identify a field's spreadsheet column when its heading is not an exact match."""
 
     pattern: str = ""
     """Matches the beginning of other headings."""
@@ -40,7 +40,7 @@ class Clues:
 
 @dataclass(frozen=True)
 class Heading:
-    """A field to find, by its id in our template's hidden row or by its column's heading."""
+    """A field to find in a spreadsheet, by its id in our template's hidden row or by its column's heading."""
 
     id: str
     words: tuple[str, ...]
@@ -49,10 +49,10 @@ class Heading:
     clues: Clues = Clues()
     has_choices: bool = False
 
-    def recognizes(self, text: str) -> bool:
+    def is_typical_cell_text(self, text: str) -> bool:
         return bool(self.clues.recognize and self.clues.recognize(text))
 
-    def read_label(self, text: str) -> str:
+    def extract_value_from_title(self, text: str) -> str:
         return self.clues.read_label(text) if self.clues.read_label else ""
 
 
@@ -70,7 +70,7 @@ class Header:
     @property
     def recognized_heading_count(self) -> int:
         """The number of known headings, including that of a column of row numbers."""
-        numbering = any(is_number_heading(texts[0]) for texts in self.texts.values())
+        numbering = any(is_row_number_heading(texts[0]) for texts in self.texts.values())
         return len(set(self.fields.values())) + numbering
 
 
@@ -86,7 +86,7 @@ def strip_bullet(text: str) -> str:
     return re.sub(r"^(\d{1,3}[.)/]|[a-zđ][.)]|[-–+•]) ", "", text)
 
 
-def is_number_heading(text: str) -> bool:
+def is_row_number_heading(text: str) -> bool:
     return normalize_heading_text(text) in {"tt", "stt", "so tt", "so thu tu", "thu tu", "no"}
 
 
@@ -121,25 +121,24 @@ class HeaderReader:
         """Return whether a row is worth reading as headings. This is cheap enough for every row."""
         first = next(iter(row.values())).text
         return not first[:1].isdigit() and (
-            is_number_heading(first)
+            is_row_number_heading(first)
             or any(normalize_heading_text(cell.text) in self._name_words for cell in row.values())
         )
 
     def read_header_containing_row(self, number: int) -> Header:
         """Read the header to which a row belongs, whether as its upper or its lower row."""
-        above = self.read(number - 1)
-        return above if above.last_row >= number and number in self._rows else self.read(number)
+        above = self.read_header_starting_at(number - 1)
+        return above if above.last_row >= number and number in self._rows else self.read_header_starting_at(number)
 
-    def read(self, first: int) -> Header:
-        """Read the header that begins in this row."""
+    def read_header_starting_at(self, first_row: int) -> Header:
         ids = {heading.id for heading in self._headings}
-        cells = self._rows.get(first, {})
+        cells = self._rows.get(first_row, {})
         by_id = {column: cell.text for column, cell in cells.items() if cell.text in ids}
         if self._name.id in by_id.values():  # our template: hidden ids above the headings
-            return Header(first, first + 1, self._read_texts(first + 1, first + 1), by_id)
-        last = self._find_last_row(first)
-        texts = self._read_texts(first, last)
-        return Header(first, last, texts, self._match_columns_to_fields(texts))
+            return Header(first_row, first_row + 1, self._read_headings_by_column(first_row + 1, first_row + 1), by_id)
+        last = self._find_last_row(first_row)
+        texts = self._read_headings_by_column(first_row, last)
+        return Header(first_row, last, texts, self._match_columns_to_fields(texts))
 
     def _find_last_row(self, first: int) -> int:
         if len(self._rows.get(first, {})) < 2:
@@ -151,22 +150,19 @@ class HeaderReader:
         return last
 
     def _is_subheading(self, first: int, number: int) -> bool:
-        """Return whether a row divides headings that span columns without being merged.
-
-        Pasted cells and CSV have lost their merges: a spanning heading leaves a gap beside it.
-        """
+        """Return whether a row holds subheadings under unmerged spanning headings, as in pasted cells and CSV."""
         lower = self._rows.get(number, {})
         filled = {column for above in range(first, number) for column in self._rows.get(above, {})}
         if len(lower) < 2 or min(lower) <= min(filled) or lower.keys() <= filled:
             return False
-        fields = self._match_columns_to_fields(self._read_texts(first, number - 1))
+        fields = self._match_columns_to_fields(self._read_headings_by_column(first, number - 1))
         return not any(
             cell.text.strip().lower() == "x"
             or (fields.get(column) == self._name.id and not _matches_normalized_text(self._name.clues.parts, cell.text))
             for column, cell in lower.items()
         )
 
-    def _read_texts(self, first: int, last: int) -> dict[int, tuple[str, ...]]:
+    def _read_headings_by_column(self, first: int, last: int) -> dict[int, tuple[str, ...]]:
         texts: dict[int, tuple[str, ...]] = {}
         for number in range(first, last + 1):
             row = self._rows.get(number, {})
@@ -243,28 +239,28 @@ _NO_TICK = re.compile(r"[0☐–—-]|không", re.IGNORECASE)
 _PAST = re.compile(r"\b(da (duoc|dat|nhan|khen)|nam truoc|cac nam|gan nhat|qua trinh|lien ke)\b")
 
 
-def convert_tick_to_heading_value(heading: Heading, texts: Sequence[str], cell_text: str) -> str:
+def convert_tick_to_heading_value(heading: Heading, column_headings: Sequence[str], cell_text: str) -> str:
     """Return the value of a cell in a column of choices. A tick stands for the column's heading."""
     if _NO_TICK.fullmatch(cell_text):
         return ""
-    if not (texts and cell_text):
+    if not (column_headings and cell_text):
         return cell_text
-    both = " ".join(texts[-2:])  # such as “Bằng khen” above “Thủ tướng”
-    is_split = heading.recognizes(both) or heading.recognizes(texts[-2:][0])
-    value = both if is_split else texts[-1]
+    both = " ".join(column_headings[-2:])  # such as “Bằng khen” above “Thủ tướng”
+    is_split = heading.is_typical_cell_text(both) or heading.is_typical_cell_text(column_headings[-2:][0])
+    value = both if is_split else column_headings[-1]
     if _TICK.fullmatch(cell_text):
         return value
     if heading.clues.is_ticked_by_date:
         return value if _DATE.fullmatch(cell_text) else cell_text
-    is_unclear = _is_value(heading, value) and not _is_value(heading, cell_text)
+    is_unclear = _is_value_of_field(heading, value) and not _is_value_of_field(heading, cell_text)
     return value + UNCLEAR_MARK + cell_text if is_unclear else cell_text
 
 
-def _is_value(heading: Heading, text: str) -> bool:
-    return bool(heading.recognizes(text) or heading.read_label(text))
+def _is_value_of_field(heading: Heading, text: str) -> bool:
+    return bool(heading.is_typical_cell_text(text) or heading.extract_value_from_title(text))
 
 
-def guess_columns(
+def guess_field_of_each_column(
     header: Header, samples: Mapping[int, Sequence[str]], headings: Sequence[Heading], saved: Mapping[str, str]
 ) -> dict[int, str]:
     """Return the field id of each column, judging by its heading and by samples of its cells."""
@@ -279,7 +275,7 @@ def guess_columns(
             columns = [c for c in fields.keys() - settled if fields[c] == heading.id]
             fields |= dict.fromkeys(_find_earlier_year_columns(header, columns), IGNORED)
     name = get_name_heading(headings).id
-    _replace_fallback_name(fields, headings, header, samples)
+    _move_name_to_people_column(fields, headings, header, samples)
     _add_unheaded_name_columns(fields, name, header, samples)
     for heading in headings:
         if heading.id not in fields.values():
@@ -290,13 +286,13 @@ def guess_columns(
 
 def _is_tick_box_column(heading: Heading, texts: Sequence[str], cells: Sequence[str]) -> bool:
     """Return whether a column has a value of the field as its heading, and ticks as its cells."""
-    if any(map(is_number_heading, texts)):  # “TT” is also short for “tập thể”
+    if any(map(is_row_number_heading, texts)):  # “TT” is also short for “tập thể”
         return False
     ticks = sum(any(mark.fullmatch(cell) for mark in (_TICK, _NO_TICK, _DATE)) for cell in cells)
     names = (*texts[-2:], " ".join(texts[-2:]))
     # One tick is enough for an award, whose other marks are then asked about.
     is_marked = ticks > 0 if heading.clues.split else 2 * ticks > len(cells)
-    return is_marked and any(_is_value(heading, text) for text in names)
+    return is_marked and any(_is_value_of_field(heading, text) for text in names)
 
 
 def _find_earlier_year_columns(header: Header, columns: Sequence[int]) -> Iterator[int]:
@@ -310,7 +306,7 @@ def _find_earlier_year_columns(header: Header, columns: Sequence[int]) -> Iterat
             yield column
 
 
-def _replace_fallback_name(
+def _move_name_to_people_column(
     fields: dict[int, str], headings: Sequence[Heading], header: Header, samples: Mapping[int, Sequence[str]]
 ) -> None:
     """Move the name from a column such as “Đơn vị” to a column of people, whatever its heading."""
@@ -353,7 +349,7 @@ def _guess_column_from_cell_values(
         else:
             is_free = not words or heading.has_choices or heading.id == name
         if is_free and not _PAST.search(words):
-            shares[column] = sum(heading.recognizes(strip_bullet(c)) for c in cells) / len(cells)
+            shares[column] = sum(heading.is_typical_cell_text(strip_bullet(c)) for c in cells) / len(cells)
     # Of equal columns, the name is the first; a proposed award follows those of earlier years.
     order = sorted(shares, reverse=heading.id != name)
     best = max(order, key=shares.__getitem__, default=0)

@@ -68,22 +68,18 @@ def guess_legacy_font(text: str) -> str:
     """Return the legacy font in which more of the text is Vietnamese than as it stands, or ""."""
     if text.isascii() or _UNICODE_ONLY.search(text):
         return ""
-    if all(word.isascii() or _is_syllable(word) for word in _WORD.findall(text)):
+    if all(word.isascii() or _is_vietnamese_syllable(word) for word in _WORD.findall(text)):
         return ""
     return max(("", ".Vn", "VNI"), key=lambda font: count_valid_accented_syllables(decode_legacy_font(text, font)))
 
 
-def guess_legacy_encoding(text: str) -> str:
+def decode_guessed_legacy_font(text: str) -> str:
     """Decode a text that has lost the name of its legacy font."""
     return decode_legacy_font(text, guess_legacy_font(text))
 
 
 def decode_legacy_rows(rows: dict[int, Row]) -> dict[int, Row]:
-    """Decode the cells of a worksheet that have lost the name of their legacy font.
-
-    Some texts make sense either way: “Hoà” is also VNI for “Hồ”. They follow the other cells, if
-    several of those are in one legacy font and none is in Unicode.
-    """
+    """Decode cells typed in a legacy font whose name is lost; ambiguous texts follow the other cells' font."""
     texts = {cell.text for row in rows.values() for cell in row.values()}
     guesses = {text: font for text in texts if (font := guess_legacy_font(text))}
     if not guesses:
@@ -105,11 +101,11 @@ def decode_legacy_rows(rows: dict[int, Row]) -> dict[int, Row]:
 
 def count_valid_accented_syllables(text: str) -> int:
     """Count the words with accents that are Vietnamese syllables."""
-    return sum(_is_syllable(word) for word in _WORD.findall(text) if not word.isascii())
+    return sum(_is_vietnamese_syllable(word) for word in _WORD.findall(text) if not word.isascii())
 
 
 @lru_cache(maxsize=4096)
-def _is_syllable(word: str) -> bool:
+def _is_vietnamese_syllable(word: str) -> bool:
     toneless, tones = _TONE.subn("", unicodedata.normalize("NFD", word.lower()))
     is_cased = word.isupper() or word[1:].islower()
     return is_cased and tones < 2 and bool(_SYLLABLE.fullmatch(unicodedata.normalize("NFC", toneless)))

@@ -21,7 +21,7 @@ CHOICES_REACH = 1000
 """How many rows have drop-downs."""
 
 
-def write_template(
+def build_import_template_xlsx(
     titles: tuple[str, str], hint: str, columns: Sequence[Column], rows: Iterable[Mapping[str, str]] = ()
 ) -> bytes:
     """Write the XLSX template, with ``hint`` above the list.
@@ -57,10 +57,10 @@ def write_template(
     return out.getvalue()
 
 
-def _add_drop_down(page: Worksheet, choices: str, letter: str, count: int) -> None:
+def _add_drop_down(page: Worksheet, choices_sheet_title: str, column_letter: str, count: int) -> None:
     """Add a drop-down to a column. Other values are reported when the list is parsed."""
-    quoted = choices.replace("'", "''")
-    listed = f"'{quoted}'!${letter}$2:${letter}${count + 1}"
+    quoted = choices_sheet_title.replace("'", "''")
+    listed = f"'{quoted}'!${column_letter}$2:${column_letter}${count + 1}"
     offered = DataValidation(type="list", formula1=listed, allow_blank=True, showErrorMessage=True)
-    offered.add(f"{letter}{FIRST}:{letter}{CHOICES_REACH}")
+    offered.add(f"{column_letter}{FIRST}:{column_letter}{CHOICES_REACH}")
     page.add_data_validation(offered)

@@ -27,14 +27,14 @@ def main() -> None:
 
 def read_worksheets_to_compressed_json(data: bytes, guess_encoding: bool) -> bytes:
     # Imported here, so that the service, which only decodes, loads no parser.
-    from suyton.adapters.spreadsheets.formats.detection import read_any_format
+    from suyton.adapters.spreadsheets.formats.detection import read_worksheets_of_any_format
 
     result: dict[str, object]
     try:
-        pages = read_any_format(data)
+        pages = read_worksheets_of_any_format(data)
         if guess_encoding:
             pages = tuple(replace(page, rows=decode_legacy_rows(page.rows)) for page in pages)
-        result = {"pages": list(map(_encode_page, pages))}
+        result = {"pages": list(map(_worksheet_to_json, pages))}
     except FileUnusable as error:
         result = {"error": error.code, "facts": error.facts}
     text = json.dumps(result, ensure_ascii=False, default=str)
@@ -46,10 +46,10 @@ def parse_worksheets_from_output(output: bytes) -> tuple[WorksheetPage, ...]:
     result = json.loads(zlib.decompress(output))
     if "error" in result:
         raise FileUnusable(result["error"], **result["facts"])
-    return tuple(map(_decode_page, result["pages"]))
+    return tuple(map(_worksheet_from_json, result["pages"]))
 
 
-def _encode_page(page: WorksheetPage) -> dict[str, object]:
+def _worksheet_to_json(page: WorksheetPage) -> dict[str, object]:
     cells = [
         (row, column, cell.text, cell.number, cell.fault, cell.is_struck)
         for row, filled in page.rows.items()
@@ -58,7 +58,7 @@ def _encode_page(page: WorksheetPage) -> dict[str, object]:
     return vars(page) | {"rows": cells, "hidden_rows": sorted(page.hidden_rows)}
 
 
-def _decode_page(page: dict[str, Any]) -> WorksheetPage:
+def _worksheet_from_json(page: dict[str, Any]) -> WorksheetPage:
     rows: dict[int, Row] = {}
     for row, column, text, digits, fault, is_struck in page["rows"]:
         number = None if digits is None else Decimal(digits)

@@ -57,7 +57,7 @@ class Group:
 
 
 class OpenGroups:
-    """The nested groups to which the next row belongs."""
+    """The nested section titles of a spreadsheet table that apply to the next row."""
 
     def __init__(self) -> None:
         self._groups: list[Group] = []
@@ -91,7 +91,7 @@ def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: in
 
 def extract_field_values_from_titles(texts: Sequence[str], headings: Sequence[Heading]) -> dict[str, str]:
     """Return the values that titles or labels give, by field id. A later text prevails."""
-    found = ((heading.id, heading.read_label(text)) for text in texts for heading in headings)
+    found = ((heading.id, heading.extract_value_from_title(text)) for text in texts for heading in headings)
     return {name: value for name, value in found if value}
 
 
@@ -142,7 +142,9 @@ class RowClassifier:
     def _has_name_and_required_value(self, row: Row, filled: set[str]) -> bool:
         """Return whether a row has a name, and a plausible value in another needed field."""
         return self._name.id in filled and any(
-            heading.recognizes(row[column].text) if heading.clues.recognize else row[column].text.strip()[:1].isdigit()
+            heading.is_typical_cell_text(row[column].text)
+            if heading.clues.recognize
+            else row[column].text.strip()[:1].isdigit()
             for column, heading in self._columns.items()
             if column in row and heading.is_needed and heading is not self._name
         )
@@ -153,5 +155,5 @@ class RowClassifier:
             return True
         if self._columns[column] is not self._name or not self._name.clues.recognize:
             return self._is_apart
-        is_whole_row = len(self._needed) == 1 and self._name.recognizes(text)
+        is_whole_row = len(self._needed) == 1 and self._name.is_typical_cell_text(text)
         return (self._is_apart or self._is_numbered) and not is_whole_row

@@ -79,9 +79,9 @@ def _collect_scores_and_errors(content: BinaryIO, sheet: SheetToFill) -> SheetRe
         given, where = (tag.text, tag.place) if tag else ("", criteria.format_original_cell_reference(2, 1))
         reading.add_error(where, "other_sheet", given=given, wanted=format_score_sheet_identifier(sheet))
         return reading
-    _read_criteria(criteria, reading)
+    _collect_points_per_criterion(criteria, reading)
     for page in others:
-        _read_evidence(page, reading)
+        _attach_evidence_to_scores(page, reading)
     _record_score_table_violations(criteria, reading)
     return reading
 
@@ -104,7 +104,7 @@ class SheetPage:
 
 
 def _skip_cover_worksheets(worksheets: Sequence[WorksheetPage]) -> list[SheetPage]:
-    """Skip worksheets before the first visible, tagged one. The last worksheet is the evidence."""
+    """Drop the worksheets before the first visible one with a score sheet identifier."""
     pages = list(map(_shift_cells_to_template_layout, worksheets))
     tags = (
         "" if worksheet.is_hidden else _get_text(page.rows.get(1, {}).get(2))
@@ -114,7 +114,7 @@ def _skip_cover_worksheets(worksheets: Sequence[WorksheetPage]) -> list[SheetPag
 
 
 def _shift_cells_to_template_layout(page: WorksheetPage) -> SheetPage:
-    """Find the tag, which the template has in B1, and shift the cells to match."""
+    """Shift the cells so that the score sheet's identifier is in B1, as in the template."""
     for top, row in page.rows.items():
         for left, cell in row.items():
             if top < FIRST + 10 and left > 1 and _TAG.fullmatch(cell.text.strip()):
@@ -126,7 +126,7 @@ def _shift_cells_to_template_layout(page: WorksheetPage) -> SheetPage:
     return SheetPage(page.title, page.rows)
 
 
-def _read_criteria(page: SheetPage, reading: SheetReading) -> None:
+def _collect_points_per_criterion(page: SheetPage, reading: SheetReading) -> None:
     codes = {one.code for one in reading.sheet.table.criteria}
     for number, row in _list_data_rows(page, reading):
         code, cell = _read_criterion_code(row.get(columns.CODE)), row.get(columns.POINTS)
@@ -148,7 +148,7 @@ def _read_criteria(page: SheetPage, reading: SheetReading) -> None:
         reading.lines.append(SheetLine(code, points, _get_text(row.get(columns.REASON))))
 
 
-def _read_evidence(page: SheetPage, reading: SheetReading) -> None:
+def _attach_evidence_to_scores(page: SheetPage, reading: SheetReading) -> None:
     papers: dict[str, list[DocumentReference]] = {}
     for number, row in _list_data_rows(page, reading):
         code, sha256 = _read_criterion_code(row.get(columns.CODE)), _get_text(row.get(columns.SHA256))

@@ -56,10 +56,12 @@ def build_score_sheet_xlsx(sheet: SheetToFill, labels: Mapping[str, str]) -> byt
     workbook = Workbook()
     workbook.remove(workbook.worksheets[0])
     lines = {line.code: line for line in sheet.lines}
-    criteria = _add_worksheet(workbook, labels["sheet"], labels, SHEET_LABELS, format_score_sheet_identifier(sheet))
+    criteria = _add_worksheet_with_headings(
+        workbook, labels["sheet"], labels, SHEET_LABELS, format_score_sheet_identifier(sheet)
+    )
     for number, criterion in enumerate(sheet.table.criteria, start=FIRST):
         write_row_values(criteria, number, _list_criterion_values(criterion, lines.get(criterion.code), labels))
-    evidence = _add_worksheet(
+    evidence = _add_worksheet_with_headings(
         workbook, labels["evidence"], labels, EVIDENCE_LABELS, format_score_sheet_identifier(sheet)
     )
     papers = [(line.code, paper) for line in sheet.lines for paper in line.evidence]
@@ -70,11 +72,11 @@ def build_score_sheet_xlsx(sheet: SheetToFill, labels: Mapping[str, str]) -> byt
     return out.getvalue()
 
 
-def _add_worksheet(
-    workbook: Workbook, title: str, labels: Mapping[str, str], headings: Sequence[str], tag: str
+def _add_worksheet_with_headings(
+    workbook: Workbook, title: str, labels: Mapping[str, str], headings: Sequence[str], sheet_identifier: str
 ) -> Worksheet:
     page: Worksheet = workbook.create_sheet(title)
-    write_row_values(page, 1, (labels["tag"], tag))
+    write_row_values(page, 1, (labels["tag"], sheet_identifier))
     write_row_values(page, HEAD, [labels[name] for name in headings])
     for column in range(1, len(headings) + 1):
         page.cell(HEAD, column).font = Font(bold=True)

@@ -18,7 +18,7 @@ from suyton.adapters.spreadsheets.headings import (
     HeaderReader,
     Heading,
     get_name_heading,
-    guess_columns,
+    guess_field_of_each_column,
     list_column_keys,
     normalize_heading_text,
     strip_bullet,
@@ -61,7 +61,7 @@ class SheetRow:
 
 @dataclass
 class Table:
-    """A table with the rows around it, as the guesses and the user's mapping have it."""
+    """A table found in a worksheet, with its header, columns and rows as guessed or corrected by the user."""
 
     sheet: str
     mapping: TableMapping
@@ -166,7 +166,7 @@ class _TableFinder:
     def _read_header_within_cell_limit(self, number: int) -> Header:
         if max(next(self._header_cells) for _ in self._page.rows[number]) > MAX_HEADER_CELLS:
             raise FileUnusable("too_many_headings", most=str(MAX_HEADER_CELLS))
-        return self._headers.read(number)
+        return self._headers.read_header_starting_at(number)
 
     def _is_header(self, header: Header, least_known: int) -> bool:
         return self._name.id in header.fields.values() and header.recognized_heading_count >= least_known
@@ -177,7 +177,9 @@ class _TableFinder:
             top.append(self._read_header_within_cell_limit(number))
             if self._is_header(top[-1], 2):
                 return top[-1]
-        if found := next((one for one in top if self._is_header(one, 1) and not self._is_label(one)), None):
+        if found := next(
+            (one for one in top if self._is_header(one, 1) and not self._is_group_title_not_header(one)), None
+        ):
             return found
         if (best := max(top, key=lambda one: one.recognized_heading_count)).recognized_heading_count > 1:
             return best  # the name's column is found by its cells
@@ -186,11 +188,12 @@ class _TableFinder:
         wide = next(one for one in top if 3 * widths[one.first_row] >= 2 * max(widths.values()))
         row = self._page.rows[wide.first_row]
         is_data = not wide.recognized_heading_count and (
-            has_row_number(row) or any(self._name.recognizes(strip_bullet(cell.text)) for cell in row.values())
+            has_row_number(row)
+            or any(self._name.is_typical_cell_text(strip_bullet(cell.text)) for cell in row.values())
         )
-        return Header(0, 0, {}, {}) if is_data or self._is_label(wide) else wide
+        return Header(0, 0, {}, {}) if is_data or self._is_group_title_not_header(wide) else wide
 
-    def _is_label(self, header: Header) -> bool:
+    def _is_group_title_not_header(self, header: Header) -> bool:
         """Return whether a row that reads like a heading gives a value instead: “Cụm số 1: gồm 3 đơn vị”."""
         text, *others = (cell.text for cell in self._page.rows[header.first_row].values())
         is_name_heading = self._name.id in header.fields.values() and not re.search(r"\d", text)
@@ -201,7 +204,7 @@ class _TableFinder:
         if mapping.header_row not in {None, guessed.first_row}:
             header = self._headers.read_header_containing_row(mapping.header_row or 0)
         body = [number for number in numbers if number > header.last_row]
-        guesses = guess_columns(header, self._sample_columns(body), self._headings, self._saved)
+        guesses = guess_field_of_each_column(header, self._sample_columns(body), self._headings, self._saved)
         used = {*header.texts, *(column for number in body for column in self._page.rows[number])}
         ids = {heading.id for heading in self._headings}
         chosen = (
@@ -210,8 +213,8 @@ class _TableFinder:
         )
         columns = {column: name for column, name in chosen if name in ids}
         rows = [self._read_header_or_title_row(n, header) for n in numbers if n <= header.last_row]
-        rows += self._read_body(body, columns)
-        if labels := self._read_name_heading(header, columns):
+        rows += self._classify_and_fill_body_rows(body, columns)
+        if labels := self._read_values_from_name_heading(header, columns):
             rows = [replace(row, inherited={**labels, **row.inherited}) for row in rows]
         last_row = max((row.number for row in rows if not row.reason), default=header.last_row)
         if mapping.last_row is not None:
@@ -221,7 +224,7 @@ class _TableFinder:
         table = Table(title, mapping, header, guessed.first_row, guesses, columns, rows, last_row)
         return replace(table, reason=reason, lacks_formatting=self._page.lacks_formatting)
 
-    def _read_name_heading(self, header: Header, columns: Mapping[int, str]) -> dict[str, str]:
+    def _read_values_from_name_heading(self, header: Header, columns: Mapping[int, str]) -> dict[str, str]:
         """Return the needed values that a heading such as “Cán bộ phụ trách thi đua” gives to the names below it."""
         texts = {header.texts.get(column, ()) for column in columns if columns[column] == self._name.id}
         return (
@@ -255,7 +258,7 @@ class _TableFinder:
             self._groups.enter_row_group(group)
         return SheetRow(number, row, "title", self._groups.values)
 
-    def _read_body(self, numbers: Sequence[int], columns: Mapping[int, str]) -> Iterator[SheetRow]:
+    def _classify_and_fill_body_rows(self, numbers: Sequence[int], columns: Mapping[int, str]) -> Iterator[SheetRow]:
         classifier = RowClassifier(self._page, self._headings, columns)
         spanning = {heading.id for heading in self._headings if heading.clues.spans_rows}
         carried = [c for c in columns if c < classifier.name_column and columns[c] in spanning]

@@ -57,7 +57,7 @@ class Voter:
 
 
 def is_voter_recused(candidate: Candidate, rule: BallotRule, voter: Voter) -> bool:
-    """Return whether the rule bars a unit from voting on its own nomination; a council voter has no unit."""
+    """Return whether the rule bars the voter from voting because the candidate is their own unit's."""
     return rule.recusal is not Recusal.NONE and candidate.unit_id == voter.id
 
 
@@ -291,11 +291,7 @@ def get_unsettled_tie_result(rule: BallotRule) -> LineResult:
 
 
 def _count_quorum_participants(ballot: Ballot, paper_count: int) -> int:
-    """Count the voters, on paper or in writing, who count toward the quorum.
-
-    On a council without ``quorum_by_votes`` everyone on the roll counts. Source: Decree 98/2023 Art. 30.7 (the council
-    decides by ballot).
-    """
+    """Count the papers, or a council's whole roll unless ``quorum_by_votes`` (Decree 98/2023 Art. 30.7)."""
     if ballot.voter_role is Role.COUNCIL_MEMBER and not ballot.quorum_by_votes:
         return max(len(ballot.roll), paper_count)
     return paper_count

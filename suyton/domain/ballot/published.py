@@ -116,9 +116,7 @@ class LineSum:
 
 @dataclass(frozen=True)
 class QuotaSum:
-    """An award with more successful candidates than its quota: ``passed`` had enough votes,
-    ``carried`` got a place.
-    """
+    """For an award over its quota, how many candidates had enough votes and how many got a place."""
 
     award_id: str
     quota: int
@@ -252,9 +250,13 @@ class CountVerification:
 def verify_published_count(published: PublishedCount) -> CountVerification:
     preconditions = tuple(_verify_recount_inputs(published))
     if not all(finding.holds for finding in preconditions):
-        return CountVerification((*preconditions, *_verify_paper_lists(published)), ())
+        return CountVerification((*preconditions, *_verify_papers_against_roll(published)), ())
     counted = recount_published_votes(published)
-    findings = (*preconditions, *_verify_paper_lists(published), *_compare_tally_totals(published.tally, counted))
+    findings = (
+        *preconditions,
+        *_verify_papers_against_roll(published),
+        *_compare_tally_totals(published.tally, counted),
+    )
     published_lines = {line.nomination_id: line for line in published.tally.lines}
     lines = tuple(
         RecountedLine(published_lines[line.nomination_id], line)
@@ -283,7 +285,7 @@ def _verify_recount_inputs(published: PublishedCount) -> Iterator[CountFinding]:
         (position for position, one in enumerate(papers, 1) if not _is_paper_valid(ballot, *one)), 0
     )
     yield CountFinding("valid", not invalid_position, {"count": str(len(papers)), "faulty": str(invalid_position)})
-    yield CountFinding("cut", _are_papers_split_as_required(published))
+    yield CountFinding("cut", _is_split_by_candidate_correct(published))
 
 
 def _list_paper_recusals(ballot: Ballot, paper: PublishedPaper) -> frozenset[str]:
@@ -291,7 +293,7 @@ def _list_paper_recusals(ballot: Ballot, paper: PublishedPaper) -> frozenset[str
     return list_recused_nominations(ballot.slate, ballot.rules, Voter(paper.voter_id, paper.voter_name))
 
 
-def _are_papers_split_as_required(published: PublishedCount) -> bool:
+def _is_split_by_candidate_correct(published: PublishedCount) -> bool:
     """Return whether papers are split by candidate exactly when secrecy requires it."""
     ballot = published.ballot
     reveals_voter = ballot.secret and any(ballot.recused(one) for one in ballot.slate)
@@ -303,10 +305,10 @@ def _are_papers_split_as_required(published: PublishedCount) -> bool:
     return reveals_voter and not published.papers and sorted(named) == sorted(slate) and in_order
 
 
-def _verify_paper_lists(published: PublishedCount) -> Iterator[CountFinding]:
+def _verify_papers_against_roll(published: PublishedCount) -> Iterator[CountFinding]:
     """Compare the lists of encrypted and decrypted papers with each other and with the roll."""
     ballot, paper_hashes, papers = published.ballot, published.sealed, published.papers
-    yield _verify_paper_counts(published)
+    yield _verify_all_papers_decrypted(published)
     broken = [one for one in paper_hashes if not _SHA256_PATTERN.fullmatch(one)]
     yield CountFinding("sums", not broken, {"broken": ", ".join(broken)})
     twice = _find_duplicates(paper_hashes)
@@ -319,11 +321,11 @@ def _verify_paper_lists(published: PublishedCount) -> Iterator[CountFinding]:
     answered = (len(paper_hashes) if published.lines else len(papers)) + len(published.opinions)
     total = {"answered": str(answered), "electorate": str(ballot.electorate)}
     yield CountFinding("electorate", answered <= ballot.electorate, total)
-    yield CountFinding("names_secret" if ballot.secret else "names_open", _are_voter_names_valid(published))
+    yield CountFinding("names_secret" if ballot.secret else "names_open", _do_paper_names_fit_secrecy(published))
 
 
-def _verify_paper_counts(published: PublishedCount) -> CountFinding:
-    """Check that as many papers were decrypted as cast. A line may lack recused voters."""
+def _verify_all_papers_decrypted(published: PublishedCount) -> CountFinding:
+    """Check that as many papers were decrypted as cast, allowing for voters recused from a candidate."""
     ballot, encrypted_count = published.ballot, len(published.sealed)
     if not published.lines:
         lengths = {"sealed": str(encrypted_count), "papers": str(len(published.papers))}
@@ -337,7 +339,7 @@ def _verify_paper_counts(published: PublishedCount) -> CountFinding:
     return CountFinding("line_lengths", not wrong, {"sealed": str(encrypted_count), "wrong": ", ".join(wrong)})
 
 
-def _are_voter_names_valid(published: PublishedCount) -> bool:
+def _do_paper_names_fit_secrecy(published: PublishedCount) -> bool:
     """Return whether secret papers have no names, and open ones name distinct voters on the roll."""
     names = [(paper.voter_id, paper.voter_name) for paper in published.papers]
     if published.ballot.secret:

@@ -50,7 +50,7 @@ class LoggedAct:
         return self.at.astimezone(HANOI).date()
 
 
-def verify_separation_of_duties(decision: Decision, log: Sequence[LoggedAct]) -> Iterator[Violation]:
+def verify_drafter_is_not_signer(decision: Decision, log: Sequence[LoggedAct]) -> Iterator[Violation]:
     """Check that the drafter neither signed the decision nor made its current paper entry."""
     if decision.signer_id == log[0].account_id:
         detail = f"the account {decision.signer_id} both drafted and signed it"
@@ -61,18 +61,20 @@ def verify_separation_of_duties(decision: Decision, log: Sequence[LoggedAct]) ->
         yield Violation(Invariant.TWO_ACCOUNTS, decision.chain, detail, remedies.REVIEW)
 
 
-def verify_decision_date(decision: Decision, log: Sequence[LoggedAct], grant: Decision | None) -> Iterator[Violation]:
-    """Check that a decision is dated between its draft and its last act, and after its grant."""
+def verify_decision_date(
+    decision: Decision, log: Sequence[LoggedAct], changed_grant: Decision | None
+) -> Iterator[Violation]:
+    """Check that a decision is dated between its draft and its last act, and not before the grant it changes."""
     day = get_decision_date(decision)
     if day < log[0].day:
         detail = f"it is dated {day}, but was drafted on {log[0].day}"
     elif day > (last := max(act.day for act in log)):
         detail = f"it is dated {day}, but was entered on {last}"
-    elif grant is not None and day < get_decision_date(grant):
-        detail = f"it is dated {day}, but changes {grant.number} of {get_decision_date(grant)}"
+    elif changed_grant is not None and day < get_decision_date(changed_grant):
+        detail = f"it is dated {day}, but changes {changed_grant.number} of {get_decision_date(changed_grant)}"
     else:
         return
-    yield Violation(Invariant.DATES_IN_ORDER, decision.chain, detail, _choose_remedy(decision))
+    yield Violation(Invariant.DATES_IN_ORDER, decision.chain, detail, _choose_paper_fix_or_review(decision))
 
 
 def verify_paper_matches_print(
@@ -98,14 +100,14 @@ def verify_paper_matches_print(
         yield Violation(Invariant.PAPER_MATCHES_PRINT, decision.chain, detail, remedies.REVIEW)
 
 
-def verify_decision_tasks(decision: Decision, tasks: Collection[Task]) -> Iterator[Violation]:
+def verify_tasks_exist_iff_open(decision: Decision, tasks: Collection[Task]) -> Iterator[Violation]:
     """Check that a decision has tasks if and only if it is open or its annulment is requested."""
     if bool(tasks) != bool(list_open_tasks(decision)):
         detail = f"it is {decision.stage} and has {len(tasks)} tasks"
         yield Violation(Invariant.NO_DEAD_END, decision.chain, detail, remedies.REPAIR_DATA)
 
 
-def verify_obsolete_draft_tasks(change: Decision, tasks: Collection[Task]) -> Iterator[Violation]:
+def verify_no_task_to_sign_obsolete(change: Decision, tasks: Collection[Task]) -> Iterator[Violation]:
     """Check that nobody is asked to sign a correction or cancellation that is obsolete."""
     if any(task.act in SIGNER_TASKS for task in tasks):
         detail = "it awaits a signature, but its award can no longer be changed"
@@ -124,20 +126,20 @@ def verify_prize_base_wage(
     if decision.wage_vnd and wages and decision.wage_vnd not in wages:
         detail = f"its prizes follow a base wage of {decision.wage_vnd}, which is not that of {day}"
         # Where a sealed file or a cancellation states the wrong sum, only people can change it.
-        is_stated = not decision.is_on_paper or bool(_map_issued_cancellations(changes))
+        is_stated = not decision.is_on_paper or bool(_map_cancellations_by_nomination(changes))
         remedy = remedies.REVIEW if is_stated else remedies.REPAIR_DATA
         yield Violation(Invariant.MONEY_FOLLOWS_DATE, decision.chain, detail, remedy)
 
 
 def verify_prize_deductions(
-    decision: Decision, titles: Collection[Decision], cases: Mapping[str, Nomination]
+    decision: Decision, title_decisions: Collection[Decision], cases: Mapping[str, Nomination]
 ) -> Iterator[Violation]:
     """Check that a prize's deduction is at most what the subject's other titles of that year paid that day.
 
     An earlier grant of the same nomination was cancelled, and does not count.
     """
     paid: defaultdict[tuple[str, int], list[Recipient]] = defaultdict(list)
-    for title in titles:
+    for title in title_decisions:
         for one in title.standing if get_decision_date(title) == get_decision_date(decision) else ():
             if case := cases.get(one.nomination_id):
                 paid[case.honoured_id, case.year].append(one)
@@ -163,7 +165,7 @@ def verify_cases_match_decision(
                 detail = f"it is {case.stage}, but {decision.chain} is {decision.stage}"
                 yield _build_mismatch_violation(case, detail, remedies.RESEND, decision.chain)
     elif decision.kind is DecisionKind.GRANT:
-        cancellations = _map_issued_cancellations(changes)
+        cancellations = _map_cancellations_by_nomination(changes)
         current = {one.nomination_id: one for one in apply_later_decisions(decision, changes).recipients}
         for case in cases:
             if cancellation := cancellations.get(case.id):
@@ -178,14 +180,14 @@ def list_number_repair_acts(case: Nomination, decisions: Collection[Decision]) -
     ``decisions`` are the case's decision and those that change it.
     """
     wrong = [one for one in decisions if one.id == case.decision_id and _has_wrong_number_or_date(case, one)]
-    cancellation = _map_issued_cancellations(decisions).get(case.id)
+    cancellation = _map_cancellations_by_nomination(decisions).get(case.id)
     if cancellation and case.recovery and case.recovery.cancelled_by != cancellation.number:
         wrong.append(replace(cancellation, numbers_before=(case.recovery.cancelled_by,)))
     for decision in wrong:
         yield from (act for named, act in list_acts_on_renumbering(decision) if named == case.id)
 
 
-def _map_issued_cancellations(changes: Iterable[Decision]) -> dict[str, Decision]:
+def _map_cancellations_by_nomination(changes: Iterable[Decision]) -> dict[str, Decision]:
     return {
         one.nomination_id: change
         for change in changes
@@ -199,7 +201,7 @@ def _verify_awarded_case(case: Nomination, grant: Decision, recipient: Recipient
         detail = f"it is {case.stage}, but {grant.number} grants it"
         yield _build_mismatch_violation(case, detail, remedies.RESEND, grant.chain)
         return
-    yield from _verify_grant_number(case, grant)
+    yield from _verify_grant_number_and_date(case, grant)
     # A unit's own name follows its renamings, and a destroyed dossier has no name.
     if case.subject_id and not case.destroyed_at and case.subject_name != recipient.name:
         detail = f"its name is not the one that {grant.number} and its corrections give"
@@ -213,13 +215,13 @@ def _verify_cancelled_case(case: Nomination, grant: Decision, cancellation: Deci
         detail = f"it is {case.stage}, but {cancellation.number} cancels it"
         yield _build_mismatch_violation(case, detail, remedies.RESEND, cancellation.chain)
         return
-    yield from _verify_grant_number(case, grant)
+    yield from _verify_grant_number_and_date(case, grant)
     if case.recovery and case.recovery.cancelled_by != cancellation.number:
         detail = f"it names {case.recovery.cancelled_by}, but {cancellation.number} cancels it"
         yield _build_mismatch_violation(case, detail, remedies.REPAIR_DATA)
 
 
-def _verify_grant_number(case: Nomination, grant: Decision) -> Iterator[Violation]:
+def _verify_grant_number_and_date(case: Nomination, grant: Decision) -> Iterator[Violation]:
     if _has_wrong_number_or_date(case, grant):
         detail = (
             f"it names {case.decision_number} of {find_decision_date(case)}, "
@@ -255,13 +257,13 @@ class DuplicateNumberFinder:
                 holders[number] = chain
             elif number == decision.number:
                 detail = f"{holders[number]} has the number {number} of {year} too"
-                yield Violation(Invariant.UNIQUE_NUMBERS, chain, detail, _choose_remedy(decision))
+                yield Violation(Invariant.UNIQUE_NUMBERS, chain, detail, _choose_paper_fix_or_review(decision))
             else:
                 detail = f"{holders[number]} has the golden-book number {number} of {year} too"
                 yield Violation(Invariant.UNIQUE_NUMBERS, chain, detail, remedies.REVIEW)
 
 
-def _choose_remedy(decision: Decision) -> str:
+def _choose_paper_fix_or_review(decision: Decision) -> str:
     return remedies.CORRECT_ENTRY if decision.is_on_paper else remedies.REVIEW
 
 

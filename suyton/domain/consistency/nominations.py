@@ -61,8 +61,10 @@ def verify_nomination_tasks(case: Nomination, stored: Collection[Task]) -> Itera
             yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.REVIEW)
 
 
-def verify_stored_tasks(chain: str, tasks: Collection[Task], stored: Collection[Task]) -> Iterator[Violation]:
-    expected, found = ({(one.act, one.role, one.scope_id, one.account_id) for one in some} for some in (tasks, stored))
+def verify_stored_tasks(chain: str, expected_tasks: Collection[Task], stored: Collection[Task]) -> Iterator[Violation]:
+    expected, found = (
+        {(one.act, one.role, one.scope_id, one.account_id) for one in some} for some in (expected_tasks, stored)
+    )
     if differing := sorted({act for act, *_ in expected ^ found}):
         detail = f"its task list is wrong about {', '.join(differing)}"
         yield Violation(Invariant.NO_DEAD_END, chain, detail, remedies.REPAIR_DATA)
@@ -90,7 +92,7 @@ def verify_outcome_notified(case: Nomination, notices: Collection[SentNotice]) -
     yield Violation(Invariant.OUTCOME_ANNOUNCED, case.chain, detail, remedies.REPAIR_DATA)
 
 
-def verify_award_date(case: Nomination) -> Iterator[Violation]:
+def verify_award_not_dated_too_early(case: Nomination) -> Iterator[Violation]:
     """Check that a decision predates neither the achievement nor, if entered by hand, the case's year."""
     day = find_decision_date(case)
     is_typed = case.stage is not _S.FORWARDED and (case.is_decided_above or not case.decision_id)

@@ -9,7 +9,7 @@ from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.nomination.appraisal import build_honour, build_honour_id
+from suyton.domain.nomination.appraisal import build_honour_from_nomination, build_honour_id
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
@@ -25,7 +25,7 @@ def derive_expected_honour(case: Nomination, fact: RecordedFact | None, *, was_c
     if fact is None or not isinstance(fact.content, Honour):
         if case.stage is not NominationStage.AWARDED:
             return fact
-        new = build_honour_id(case), case.honoured_id, build_honour(case)
+        new = build_honour_id(case), case.honoured_id, build_honour_from_nomination(case)
         return RecordedFact(*new, FactStanding.DECIDED, SYSTEM_ACTOR.account_id)
     honour = fact.content
     if case.stage is NominationStage.AWARDED or case.stage in CANCELLED_STAGES:
@@ -54,7 +54,7 @@ def _describe_honour_fact(fact: RecordedFact | None) -> str:
     return f"{fact.standing} ({fact.content.decision_number} of {fact.content.decided_on})"
 
 
-def derive_expected_record_name(
+def derive_expected_subject_name(
     subject: Subject, cases: Collection[Nomination], decisions: Collection[Decision]
 ) -> str:
     """Return the name that a record should have: that of its last correction, else one that its
@@ -89,7 +89,7 @@ def _may_have_renamed_record(case: Nomination, since: datetime) -> bool:
     return is_later or any(complaint.upheld for complaint in case.complaints)
 
 
-def verify_record_name(subject: Subject, expected_name: str) -> Iterator[Violation]:
+def verify_subject_has_expected_name(subject: Subject, expected_name: str) -> Iterator[Violation]:
     if not expected_name:
         yield Violation(Invariant.ONE_SOURCE, subject.chain, "it has no name", remedies.REVIEW)
     elif subject.name != expected_name:
@@ -97,7 +97,7 @@ def verify_record_name(subject: Subject, expected_name: str) -> Iterator[Violati
         yield Violation(Invariant.ONE_SOURCE, subject.chain, detail, remedies.REPAIR_DATA)
 
 
-def verify_case_matches_record(case: Nomination, names: RecordNames) -> Iterator[Violation]:
+def verify_nominee_name_on_record(case: Nomination, names: RecordNames) -> Iterator[Violation]:
     """Check that an open or awarded case has the name of the person whose record it uses."""
     counts = not case.is_closed or case.stage is NominationStage.AWARDED
     if counts and names.is_complete and not names.includes_similar_name(case.subject_name):

@@ -150,7 +150,7 @@ def _restores_revoked_authority(entered: Assignment, paper: PaperAssignment, rev
     return is_same_scan or paper.decided_on <= revocation.revoked_on
 
 
-def is_non_chairman_ending_paper_entry(assignment: Assignment, act: Act) -> bool:
+def is_office_ending_paper_authority(assignment: Assignment, act: Act) -> bool:
     """Return whether the office, not the Chairman, is ending an assignment entered from paper."""
     is_chairman = act.actor.holds(Role.CHAIRMAN, assignment.province_id, act.at)
     return assignment.paper is not None and not is_chairman
@@ -173,7 +173,7 @@ def revoke_assignment(
     ends_at = min(assignment.valid_from, act.at) if from_start else act.at
     ended = assignment.valid_to is not None and assignment.valid_to <= ends_at
     stage = AssignmentStage.REVOKED if ended else AssignmentStage.GIVEN
-    assignment_act = _A.END if is_non_chairman_ending_paper_entry(assignment, act) else _A.REVOKE
+    assignment_act = _A.END if is_office_ending_paper_authority(assignment, act) else _A.REVOKE
     role_scopes = build_role_scopes(assignment, standing_body_id)
     permission = PROCEDURE.permit(assignment_act, stage, act.actor, role_scopes, act.at, act.reason)
     if from_start and assignment.paper is None:

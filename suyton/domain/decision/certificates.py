@@ -119,7 +119,7 @@ def bind_certificate_to_holder(binding: BoundCertificate, act: Act) -> Step[Boun
     return _build_certificate_step(replace(binding, bound_at=act.at, unbound_at=None), permission, act, _S.NEW)
 
 
-def unbind_from_holder(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
+def unbind_signing_certificate(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
     """Unbind a certificate, so that it can no longer sign. Existing signatures stay valid.
 
     Raises:

@@ -67,15 +67,17 @@ def _extract_cited_grant_details(change: Decision) -> tuple[object, ...]:
     return change.refers_to_number, change.refers_to_day, change.standing
 
 
-def check_correction_has_effect(change: Decision, grant: Decision, changes: Iterable[Decision], *, each: bool) -> None:
-    """Raise NameUnchanged if a correction changes nothing new or, with ``each``, misses any recipient."""
+def check_correction_has_effect(
+    change: Decision, grant: Decision, changes: Iterable[Decision], *, for_every_recipient: bool
+) -> None:
+    """Raise NameUnchanged if a correction changes no recipient or, if all must change, misses one."""
     current = apply_later_decisions(grant, (one for one in changes if one.id != change.id)).standing
     granted = {one.nomination_id: one for one in current}
     unchanged = [
         now for one in change.standing if (now := granted.get(one.nomination_id)) and correct_recipient(now, one) == now
     ]
-    if unchanged and (each or len(unchanged) == len(change.standing)):
-        variant = "nothing_corrected" if each else "already_corrected"
+    if unchanged and (for_every_recipient or len(unchanged) == len(change.standing)):
+        variant = "nothing_corrected" if for_every_recipient else "already_corrected"
         raise errors.NameUnchanged(recipient=unchanged[0].honoured_name, variant=variant)
 
 

@@ -84,7 +84,7 @@ def list_acts_on_renumbering(decision: Decision) -> Iterator[AddressedAct]:
         yield one.nomination_id, replace(act, facts=facts | {"money": str(one.prize_vnd)})
 
 
-def replay_decision_acts(decision: Decision) -> Iterator[Iterable[AddressedAct]]:
+def replay_acts_before_issue(decision: Decision) -> Iterator[Iterable[AddressedAct]]:
     """Yield again, in ordered batches, the acts that follow from the decision before its issue.
 
     This is for nominations that may have missed a signal. A nomination ignores duplicates.

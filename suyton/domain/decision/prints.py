@@ -143,29 +143,29 @@ def check_unchanged_since_print(printed: Print, current: PrintContent) -> None:
         )
 
 
-def check_signing_date_order(day: date, drafted_at: datetime, changes: Iterable[Decision]) -> None:
-    """Raise DayBeforeDraft or DayAfterChange if ``day`` is before the draft or after one of ``changes``."""
+def check_signing_date_order(day: date, drafted_at: datetime, later_decisions: Iterable[Decision]) -> None:
+    """Raise DayBeforeDraft or DayAfterChange if signed before drafting or after a decision that changes it."""
     drafted_on = drafted_at.astimezone(HANOI).date()
     if day < drafted_on:
         raise errors.DayBeforeDraft(day=day.isoformat(), drafted_on=drafted_on.isoformat())
-    for change in changes:
+    for change in later_decisions:
         if change.dated_on is not None and change.dated_on < day:
             raise errors.DayAfterChange(number=change.number, day=change.dated_on.isoformat())
 
 
-def check_unchanged_after_signing(day: date, changed_at: datetime | None) -> None:
+def check_no_edit_after_signing_day(day: date, changed_at: datetime | None) -> None:
     if changed_at is not None and day < (changed_on := changed_at.astimezone(HANOI).date()):
         days = {"day": day.isoformat(), "drafted_on": changed_on.isoformat()}
         raise errors.DayBeforeDraft(**days, variant="changed")
 
 
-def check_letter_predates_answers(letter: Decision, nominations: Iterable[Nomination]) -> None:
+def check_submission_before_answers(submission: Decision, nominations: Iterable[Nomination]) -> None:
     """Raise DayAfterAnswer if a letter to the higher level is dated after an answer to it."""
     for case in nominations:
-        is_answered = case.decision_id == letter.id and case.stage is not NominationStage.FORWARDED
-        if case.is_decided_above and is_answered and case.decided_at and letter.dated_on:
+        is_answered = case.decision_id == submission.id and case.stage is not NominationStage.FORWARDED
+        if case.is_decided_above and is_answered and case.decided_at and submission.dated_on:
             day = case.decided_at.astimezone(HANOI).date()
-            if day < letter.dated_on:
+            if day < submission.dated_on:
                 raise errors.DayAfterAnswer(number=case.decision_number, day=day.isoformat())
 
 
@@ -186,7 +186,7 @@ def build_print_qr_url(verify_url: str, version: int) -> str:
     return f"{verify_url}#print-{version}"
 
 
-def read_print_version(decision: Decision, qr_codes: Iterable[str]) -> int | None:
+def read_print_version_from_qr(decision: Decision, qr_codes: Iterable[str]) -> int | None:
     """Return the print version in a scan's QR code: 0 if it has none, None without a readable code.
 
     Raises ScanOfOtherDecision if the QR code has the lookup code of another decision.
@@ -214,13 +214,13 @@ _DRAFT_FOOTER_TEXTS = ("Mã tra cứu", "Bản in số")
 
 
 def check_scan_is_not_draft(decision: Decision, text: str, *, has_image: bool) -> None:
-    """Raise ScanIsDraft for a file with a draft's text and no image. A hash would miss a re-saved draft."""
+    """Raise ScanIsDraft for a file with a draft's text and no image; unlike a hash, this finds re-saved ones."""
     if has_image:
         return
-    words = _fold_case_and_spaces(text)
-    if any(_fold_case_and_spaces(mark) in words for mark in (*_DRAFT_FOOTER_TEXTS, decision.signer_name)):
+    words = _casefold_and_remove_spaces(text)
+    if any(_casefold_and_remove_spaces(mark) in words for mark in (*_DRAFT_FOOTER_TEXTS, decision.signer_name)):
         raise errors.ScanIsDraft()
 
 
-def _fold_case_and_spaces(text: str) -> str:
+def _casefold_and_remove_spaces(text: str) -> str:
     return "".join(normalize("NFC", text).casefold().split())

@@ -19,12 +19,12 @@ def redact_decision(decision: Decision) -> Decision:
     return replace(decision, recipients=decision.standing, reason="", annulment_request=None, annulled_entries=())
 
 
-def redact_decision_entry(hashed: SealedEntry) -> SealedEntry:
+def redact_decision_entry(sealed_entry: SealedEntry) -> SealedEntry:
     """Reduce an audit entry of a decision to what was done, when and by whom."""
-    entry = replace(hashed.entry, reason="", attachments=())
+    entry = replace(sealed_entry.entry, reason="", attachments=())
     if entry.tag not in _TAGS_WITH_PUBLIC_FACTS:
         # The key of an entry that strikes a name contains the nomination's id.
         entry = replace(entry, facts={}, key="")
-    if entry == hashed.entry:
-        return hashed
-    return replace(hashed, entry=replace(entry, salt=""), is_outline=True)
+    if entry == sealed_entry.entry:
+        return sealed_entry
+    return replace(sealed_entry, entry=replace(entry, salt=""), is_outline=True)

@@ -26,15 +26,15 @@ from suyton.domain.decision.decision import (
     Signer,
     build_role_scopes,
     check_actor_is_signer,
-    check_may_prepare_paper,
     check_role_may_sign,
     check_signer_or_chairman,
+    check_signer_or_drafting_office,
     format_decision_number,
 )
 from suyton.domain.decision.issue import (
-    record_handwritten_signature,
     with_base_wage,
     with_calculated_prizes,
+    with_paper_signer_and_capacity,
     with_recipients,
     with_signing_capacity,
 )
@@ -123,7 +123,7 @@ class Prepare(OnDecision):
         document_not_prepared template_failed signs_on_paper"""
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        check_may_prepare_paper(case, act.actor, self.require_permission(case, act.at).capacity.role)
+        check_signer_or_drafting_office(case, act.actor, self.require_permission(case, act.at).capacity.role)
         if self.drawn is None:
             return Change(case)
         draft, recipients, paper = self.drawn.draft, self.drawn.recipients, self.drawn.paper
@@ -264,10 +264,14 @@ class Issue(OnDecision):
         if case.numbered_paper is None or self.document is None:
             raise errors.DocumentNotPrepared(title=case.title)
         facts = {"sha256": self.document.sha256, "number": case.number}
-        return _mark_issued(replace(case, issued_paper=self.document), facts, act, publish=self.publish)
+        return _mark_issued_and_maybe_published(
+            replace(case, issued_paper=self.document), facts, act, publish=self.publish
+        )
 
 
-def _mark_issued(case: Decision, facts: dict[str, str], act: Act, *, publish: bool) -> Change[Decision]:
+def _mark_issued_and_maybe_published(
+    case: Decision, facts: dict[str, str], act: Act, *, publish: bool
+) -> Change[Decision]:
     """Mark the decision as issued. A submission to a higher level is never published."""
     is_published = publish and case.kind is not DecisionKind.FORWARD
     published_at = act.at if is_published else None
@@ -320,7 +324,7 @@ class OnPaper(OnDecision):
         signer = self.signer or Signer(case.signer_id, case.signer_name, case.signer_role)
         check_role_may_sign(signer.role, case.award_id, rulebook)
         after = replace(
-            record_handwritten_signature(case, signer, self.assignment, self.signed_on),
+            with_paper_signer_and_capacity(case, signer, self.assignment, self.signed_on),
             is_on_paper=True,
             number=format_decision_number(self.number, case.symbol),
             dated_on=self.signed_on,
@@ -371,7 +375,9 @@ class IssueOnPaper(OnPaper):
         entered = self.enter(case, act, rulebook)
         after = replace(entered.state, print_version=self.print_version or 0)
         after = with_first_golden_number(after, self.golden_number)
-        return _mark_issued(after, {**entered.facts, **_build_prize_audit_facts(after)}, act, publish=self.publish)
+        return _mark_issued_and_maybe_published(
+            after, {**entered.facts, **_build_prize_audit_facts(after)}, act, publish=self.publish
+        )
 
 
 class CorrectEntry(OnPaper):
@@ -400,10 +406,10 @@ class CorrectEntry(OnPaper):
         return Change(after, {**entered.facts, "number_before": case.number})
 
 
-def _check_is_signer_or_has_role(case: Decision, act: Act, *roles: Role) -> None:
-    has_role = any(act.actor.holds(role, case.province_id, act.at) for role in roles)
-    if not has_role and act.actor.account_id != case.signer_id:
-        raise errors.EntryOfOtherSigner(signer=case.signer_name)
+def _check_is_signer_or_has_role(decision: Decision, act: Act, *roles: Role) -> None:
+    has_role = any(act.actor.holds(role, decision.province_id, act.at) for role in roles)
+    if not has_role and act.actor.account_id != decision.signer_id:
+        raise errors.EntryOfOtherSigner(signer=decision.signer_name)
 
 
 def _check_signed_on_paper(case: Decision) -> None:

@@ -48,7 +48,7 @@ def read_recorded_signature(entry: Entry, chain: Iterable[Entry], signer_id: str
     )
 
 
-def find_last_correction(entry: Entry, chain: Iterable[Entry]) -> Entry:
+def find_last_signature_correction(entry: Entry, chain: Iterable[Entry]) -> Entry:
     """Return the last correction of a signature entry, or the entry itself if it has none."""
     corrections = (one for one in _list_superseding_entries(entry, chain) if one.tag == ENTRY_CORRECTED)
     return [entry, *corrections][-1]

@@ -126,18 +126,18 @@ def create_signing_batch(
     return SigningBatch(batch_id, account_id, act, publish, items, at, at)
 
 
-def find_next_decision_id(batch: SigningBatch) -> str | None:
+def find_next_decision_in_batch(batch: SigningBatch) -> str | None:
     """Return the next decision to process; None if the batch is done, ended or stopping."""
     if batch.ended_at is not None or batch.stop_asked:
         return None
     return next(iter(batch.pending_decision_ids), None)
 
 
-def mark_decision_done(batch: SigningBatch, decision_id: str, at: datetime) -> SigningBatch:
+def mark_decision_done_in_batch(batch: SigningBatch, decision_id: str, at: datetime) -> SigningBatch:
     return _replace_batch_item(batch, BatchItem(decision_id, ItemStanding.DONE), at)
 
 
-def mark_decision_failed(
+def mark_decision_failed_in_batch(
     batch: SigningBatch, decision_id: str, error: errors.DomainError, at: datetime
 ) -> SigningBatch:
     """Mark a decision as failed, and end the batch if the error is in ``BATCH_FATAL_ERRORS``."""
@@ -189,7 +189,7 @@ class SignatureFacts:
 
 @dataclass(frozen=True)
 class Examination:
-    """The result of verifying a file. ``readable`` is False if it is not a PDF."""
+    """The result of verifying a PDF's digital signatures; ``readable`` is False if it is not a PDF."""
 
     sha256: str
     readable: bool

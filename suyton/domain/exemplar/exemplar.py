@@ -82,7 +82,7 @@ PROCEDURE: Procedure[ExemplarAct, ExemplarStage] = Procedure(
 
 
 class Sector(StrEnum):
-    """The field in which a model is of use."""
+    """The field of work, such as health or education, in which an exemplary model is of use."""
 
     ADMINISTRATION = "administration"
     DIGITAL = "digital"
@@ -113,7 +113,7 @@ class ExemplarAward:
 
 @dataclass(frozen=True)
 class Gain:
-    """One figure before and after. ``what`` is the thing counted, and ``measure`` its unit."""
+    """A figure before and after an exemplar's method: ``what`` is the thing counted, ``measure`` its unit."""
 
     what: str
     before: Decimal
@@ -150,7 +150,7 @@ class Method:
 
 @dataclass(frozen=True)
 class ShownPerson:
-    """Somebody whom a model names or pictures."""
+    """Somebody whom an exemplary model names or pictures, and whether they consent to its publication."""
 
     name: str
     consents: bool = False
@@ -165,7 +165,7 @@ class UptakeStanding(StrEnum):
 
 @dataclass(frozen=True)
 class Uptake:
-    """One unit's adoption of the model. Its figures use the measure of the model's first gain."""
+    """One unit's adoption of an exemplary model: its baseline, target and result in the model's measure."""
 
     begun_on: date
     until: date

@@ -75,11 +75,11 @@ def sync_exemplar_with_case(
 ) -> Step[Exemplar] | None:
     """Return the step that corrects, withdraws or erases the exemplar, if one is needed."""
     if case.destroyed_at and exemplar.stage is not ExemplarStage.FORGOTTEN:
-        return build_automatic_step(erase_exemplar_content(exemplar), ExemplarAct.FORGET, act)
+        return build_system_step_on_exemplar(erase_exemplar_content(exemplar), ExemplarAct.FORGET, act)
     if exemplar.stage not in STAGES_WITH_VALID_AWARD:
         return None
     if case.stage is not NominationStage.AWARDED:
-        return build_automatic_step(exemplar, ExemplarAct.LOSE_AWARD, act)
+        return build_system_step_on_exemplar(exemplar, ExemplarAct.LOSE_AWARD, act)
     if award == exemplar.award:
         return None
     was, now = exemplar.award.honoured_name, award.honoured_name
@@ -90,14 +90,14 @@ def sync_exemplar_with_case(
     )
     after = replace(exemplar, award=award, people=people)
     hidden = ExemplarStage.TO_WRITE if after.is_public and after.names_without_consent else None
-    return build_automatic_step(after, ExemplarAct.FOLLOW_AWARD, act, hidden)
+    return build_system_step_on_exemplar(after, ExemplarAct.FOLLOW_AWARD, act, hidden)
 
 
-def build_automatic_step(
-    exemplar: Exemplar, exemplar_act: ExemplarAct, act: Act, to: ExemplarStage | None = None
+def build_system_step_on_exemplar(
+    exemplar: Exemplar, exemplar_act: ExemplarAct, act: Act, next_stage: ExemplarStage | None = None
 ) -> Step[Exemplar]:
     permission = PROCEDURE.permit(exemplar_act, exemplar.stage, act.actor, {}, act.at)
-    return build_case_step(exemplar, exemplar, permission, act, {}, to=to)
+    return build_case_step(exemplar, exemplar, permission, act, {}, to=next_stage)
 
 
 def erase_exemplar_content(exemplar: Exemplar) -> Exemplar:

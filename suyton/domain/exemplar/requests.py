@@ -85,13 +85,13 @@ class WriteExemplar(OnExemplar):
             title=self.title,
             sector=self.sector,
             method=Method(self.gains, self.steps, self.needs, self.contact, self.papers),
-            people=_list_people_shown(case, self.people),
+            people=_list_people_shown_in_exemplar(case, self.people),
             reason="",
         )
         return Change(after, {"title": self.title})
 
 
-def _list_people_shown(case: Exemplar, names: Iterable[str]) -> tuple[ShownPerson, ...]:
+def _list_people_shown_in_exemplar(case: Exemplar, names: Iterable[str]) -> tuple[ShownPerson, ...]:
     """List the people shown, always including an honoured person, and keep existing consents."""
     honoured = [case.award.honoured_name] if case.award.names_a_person else []
     consenting = {canonicalize_name(one.name) for one in case.people if one.consents}
@@ -109,11 +109,11 @@ class CorrectExemplar(WriteExemplar):
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         change = super().apply_change(case, act, rulebook)
-        _check_all_consent(change.state)
+        _check_all_shown_people_consent(change.state)
         return change
 
 
-def _check_all_consent(case: Exemplar) -> None:
+def _check_all_shown_people_consent(case: Exemplar) -> None:
     if case.names_without_consent:
         raise errors.ConsentMissing(names="; ".join(case.names_without_consent))
 
@@ -132,7 +132,7 @@ class PublishExemplar(OnExemplar):
     refusals = "consent_missing consent_withdrawn consent_paper_shown exemplar_changed"
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        _check_all_consent(case)
+        _check_all_shown_people_consent(case)
         if self.revision != case.revision:
             raise errors.ExemplarChanged()
         if case.withdrawn and not self.remark.strip():
@@ -181,7 +181,7 @@ class ConfirmUptake(OnUptake):
 
 
 class RecordConsent(OnExemplar):
-    """The unit records a person's consent to be shown, with the signed paper."""
+    """The unit records a person's signed consent to be named or pictured in the published exemplary model."""
 
     person: str
     paper: File = None
@@ -192,21 +192,21 @@ class RecordConsent(OnExemplar):
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         if self.paper is None:
             raise errors.DossierIncomplete(missing="consent")
-        return _set_consent(case, self.person, consents=True)
+        return _set_consent_to_publication(case, self.person, consents=True)
 
 
 class WithdrawConsent(OnExemplar):
-    """Record that a person withdraws consent. The model is unpublished at once, as it may show them."""
+    """Record that a person withdraws consent to appear in an exemplary model, which is unpublished at once."""
 
     person: str
     endpoint = Endpoint("/consents/end", "Record that a person withdraws consent")
     example = {"person": "Triệu Thị Mai"}
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        return _set_consent(case, self.person, consents=False)
+        return _set_consent_to_publication(case, self.person, consents=False)
 
 
-def _set_consent(case: Exemplar, name: str, *, consents: bool) -> Change[Exemplar]:
+def _set_consent_to_publication(case: Exemplar, name: str, *, consents: bool) -> Change[Exemplar]:
     known = (*(one.name for one in case.people), *case.withdrawn)
     matched_name = next((one for one in known if is_same_name(one, name)), None)
     if matched_name is None:

@@ -89,7 +89,7 @@ def judge_nomination_eligibility(
     return Judgement(judge_eligibility(evidence.record, claim, rulebook), evidence)
 
 
-def check_verdict_passes(verdict: Verdict, rulebook: Rulebook, reason: str) -> None:
+def check_eligible_to_pass_appraisal(verdict: Verdict, rulebook: Rulebook, reason_for_passing: str) -> None:
     """Check that the verdict allows the nomination to pass appraisal.
 
     Raises:
@@ -105,7 +105,7 @@ def check_verdict_passes(verdict: Verdict, rulebook: Rulebook, reason: str) -> N
         open_ = findings_to_json(undetermined)
         if rulebook.unproven is Unproven.REFUSE:
             raise errors.EligibilityUnproven(findings=open_)
-        if not reason:
+        if not reason_for_passing:
             raise errors.PassUnexplained(findings=open_, open=str(len(undetermined)))
 
 
@@ -199,7 +199,7 @@ def build_honour_id(nomination: Nomination) -> str:
     return f"h-{nomination.id}"
 
 
-def derive_record_name_after(current_name: str, before: Nomination, step: Step[Nomination]) -> str:
+def derive_subject_name_after_step(current_name: str, before: Nomination, step: Step[Nomination]) -> str:
     """Return the name that the subject's record has after a step.
 
     A correction renames it. A proposal made again and an annulled correction do so only while the
@@ -213,7 +213,7 @@ def derive_record_name_after(current_name: str, before: Nomination, step: Step[N
     return name if is_corrected or current_name == before.subject_name else current_name
 
 
-def build_honour(case: Nomination) -> Honour:
+def build_honour_from_nomination(case: Nomination) -> Honour:
     return Honour(
         award_id=case.award_id,
         year=case.year,
@@ -231,10 +231,10 @@ def retract_annul_or_amend_honour(
     subject: Subject, fact: RecordedFact, step: Step[Nomination], act: Act
 ) -> Step[RecordedFact]:
     """Update a recorded honour after its award was cancelled, undone or renumbered."""
-    stage, honour = step.state.stage, build_honour(step.state)
+    stage, honour = step.state.stage, build_honour_from_nomination(step.state)
     is_cancelled = stage in CANCELLED_STAGES
     if not is_cancelled and stage is not NominationStage.AWARDED:
-        return fact_acts.retract_honour(subject, fact, act)
+        return fact_acts.strike_mistaken_honour(subject, fact, act)
     if is_cancelled and fact.standing is FactStanding.DECIDED:
         return fact_acts.annul_honour(subject, fact, honour, act)
     return fact_acts.amend_honour(subject, fact, replace(honour, cancelled=is_cancelled), act)
@@ -268,7 +268,7 @@ class Reservation:
     """The awards whose cases may use it too."""
 
 
-def list_reservations(nomination: Nomination) -> tuple[Reservation, ...]:
+def list_reserved_achievements(nomination: Nomination) -> tuple[Reservation, ...]:
     """List what the case reserves, sorted so that concurrent cases lock in the same order."""
     return tuple(sorted(_iter_reservations(nomination), key=lambda reservation: (reservation.what, reservation.key)))
 

@@ -119,9 +119,9 @@ def _set_fields_from_other_case_act(
     facts = {"source": body_act.source, **body_act.facts}
     match body_act.act:
         case _A.CORRECT:
-            return _apply_award_correction(case, body_act)
+            return _correct_awardee_name_unit_post(case, body_act)
         case _A.CANCEL:
-            return _cancel_award(case, body_act)
+            return _open_recovery_on_cancellation(case, body_act)
         case _A.UNDO_DECISION | _A.UNDO_CORRECTION | _A.UNDO_CANCELLATION:
             return _undo_annulled_decision(case, body_act)
         case _A.PLACE_ON_AGENDA:
@@ -132,7 +132,7 @@ def _set_fields_from_other_case_act(
         case _A.AWARD | _A.FORWARD:
             return _adopt_name_from_decision(_set_decision_number_and_date(case, body_act, act), facts)
         case _A.NOTE_NUMBER:
-            return _apply_renumbering(case, body_act, act)
+            return _apply_corrected_decision_entry(case, body_act, act)
         case _A.HOLD_AT_COUNCIL:
             case = case.held(HoldCause(body_act.facts["cause"]), act)
         case _A.REPORT:
@@ -157,7 +157,7 @@ def _adopt_name_from_decision(case: Nomination, act_facts: Mapping[str, str]) ->
     return Change(replace(case, subject_name=printed), facts | names)
 
 
-def _apply_renumbering(case: Nomination, body_act: BodyAct, act: Act) -> Change[Nomination]:
+def _apply_corrected_decision_entry(case: Nomination, body_act: BodyAct, act: Act) -> Change[Nomination]:
     """Apply a decision's corrected number, date and prize, but keep a higher level's answer entered since."""
     facts = {"number": body_act.decision_number}
     if body_act.source == f"decision:{case.decision_id}":
@@ -186,13 +186,13 @@ def _recovery_with_corrected_amount(case: Nomination, body_act: BodyAct) -> Reco
     return case.recovery
 
 
-def _apply_award_correction(case: Nomination, body_act: BodyAct) -> Change[Nomination]:
-    after = _with_printed_details(case, body_act.facts).settle_complaints(body_act.source)
+def _correct_awardee_name_unit_post(case: Nomination, body_act: BodyAct) -> Change[Nomination]:
+    after = _with_printed_name_unit_post(case, body_act.facts).settle_complaints(body_act.source)
     names = {"before": case.honoured_name, "after": after.honoured_name}
     return Change(after, (names if body_act.facts["name"] else {}) | {"number": body_act.decision_number})
 
 
-def _with_printed_details(case: Nomination, printed: Mapping[str, str]) -> Nomination:
+def _with_printed_name_unit_post(case: Nomination, printed: Mapping[str, str]) -> Nomination:
     """Set the name, unit and post that ``printed`` has. A unit's own name is ``unit_name``."""
     name = printed.get("name") or case.honoured_name
     if "post" in printed:
@@ -202,7 +202,7 @@ def _with_printed_details(case: Nomination, printed: Mapping[str, str]) -> Nomin
     return replace(case, subject_name=name, unit_name=printed.get("unit", case.unit_name))
 
 
-def _cancel_award(case: Nomination, body_act: BodyAct) -> Change[Nomination]:
+def _open_recovery_on_cancellation(case: Nomination, body_act: BodyAct) -> Change[Nomination]:
     ground, number = CancellationGround(body_act.facts["ground"]), body_act.decision_number
     due = int(body_act.facts["money"]) if "money" in body_act.facts else None
     by = body_act.source.removeprefix("decision:")
@@ -214,7 +214,7 @@ def _cancel_award(case: Nomination, body_act: BodyAct) -> Change[Nomination]:
 def _undo_annulled_decision(case: Nomination, body_act: BodyAct) -> Change[Nomination]:
     if body_act.act is _A.UNDO_DECISION:  # the contested result is gone
         case = case.settle_complaints()
-    after = _with_printed_details(case, body_act.facts).with_complaints(
+    after = _with_printed_name_unit_post(case, body_act.facts).with_complaints(
         replace(one, is_settled=False, settled_by="") if one.settled_by == body_act.source else one
         for one in case.complaints
     )
@@ -232,7 +232,7 @@ def check_may_join_sitting_or_decision(nomination: Nomination, case_type: str) -
     check_not_on_hold(nomination, act)
 
 
-def is_reservation_released(case_type: str, before: NominationStage | None, after: Nomination) -> bool:
+def is_freed_from_sitting_or_draft(case_type: str, before: NominationStage | None, after: Nomination) -> bool:
     """Return whether this step releases the case from the sitting or decision that reserved it.
 
     A case that stays at its stage, awaiting the signal that lists it, is not released.
@@ -276,7 +276,7 @@ def record_consultation_answer(
 
 
 def record_dossier_arrival(case: Nomination, rulebook: Rulebook, at: datetime) -> Nomination:
-    """Record the first arrival at the standing body, whether it is late, and if the name must be published."""
+    """Record the dossier's first arrival at the standing body, any lateness, and any duty of public notice."""
     if case.received_at is not None:
         return case
     rule = rulebook.award(case.award_id)

@@ -126,7 +126,9 @@ def check_candidature_dates(candidature: Candidature, today: date) -> None:
             raise errors.AchievementAhead(day=day.isoformat())
 
 
-def with_default_kinds(candidature: Candidature, rule: AwardRule, omitted_fields: Collection[str]) -> Candidature:
+def fill_in_only_allowed_kinds(
+    candidature: Candidature, rule: AwardRule, omitted_fields: Collection[str]
+) -> Candidature:
     """Fill in an omitted ``kind`` or ``subject_kind`` if the award allows only one value."""
     kinds = [kind for kind in CommendationKind if rule.ways(kind)]
     if "kind" in omitted_fields and len(kinds) == 1:
@@ -142,7 +144,7 @@ def route_begins_in_bloc(candidature: Candidature, rule: AwardRule) -> bool:
     return rule.route(candidature.kind, within=within)[0] is Station.BLOC
 
 
-def resolve_candidature_route(candidature: Candidature, rule: AwardRule) -> tuple[Station, ...]:
+def validate_candidature_get_route(candidature: Candidature, rule: AwardRule) -> tuple[Station, ...]:
     """Validate the candidature against the award's rule, and return its route.
 
     Raises:

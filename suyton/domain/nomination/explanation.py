@@ -15,7 +15,7 @@ from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.limits import (
     ExplanationLine,
-    build_explanation,
+    build_explanation_line,
     explain_time_limits,
     find_task_deadline_clause,
     find_time_limit,
@@ -119,19 +119,15 @@ def explain_case_status(
     rulebook: Rulebook,
     tasks: Iterable[Task],
     now: datetime,
-    left_at: NominationStage | None = None,
+    last_station_stage: NominationStage | None = None,
 ) -> Explanation:
-    """Explain a case at ``now``.
-
-    ``tasks`` are those of the case and of its round, sitting or decision. ``left_at`` is the last
-    stage in the audit log that belongs to a station; it locates a closed or returned case.
-    """
-    route = _explain_route(nomination, rulebook, left_at)
+    """Explain a case's route, deadlines and blockers; ``tasks`` include its round's, sitting's or decision's."""
+    route = _explain_route(nomination, rulebook, last_station_stage)
     return Explanation(
         nomination_id=nomination.id,
         stage=nomination.stage,
         route=route,
-        pack=build_explanation("pack", pack=nomination.pack_id, reason=nomination.pack_reason),
+        pack=build_explanation_line("pack", pack=nomination.pack_id, reason=nomination.pack_reason),
         dates=_explain_case_dates(nomination),
         awaited=_list_awaited_parties(nomination, rulebook, tuple(tasks), now),
         clocks=explain_time_limits(nomination, rulebook, now),
@@ -162,9 +158,11 @@ def map_station_exit_times(nomination: Nomination, entries: Iterable[Entry]) -> 
     return found
 
 
-def _explain_route(nomination: Nomination, rulebook: Rulebook, left_at: NominationStage | None) -> tuple[Stop, ...]:
+def _explain_route(
+    nomination: Nomination, rulebook: Rulebook, last_station_stage: NominationStage | None
+) -> tuple[Stop, ...]:
     award = rulebook.award(nomination.award_id)
-    passed_count = _count_stations_passed(nomination, left_at)
+    passed_count = _count_stations_passed(nomination, last_station_stage)
     return tuple(
         Stop(
             station, _get_station_status(nomination, at, passed_count), explain_station_rules(station, award, rulebook)
@@ -173,11 +171,11 @@ def _explain_route(nomination: Nomination, rulebook: Rulebook, left_at: Nominati
     )
 
 
-def _count_stations_passed(nomination: Nomination, left_at: NominationStage | None) -> int:
+def _count_stations_passed(nomination: Nomination, last_station_stage: NominationStage | None) -> int:
     if nomination.stage in ROUTE_COMPLETED_STAGES:
         return len(nomination.route)
     stage = nomination.returned_from or nomination.stage
-    stations = STATIONS_BY_STAGE.get(stage) or STATIONS_BY_STAGE.get(left_at or _S.NEW, frozenset())
+    stations = STATIONS_BY_STAGE.get(stage) or STATIONS_BY_STAGE.get(last_station_stage or _S.NEW, frozenset())
     return next((at for at, one in enumerate(nomination.route) if one in stations), 0)
 
 
@@ -193,16 +191,18 @@ def _get_station_status(nomination: Nomination, index: int, passed_count: int) -
 def _explain_case_dates(nomination: Nomination) -> tuple[ExplanationLine, ...]:
     first, last = nomination.achieved_from, nomination.achieved_to
     if first is None or last is None:
-        achieved = build_explanation("achieved_year", year=str(nomination.year))
+        achieved = build_explanation_line("achieved_year", year=str(nomination.year))
     elif first == last:
-        achieved = build_explanation("achieved_day", day=first.isoformat())
+        achieved = build_explanation_line("achieved_day", day=first.isoformat())
     else:
-        achieved = build_explanation("achieved", since=first.isoformat(), until=last.isoformat())
+        achieved = build_explanation_line("achieved", since=first.isoformat(), until=last.isoformat())
     received, decided = nomination.received_at, nomination.decided_at
     return (
         achieved,
-        build_explanation("received", at=received.isoformat()) if received else build_explanation("not_received"),
-        build_explanation("decided", at=decided.isoformat()) if decided else build_explanation("not_decided"),
+        build_explanation_line("received", at=received.isoformat())
+        if received
+        else build_explanation_line("not_received"),
+        build_explanation_line("decided", at=decided.isoformat()) if decided else build_explanation_line("not_decided"),
     )
 
 
@@ -251,17 +251,17 @@ def _explain_next_step(
 ) -> tuple[ExplanationLine, ...]:
     """Explain what comes next: the next station, a supplement, a recovery or a complaint."""
     if nomination.stage is _S.RETURNED:
-        return (build_explanation("back_to", stage=(nomination.returned_from or _S.IN_BLOC).value),)
+        return (build_explanation_line("back_to", stage=(nomination.returned_from or _S.IN_BLOC).value),)
     if nomination.stage is _S.IN_RECOVERY:
-        return (build_explanation("recovery", _find_limit_citation(rulebook, "recovery")),)
+        return (build_explanation_line("recovery", _find_limit_citation(rulebook, "recovery")),)
     if nomination.stage in CONTESTABLE_STAGES and nomination.complaint is None:
-        return (build_explanation("may_complain", _find_limit_citation(rulebook, "complaint")),)
+        return (build_explanation_line("may_complain", _find_limit_citation(rulebook, "complaint")),)
     if nomination.is_closed:
         return ()
     for stop in route:
         if stop.standing is StationStanding.TO_COME:
-            return (build_explanation("next_station", station=stop.station.value),)
-    return (build_explanation("last_station"),)
+            return (build_explanation_line("next_station", station=stop.station.value),)
+    return (build_explanation_line("last_station"),)
 
 
 def _find_limit_citation(rulebook: Rulebook, matter: str) -> Citation | None:
@@ -273,36 +273,38 @@ def _explain_outcome(nomination: Nomination) -> ExplanationLine | None:
     if not nomination.is_closed and nomination.stage is not _S.IN_RECOVERY:
         return None
     code = "ended_as" if nomination.outcome else "ended"
-    return build_explanation(code, stage=nomination.stage.value, outcome=nomination.outcome, reason=nomination.reason)
+    return build_explanation_line(
+        code, stage=nomination.stage.value, outcome=nomination.outcome, reason=nomination.reason
+    )
 
 
 def explain_station_rules(station: Station, award: AwardRule, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
     by, source = award.decided_by, award.decided_by_source
     match station:
         case Station.BLOC:
-            stands = build_explanation("candidates", award.citation, who=award.candidates.value)
+            stands = build_explanation_line("candidates", award.citation, who=award.candidates.value)
             return (stands, *explain_vote_rules(award.bloc_ballot, award.candidates))
         case Station.UNIT_DECISION:
-            return (build_explanation("unit_decides", source, by=by),)
+            return (build_explanation_line("unit_decides", source, by=by),)
         case Station.APPRAISAL:
             limit = rulebook.appraisal_limit_working_days
-            return (build_explanation("appraisal", limit.citation, days=str(limit.value)),)
+            return (build_explanation_line("appraisal", limit.citation, days=str(limit.value)),)
         case Station.STANDING_COMMITTEE | Station.COUNCIL:
             return explain_vote_rules(award.council_ballot)
         case Station.DECISION:
             roles = ", ".join(role.value for role in award.signed_for_by)
-            decides = build_explanation("decided_by", source, by=by, signers=roles)
+            decides = build_explanation_line("decided_by", source, by=by, signers=roles)
         case Station.FORWARDING:
-            decides = build_explanation("forwarded_to", source, by=by)
+            decides = build_explanation_line("forwarded_to", source, by=by)
     limit = rulebook.signing_limit_working_days
-    return (decides, build_explanation("signing", limit.citation, days=str(limit.value)))
+    return (decides, build_explanation_line("signing", limit.citation, days=str(limit.value)))
 
 
 def explain_vote_rules(
     rule: BallotRule, candidates: CandidateRule = CandidateRule.ANY_MEMBER
 ) -> tuple[ExplanationLine, ...]:
     found = [
-        build_explanation(
+        build_explanation_line(
             "vote_secret" if rule.secret else "vote_open",
             rule.citation,
             threshold=str(rule.threshold),
@@ -314,7 +316,7 @@ def explain_vote_rules(
         # If only top scorers are candidates, their scores are equal and cannot break a tie.
         by_equal_scores = rule.tie is TieRule.RANKING and candidates is CandidateRule.TOP_SCORER
         tie = TieRule.NOBODY if by_equal_scores else rule.tie
-        found.append(build_explanation(code, rule.citation, quota=str(rule.quota), tie=tie.value))
+        found.append(build_explanation_line(code, rule.citation, quota=str(rule.quota), tie=tie.value))
     return tuple(found)
 
 
@@ -333,7 +335,7 @@ def _explain_dossier_return(nomination: Nomination, rulebook: Rulebook) -> Itera
     if nomination.stage is NominationStage.RETURNED:
         back_to = nomination.returned_from or NominationStage.IN_BLOC
         role = Role.BLOC_LEADER if back_to is NominationStage.IN_BLOC else Role.STANDING_OFFICER
-        yield build_explanation(
+        yield build_explanation_line(
             "returned", rulebook.supplement_limit_working_days.citation, by=role.value, reason=nomination.reason
         )
 
@@ -343,7 +345,7 @@ def _explain_holds(nomination: Nomination, rulebook: Rulebook) -> Iterable[Expla
     for hold in nomination.holds:
         if hold.stands:
             code = "held" if hold.closed_at is None else "held_with_fault"
-            yield build_explanation(
+            yield build_explanation_line(
                 code,
                 rule.citation if rule else None,
                 cause=hold.cause.value,
@@ -357,14 +359,14 @@ def _explain_open_consultations(nomination: Nomination, rulebook: Rulebook) -> I
     for consultation in nomination.open_consultations:
         code = "agency_silent" if consultation.answer is AgencyAnswer.SILENT else "agency_awaited"
         until = consultation.due_at.isoformat()
-        yield build_explanation(code, source, agency=consultation.agency_name, until=until)
+        yield build_explanation_line(code, source, agency=consultation.agency_name, until=until)
 
 
 def _explain_lateness(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
     late = nomination.lateness
     if late is not None and not late.waived_by:
         cut_off = rulebook.award(nomination.award_id).cut_off
-        yield build_explanation(
+        yield build_explanation_line(
             "late",
             cut_off.citation if cut_off else None,
             last_day=late.last_day.isoformat(),
@@ -375,7 +377,7 @@ def _explain_lateness(nomination: Nomination, rulebook: Rulebook) -> Iterable[Ex
 
 @dataclass(frozen=True)
 class Foresight:
-    """A preview of how the rules would treat a claim."""
+    """A preview of the route, papers, deadline and eligibility that the rules would give a nomination."""
 
     pack_id: str
     pack_sha256: str
@@ -441,8 +443,8 @@ def list_facts_needed_for_award(claim: Claim, subject: SubjectKind, rulebook: Ru
 
 def _explain_submission_deadline(cut_off: CutOff | None, year: int, now: datetime) -> ExplanationLine:
     if cut_off is None:
-        return build_explanation("cut_off_none")
+        return build_explanation_line("cut_off_none")
     day = cut_off.day_of(year)
     is_late = now > datetime.combine(day, CLOSE_OF_BUSINESS, HANOI)
     code = "cut_off_over" if is_late else "cut_off_ahead"
-    return build_explanation(code, cut_off.citation, day=day.isoformat())
+    return build_explanation_line(code, cut_off.citation, day=day.isoformat())

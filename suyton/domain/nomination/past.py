@@ -12,7 +12,7 @@ from suyton.domain.nomination.nomination import (
     ACTS_ADDING_PAPERS,
     Nomination,
     act_sets_outcome,
-    find_resume_stage,
+    find_stage_after_resubmission,
     merge_dossier_papers,
 )
 from suyton.domain.nomination.particulars import Particulars
@@ -54,7 +54,7 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) 
         case,
         lambda field: field.past in {Past.IN_BOOK, Past.FORGOTTEN},
         revision=revision,
-        reason=next((one.reason for one in reversed(so_far) if _entry_set_outcome(one)), ""),
+        reason=next((one.reason for one in reversed(so_far) if _did_entry_set_case_outcome(one)), ""),
         summary="" if later_tags & _SUMMARY_WRITING_TAGS else case.summary,
         particulars=Particulars() if later_tags & _SUMMARY_WRITING_TAGS else case.particulars,
         dossier=_list_submitted_papers(so_far),
@@ -63,7 +63,7 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) 
         lateness=late if is_received else None,
         holds=tuple(_rewind_hold(one, at) for one in case.holds if one.opened_at <= at),
         consultations=tuple(_rewind_consultation(one, at) for one in case.consultations if one.asked_at <= at),
-        publication=_rewind_publication(published, earlier_tags, at) if published and is_received else None,
+        publication=_rewind_public_objection_period(published, earlier_tags, at) if published and is_received else None,
         recovery=case.recovery if case.stage in CANCELLED_STAGES else None,
         kept_until=date.fromisoformat(retention.facts["until"]) if retention else None,
     )
@@ -80,7 +80,7 @@ def _drop_undone_entries(entries: Sequence[Entry]) -> list[Entry]:
     return remaining
 
 
-def _entry_set_outcome(entry: Entry) -> bool:
+def _did_entry_set_case_outcome(entry: Entry) -> bool:
     nomination_act = _ACTS_BY_TAG.get(entry.tag)
     return nomination_act is not None and act_sets_outcome(nomination_act, entry.stage_from, entry.stage_to)
 
@@ -98,7 +98,7 @@ def _find_past_resume_stage(case: Nomination, entries: Sequence[Entry]) -> Nomin
     if case.stage is not NominationStage.RETURNED:
         return None
     before = next(one.stage_from for one in reversed(entries) if one.stage_from != case.stage)
-    return find_resume_stage(replace(case, stage=NominationStage(before)), case.stage)
+    return find_stage_after_resubmission(replace(case, stage=NominationStage(before)), case.stage)
 
 
 def _rewind_hold(hold: Hold, at: datetime) -> Hold:
@@ -113,7 +113,7 @@ def _rewind_consultation(consultation: Consultation, at: datetime) -> Consultati
     return replace(consultation, answer=AgencyAnswer.PENDING, answered_at=None, remark="")
 
 
-def _rewind_publication(publication: Publication, earlier_tags: set[str], at: datetime) -> Publication:
+def _rewind_public_objection_period(publication: Publication, earlier_tags: set[str], at: datetime) -> Publication:
     objections = tuple(_rewind_objection(one, at) for one in publication.objections if one.at <= at)
     until = publication.until if earlier_tags & list_audit_tags(_A.INVITE_OBJECTIONS) else None
     return replace(publication, until=until, objections=objections)

@@ -46,24 +46,24 @@ def redact_for_own_unit(case: Nomination) -> Nomination:
     )
 
 
-def redact_hold_for_unit(hold: RecordedHold) -> RecordedHold:
+def hide_complaint_as_hold_cause(hold: RecordedHold) -> RecordedHold:
     """Hide from the unit that a hold on its record was caused by a complaint."""
     if hold.cause != HoldCause.COMPLAINT:
         return hold
     return replace(hold, cause=HoldCause.UNSAID.value)
 
 
-def redact_nomination_entry(hashed: SealedEntry) -> SealedEntry:
+def redact_entry_for_other_units(sealed_entry: SealedEntry) -> SealedEntry:
     """Reduce an audit entry to what was done, when and by whom, unless the unit or its bloc wrote it."""
-    if hashed.entry.tag.startswith(_UNREDACTED_TAG_PREFIXES):
-        return hashed
-    entry = replace(hashed.entry, reason="", facts={}, attachments=(), salt="")
-    return replace(hashed, entry=entry, is_outline=True)
+    if sealed_entry.entry.tag.startswith(_UNREDACTED_TAG_PREFIXES):
+        return sealed_entry
+    entry = replace(sealed_entry.entry, reason="", facts={}, attachments=(), salt="")
+    return replace(sealed_entry, entry=entry, is_outline=True)
 
 
-def redact_entry_for_unit(hashed: SealedEntry) -> SealedEntry:
+def remove_hold_cause_from_entry(sealed_entry: SealedEntry) -> SealedEntry:
     """Redact an audit entry for the case's own unit: hide the cause of a hold."""
-    facts = {name: value for name, value in hashed.entry.facts.items() if name != "cause"}
-    if len(facts) == len(hashed.entry.facts):
-        return hashed
-    return replace(hashed, entry=replace(hashed.entry, facts=facts, salt=""), is_outline=True)
+    facts = {name: value for name, value in sealed_entry.entry.facts.items() if name != "cause"}
+    if len(facts) == len(sealed_entry.entry.facts):
+        return sealed_entry
+    return replace(sealed_entry, entry=replace(sealed_entry.entry, facts=facts, salt=""), is_outline=True)

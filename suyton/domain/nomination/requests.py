@@ -150,7 +150,7 @@ class PassAppraisal(OnNomination):
             case.publication.check_over(act.at)
         if self.judgement is None:
             return Change(case)
-        appraisal.check_verdict_passes(self.judgement.verdict, rulebook, self.remark)
+        appraisal.check_eligible_to_pass_appraisal(self.judgement.verdict, rulebook, self.remark)
         return Change(case, appraisal.build_verdict_audit_facts(self.judgement.verdict, self.actor.name))
 
 
@@ -330,7 +330,7 @@ class CloseConsultation(OnNomination):
 
 
 class InviteObjections(OnNomination):
-    """The standing body publishes the name, so that people may object to the award."""
+    """The standing body publishes the nominee's name, opening the period for objections to the award."""
 
     notice = (UNIT, "objections_invited")
     endpoint = Endpoint("/publication", "Publish a name for objections")
@@ -468,8 +468,8 @@ def _check_date_after_achievement(case: Nomination, day: date) -> None:
         raise errors.DayBeforeAchievement(day=day.isoformat(), first=case.achieved_from.isoformat())
 
 
-def _record_external_decision(case: Nomination, number: str, day: date) -> Change[Nomination]:
-    """Set the decision's number and date. The ministry's statistics use that day, not the day of entry."""
+def _set_outside_decision_and_date(case: Nomination, number: str, day: date) -> Change[Nomination]:
+    """Set a unit's or higher level's decision number and date, the day that the ministry's statistics use."""
     after = replace(case, decision_number=number, decided_at=datetime.combine(day, time(), HANOI))
     return Change(after, {"number": number, "decided_on": day.isoformat()})
 
@@ -495,7 +495,7 @@ class RecordUnitDecision(OnNomination):
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if not self.number.strip():
             raise errors.ReasonMissing(act=self.act.value)
-        return _record_external_decision(case, self.number, self.decided_on)
+        return _set_outside_decision_and_date(case, self.number, self.decided_on)
 
 
 class RecordHigherDecision(OnNomination):
@@ -541,7 +541,7 @@ class RecordHigherDecision(OnNomination):
                 stage=NominationStage.AWARDED, act=self.act.value, allowed=NominationStage.FORWARDED.value
             )
         _check_date_not_in_future(self.decided_on, act.at)
-        return _record_external_decision(case, self.number, self.decided_on)
+        return _set_outside_decision_and_date(case, self.number, self.decided_on)
 
 
 class Complain(OnNomination):
@@ -589,7 +589,7 @@ class AnswerComplaint(OnNomination):
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         if not may_answer_complaint(case, self.actor, at):
-            raise errors.NotAuthorised(act=self.act.value, roles=_get_open_complaint_role(case).value)
+            raise errors.NotAuthorised(act=self.act.value, roles=_get_open_complaint_answerer(case).value)
 
     def leads_to(self, case: Nomination) -> NominationStage | None:
         if not (self.upheld and self.goes_on):
@@ -619,11 +619,11 @@ class AnswerComplaint(OnNomination):
 
 
 def may_answer_complaint(case: Nomination, actor: Actor, at: datetime) -> bool:
-    role = _get_open_complaint_role(case)
+    role = _get_open_complaint_answerer(case)
     return actor.holds(role, build_role_scopes(case)[role], at)
 
 
-def _get_open_complaint_role(case: Nomination) -> Role:
+def _get_open_complaint_answerer(case: Nomination) -> Role:
     return case.open_complaint.answerer if case.open_complaint else STANDING_BODY
 
 
@@ -811,7 +811,7 @@ def list_available_requests(case: Nomination, actor: Actor, at: datetime) -> tup
     return tuple(one for one in REQUESTS if one.act in acts and one.is_called_for(case))
 
 
-def find_notified_role(case: Nomination) -> Role | None:
+def find_role_notified_of_last_act(case: Nomination) -> Role | None:
     """Return the role that was notified of the last act: the unit if the case is closed."""
     if case.is_closed:
         return UNIT

@@ -48,12 +48,12 @@ class _StageDuration:
     is_late: bool
 
 
-def measure_award_times(
-    kind: CommendationKind, cases: Sequence[tuple[Nomination, Arrivals]], rules_of: Callable[[Nomination], Rulebook]
+def measure_award_processing_times(
+    kind: CommendationKind, cases: Sequence[tuple[Nomination, Arrivals]], get_rulebook: Callable[[Nomination], Rulebook]
 ) -> KindTime:
     """Measure how long awarded cases took, in total and per stage, under their own rules."""
     days = [_count_days_to_award(case, arrivals) for case, arrivals in cases]
-    stays = [one for case, came in cases for one in _list_stage_durations(case, came, rules_of(case))]
+    stays = [one for case, came in cases for one in _list_stage_durations(case, came, get_rulebook(case))]
     stages = tuple(
         StageTime(
             stage,

@@ -122,10 +122,10 @@ class ClaimFacts:
             return Answer.CANNOT_TELL
         return Answer.ELIGIBLE if answers == {True} else Answer.NOT_ELIGIBLE
 
-    def list_facts_proving(self, holding: Holding) -> tuple[str, ...]:
+    def list_proof_of_past_awards(self, requirement: Holding) -> tuple[str, ...]:
         """List the recorded honours and ratings that prove a condition; empty if too few."""
-        last = self.claim.year - holding.before
-        first = self.claim.year - holding.within + 1 if holding.within else 0
+        last = self.claim.year - requirement.before
+        first = self.claim.year - requirement.within + 1 if requirement.within else 0
         years = sorted(year for year in {*self.honours, *self.ratings} if first <= year <= last)
         honours = {
             # An award that was entered by hand as well counts once.
@@ -135,9 +135,11 @@ class ClaimFacts:
             if self.is_other_nomination(one.nomination_id)
         }.values()
         ratings = [one for year in years for one in self.ratings.get(year, ())]
-        run = _find_longest_honour_streak((one for one in honours if one.award_id == holding.award_id), holding.apart)
-        used = list(map(describe_honour, run)) if len(run) >= holding.times else []
-        for code in holding.besides:
+        run = _find_longest_honour_streak(
+            (one for one in honours if one.award_id == requirement.award_id), requirement.apart
+        )
+        used = list(map(describe_honour, run)) if len(run) >= requirement.times else []
+        for code in requirement.besides:
             found = [describe_honour(one) for one in honours if one.award_id == code]
             found += [describe_rating(one) for one in ratings if one.level == code]
             used = [*used, *found] if used and found else []
@@ -439,8 +441,7 @@ def _list_discipline_remedies(answer: Answer, year: int) -> tuple[str, ...]:
     return (f"discipline:{year}",) if answer is Answer.NOT_ELIGIBLE else ()
 
 
-def _judge_achievement_rewarded(claim_facts: ClaimFacts) -> RuleResult:
-    """Judge the rule that one achievement is rewarded only once, in one form."""
+def _judge_achievement_rewarded_once(claim_facts: ClaimFacts) -> RuleResult:
     claim = claim_facts.claim
     if not claim.achievement_id:
         return RuleResult(Answer.ELIGIBLE, code="one_reward.unnamed")
@@ -485,7 +486,7 @@ def _reject_as_already_rewarded(rewards: list[Honour], rewarded_fact: tuple[str,
 
 
 def _report_excluded_honours(claim_facts: ClaimFacts) -> RuleResult:
-    """Report the honours that were not counted. Conditions that need them fail separately."""
+    """Report the honours left out of a merit claim, without failing it: only conditions that need them fail."""
     left_out = tuple(sorted(describe_honour(one) for one in claim_facts.left_out))
     if not left_out:
         return RuleResult(Answer.ELIGIBLE)
@@ -494,7 +495,7 @@ def _report_excluded_honours(claim_facts: ClaimFacts) -> RuleResult:
 
 
 def _report_used_initiatives(claim_facts: ClaimFacts) -> RuleResult:
-    """Report the initiatives that were already used. Conditions that need them fail separately."""
+    """Report the initiatives already used, without failing the claim: only conditions that need them fail."""
     named = claim_facts.claim.initiatives
     put_forward = {one.id for one in claim_facts.record.initiatives if not named or one.id in named}
     spent = sorted(put_forward & claim_facts.spent)
@@ -508,7 +509,7 @@ def _report_used_initiatives(claim_facts: ClaimFacts) -> RuleResult:
 GENERAL_RULE_JUDGES: dict[GeneralRuleId, Callable[[ClaimFacts], RuleResult]] = {
     GeneralRuleId.HOLD: _judge_open_holds,
     GeneralRuleId.DISCIPLINE_PERIOD: _judge_discipline_period,
-    GeneralRuleId.ONE_REWARD: _judge_achievement_rewarded,
+    GeneralRuleId.ONE_REWARD: _judge_achievement_rewarded_once,
     GeneralRuleId.ONE_REWARD_A_YEAR: _judge_one_award_per_year,
     GeneralRuleId.NO_SUDDEN_TOWARD_MERIT: _report_excluded_honours,
     GeneralRuleId.INITIATIVE_ONCE: _report_used_initiatives,
@@ -600,7 +601,7 @@ def _judge_no_discipline(claim_facts: ClaimFacts, condition: Condition, year: in
 
 def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
     attested_fact = condition.any_of[0]
-    if proof := next(filter(None, map(claim_facts.list_facts_proving, condition.held)), None):
+    if proof := next(filter(None, map(claim_facts.list_proof_of_past_awards, condition.held)), None):
         return RuleResult(Answer.ELIGIBLE, proof, code="attested.held")
     attestations = [one for one in claim_facts.attestations.get(year, ()) if one.what == attested_fact]
     used = tuple(f"attestation {year}: {attested_fact} {'so' if one.holds else 'not so'}" for one in attestations)
@@ -617,7 +618,7 @@ def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int)
 def _judge_each_year(rule: YearRule, claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
     """Apply a rule to every year of the condition's period. A year under discipline fails."""
     years = claim_facts.list_years_up_to_award_year(condition.years)
-    judged = [_judge_year_with_discipline(rule, claim_facts, condition, year) for year in years]
+    judged = [_judge_year_rule_and_discipline(rule, claim_facts, condition, year) for year in years]
     answer = combine_answers_with_and([one.answer for one in judged])
     facts = (("years", _join_years(years)), ("accepted", ", ".join(condition.any_of)), *judged[-1].facts)
     used = tuple(sorted([used for one in judged for used in one.used]))
@@ -631,7 +632,9 @@ def _judge_each_year(rule: YearRule, claim_facts: ClaimFacts, condition: Conditi
     return RuleResult(answer, used, remedies, facts)
 
 
-def _judge_year_with_discipline(rule: YearRule, claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
+def _judge_year_rule_and_discipline(
+    rule: YearRule, claim_facts: ClaimFacts, condition: Condition, year: int
+) -> RuleResult:
     judged = rule(claim_facts, condition, year)
     discipline_answer = claim_facts.judge_year_under_discipline(year)
     if discipline_answer is Answer.ELIGIBLE or rule is _judge_no_discipline:

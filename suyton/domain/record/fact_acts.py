@@ -223,7 +223,7 @@ def amend_honour(subject: Subject, fact: RecordedFact, honour: Honour, act: Act)
     return _build_fact_step(subject, fact.standing, replace(fact, content=honour), permission, act)
 
 
-def retract_honour(subject: Subject, fact: RecordedFact, act: Act) -> Step[RecordedFact]:
+def strike_mistaken_honour(subject: Subject, fact: RecordedFact, act: Act) -> Step[RecordedFact]:
     """Strike an honour whose decision was entered by mistake, as opposed to cancelled by another decision."""
     permission = _require_permission(subject, FactAct.RETRACT, fact.standing, act)
     after = replace(fact, standing=FactStanding.STRUCK)
@@ -245,7 +245,7 @@ def close_record_year(subject: Subject, year: int, status: YearStanding, act: Ac
     return Step(ClosedYear(subject.id, year, act.actor.account_id), entry)
 
 
-def list_open_tasks(subject: Subject, since: datetime | None) -> tuple[Task, ...]:
+def list_fact_review_tasks(subject: Subject, since: datetime | None) -> tuple[Task, ...]:
     """List the standing body's task to review declared facts, pending ``since``; none if that is None."""
     if since is None:
         return ()
@@ -285,26 +285,26 @@ _RECORD_FIELD_BY_FACT_TYPE: dict[type[Fact], str] = {
 
 
 def build_subject_record(
-    subject: Subject, facts: Iterable[RecordedFact], known_years: Iterable[int], used_by: Mapping[str, str]
+    subject: Subject,
+    facts: Iterable[RecordedFact],
+    known_years: Iterable[int],
+    nomination_by_initiative: Mapping[str, str],
 ) -> SubjectRecord:
-    """Build a subject's record from its confirmed facts and decided or annulled honours.
-
-    ``used_by`` maps an initiative to the nomination that uses it.
-    """
+    """Build a subject's record from its confirmed facts and decided or annulled honours."""
     found: dict[str, tuple[Fact, ...]] = dict.fromkeys(_RECORD_FIELD_BY_FACT_TYPE.values(), ())
     for fact in facts:
         if fact.standing in JUDGED_FACT_STATUSES:
-            content = _with_evidence_or_usage(fact, used_by)
+            content = _with_evidence_or_usage(fact, nomination_by_initiative)
             field_name = _RECORD_FIELD_BY_FACT_TYPE[type(content)]
             found[field_name] = (*found[field_name], content)
     empty = SubjectRecord(subject.id, subject.kind, subject.name, subject.unit_id)
     return replace(empty, known_years=frozenset(known_years), **found)  # type: ignore[arg-type]
 
 
-def _with_evidence_or_usage(fact: RecordedFact, used_by: Mapping[str, str]) -> Fact:
+def _with_evidence_or_usage(fact: RecordedFact, nomination_by_initiative: Mapping[str, str]) -> Fact:
     content = fact.content
     if isinstance(content, Rating | Attestation):
         return replace(content, evidence=fact.evidence)
     if isinstance(content, Initiative):
-        return replace(content, used_for=used_by.get(content.id, ""))
+        return replace(content, used_for=nomination_by_initiative.get(content.id, ""))
     return content

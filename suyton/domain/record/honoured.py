@@ -18,7 +18,7 @@ class YearsHonoured:
     """The latest year of the requested award, or of any award; 0 for none."""
 
 
-def list_awards_by_subject(records: Iterable[SubjectRecord], award_id: str = "") -> list[YearsHonoured]:
+def list_subjects_by_longest_wait(records: Iterable[SubjectRecord], award_id: str = "") -> list[YearsHonoured]:
     """List each subject's awards, starting with who has waited longest for this (or any) award."""
     found = [_group_awards_by_year(one, award_id) for one in records]
     return sorted(found, key=lambda one: one.last)

@@ -37,7 +37,7 @@ def check_name_matches_record(name: str, record: RecordNames, *, withdrawn_as: s
         raise NameNotOnRecord(name=name, on_record=record.name)
 
 
-def can_share_record(kind: SubjectKind, other: SubjectKind) -> bool:
+def can_subject_be_both_kinds(kind: SubjectKind, other: SubjectKind) -> bool:
     """Return whether one subject can be of both kinds, as an enterprise is also a collective."""
     return kind is other or not (kind in NON_UNIT_SUBJECT_KINDS or other in NON_UNIT_SUBJECT_KINDS)
 

@@ -268,7 +268,7 @@ def _find_fact_errors(content: Fact, today: date) -> Iterator[_FieldError]:
             yield from _find_blank_field_error("id", content.id)
             yield from _find_choice_error("scope", content.scope, INITIATIVE_SCOPES)
             yield from _find_period_errors("recognised_on", content.recognised_on, None, today)
-            yield from _find_reserved_field_error("used_for", content.used_for)
+            yield from _find_decision_only_field_error("used_for", content.used_for)
         case Discipline():
             yield from _find_choice_error("level", content.level, DISCIPLINE_LEVELS)
             yield from _find_period_errors("since", content.since, content.to, today)
@@ -277,8 +277,8 @@ def _find_fact_errors(content: Fact, today: date) -> Iterator[_FieldError]:
             yield from _find_period_errors("since", content.since, content.to, today)
         case Honour():
             yield from _find_blank_field_error("award_id", content.award_id)
-            yield from _find_reserved_field_error("nomination_id", content.nomination_id)
-            yield from _find_reserved_field_error("cancelled", "yes" if content.cancelled else "")
+            yield from _find_decision_only_field_error("nomination_id", content.nomination_id)
+            yield from _find_decision_only_field_error("cancelled", "yes" if content.cancelled else "")
         case Attestation() | Share():
             yield from _find_blank_field_error("what", content.what)
         case MemberHonours():
@@ -306,7 +306,6 @@ def _find_period_errors(field: str, since: date, to: date | None, today: date) -
         yield "to", to.isoformat(), f"{since} …"
 
 
-def _find_reserved_field_error(field: str, given: str) -> Iterator[_FieldError]:
-    """Yield an error if a field that only a decision may set has a value."""
+def _find_decision_only_field_error(field: str, given: str) -> Iterator[_FieldError]:
     if given:
         yield field, given, "–"

@@ -66,7 +66,7 @@ class TotalScale:
             raise errors.ScoreOutOfRange(maximum=self.maximum, given=str(score), unit=unit.unit_name)
         if kind is not SheetKind.SELF:
             before = unit.self_score if kind is SheetKind.CROSS else unit.latest
-            _check_change_has_reason(unit, before, score, filled.reason)
+            _check_score_change_has_reason(unit, before, score, filled.reason)
         return SheetScore(score)
 
 
@@ -92,14 +92,14 @@ class TableScale:
             changes = {f"criterion:{code}": description for code, description in changed.items()}
             return SheetScore(total, sheet, changes)
         if kind is SheetKind.FINAL:
-            _check_change_has_reason(unit, None, total, filled.reason)
+            _check_score_change_has_reason(unit, None, total, filled.reason)
         return SheetScore(total, sheet)
 
 
 Scale = TotalScale | TableScale
 
 
-def get_total_scale(round_: BlocRound, rulebook: Rulebook) -> TotalScale:
+def get_total_only_scale(round_: BlocRound, rulebook: Rulebook) -> TotalScale:
     """Return the scale for total scores. Raise ScoredByTable if the bloc has a table."""
     if round_.table is not None:
         raise errors.ScoredByTable(version=round_.table.version)
@@ -124,7 +124,7 @@ def build_total_only_sheet(unit_id: str, score: Decimal, reason: str = "") -> Fi
     return FilledSheet(unit_id, (SheetLine(TOTAL_CRITERION_CODE, score),), reason)
 
 
-def _check_change_has_reason(unit: ScoreLine, before: Decimal | None, after: Decimal, reason: str) -> None:
+def _check_score_change_has_reason(unit: ScoreLine, before: Decimal | None, after: Decimal, reason: str) -> None:
     if before != after and not reason.strip():
         was = "–" if before is None else str(before)
         raise errors.DifferenceUnexplained(unit=unit.unit_name, before=was, after=str(after))

@@ -41,7 +41,7 @@ def list_opinion_items_and_rules(
     sitting: Sitting, seat: Seat, rulebook: Rulebook
 ) -> tuple[tuple[Candidate, ...], tuple[AwardBallotRule, ...]]:
     """Return the items that a member answers in writing, all at once, and their rules."""
-    slate = vote_entitlement.list_unanswered_items(sitting, seat)
+    slate = vote_entitlement.list_items_owed_written_opinion(sitting, seat)
     if sitting.second is not None:
         return slate, sitting.second.rules
     return slate, list_council_ballot_rules(sitting, slate, rulebook)

@@ -33,7 +33,7 @@ def get_agenda_item(sitting: Sitting, nomination_id: str) -> Candidate:
     raise ItemUnknown(nomination=nomination_id)
 
 
-def group_by_award_and_bloc(nominations: Sequence[Nomination]) -> tuple[Nomination, ...]:
+def sort_by_award_and_bloc(nominations: Sequence[Nomination]) -> tuple[Nomination, ...]:
     """Sort nominations so that each award and bloc gets consecutive item numbers."""
     groups = dict.fromkeys((one.award_id, one.bloc_id) for one in nominations)
     positions = {group: position for position, group in enumerate(groups)}
@@ -77,19 +77,19 @@ def is_between_item_votes(sitting: Sitting) -> bool:
     return by_item and find_open_item_vote(sitting) is None
 
 
-def list_unopened_items(sitting: Sitting) -> tuple[Candidate, ...]:
+def list_items_not_put_to_vote(sitting: Sitting) -> tuple[Candidate, ...]:
     opened = {vote.nomination_id for vote in sitting.item_votes}
     return tuple(item for item in sitting.agenda if item.nomination_id not in opened)
 
 
-def list_unfinished_items(sitting: Sitting) -> tuple[Candidate, ...]:
+def list_items_without_closed_vote(sitting: Sitting) -> tuple[Candidate, ...]:
     if sitting.second is not None:
         return ()  # all were voted on once
     ended = {vote.nomination_id for vote in sitting.item_votes if vote.is_closed}
     return tuple(item for item in sitting.agenda if item.nomination_id not in ended)
 
 
-def list_remaining_items(sitting: Sitting) -> tuple[Candidate, ...]:
+def list_agenda_or_revote_items(sitting: Sitting) -> tuple[Candidate, ...]:
     """List the items of the second ballot, or else all items, that are still on the agenda."""
     slate = sitting.agenda if sitting.second is None else sitting.second.slate
     return tuple(item for item in slate if item in sitting.agenda)
@@ -126,7 +126,7 @@ def set_aside_withdrawn_item(sitting: Sitting, nomination_id: str, act: Act, *, 
 
 def postpone_unreached_items(sitting: Sitting, act: Act) -> Step[Sitting]:
     """Put off the items on which no vote was opened before the sitting's time ran out."""
-    return _postpone_items(sitting, list_unopened_items(sitting), act)
+    return _postpone_items(sitting, list_items_not_put_to_vote(sitting), act)
 
 
 def postpone_uncounted_items(sitting: Sitting, nomination_ids: Collection[str], act: Act) -> Step[Sitting]:
@@ -164,13 +164,13 @@ def close_item_vote(sitting: Sitting, ballot_id: str, act: Act) -> Step[Sitting]
         for ended in (one for one in sitting.item_votes if one.ballot_id == ballot_id):
             raise ItemUnknown(nomination=ended.nomination_id, variant="vote_ended")
         raise ItemUnknown(nomination=ballot_id, variant="no_vote")
-    done = replace(vote, is_closed=True, roll=len(sitting.roll), off_roll=list_voters_off_roll(sitting))
+    done = replace(vote, is_closed=True, roll=len(sitting.roll), off_roll=list_absent_voter_ids(sitting))
     votes = tuple(done if one is vote else one for one in sitting.item_votes)
     facts = {"nomination": vote.nomination_id, "present": str(len(sitting.roll))}
     return build_case_step(sitting, replace(sitting, item_votes=votes), permission, act, facts)
 
 
-def list_voters_off_roll(sitting: Sitting) -> tuple[str, ...]:
+def list_absent_voter_ids(sitting: Sitting) -> tuple[str, ...]:
     """List the accounts of the members and stand-ins who cannot cast a paper now."""
     on_roll = {one.id for one in sitting.roll}
     return tuple(one.id for one in sitting.possible_voters if one.id not in on_roll)

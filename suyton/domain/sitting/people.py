@@ -36,7 +36,7 @@ def record_attendance(sitting: Sitting, present_ids: Collection[str]) -> Sitting
     )
 
 
-def build_attendee_audit_facts(sitting: Sitting) -> dict[str, str]:
+def build_guest_and_stand_in_facts(sitting: Sitting) -> dict[str, str]:
     members = {seat.account_id: seat.name for seat in sitting.seats}
     facts = {
         "guests": "; ".join(guest.name for guest in sitting.guests),

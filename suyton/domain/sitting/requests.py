@@ -209,7 +209,7 @@ class RecordPresence(OnSitting):
             tally=None,
         )
         facts |= {"ballot": ballot_id} if ballot_id else {}
-        facts |= sitting_people.build_attendee_audit_facts(after)
+        facts |= sitting_people.build_guest_and_stand_in_facts(after)
         return build_case_step(case, after, permission, act, facts | build_meeting_audit_facts(meeting))
 
 
@@ -238,9 +238,9 @@ class CorrectPresence(OnSitting):
         if attendance < needed:
             raise errors.QuorumLost(present=attendance, quorum=needed)
         arrived = [seat for seat in case.absent if seat not in after.absent]
-        after = vote_entitlement.remove_paper_opinions(after, *arrived)
+        after = vote_entitlement.remove_scanned_opinions(after, *arrived)
         for seat in arrived:
-            _check_no_pending_opinion(after, seat)
+            _check_no_opinion_on_open_items(after, seat)
         after = replace(after, asks_absent_only=self.asks_absent_only)
         came = (one.name for one in after.roll if one not in case.roll)
         left = (one.name for one in case.roll if one not in after.roll)
@@ -248,9 +248,9 @@ class CorrectPresence(OnSitting):
         return Change(after, {name: value for name, value in facts.items() if value})
 
 
-def _check_no_pending_opinion(sitting: Sitting, seat: Seat) -> None:
+def _check_no_opinion_on_open_items(sitting: Sitting, seat: Seat) -> None:
     """Raise AlreadyVoted if the member has answered in writing an item that is not closed."""
-    closed = {vote.nomination_id for vote in vote_entitlement.list_closed_votes(sitting)}
+    closed = {vote.nomination_id for vote in vote_entitlement.list_closed_item_votes(sitting)}
     set_aside_ids = {one.item.nomination_id for one in sitting.set_aside} if closed else set()
     for opinion in vote_entitlement.list_member_opinions(sitting, seat.account_id):
         if opinion.choices.keys() - closed - set_aside_ids:
@@ -318,7 +318,7 @@ class GiveOpinion(OnSitting):
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = _get_voting_seat(case, act.actor.account_id, name=act.actor.name)
-        cleared = vote_entitlement.remove_paper_opinions(case, seat)
+        cleared = vote_entitlement.remove_scanned_opinions(case, seat)
         after = _add_written_opinion(cleared, seat, self, act, rulebook)
         return Change(after, {} if cleared == case else {"replaces_opinion_of": seat.name})
 
@@ -382,7 +382,7 @@ def _add_written_opinion(
         raise errors.NotAbsent()
     _check_voting_open(case, act.at)
     # A signed paper, or a client's request, may answer the whole list.
-    not_asked = {one.nomination_id for one in sitting_items.list_remaining_items(case)}
+    not_asked = {one.nomination_id for one in sitting_items.list_agenda_or_revote_items(case)}
     not_asked -= {one.nomination_id for one in slate}
     relevant = {name: choice for name, choice in request.choices.items() if name not in not_asked}
     choices = validate_ballot_paper(slate, rules, relevant, default_choice=request.rest)
@@ -401,9 +401,9 @@ class RemoveOpinion(OnSitting):
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = _get_voting_seat(case, self.member_id, name=self.member_id)
-        if seat not in vote_entitlement.list_seats_with_paper_opinion(case):
+        if seat not in vote_entitlement.list_seats_with_scanned_opinion(case):
             raise errors.NoOpinionEntered(member=seat.name)
-        return Change(vote_entitlement.remove_paper_opinions(case, seat), {"member": seat.name})
+        return Change(vote_entitlement.remove_scanned_opinions(case, seat), {"member": seat.name})
 
 
 # --- a tie at the last place ---------------------------------------------------------------------
@@ -563,7 +563,7 @@ class SetAsideItem(OnSitting):
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         item = sitting_items.get_agenda_item(case, self.nomination_id)
-        if self.counting or item not in sitting_items.list_unfinished_items(case):
+        if self.counting or item not in sitting_items.list_items_without_closed_vote(case):
             raise errors.ItemCounted(name=item.unit_name)
         held = (self.cause or HoldCause.INSPECTION) if self.way is Aside.HELD else None
         after = sitting_items.set_item_aside(case, SetAside(item, self.way, self.reason, act.at, held))

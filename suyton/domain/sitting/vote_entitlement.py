@@ -10,7 +10,7 @@ from dataclasses import replace
 from suyton.domain.ballot.ballot import Candidate, Turnout, Voter
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Unreturned
-from suyton.domain.sitting.items import list_remaining_items, list_voters_off_roll
+from suyton.domain.sitting.items import list_absent_voter_ids, list_agenda_or_revote_items
 from suyton.domain.sitting.state import ItemVote, Opinion, Sitting
 from suyton.domain.units.organisation import Seat
 
@@ -28,7 +28,7 @@ def list_item_voters(sitting: Sitting, vote: ItemVote) -> tuple[Voter, ...]:
 
 def freeze_closed_vote_rolls(sitting: Sitting) -> Sitting:
     """Store the current roll on closed votes that lack one, before the attendance changes."""
-    off_roll = list_voters_off_roll(sitting)
+    off_roll = list_absent_voter_ids(sitting)
     votes = (
         replace(vote, off_roll=off_roll) if vote.is_closed and vote.off_roll is None else vote
         for vote in sitting.item_votes
@@ -36,7 +36,7 @@ def freeze_closed_vote_rolls(sitting: Sitting) -> Sitting:
     return replace(sitting, item_votes=tuple(votes))
 
 
-def record_turnout(sitting: Sitting, turnout: Turnout) -> Sitting:
+def record_item_non_voters(sitting: Sitting, turnout: Turnout) -> Sitting:
     """Record who on an item's roll had cast no paper when its box closed."""
     not_cast = tuple(one.id for one in turnout.awaited)
     votes = (
@@ -45,7 +45,7 @@ def record_turnout(sitting: Sitting, turnout: Turnout) -> Sitting:
     return replace(sitting, item_votes=tuple(votes))
 
 
-def list_closed_votes(sitting: Sitting) -> tuple[ItemVote, ...]:
+def list_closed_item_votes(sitting: Sitting) -> tuple[ItemVote, ...]:
     """List the closed votes on single items. A second ballot starts afresh, so it has none."""
     if sitting.second is not None:
         return ()
@@ -53,14 +53,14 @@ def list_closed_votes(sitting: Sitting) -> tuple[ItemVote, ...]:
 
 
 def _list_seat_voters_on_roll(sitting: Sitting, vote: ItemVote, seat: Seat) -> set[str]:
-    off_roll = list_voters_off_roll(sitting) if vote.off_roll is None else vote.off_roll
+    off_roll = list_absent_voter_ids(sitting) if vote.off_roll is None else vote.off_roll
     return set(list_seat_voter_ids(sitting, seat.account_id)).difference(off_roll)
 
 
 def _list_items_voted_by_seat(sitting: Sitting, seat: Seat) -> set[str]:
     return {
         vote.nomination_id
-        for vote in list_closed_votes(sitting)
+        for vote in list_closed_item_votes(sitting)
         if _list_seat_voters_on_roll(sitting, vote, seat).difference(vote.not_cast)
     }
 
@@ -70,25 +70,24 @@ def list_member_opinions(sitting: Sitting, member_id: str) -> tuple[Opinion, ...
     return tuple(one for one in sitting.opinions if one.account_id == member_id)
 
 
-def list_unanswered_items(sitting: Sitting, seat: Seat) -> tuple[Candidate, ...]:
-    """List the items on which a member may still answer in writing."""
-    remaining_items = list_remaining_items(sitting)
+def list_items_owed_written_opinion(sitting: Sitting, seat: Seat) -> tuple[Candidate, ...]:
+    remaining_items = list_agenda_or_revote_items(sitting)
     if seat in sitting.absent:
         missed = {item.nomination_id for item in remaining_items} - _list_items_voted_by_seat(sitting, seat)
     elif sitting.asks_absent_only:
         return ()
     else:
-        closed = list_closed_votes(sitting)
+        closed = list_closed_item_votes(sitting)
         missed = {vote.nomination_id for vote in closed if not _list_seat_voters_on_roll(sitting, vote, seat)}
     missed.difference_update(*(one.choices for one in list_member_opinions(sitting, seat.account_id)))
     return tuple(item for item in remaining_items if item.nomination_id in missed)
 
 
 def list_seats_owing_opinion(sitting: Sitting) -> tuple[Seat, ...]:
-    if sitting.asks_absent_only or not list_closed_votes(sitting):
+    if sitting.asks_absent_only or not list_closed_item_votes(sitting):
         answered = {opinion.account_id for opinion in sitting.opinions}
         return tuple(seat for seat in sitting.absent if seat.account_id not in answered)
-    return tuple(seat for seat in sitting.voting if list_unanswered_items(sitting, seat))
+    return tuple(seat for seat in sitting.voting if list_items_owed_written_opinion(sitting, seat))
 
 
 def list_seats_asked_in_writing(sitting: Sitting) -> tuple[Seat, ...]:
@@ -97,12 +96,12 @@ def list_seats_asked_in_writing(sitting: Sitting) -> tuple[Seat, ...]:
     return tuple(seat for seat in sitting.voting if seat.account_id in account_ids)
 
 
-def list_seats_with_paper_opinion(sitting: Sitting) -> tuple[Seat, ...]:
+def list_seats_with_scanned_opinion(sitting: Sitting) -> tuple[Seat, ...]:
     entered = {one.account_id for one in sitting.opinions if one.paper is not None}
     return tuple(seat for seat in sitting.voting if seat.account_id in entered)
 
 
-def remove_paper_opinions(sitting: Sitting, *seats: Seat) -> Sitting:
+def remove_scanned_opinions(sitting: Sitting, *seats: Seat) -> Sitting:
     """Remove the opinions that the office entered from paper. Online ones stay."""
     members = {seat.account_id for seat in seats}
     remaining = (one for one in sitting.opinions if one.paper is None or one.account_id not in members)

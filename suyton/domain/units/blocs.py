@@ -76,12 +76,11 @@ def get_or_derive_bloc_year(
     return BlocYear(bloc_id, year, leader, "", members)
 
 
-def list_rotation_order(plan: BlocYear) -> tuple[str, ...]:
-    """Return the members, rotated so that the suggested leader comes first."""
-    members = plan.member_unit_ids
-    if plan.leader_unit_id not in members:
+def list_members_leader_first(bloc_year: BlocYear) -> tuple[str, ...]:
+    members = bloc_year.member_unit_ids
+    if bloc_year.leader_unit_id not in members:
         return members
-    position = members.index(plan.leader_unit_id)
+    position = members.index(bloc_year.leader_unit_id)
     return (*members[position:], *members[:position])
 
 
@@ -90,7 +89,7 @@ def list_active_members(year: BlocYear, units: UnitHistories, day: date) -> tupl
     return tuple(unit_id for unit_id in year.member_unit_ids if units.get_history(unit_id).is_active_on(day))
 
 
-def set_bloc_year_leaders(
+def set_bloc_leaders_and_members(
     plan: BlocYear,
     units: UnitHistories,
     stage: BlocYearStage,

@@ -44,7 +44,7 @@ def guess_unit_kind(name: str) -> UnitKind | None:
     return max(matches, default=(0, None), key=lambda one: one[0])[1]
 
 
-def is_award_open_to_kind(rule: AwardRule, kind: UnitKind | None) -> bool:
+def is_award_open_to_unit_kind(rule: AwardRule, kind: UnitKind | None) -> bool:
     """Return whether the award is open to this kind of unit; True if the kind is None."""
     return not rule.units or kind is None or kind in rule.units
 

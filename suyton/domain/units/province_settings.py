@@ -236,11 +236,11 @@ class EnterOffice(OwnOffice, OnCentre):
         before = case.papers or OwnPapers()
         office = OwnOffice(**{one.name: getattr(self, one.name) for one in fields(OwnOffice)})
         changed = office.find_changed_fields(before.office)
-        facts = {name: format_office_field(value) for name, value in changed.items()}
+        facts = {name: format_letterhead_setting(value) for name, value in changed.items()}
         return Change(replace(case, papers=replace(before, office=office)), facts)
 
 
-def format_office_field(value: object) -> str:
+def format_letterhead_setting(value: object) -> str:
     """Format a changed document setting as one line. A dash means reset to the default."""
     values = value if isinstance(value, tuple) else (value,)
     return "; ".join(one.text if isinstance(one, OwnBasis) else str(one) for one in values) or "–"
@@ -507,7 +507,7 @@ class OnOwnRules(OnCentre):
         return Change(replace(case, rules=change.state), drop_empty_values(facts))
 
 
-def _build_source_facts(source: str, *, is_checked: bool) -> dict[str, str]:
+def _build_legal_source_facts(source: str, *, is_checked: bool) -> dict[str, str]:
     return {"source": source, "checked": "confirmed" if is_checked else "unconfirmed"}
 
 
@@ -540,7 +540,8 @@ class SetRule(OnOwnRules):
     def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         facts = {"own_rule": self.rule, "award": self.award_id, "own_value": ", ".join(self.value)}
         return Change(
-            own_rules.with_override(self.own), facts | _build_source_facts(self.source, is_checked=self.is_checked)
+            own_rules.with_override(self.own),
+            facts | _build_legal_source_facts(self.source, is_checked=self.is_checked),
         )
 
 
@@ -578,7 +579,7 @@ class SetDay(OnOwnRules):
         after = own_rules.with_override(OwnDay(self.day, self.is_worked, self.occasion, citation))
         kind = "day_worked" if self.is_worked else "day_off"
         facts = {kind: self.day.isoformat(), "occasion": self.occasion}
-        return Change(after, facts | _build_source_facts(self.source, is_checked=self.is_checked))
+        return Change(after, facts | _build_legal_source_facts(self.source, is_checked=self.is_checked))
 
 
 class TakeBackDay(OnOwnRules):

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable, Mapping
 
-from suyton.domain.names import fold_for_search, is_syllable, normalize_typed_text
+from suyton.domain.names import fold_for_search, is_vietnamese_syllable, normalize_typed_text
 
 _OPTIONAL_WORDS = r"và|các|thi đua|(?:ubnd|(?:ủy|uỷ) ban nhân dân)(?= (?:xã|phường|thị|huyện|đặc khu)\b)"
 _MAX_COMPARED = 200
@@ -13,27 +13,29 @@ _MAX_COMPARED = 200
 class SimilarUnitNames:
     """An index in which “Đài PT-TH tỉnh Sơn Hà” finds “Đài Phát thanh và Truyền hình”."""
 
-    def __init__(self, named: Mapping[str, Iterable[str]], province_name: str) -> None:
+    def __init__(self, names_by_code: Mapping[str, Iterable[str]], province_name: str) -> None:
         province = filter(None, re.split("^(tỉnh|thành phố) ", province_name.lower()))
         optional = "|".join((_OPTIONAL_WORDS, "tỉnh", *map(re.escape, province)))
         self._optional = re.compile(rf"\b(?:{optional})\b", re.IGNORECASE)
         self._by_initials: dict[str, list[tuple[str, list[str]]]] = {}
-        for code, names in named.items():
-            for words in filter(None, map(self._split_words, names)):
+        for code, names in names_by_code.items():
+            for words in filter(None, map(self._split_words_and_initials, names)):
                 self._by_initials.setdefault(_join_initials(words), []).append((code, words))
 
     def find_codes(self, name: str) -> list[str]:
-        words = self._split_words(name)
+        words = self._split_words_and_initials(name)
         candidates = self._by_initials.get(_join_initials(words), [])[:_MAX_COMPARED]
-        return list(dict.fromkeys(code for code, known in candidates if all(map(_may_be_same, words, known))))
+        return list(
+            dict.fromkeys(code for code, known in candidates if all(map(_is_same_word_or_initial, words, known)))
+        )
 
-    def _split_words(self, name: str) -> list[str]:
+    def _split_words_and_initials(self, name: str) -> list[str]:
         """Split a name into lowercase words, and its abbreviations into capital letters."""
         text = re.sub(r"(?i)\bcty\b", "công ty", normalize_typed_text(name))
         is_in_capitals = name.isupper() and " " in name
         words: list[str] = []
         for word in re.findall(r"\w+", self._optional.sub(" ", text)):
-            is_abbreviation = word.isupper() and len(word) > 1 and not (is_in_capitals and is_syllable(word))
+            is_abbreviation = word.isupper() and len(word) > 1 and not (is_in_capitals and is_vietnamese_syllable(word))
             folded = fold_for_search(word)
             words += folded.upper() if is_abbreviation else filter(None, [folded])
         return words
@@ -43,6 +45,6 @@ def _join_initials(words: Iterable[str]) -> str:
     return " ".join(word if word.isdigit() else word[0].lower() for word in words)
 
 
-def _may_be_same(word: str, other: str) -> bool:
-    """Compare two words that have the same initial."""
+def _is_same_word_or_initial(word: str, other: str) -> bool:
+    """Return whether two words with the same initial are equal, or one is an abbreviation's capital letter."""
     return word == other or word.isupper() or other.isupper()

@@ -5,7 +5,7 @@ import os
 import pytest
 
 import worker
-from suyton.adapters.ballot_encryption.configured import BallotKeysFault, build_ballot_keys
+from suyton.adapters.ballot_encryption.configured import BallotKeysFault, build_ballot_key_store
 from suyton.settings import Settings
 
 NEEDED = {"SUYTON_DATABASE_URL": "sqlite://", "SUYTON_TEMPORAL_ADDRESS": "127.0.0.1:1", "SUYTON_STORE_DIR": "documents"}
@@ -18,7 +18,7 @@ def test_a_worker_without_the_setting_ends_with_one_sentence(capsys):
 
 def test_a_folder_is_made_and_left_empty(tmp_path):
     folder = tmp_path / "var" / "keys"
-    keys = build_ballot_keys(Settings.read(NEEDED | {"SUYTON_BALLOT_KEYS_DIR": str(folder)}))
+    keys = build_ballot_key_store(Settings.read(NEEDED | {"SUYTON_BALLOT_KEYS_DIR": str(folder)}))
     assert list(folder.iterdir()) == []
     keys.make("b1")
     assert [file.name for file in folder.iterdir()] == ["b1.key"]
@@ -29,7 +29,7 @@ def test_an_unusable_key_folder_is_reported(tmp_path):
     file.touch()
     settings = Settings.read(NEEDED | {"SUYTON_BALLOT_KEYS_DIR": str(file)})
     with pytest.raises(BallotKeysFault, match="keys cannot be kept in"):
-        build_ballot_keys(settings)
+        build_ballot_key_store(settings)
 
 
 def test_a_file_system_without_hard_links_is_reported_at_startup(tmp_path, monkeypatch):
@@ -39,5 +39,5 @@ def test_a_file_system_without_hard_links_is_reported_at_startup(tmp_path, monke
     monkeypatch.setattr(os, "link", refuse)
     settings = Settings.read(NEEDED | {"SUYTON_BALLOT_KEYS_DIR": str(tmp_path)})
     with pytest.raises(BallotKeysFault, match="hard links"):
-        build_ballot_keys(settings)
+        build_ballot_key_store(settings)
     assert list(tmp_path.iterdir()) == []

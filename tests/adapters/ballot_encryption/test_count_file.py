@@ -12,7 +12,7 @@ from suyton.adapters.ballot_encryption.count_file import (
     hash_count_text,
     parse_count_bytes,
     parse_count_text,
-    serialize_count,
+    serialize_published_count,
 )
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.published import PublishedPaper
@@ -22,36 +22,38 @@ COUNT = published()
 
 
 def test_a_count_comes_back_as_it_was():
-    assert parse_count_text(serialize_count(COUNT)) == COUNT
-    assert serialize_count(parse_count_text(serialize_count(COUNT))) == serialize_count(COUNT)
+    assert parse_count_text(serialize_published_count(COUNT)) == COUNT
+    assert serialize_published_count(parse_count_text(serialize_published_count(COUNT))) == serialize_published_count(
+        COUNT
+    )
 
 
 def test_the_format_of_a_count_never_changes():
     """The audit log has its SHA-256, so a new format would make earlier counts look altered."""
     known = "ed9583bf44e48d21f34de6191e1ccbe4e6c5442e629fb7671ee49ae60d57f983"
-    assert hash_count_text(serialize_count(COUNT)) == known
+    assert hash_count_text(serialize_published_count(COUNT)) == known
 
 
 def test_names_stay_with_the_papers_of_an_open_ballot():
     paper = PublishedPaper({HEALTH: Choice.YES}, "u1", "Đơn vị 1")
     held = replace(COUNT, papers=(paper,), opinions=({HEALTH: Choice.NO},))
-    assert parse_count_text(serialize_count(held)) == held
+    assert parse_count_text(serialize_published_count(held)) == held
 
 
 def test_the_order_in_which_a_paper_was_filled_in_is_not_stored():
     turned = tuple(PublishedPaper(dict(reversed(list(paper.choices.items())))) for paper in COUNT.papers)
-    assert serialize_count(replace(COUNT, papers=turned)) == serialize_count(COUNT)
+    assert serialize_published_count(replace(COUNT, papers=turned)) == serialize_published_count(COUNT)
 
 
 def test_what_has_its_usual_value_is_left_out_and_may_be_written():
-    document = json.loads(serialize_count(COUNT))
+    document = json.loads(serialize_published_count(COUNT))
     assert set(document["papers"][0]) == {"choices"}
     document["papers"][0] |= {"voter_id": "", "voter_name": ""}
     assert parse_count_text(json.dumps(document, indent=2)) == COUNT
 
 
 def _changed(change: Callable[[dict[str, Any]], object]) -> bytes:
-    document = json.loads(serialize_count(COUNT))
+    document = json.loads(serialize_published_count(COUNT))
     change(document)
     return json.dumps(document).encode()
 
@@ -61,7 +63,7 @@ BROKEN: list[tuple[str, bytes]] = [
     ("(file)", b"\xff\xfe"),
     ("(file)", b"[]"),
     ("(file)", b"[" * 100_000),
-    ("(file)", serialize_count(COUNT)[:-20].encode()),
+    ("(file)", serialize_published_count(COUNT)[:-20].encode()),
     ("(file)", b'{"format": ' + b"9" * 5_000 + b"}"),
     ("(file)", b'{"format": 1, "title": "\\ud800"}'),
     ("format", b"{}"),

@@ -11,10 +11,10 @@ from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.ballot_encryption.no_keys import KeysOutOfReach, NoKeys
 from suyton.adapters.ballot_encryption.sealed_box import (
     KeyPair,
-    decrypt_paper,
-    encrypt_paper,
+    decrypt_ballot_paper,
+    encrypt_ballot_paper,
     generate_key_pair,
-    hash_encrypted_paper,
+    hash_encrypted_ballot_paper,
 )
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable
 from tests.adapters.persistence.racing import race
@@ -29,7 +29,7 @@ def keys(tmp_path: Path) -> FolderKeys:
 
 def test_a_key_decrypts_what_was_encrypted_for_it(keys):
     public = keys.make(BALLOT)
-    encrypted = [encrypt_paper(public, content) for content in (b"one", b"two")]
+    encrypted = [encrypt_ballot_paper(public, content) for content in (b"one", b"two")]
     assert keys.unseal(BALLOT, encrypted) == [b"one", b"two"]
 
 
@@ -62,7 +62,7 @@ def test_no_ballots_name_leads_out_of_the_folder(keys):
 
 
 def test_a_destroyed_key_is_overwritten_and_gone(keys, tmp_path):
-    encrypted = encrypt_paper(keys.make(BALLOT), b"one")
+    encrypted = encrypt_ballot_paper(keys.make(BALLOT), b"one")
     os.link(keys.get_key_path(BALLOT), tmp_path / "the-same-blocks-on-disk")
     keys.destroy(BALLOT)
     keys.destroy(BALLOT)
@@ -87,8 +87,8 @@ def test_destroying_where_there_is_no_folder_changes_nothing(keys):
 
 
 def test_papers_of_another_key_are_counted_and_none_is_given_out(keys):
-    own = encrypt_paper(keys.make(BALLOT), b"one")
-    foreign = encrypt_paper(keys.make("another"), b"two")
+    own = encrypt_ballot_paper(keys.make(BALLOT), b"one")
+    foreign = encrypt_ballot_paper(keys.make("another"), b"two")
     with pytest.raises(PaperUnreadable) as error:
         keys.unseal(BALLOT, [own, foreign, own[:-1]])
     assert error.value.facts == {"ballot": BALLOT, "papers": "2"}
@@ -96,10 +96,10 @@ def test_papers_of_another_key_are_counted_and_none_is_given_out(keys):
 
 def test_a_changed_paper_does_not_decrypt():
     key = generate_key_pair()
-    encrypted = bytearray(encrypt_paper(key.public, b"one"))
+    encrypted = bytearray(encrypt_ballot_paper(key.public, b"one"))
     encrypted[-1] ^= 1
     with pytest.raises(ValueError, match="does not open"):
-        decrypt_paper(key, bytes(encrypted))
+        decrypt_ballot_paper(key, bytes(encrypted))
 
 
 def test_a_key_does_not_show_its_secret_by_mistake():
@@ -108,7 +108,7 @@ def test_a_key_does_not_show_its_secret_by_mistake():
 
 
 def test_the_hash_of_an_encrypted_paper_is_its_sha256():
-    assert hash_encrypted_paper(b"abc").startswith("ba7816bf8f01cfea")
+    assert hash_encrypted_ballot_paper(b"abc").startswith("ba7816bf8f01cfea")
 
 
 def test_a_process_without_keys_says_so():

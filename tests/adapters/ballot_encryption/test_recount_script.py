@@ -13,7 +13,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from pydantic import TypeAdapter
 
-from suyton.adapters.ballot_encryption.count_file import parse_count_text, serialize_count
+from suyton.adapters.ballot_encryption.count_file import parse_count_text, serialize_published_count
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Candidate, Choice, Voter, list_recused_nominations
 from suyton.domain.ballot.published import PublishedCount, PublishedPaper, verify_published_count
@@ -29,7 +29,7 @@ COUNTED = runpy.run_path(str(SCRIPT))["counted"]
 
 def _script(folder: Path, count: PublishedCount) -> int:
     file = folder / "count.json"
-    file.write_bytes(serialize_count(count).encode())
+    file.write_bytes(serialize_published_count(count).encode())
     # -I and -S: neither this service nor any other package is within its reach.
     done = subprocess.run([sys.executable, "-I", "-S", SCRIPT, file], capture_output=True, text=True)
     assert not done.stderr
@@ -107,6 +107,6 @@ def counts(draw: Any) -> PublishedCount:
 
 @given(counts())
 def test_the_script_counts_every_ballot_as_the_service_does(published_count):
-    document = json.loads(serialize_count(published_count))
+    document = json.loads(serialize_published_count(published_count))
     assert COUNTED(document) == document["tally"]["lines"]
-    assert not verify_published_count(parse_count_text(serialize_count(published_count))).discrepancy_count
+    assert not verify_published_count(parse_count_text(serialize_published_count(published_count))).discrepancy_count

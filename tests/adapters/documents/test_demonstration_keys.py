@@ -7,7 +7,7 @@ import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import pkcs12
 
-from suyton.adapters.documents.signing.certificates import read_certificate
+from suyton.adapters.documents.signing.certificates import read_x509_certificate
 from suyton.demo.keys import MARK, PASSWORD, build_certificate_path, build_key_path, create_demo_keys_and_ca
 from suyton.domain.errors import CertificateUnreadable
 
@@ -37,7 +37,7 @@ def test_every_certificate_says_that_it_is_a_demonstration(folders):
         assert opened.cert is not None
         certificate = opened.cert.certificate
         certificate.verify_directly_issued_by(root)
-        found = read_certificate(build_certificate_path(keys, holder))
+        found = read_x509_certificate(build_certificate_path(keys, holder))
         assert found.fingerprint
         assert MARK in found.subject
         assert name in found.subject
@@ -57,4 +57,4 @@ def test_what_is_no_certificate_is_named(folders, tmp_path):
     keys, _ = folders
     for file in (build_key_path(keys, "pho-chu-tich"), tmp_path / "nothing.crt"):
         with pytest.raises(CertificateUnreadable, match=file.name):
-            read_certificate(file)
+            read_x509_certificate(file)

@@ -177,5 +177,5 @@ def test_only_overrides_are_stored_so_that_the_rest_follows_the_file():
 )
 def test_what_cannot_stand_on_a_paper_is_refused(own, refusal, field):
     with pytest.raises(refusal) as refused:
-        read_office_file("bac-kan").apply_province_overrides(own).check_required_details(date(2026, 12, 24))
+        read_office_file("bac-kan").apply_province_overrides(own).check_symbols_and_legal_bases(date(2026, 12, 24))
     assert not field or field in refused.value.concerns

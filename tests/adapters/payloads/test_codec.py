@@ -10,7 +10,7 @@ from temporalio.exceptions import ApplicationError
 
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.payloads.codec import KEY_ID, AesGcmCodec, with_payload_encryption
-from suyton.adapters.payloads.keys import PayloadKeys, add_key, create_key_file, promote_newest_key
+from suyton.adapters.payloads.keys import PayloadKeys, append_new_key_to_file, create_key_file, promote_newest_key
 
 KEYS = PayloadKeys({"k1": b"1" * 32, "k2": b"2" * 32})
 SECRET = Payload(metadata={"encoding": b"json/plain"}, data="Ban Dân tộc".encode())
@@ -67,7 +67,7 @@ async def test_a_key_is_changed_without_losing_what_the_old_one_closed(tmp_path)
     file = tmp_path / "payload.keys"
     create_key_file(file)
     (old,) = await AesGcmCodec(PayloadKeys.read(file)).encode([SECRET])
-    waiting = add_key(file)
+    waiting = append_new_key_to_file(file)
     prepared = AesGcmCodec(PayloadKeys.read(file))
     promote_newest_key(file)
     changed = AesGcmCodec(PayloadKeys.read(file))

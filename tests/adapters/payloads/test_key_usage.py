@@ -8,8 +8,8 @@ from temporalio.client import Schedule, ScheduleActionStartWorkflow, ScheduleSpe
 
 from suyton.__main__ import run
 from suyton.adapters.payloads.cipher import Secrets
-from suyton.adapters.payloads.keys import PayloadKeys, add_key, create_key_file, promote_newest_key
-from suyton.adapters.webhooks import add_new_signing_key
+from suyton.adapters.payloads.keys import PayloadKeys, append_new_key_to_file, create_key_file, promote_newest_key
+from suyton.adapters.webhooks import add_new_webhook_key_pair
 from suyton.domain.authority import Role
 from suyton.domain.subscription import Subscribe
 from tests.adapters.persistence import samples
@@ -32,7 +32,7 @@ def environment(folder, database_url, address):
 def subscribe(database, keys):
     settle(database)
     administrator, now = samples.someone("a", (Role.ADMINISTRATOR, "bac-kan")), datetime.now(UTC)
-    request = add_new_signing_key(Subscribe(administrator, "Văn thư", "https://a.test"), Secrets(keys))
+    request = add_new_webhook_key_pair(Subscribe(administrator, "Văn thư", "https://a.test"), Secrets(keys))
     case = request.build_subscription("s-1", "bac-kan", now)
     database.subscriptions.apply_request(case, request, "key", now, rule_packs().packs()[-1])
 
@@ -48,7 +48,7 @@ async def test_an_older_key_is_needed_while_anything_names_it(sqlite_database, s
             status = await asyncio.to_thread(run, ["payload-keys", "check"], environment(tmp_path, sqlite_url, address))
             return status, capsys.readouterr().out
 
-        old = add_key(file)
+        old = append_new_key_to_file(file)
         promote_newest_key(file)
         free = f"Key {unused} can be removed; keep a copy for backups.\n"
         assert await check() == (0, free)
@@ -62,7 +62,7 @@ async def test_an_older_key_is_needed_while_anything_names_it(sqlite_database, s
         await ended.terminate()
         action = ScheduleActionStartWorkflow("Case", True, id="daily", task_queue="none")
         await client.create_schedule("daily", Schedule(action, ScheduleSpec()))
-        add_key(file)
+        append_new_key_to_file(file)
         promote_newest_key(file)
         uses = "ended workflows: 1, open workflows: 1, schedules: 1, subscriptions: 1"
         expected = (1, f"Key {old} is still needed ({uses}).\n{free}")
@@ -71,7 +71,7 @@ async def test_an_older_key_is_needed_while_anything_names_it(sqlite_database, s
 
 def test_no_key_is_called_unused_while_temporal_is_unavailable(sqlite_url, tmp_path, capsys):
     create_key_file(tmp_path / "keys")
-    add_key(tmp_path / "keys")
+    append_new_key_to_file(tmp_path / "keys")
     assert run(["payload-keys", "check"], environment(tmp_path, sqlite_url, NO_SERVER)) == 2
     output = capsys.readouterr()
     assert (output.out, "Keep every key" in output.err) == ("", True)

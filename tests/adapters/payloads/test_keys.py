@@ -9,7 +9,7 @@ from suyton.adapters.payloads.keys import (
     KEY_BYTES,
     KeysFault,
     PayloadKeys,
-    add_key,
+    append_new_key_to_file,
     create_key_file,
     promote_newest_key,
     read_payload_keys,
@@ -39,7 +39,7 @@ def test_a_file_that_stands_is_not_overwritten(file):
 
 def test_an_added_key_closes_nothing_before_it_is_promoted(file):
     first = create_key_file(file)
-    second = add_key(file)
+    second = append_new_key_to_file(file)
     assert list(PayloadKeys.read(file).keys) == [first, second]
     assert promote_newest_key(file) == second
     assert list(PayloadKeys.read(file).keys) == [second, first]

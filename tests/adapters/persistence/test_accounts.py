@@ -111,7 +111,7 @@ def test_a_token_works_until_it_expires_or_is_revoked(known):
     assert (found.account, found.token) == (ACCOUNT, token)
     assert known.callers.authenticate_by_token(secret, later(days=1)) is None
     assert known.callers.authenticate_by_token(lasting, later(days=999)).token == other
-    assert credentials.list_tokens("ban-dan-toc") == (other, token)
+    assert credentials.list_api_tokens("ban-dan-toc") == (other, token)
     with pytest.raises(Unknown):
         credentials.revoke_token("so-y-te", token.id)
     credentials.revoke_token("ban-dan-toc", token.id)

@@ -165,7 +165,7 @@ def test_the_count_is_stored_and_published_with_its_entry(opened):
     assert opened.box.tally(BALLOT.id) == published.tally
     assert opened.box.published(BALLOT.id) == published
     counted = opened.records.list_chain_entries(CHAIN)[-1].entry
-    assert counted.facts["published"] == count_file.hash_count_text(count_file.serialize_count(published))
+    assert counted.facts["published"] == count_file.hash_count_text(count_file.serialize_published_count(published))
     tags = [hashed.entry.tag for hashed in opened.records.list_chain_entries(CHAIN)]
     assert tags == ["process:ballot:opened", "voter:ballot:cast", "process:ballot:closed", "process:ballot:counted"]
 

@@ -15,7 +15,7 @@ from sqlalchemy import MetaData, Table, insert, inspect, text, update
 from suyton.adapters.persistence.case_writer import CaseWriter
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import migrate_schema
-from suyton.adapters.persistence.migrations.list_columns import add_list_column
+from suyton.adapters.persistence.migrations.list_columns import add_nomination_list_column
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, NominationFilter
 from suyton.adapters.persistence.tables import Base
 from suyton.adapters.persistence.tables.base import get_type_adapter
@@ -120,7 +120,7 @@ def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blan
             for table in ("nominations", "nominations_stood"):
                 connection.execute(text(f"ALTER TABLE {table} DROP COLUMN decision_number"))
             with Operations.context(MigrationContext.configure(connection)):
-                add_list_column("decision_number", "?")
+                add_nomination_list_column("decision_number", "?")
         database.migrate()
         database.register.record_nomination(samples.proposed("u2"))
 
@@ -165,7 +165,7 @@ def test_units_are_settled_where_their_blocs_are(blank_url):
                 blank: dict[str, object] = dict.fromkeys(table.c.keys(), "")
                 connection.execute(insert(table).values(blank | given))
         old.migrate()
-        assert old.records.list_round_ids(["so-y-te"]) == {"2023.vhxh"}
+        assert old.records.list_round_ids_of_units_or_blocs(["so-y-te"]) == {"2023.vhxh"}
         assert old.records.get_province_of_unit("so-y-te").id == "bac-kan"
 
 

@@ -8,7 +8,7 @@ import psycopg
 import pytest
 from sqlalchemy import make_url
 
-from suyton.adapters.persistence.backup import describe_database_contents
+from suyton.adapters.persistence.backup import describe_act_count_and_last_time
 from suyton.adapters.persistence.database import Database
 from suyton.cli.backup import Stores, create_backup, restore_backup, verify_newest_backup
 from suyton.process import CannotStart
@@ -44,19 +44,19 @@ def taken_in(stores: Stores, folder: Path) -> Path:
 def enter_more(stores: Stores) -> str:
     with Database.connect(stores.databases["register"]) as database:
         database.register.record_round(samples.opened_round(2025))
-    return describe_database_contents(stores.databases["register"])
+    return describe_act_count_and_last_time(stores.databases["register"])
 
 
 def test_the_replaced_data_is_saved_and_can_be_restored(stores, tmp_path, capsys):
-    url, before = stores.databases["register"], describe_database_contents(stores.databases["register"])
+    url, before = stores.databases["register"], describe_act_count_and_last_time(stores.databases["register"])
     taken = taken_in(stores, tmp_path)
     after = enter_more(stores)
     assert restore_backup(stores, taken) == 0
-    assert describe_database_contents(url) == before
+    assert describe_act_count_and_last_time(url) == before
     assert f"Replaces {after},\nby {before}." in capsys.readouterr().out
     [saved] = tmp_path.glob("*-before-restore")
     assert restore_backup(stores, saved) == 0
-    assert describe_database_contents(url) == after
+    assert describe_act_count_and_last_time(url) == after
 
 
 def test_new_entries_after_a_restore_get_positions_beyond_the_lost_ones(stores, tmp_path):
@@ -78,7 +78,7 @@ def test_a_backup_that_was_cut_off_changes_nothing(stores, tmp_path):
     after = enter_more(stores)
     with pytest.raises(CannotStart, match="end of file"):
         restore_backup(stores, dump.parent)
-    assert describe_database_contents(stores.databases["register"]) == after
+    assert describe_act_count_and_last_time(stores.databases["register"]) == after
 
 
 def test_nothing_is_put_back_under_a_service_in_a_role_of_its_own(stores, postgres_server, tmp_path):

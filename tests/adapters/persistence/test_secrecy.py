@@ -11,7 +11,7 @@ from sqlalchemy import inspect, text
 from sqlalchemy.exc import OperationalError
 
 from activities.ballots import BallotActivities, BallotCount
-from suyton.adapters.ballot_encryption.sealed_box import hash_encrypted_paper
+from suyton.adapters.ballot_encryption.sealed_box import hash_encrypted_ballot_paper
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Ballot, BallotReceipt, Choice, Choices, Voter
 from tests.adapters.persistence import samples
@@ -101,7 +101,7 @@ def _read_encrypted_papers(database: Database) -> dict[str, bytes]:
 def test_a_paper_is_stored_under_the_hash_that_its_voters_receipt_names(database):
     receipts = _cast_all(database)
     encrypted = _read_encrypted_papers(database)
-    assert {hash_encrypted_paper(paper): paper for paper in encrypted.values()} == encrypted
+    assert {hash_encrypted_ballot_paper(paper): paper for paper in encrypted.values()} == encrypted
     assert {receipt.paper for receipt in receipts} == set(encrypted)
 
 

@@ -170,12 +170,12 @@ def test_an_old_copy_of_everything_is_detected_by_a_hash_stored_elsewhere(popula
     samples.send_back(populated, samples.proposed().state)
     second = populated.marks.record_verified_chain_heads()
     assert populated.marks.record_verified_chain_heads() == second
-    assert populated.marks.matches_earlier_hash(first)
-    assert populated.marks.matches_earlier_hash(second)
+    assert populated.marks.old_chain_heads_match_hash(first)
+    assert populated.marks.old_chain_heads_match_hash(second)
     put_back(populated, old)
     assert found(populated) == []
-    assert populated.marks.matches_earlier_hash(first)
-    assert not populated.marks.matches_earlier_hash(second)
+    assert populated.marks.old_chain_heads_match_hash(first)
+    assert not populated.marks.old_chain_heads_match_hash(second)
 
 
 def test_a_check_does_not_vouch_for_a_chain_that_does_not_hold(populated):

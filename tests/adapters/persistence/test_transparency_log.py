@@ -117,9 +117,9 @@ def submit_to_witness(database: Database, witness: WitnessState) -> int:
     checkpoint, last = signed(database), witness.find_last_checkpoint(KEY.name)
     since = last.size if last else 0
     if since > checkpoint.size:
-        return witness.add_checkpoint(f"old 0\n\n{checkpoint}").status
+        return witness.handle_cosign_request(f"old 0\n\n{checkpoint}").status
     path = encode_hash_lines(database.log.build_tree(checkpoint.size).build_consistency_proof(since))
-    return witness.add_checkpoint(f"old {since}\n{path}\n{checkpoint}").status
+    return witness.handle_cosign_request(f"old {since}\n{path}\n{checkpoint}").status
 
 
 @pytest.mark.parametrize("how", REWRITTEN)

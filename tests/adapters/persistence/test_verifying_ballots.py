@@ -3,7 +3,7 @@
 import pytest
 
 from activities.ballots import BallotActivities, BallotCount
-from suyton.adapters.ballot_encryption.sealed_box import encrypt_paper, hash_encrypted_paper
+from suyton.adapters.ballot_encryption.sealed_box import encrypt_ballot_paper, hash_encrypted_ballot_paper
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, Choices
 from tests.adapters.persistence import samples
@@ -47,11 +47,11 @@ def test_a_paper_taken_out_of_the_box_is_missed(voted):
 
 
 def test_a_paper_stuffed_into_the_box_is_found(voted):
-    encrypted = encrypt_paper(voted.ballot_keys.make(BALLOT.id), b"one more")
+    encrypted = encrypt_ballot_paper(voted.ballot_keys.make(BALLOT.id), b"one more")
     run_sql(
         voted,
         "INSERT INTO ballot_papers (id, ballot_id, sealed) VALUES (:id, :ballot, :sealed)",
-        id=hash_encrypted_paper(encrypted),
+        id=hash_encrypted_ballot_paper(encrypted),
         ballot=BALLOT.id,
         sealed=encrypted,
     )
@@ -59,7 +59,7 @@ def test_a_paper_stuffed_into_the_box_is_found(voted):
 
 
 def test_a_paper_exchanged_under_its_hash_is_found(voted):
-    other = encrypt_paper(voted.ballot_keys.make(BALLOT.id), b"another")
+    other = encrypt_ballot_paper(voted.ballot_keys.make(BALLOT.id), b"another")
     first = "(SELECT min(id) FROM ballot_papers)"
     run_sql(voted, f"UPDATE ballot_papers SET sealed = :sealed WHERE id = {first}", sealed=other)
     (error,) = verification_errors(voted)

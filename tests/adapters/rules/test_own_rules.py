@@ -9,7 +9,7 @@ from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.own import (
     SETTABLE_RULES,
     build_rule_path,
-    describe_hypothetical_rule,
+    describe_rule_without_citation,
     format_as_form_values,
     list_awards_for_rule,
     list_valid_routes,
@@ -60,7 +60,7 @@ def test_what_a_pack_says_can_be_typed_as_a_rule_of_ones_own(known):
     found |= {} if known.is_set_per_award else {known.rule: ""}
     for path, award_id in found.items():
         if there := by_path.get(path):
-            again = describe_hypothetical_rule(known.rule, award_id, format_as_form_values(known, there))
+            again = describe_rule_without_citation(known.rule, award_id, format_as_form_values(known, there))
             assert (again.path, again.code, again.facts) == (path, there.code, there.facts)
     assert found
 
@@ -138,7 +138,7 @@ def test_what_another_rule_rests_on_is_not_taken_back_under_it():
     own = having(quota, rule("bloc_ballot.second_ballots", "1", award_id=MERIT))
     now = PACKS.proposed("", own, TODAY)
     with pytest.raises(RuleUnfounded):
-        PACKS.apply_province_rules(own.without_override(quota)).require_no_new_rejections(now, TODAY)
+        PACKS.apply_province_rules(own.without_override(quota)).require_no_newly_rejected_rule(now, TODAY)
 
 
 def test_a_rule_that_a_newer_law_forbids_is_skipped_and_reported_and_blocks_nothing():
@@ -150,7 +150,7 @@ def test_a_rule_that_a_newer_law_forbids_is_skipped_and_reported_and_blocks_noth
     ballot = packs.packs()[-1].award(MERIT).council_ballot
     assert (ballot.quorum, ballot.tie) == (Ratio(2, 3), TieRule.NOBODY)
     more = having(below, tie, rule("limit.signing_limit_working_days", "3"))
-    assert PACKS.apply_province_rules(more).require_no_new_rejections(packs, TODAY)
+    assert PACKS.apply_province_rules(more).require_no_newly_rejected_rule(packs, TODAY)
 
 
 def test_the_same_rules_are_the_same_edition_and_none_of_ones_own_is_the_states():
@@ -200,7 +200,7 @@ def test_another_way_asks_for_the_papers_that_the_old_one_did():
 
 def test_a_prize_is_written_with_a_comma_or_a_point():
     for written in ("2,05", "2.05"):
-        parsed = describe_hypothetical_rule("prize.collective", MERIT, (written,))
+        parsed = describe_rule_without_citation("prize.collective", MERIT, (written,))
         assert dict(parsed.facts) == {"multiple": "2.05"}
 
 
@@ -232,7 +232,7 @@ def test_every_way_offered_can_be_gone():
     for award in PACKS.packs()[-1].awards:
         for kind in (name for name in SETTABLE_RULES if name.startswith("route.")):
             for stations in list_valid_routes(kind, award.decided_by):
-                assert describe_hypothetical_rule(kind, award.id, stations).code == "route"
+                assert describe_rule_without_citation(kind, award.id, stations).code == "route"
 
 
 def test_a_year_that_ended_is_worked_on_first_until_a_day_that_the_province_sets():

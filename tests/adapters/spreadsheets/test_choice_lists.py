@@ -6,7 +6,7 @@ import pytest
 
 from suyton.adapters.spreadsheets import choice_lists
 from suyton.adapters.spreadsheets.choice_lists import RENAMED, Column, ListFormat
-from suyton.adapters.spreadsheets.list_templates import write_template
+from suyton.adapters.spreadsheets.list_templates import build_import_template_xlsx
 from suyton.wording import LANGUAGES, Wording
 
 WORDING = Wording.load()
@@ -52,7 +52,7 @@ def test_a_list_filled_before_its_choices_were_renamed_is_still_read(offered):
     key, *words = offered
     for language, then in zip(LANGUAGES, words, strict=True):
         filled = [{"asked": _listed(then, key)}]
-        earlier = write_template(("Danh sách", "Lựa chọn"), "", [column(then, key)], filled)
+        earlier = build_import_template_xlsx(("Danh sách", "Lựa chọn"), "", [column(then, key)], filled)
         today = column(WORDING.format_message(language, key), key)
         (row,) = choice_lists.read_spreadsheet_list(BytesIO(earlier), ListFormat([today])).rows
         assert (row.values, row.faults) == ({"asked": key}, [])
@@ -66,6 +66,6 @@ def test_what_a_choice_is_called_now_stands_in_the_wording():
 
 def test_a_word_that_was_never_a_choice_is_named_by_its_cell():
     asked = column("Auditor", "role.auditor")
-    filled = write_template(("List", "Options"), "", [asked], [{"asked": "Người kiểm tra sổ"}])
+    filled = build_import_template_xlsx(("List", "Options"), "", [asked], [{"asked": "Người kiểm tra sổ"}])
     (row,) = choice_lists.read_spreadsheet_list(BytesIO(filled), ListFormat([asked])).rows
     assert [(one.place, one.sentence) for one in row.faults] == [("List!A4", "cell_fault.no_choice")]

@@ -63,7 +63,7 @@ def test_what_does_not_look_like_one_name_is_asked_about(cell):
 def test_the_typed_names_replace_the_cell_for_this_list_only(cell, answer, read_as):
     filled = read_nominee(cell, subject_name={cell: answer})
     assert pick(filled, "subject_name honorific") == read_as
-    assert filled.collect_corrections().answers == {}
+    assert filled.collect_reusable_corrections().answers == {}
 
 
 def test_a_mark_that_is_no_tick_is_asked_about_for_its_column():

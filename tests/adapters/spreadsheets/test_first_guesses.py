@@ -26,7 +26,7 @@ CONTEXT = SimpleNamespace(
     wording=WORDING,
     languages=["vi"],
     say=lambda key: WORDING.format_message("vi", key),
-    find_staffed_province=lambda: "tinh",
+    get_staff_user_province_id=lambda: "tinh",
     name_lookup=SimpleNamespace(
         provinces_by_id={"tinh": SimpleNamespace(name=NAMES["tinh"])},
         get_unit_name=NAMES.get,
@@ -282,7 +282,7 @@ def test_corrected_headings_and_answers_serve_for_the_next_list():
     answers = {"award_id": {"Loại A": WORKER, "Loại B": "-"}, "summary": {"": "Tốt"}}
     filled = read("proposals", build(text), ListMapping((table,), answers))
     assert pick(filled, "award_id summary") == [f"{WORKER}|Tốt"] * 2
-    saved = filled.collect_corrections()
+    saved = filled.collect_reusable_corrections()
     later = read("proposals", build("Mục xin|Người\nLoại A|Hà Thị Mai"), saved=saved)
     assert pick(later, "subject_name award_id summary") == [f"Hà Thị Mai|{WORKER}|"]
 

@@ -16,7 +16,7 @@ from suyton.adapters.spreadsheets.choice_lists import ListFormat, read_spreadshe
 from suyton.adapters.spreadsheets.criteria_lists import read_criteria
 from suyton.adapters.spreadsheets.displayed_values import format_excel_number_or_date
 from suyton.adapters.spreadsheets.formats.detection import read_with_formatting
-from suyton.adapters.spreadsheets.legacy_encodings import guess_legacy_encoding
+from suyton.adapters.spreadsheets.legacy_encodings import decode_guessed_legacy_font
 from tests.adapters.spreadsheets.file_builders import build_ods, build_xlsx
 from tests.adapters.spreadsheets.test_formats import build_xlsx_row
 from tests.adapters.spreadsheets.test_lists_of_offices import PEOPLE
@@ -115,7 +115,7 @@ def test_any_number_is_shown_in_any_format(value, number_format, counts_from_190
 @fuzz
 @given(st.lists(st.sampled_from(["Hoà", "hoá", "Thúy", "Lê", "Tô", "xã", "Lò", "Vì", "Lý", "ông"])))
 def test_vietnamese_is_never_taken_for_a_legacy_encoding(words):
-    assert guess_legacy_encoding(" ".join(words)) == " ".join(words)
+    assert decode_guessed_legacy_font(" ".join(words)) == " ".join(words)
 
 
 HEADINGS = ["TT", "Nội dung", "Điểm tối đa", "Họ tên", "Hình thức khen thưởng"]

@@ -7,7 +7,7 @@ import pytest
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.adapters.spreadsheets import workbook
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.formats.detection import read_any_format
+from suyton.adapters.spreadsheets.formats.detection import read_worksheets_of_any_format
 from suyton.adapters.spreadsheets.workbook import read_worksheets
 from tests.adapters.spreadsheets.file_builders import build_workbook, save_workbook, zip_parts
 
@@ -22,9 +22,9 @@ def test_a_file_is_read_in_one_subprocess_however_often_it_is_previewed(monkeypa
     book.active.merge_cells("A1:A2")
     book.active.row_dimensions[2].hidden = True
     content = save_workbook(book)
-    assert read_worksheets(BytesIO(content)) == read_any_format(content)
+    assert read_worksheets(BytesIO(content)) == read_worksheets_of_any_format(content)
     monkeypatch.setattr(workbook, "_sandbox", None)
-    assert read_worksheets(BytesIO(content)) == read_any_format(content)
+    assert read_worksheets(BytesIO(content)) == read_worksheets_of_any_format(content)
 
 
 def test_a_file_that_exhausts_the_subprocess_is_refused_with_the_limits(monkeypatch):

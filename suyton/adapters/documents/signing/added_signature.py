@@ -31,7 +31,9 @@ MIN_TEXT_DISTANCE = 6.0
 """Minimum distance from printed text. Any closer, a box would read as part of the paper."""
 
 
-def find_added_signature(before: bytes, after: bytes, field_name: str) -> tuple[SignedFile, EmbeddedPdfSignature]:
+def require_one_added_signature(
+    before: bytes, after: bytes, field_name: str
+) -> tuple[SignedFile, EmbeddedPdfSignature]:
     """Return the parsed file and the one signature that ``after`` adds to ``before``.
 
     The signing tool may add its own field, as long as it hides none of the paper's content.
@@ -53,7 +55,7 @@ def find_added_signature(before: bytes, after: bytes, field_name: str) -> tuple[
         if not signatures:
             raise NotSigned(field=field_name)
         signature = signatures[0]
-        _check_field_and_locks(signature, field_name)
+        _check_signature_field_and_locks(signature, field_name)
         _check_earlier_signature_survives(old, signature)
         if len(signatures) > 1 or not _adds_only_signatures(old, new, signature):
             raise DocumentAltered()
@@ -86,7 +88,7 @@ def _is_certifying_signature(signature: EmbeddedPdfSignature) -> bool:
     return is_named and signature.docmdp_level is not None
 
 
-def _check_field_and_locks(signature: EmbeddedPdfSignature, field_name: str) -> None:
+def _check_signature_field_and_locks(signature: EmbeddedPdfSignature, field_name: str) -> None:
     """Check that this is the expected signature, and that number, date and seal can follow.
 
     Raises:

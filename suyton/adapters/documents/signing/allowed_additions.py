@@ -32,7 +32,7 @@ _FORM_RULE = FormUpdatingRule(
 )
 
 
-class _UnusedNumberRule(WhitelistRule):
+class _FreedObjectNumberRule(WhitelistRule):
     """Lets a revision free never-used object numbers, as iText 5 does for its xref stream; pyHanko would not."""
 
     def apply(self, old: HistoricalResolver, new: HistoricalResolver) -> Iterable[ReferenceUpdate]:
@@ -68,7 +68,7 @@ class _CertificationRule(CatalogModificationRule):
 def _make_diff_policy(catalog_rule: CatalogModificationRule) -> StandardDiffPolicy:
     default_rules = DEFAULT_DIFF_POLICY.global_rules
     rules = [catalog_rule if isinstance(one, CatalogModificationRule) else one for one in default_rules]
-    freeing = _UnusedNumberRule().as_qualified(ModificationLevel.LTA_UPDATES)
+    freeing = _FreedObjectNumberRule().as_qualified(ModificationLevel.LTA_UPDATES)
     return StandardDiffPolicy([freeing, *rules], _FORM_RULE, reject_object_freeing=False)
 
 

@@ -6,8 +6,8 @@ from datetime import UTC, datetime
 
 from suyton.adapters.documents.signing.certificates import (
     dump_certificates_as_pem,
-    load_certificates,
     make_untrusted_error,
+    parse_x509_certificates,
     require_valid_certificate,
 )
 from suyton.adapters.documents.signing.fetching import RevocationFetcher
@@ -32,26 +32,26 @@ class CertificateBinder:
         """Bind the certificate in the file ``content``, unless it could never sign.
 
         A certificate that only lacks a trusted authority or a revocation list is bound;
-        :func:`find_certificate_problem` explains why it cannot sign yet.
+        :func:`find_signing_certificate_problem` explains why it cannot sign yet.
 
         Raises CertificateExpired, CertificateRevoked, CertificateUntrusted, and the repository's errors.
         """
-        at, file = bound.bound_at, dump_certificates_as_pem(load_certificates(content))
+        at, file = bound.bound_at, dump_certificates_as_pem(parse_x509_certificates(content))
         bind_certificate_to_holder(bound, Act(key, actor, at))  # Check permission before any network request.
         known = await asyncio.to_thread(self._certificates.all_bound, bound.province_id)
         # A repeated request gets its receipt, even if the certificate was revoked since.
         if all(one.certificate != bound.certificate for one in known):
             if bound.province_id in await asyncio.to_thread(self._revocations.list_fetching_provinces):
                 with suppress(ValueError, OSError):  # find_problem names an unreadable folder
-                    await self._fetcher.refresh_sources([file])
-            problem = await asyncio.to_thread(find_certificate_problem, file, self._trust)
+                    await self._fetcher.refresh_revocation_data([file])
+            problem = await asyncio.to_thread(find_signing_certificate_problem, file, self._trust)
             check_certificate_bindable(bound, problem)
         return await asyncio.to_thread(self._certificates.bind, bound, actor, key, at, file)
 
 
-def find_certificate_problem(file: bytes, trust: TrustFolder) -> DomainError | None:
+def find_signing_certificate_problem(file: bytes, trust: TrustFolder) -> DomainError | None:
     """Return the refusal that a signature with the certificate in ``file`` would get now."""
-    certificate, *others = load_certificates(file)
+    certificate, *others = parse_x509_certificates(file)
     try:
         trusted = trust.load_snapshot()
     except (ValueError, OSError):

@@ -28,7 +28,7 @@ SIGNING_KEY_USAGES = ("non_repudiation", "digital_signature")
 """Key usages (RFC 5280, 4.2.1.3) that allow signing. Either will do, as authorities differ."""
 
 
-def read_certificate(file: Path) -> Certificate:
+def read_x509_certificate(file: Path) -> Certificate:
     """Read the first certificate in a file. Raises CertificateUnreadable."""
     try:
         return parse_first_certificate(file.read_bytes(), str(file))
@@ -64,7 +64,7 @@ def compute_fingerprint(certificate: x509.Certificate) -> str:
     return str(certificate.sha256.hex())
 
 
-def load_certificates(content: bytes) -> list[x509.Certificate]:
+def parse_x509_certificates(content: bytes) -> list[x509.Certificate]:
     """Load the certificates of a PEM or DER file, stopping at the first invalid block."""
     blocks = pem.unarmor(content, multiple=True) if pem.detect(content) else [("", "", content)]
     found = []
@@ -187,7 +187,7 @@ def make_untrusted_error(certificate: x509.Certificate, cause: str, authority: x
     )
 
 
-def has_trusted_issuer(certificate: Certificate, trusted: TrustSnapshot) -> bool:
+def has_trusted_issuer_with_crl(certificate: Certificate, trusted: TrustSnapshot) -> bool:
     """Return whether the issuer is trusted and has a CRL; by name, as older bindings have no stored file."""
     crl_issuers = {one.issuer.human_friendly for one in trusted.crls}
     return certificate.issuer in {

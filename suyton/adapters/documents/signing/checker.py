@@ -17,7 +17,7 @@ from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.validation import EmbeddedPdfSignature
 
 from suyton.adapters.documents.page_pictures import can_open_pdf
-from suyton.adapters.documents.signing.added_signature import find_added_signature
+from suyton.adapters.documents.signing.added_signature import require_one_added_signature
 from suyton.adapters.documents.signing.certificates import compute_fingerprint, require_valid_certificate
 from suyton.adapters.documents.signing.evidence import SignatureEvidence, SignedFile
 from suyton.adapters.documents.signing.number_fields import read_log_proof_field
@@ -48,7 +48,7 @@ class PadesChecker:
         """Verify and return the one signature that ``after`` adds to ``before``; see the port."""
         trusted = self._trust.load_snapshot()
         try:
-            file, signature = find_added_signature(before, after, field_name)
+            file, signature = require_one_added_signature(before, after, field_name)
             evidence = file.verify_signature(signature, trusted)
         except DomainError:
             raise
@@ -94,7 +94,7 @@ class PadesChecker:
         try:
             evidence = file.verify_signature(signature, trusted)
         except (PdfError, ValueError, TypeError, KeyError):
-            return _build_unreadable_facts(signature.field_name)
+            return _build_broken_signature_facts(signature.field_name)
         error_code = distrust = _find_trust_error(evidence, trusted)
         try:
             _require_intact_signature(evidence)
@@ -150,7 +150,7 @@ def _is_unsigned_pdf(pdf: bytes) -> bool:
     return b"/ByteRange" not in pdf and can_open_pdf(pdf)
 
 
-def _build_unreadable_facts(field: str) -> SignatureFacts:
+def _build_broken_signature_facts(field: str) -> SignatureFacts:
     """Return the results for a signature that is too broken to identify its signer."""
     return SignatureFacts(
         field,

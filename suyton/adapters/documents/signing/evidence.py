@@ -32,7 +32,7 @@ _WEAK_DIGESTS = {"sha1": "SHA-1", "md5": "MD5", "md2": "MD2"}
 
 @dataclass(frozen=True)
 class SignatureEvidence:
-    """A signature's checks, trust aside. ``signed_at`` is a trusted time stamp's only if ``stamped``."""
+    """A PDF signature's checks, except signer trust. If ``stamped``, ``signed_at`` is a trusted time stamp."""
 
     field: str
     certificate: x509.Certificate
@@ -81,7 +81,7 @@ class SignedFile:
 
     def verify_signature(self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot) -> SignatureEvidence:
         """Verify one signature. Raises ValueError if it is too broken to identify a signer."""
-        intact, valid, stamped_at = self._validate_signature(signature, trusted)
+        intact, valid, stamped_at = self._check_integrity_and_timestamp(signature, trusted)
         crls = self._read_embedded_crls()
         return SignatureEvidence(
             field=signature.field_name,
@@ -97,7 +97,7 @@ class SignedFile:
             weak_digest=_find_weak_digest(signature),
         )
 
-    def _validate_signature(
+    def _check_integrity_and_timestamp(
         self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot
     ) -> tuple[bool, bool, datetime | None]:
         """Return whether the signature is intact and valid, and its trusted time stamp if any."""

@@ -21,7 +21,11 @@ from pyhanko_certvalidator.path import ValidationPath
 from pyhanko_certvalidator.policy_decl import FRESHNESS_FALLBACK_VALIDITY_DEFAULT
 from pyhanko_certvalidator.revinfo.validate_ocsp import verify_ocsp_response
 
-from suyton.adapters.documents.signing.certificates import build_trusted_paths, compute_fingerprint, load_certificates
+from suyton.adapters.documents.signing.certificates import (
+    build_trusted_paths,
+    compute_fingerprint,
+    parse_x509_certificates,
+)
 from suyton.adapters.documents.signing.revocation_lists import parse_crl_cached
 from suyton.adapters.documents.signing.trust import (
     SignatureVerifier,
@@ -58,13 +62,13 @@ class _FetchTarget:
 
 
 class RevocationFetcher:
-    """Fetches revocation data. Running in several processes at worst repeats a request."""
+    """Fetches and stores CRLs and OCSP responses; several processes at worst repeat a request."""
 
     def __init__(self, trust: TrustFolder, store: RevocationStore) -> None:
         self._trust = trust
         self._store = store
 
-    async def refresh_sources(self, files: Iterable[bytes], *, everything: bool = False) -> None:
+    async def refresh_revocation_data(self, files: Iterable[bytes], *, everything: bool = False) -> None:
         """Fetch revocation data for the entered authorities and the certificates in ``files``.
 
         Only sources that are due are fetched, unless ``everything`` is set. A failure is stored
@@ -72,7 +76,7 @@ class RevocationFetcher:
         """
         trusted = await asyncio.to_thread(self._trust.load_snapshot)
         now = datetime.now(UTC)
-        chains = [*([one] for one in trusted.intermediates), *map(load_certificates, files)]
+        chains = [*([one] for one in trusted.intermediates), *map(parse_x509_certificates, files)]
         targets: dict[str, _FetchTarget] = {}
         for certificate, *others in chains:
             with suppress(CertificateUntrusted, ValueError, TypeError):
@@ -116,14 +120,17 @@ def _list_revocation_sources(certificate: x509.Certificate, issuer: x509.Certifi
     for point in (*certificate.crl_distribution_points, *certificate.delta_crl_distribution_points):
         for name in point["distribution_point"].chosen:
             if name.name == "uniform_resource_identifier":
-                id_ = _make_source_id(SourceKind.CRL, name.native, compute_fingerprint(issuer))
+                id_ = _hash_revocation_source_id(SourceKind.CRL, name.native, compute_fingerprint(issuer))
                 yield RevocationSource(id_, SourceKind.CRL, name.native, authority)
     for url in certificate.ocsp_urls:
-        id_, subject = _make_source_id(SourceKind.OCSP, url, fingerprint), get_common_name(certificate.subject)
+        id_, subject = (
+            _hash_revocation_source_id(SourceKind.OCSP, url, fingerprint),
+            get_common_name(certificate.subject),
+        )
         yield RevocationSource(id_, SourceKind.OCSP, url, authority, subject, fingerprint)
 
 
-def _make_source_id(*parts: str) -> str:
+def _hash_revocation_source_id(*parts: str) -> str:
     return sha256(" ".join(parts).encode()).hexdigest()
 
 
@@ -184,7 +191,7 @@ def _verify_crl(target: _FetchTarget, content: bytes) -> RevocationSource:
         )
     except InvalidSignature:
         raise _FetchFailed(FetchFailure.NOT_SIGNED) from None
-    valid_to = _require_not_outdated(parsed.this_update, parsed.next_update)
+    valid_to = _require_unexpired_valid_to(parsed.this_update, parsed.next_update)
     return replace(target.source, issued_at=parsed.this_update, valid_to=valid_to)
 
 
@@ -199,7 +206,7 @@ async def _verify_ocsp_answer(target: _FetchTarget, content: bytes, trusted: Tru
     if status.name == "unknown":
         raise _FetchFailed(FetchFailure.NO_STATUS)
     issued_at = answer["this_update"].native
-    valid_to = _require_not_outdated(issued_at, answer["next_update"].native)
+    valid_to = _require_unexpired_valid_to(issued_at, answer["next_update"].native)
     # pyHanko recognizes the authority by serial number and signature, without comparing keys.
     issuer = target.issuer
     if any(one.issuer_serial == issuer.issuer_serial and one.sha256 != issuer.sha256 for one in basic["certs"] or ()):
@@ -215,7 +222,7 @@ async def _verify_ocsp_answer(target: _FetchTarget, content: bytes, trusted: Tru
     return replace(target.source, issued_at=issued_at, valid_to=valid_to, revoked_at=revoked_at)
 
 
-def _require_not_outdated(this_update: datetime, next_update: datetime | None) -> datetime:
+def _require_unexpired_valid_to(this_update: datetime, next_update: datetime | None) -> datetime:
     valid_to = next_update or this_update + FRESHNESS_FALLBACK_VALIDITY_DEFAULT
     if valid_to < datetime.now(UTC):
         raise _FetchFailed(FetchFailure.OUTDATED)

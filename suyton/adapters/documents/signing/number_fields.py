@@ -69,7 +69,7 @@ class NumberFields:
                 _add_signature_field(revision, name, position)
             else:
                 self._add_text_field(revision, name, position)
-        _add_proof_field(revision)
+        _add_hidden_log_proof_field(revision)
         return revision.serialize_pdf()
 
     def fill_number_and_date(self, signed: bytes, number: str, dated: str, proof: str = "") -> bytes:
@@ -90,7 +90,7 @@ class NumberFields:
             if text is not None:
                 field[NameObject("/V")] = TextStringObject(text)
                 if "/Rect" in field:
-                    self._set_appearance(revision, field, text)
+                    self._render_text_into_field(revision, field, text)
                 revision.mark_update(reference)
         return revision.serialize_pdf()
 
@@ -113,12 +113,12 @@ class NumberFields:
             }
         )
         reference = revision.add_object(field)
-        self._set_appearance(revision, field, "")
+        self._render_text_into_field(revision, field, "")
         revision.root["/AcroForm"]["/Fields"].append(reference)
         revision.register_annotation(page, reference)
         add_field_to_structure_tree(revision, reference)
 
-    def _set_appearance(self, revision: Revision, field: DictionaryObject, text: str) -> None:
+    def _render_text_into_field(self, revision: Revision, field: DictionaryObject, text: str) -> None:
         is_number = str(field["/T"]) == NUMBER
         appearance = self._appearances.render_text_line(
             text, measure_field_mm(field), italic=not is_number, side="left" if is_number else "center"
@@ -126,8 +126,8 @@ class NumberFields:
         field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): import_appearance(revision, appearance)})
 
 
-def _add_proof_field(revision: Revision) -> None:
-    """Add the proof field without a widget, so that screen readers do not spell it out."""
+def _add_hidden_log_proof_field(revision: Revision) -> None:
+    """Add the transparency log proof's field without a widget, so that screen readers do not spell it out."""
     field = DictionaryObject(
         {
             NameObject("/FT"): NameObject("/Tx"),

@@ -16,7 +16,7 @@ class Revision(IncrementalPdfFileWriter):
     """
 
     def __init__(self, pdf: bytes) -> None:
-        """Parse the PDF. Raises PdfReadError."""
+        """Parse the PDF and derive the new revision's id from its hash. Raises PdfReadError."""
         super().__init__(BytesIO(pdf))
         first = self._document_id[0]
         changed = ByteStringObject(hashlib.sha256(pdf).digest()[:16])

@@ -52,7 +52,7 @@ async def require_unrevoked(
 def is_unrevoked(
     path: ValidationPath, trusted: TrustSnapshot, at: datetime, crls: Iterable[crl.CertificateList]
 ) -> bool:
-    """Return whether :func:`require_unrevoked` passes. Do not call this from an event loop."""
+    """Return whether the certificate path is known to be unrevoked at ``at``; not for use in an event loop."""
     try:
         asyncio.run(require_unrevoked(path, trusted, at, crls=crls))
     except (CertificateRevoked, CertificateUntrusted):

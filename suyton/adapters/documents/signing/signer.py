@@ -55,7 +55,7 @@ _DSS_SETTINGS = DSSContentSettings(include_vri=False, placement=SigDSSPlacementP
 
 
 class PadesSigner:
-    """Implements the Signer port. Do not call it from an event loop: it runs its own."""
+    """Signs and seals PDFs with PAdES signatures. It runs its own event loop, so do not call it from one."""
 
     def __init__(
         self,
@@ -109,14 +109,16 @@ class PadesSigner:
         """
         with self._keys.unlock_key(wish.holder, secret) as key:
             self._require_valid_key_certificate(key, wish.at)
-            revision = self._add_appearance(pdf, wish, get_common_name(_get_key_certificate(key).subject))
+            revision = self._start_revision_with_appearance(
+                pdf, wish, get_common_name(_get_key_certificate(key).subject)
+            )
             with _convert_time_stamp_errors(self._time_stamper):
                 return asyncio.run(self._sign_revision(revision, wish, key))
 
     def _require_valid_key_certificate(self, key: Key, at: datetime) -> None:
         require_valid_certificate(_get_key_certificate(key), self._trust.load_snapshot(), at, key.cert_registry)
 
-    def _add_appearance(self, pdf: bytes, wish: SigningWish, name: str) -> Revision:
+    def _start_revision_with_appearance(self, pdf: bytes, wish: SigningWish, signer_name: str) -> Revision:
         """Start the revision to be signed, with the signature's appearance in its field."""
         try:
             revision = Revision(pdf)
@@ -127,7 +129,7 @@ class PadesSigner:
         field = reference.get_object()
         is_seal = wish.field_name == SEAL
         render = self._appearances.render_seal if is_seal else self._appearances.render_signature
-        appearance = render(self._keys.find_signature_image(wish.holder), name, wish.at, measure_field_mm(field))
+        appearance = render(self._keys.find_signature_image(wish.holder), signer_name, wish.at, measure_field_mm(field))
         field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): import_appearance(revision, appearance)})
         revision.mark_update(reference)
         return revision

@@ -65,7 +65,7 @@ ALGORITHM_POLICY = _Sha1InChainsOnly()
 
 
 class SignatureVerifier(DefaultSignatureValidator):
-    """Verifies an authority's signature. pyHanko alone would accept MD5 on CRL or OCSP."""
+    """Verifies a certificate authority's signature on a CRL or OCSP response, rejecting MD5 unlike pyHanko."""
 
     def __init__(self, originals: Mapping[bytes, RevocationList] | None = None) -> None:
         """Take ``originals``, which maps the content of each CRL excerpt to the list that was really signed."""
@@ -102,7 +102,7 @@ class Authority:
     fetched_at: datetime | None = None
     """When its list was last fetched. While that works, nobody has to upload the next one."""
 
-    def has_missing_or_expiring_data(self, at: datetime) -> bool:
+    def needs_issuer_or_fresh_crl(self, at: datetime) -> bool:
         """Return whether its chain or list is missing, or the list expires soon after ``at``.
 
         A short-lived list counts as expiring from the middle of its validity. A list that is being
@@ -284,17 +284,17 @@ class TrustFolder:
         """Return the snapshot, reloaded if a file or source changed; raise ValueError for an invalid file."""
         folders = self.list_folders()
         sources = [one for one in self._fetched.list_sources() if one.sha256] if self._fetched else []
-        state = tuple(_stat_files(folders)), tuple(one.sha256 for one in sources)
+        state = tuple(_list_file_mtimes_and_sizes(folders)), tuple(one.sha256 for one in sources)
         known, trusted = self._last
         if state != known:
             answers = tuple(one for one in sources if one.kind is SourceKind.OCSP)
-            lists = self._load_fetched_contents(one for one in sources if one.kind is SourceKind.CRL)
+            lists = self._load_fetched_revocation_data(one for one in sources if one.kind is SourceKind.CRL)
             trusted = TrustSnapshot(
                 tuple(_parse_subfolder(folders, ROOTS, _parse_certificate)),
                 tuple(_parse_subfolder(folders, INTERMEDIATES, _parse_certificate)),
                 (*_parse_subfolder(folders, CRLS, parse_crl_cached), *map(parse_crl_cached, lists)),
                 answers,
-                self._load_fetched_contents(answers),
+                self._load_fetched_revocation_data(answers),
             )
             self._last = state, trusted
         return trusted
@@ -308,7 +308,7 @@ class TrustFolder:
         last = {name: at for at, name in fetches}
         return tuple(replace(one, fetched_at=last.get(one.name)) for one in self.load_snapshot().iter_authorities())
 
-    def _load_fetched_contents(self, sources: Iterable[RevocationSource]) -> tuple[bytes, ...]:
+    def _load_fetched_revocation_data(self, sources: Iterable[RevocationSource]) -> tuple[bytes, ...]:
         return tuple(self._fetched.read_source_content(one.id) for one in sources) if self._fetched else ()
 
 
@@ -334,7 +334,7 @@ def _list_subfolder_files(folders: Iterable[Path], subfolder: str) -> Iterator[P
             yield from sorted(one for one in files if not one.name.startswith("."))
 
 
-def _stat_files(folders: Iterable[Path]) -> Iterator[tuple[str, int, int]]:
+def _list_file_mtimes_and_sizes(folders: Iterable[Path]) -> Iterator[tuple[str, int, int]]:
     for subfolder in (ROOTS, INTERMEDIATES, CRLS):
         for path in _list_subfolder_files(folders, subfolder):
             stat = path.stat()

@@ -13,7 +13,7 @@ from suyton.domain.documents import (
     DocumentReference,
     UploadRule,
     get_file_extension,
-    is_table_paper_kind,
+    is_importable_table_kind,
     make_safe_file_name,
 )
 from suyton.domain.errors import FileKindRefused, FileMisnamed, FilesUnused
@@ -50,7 +50,7 @@ class Uploads:
             FileTooLarge, StoreFull, StoreAway, and the errors of :meth:`SandboxedProcess.run_module`.
         """
         if (
-            is_table_paper_kind(kind)
+            is_importable_table_kind(kind)
             and get_file_extension(name) == "xlsm"
             and detect_file_kind(content) in {"macros", "xlsx"}
         ):
@@ -72,13 +72,13 @@ class Uploads:
             "suyton.adapters.documents.uploads.check_process", given=content.read()
         ).decode()
 
-    def _require_allowed_kind(self, detected: str, name: str) -> str:
-        extension = get_file_extension(name)
-        if detected in _PLAIN_TEXT_KINDS and extension in _PLAIN_TEXT_KINDS:
-            detected = extension
-        if detected not in self._rule.kinds:
+    def _require_allowed_kind(self, detected_file_kind: str, file_name: str) -> str:
+        extension = get_file_extension(file_name)
+        if detected_file_kind in _PLAIN_TEXT_KINDS and extension in _PLAIN_TEXT_KINDS:
+            detected_file_kind = extension
+        if detected_file_kind not in self._rule.kinds:
             allowed = ", ".join(self._rule.kinds)
-            raise FileKindRefused(name=name, found=detected, allowed=allowed)
-        if extension not in {"", detected}:
-            raise FileMisnamed(name=name, said=extension, found=detected)
-        return detected
+            raise FileKindRefused(name=file_name, found=detected_file_kind, allowed=allowed)
+        if extension not in {"", detected_file_kind}:
+            raise FileMisnamed(name=file_name, said=extension, found=detected_file_kind)
+        return detected_file_kind

@@ -74,7 +74,7 @@ def detect_file_kind(content: BinaryIO) -> str:
     if found and not head.startswith(_AMBIGUOUS_MAGIC):
         return found
     if _is_text(content, head):
-        return _detect_text_kind(head)
+        return _detect_markup_or_plain_text(head)
     return found or ("pdf" if _PDF_MAGIC in head else "unknown")
 
 
@@ -100,7 +100,7 @@ def may_be_unreadable_pdf(content: BinaryIO) -> bool:
     return not has_page
 
 
-def _detect_text_kind(head: bytes) -> str:
+def _detect_markup_or_plain_text(head: bytes) -> str:
     start = head.replace(b"\x00", b"").lstrip(_BEFORE_TEXT)
     if start.startswith(_PDF_MAGIC):
         return "pdf"

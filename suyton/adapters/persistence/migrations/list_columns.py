@@ -8,7 +8,7 @@ from suyton.adapters.persistence.tables.cases import NominationHistoryRow, Nomin
 NOW, STOOD = NominationRow.__tablename__, NominationHistoryRow.__tablename__
 
 
-def add_list_column(name: str, default: str | sa.ColumnElement[bool] | None = None) -> None:
+def add_nomination_list_column(name: str, default: str | sa.ColumnElement[bool] | None = None) -> None:
     """Add a column of :class:`NominationRow`, and mark existing cases for backfilling.
 
     ``default`` applies to rows that the previous version still writes, and to past days. A nullable

@@ -15,7 +15,7 @@ MAX_UNPACKED_BYTES = 32 * 1024 * 1024
 
 
 class Archive:
-    """The parts of a file. As in Excel, the case and the slashes of their names do not matter."""
+    """The parts of a zipped Office file, looked up regardless of case and slash style, as Excel does."""
 
     def __init__(self, data: bytes) -> None:
         self._zip = ZipFile(BytesIO(data))
@@ -31,20 +31,19 @@ class Archive:
         with self._zip.open(self._parts[_normalize_zip_member_name(name)]) as part:
             return part.read(MAX_UNPACKED_BYTES)
 
-    def parse(self, name: str) -> Element:
-        """Parse a part whole. A missing part is an empty element."""
+    def parse_xml_part(self, name: str) -> Element:
+        """Parse a whole XML part; return an empty element if it is missing."""
         if name not in self:
             return Element("missing")
         return ElementTree.parse(self._open_xml(name)).getroot()  # noqa: S314 (has no entities)
 
-    def stream(self, name: str, *events: Literal["start", "end"]) -> Iterator[tuple[str, Element]]:
-        """Yield these events of each element while parsing a part."""
+    def stream_xml_events(self, name: str, *events: Literal["start", "end"]) -> Iterator[tuple[str, Element]]:
         return ElementTree.iterparse(self._open_xml(name), events)  # noqa: S314 (has no entities)
 
     def list_relationships(self, part: str) -> Iterator[tuple[str, str, str]]:
         """Yield the id, type and path of each part that an Office file's ``part`` refers to."""
         folder, name = posixpath.split(part)
-        for link in self.parse(posixpath.join(folder, "_rels", f"{name}.rels")):
+        for link in self.parse_xml_part(posixpath.join(folder, "_rels", f"{name}.rels")):
             path = posixpath.join(folder, link.get("Target", "").replace("\\", "/"))
             kind = posixpath.basename(link.get("Type", ""))
             yield link.get("Id", ""), kind, posixpath.normpath(path)

@@ -11,7 +11,7 @@ from suyton.adapters.spreadsheets.formats.xlsx import read_xlsx
 _OLE, _ZIP = b"\xd0\xcf\x11\xe0", b"PK\x03\x04"
 
 
-def read_any_format(data: bytes) -> tuple[WorksheetPage, ...]:
+def read_worksheets_of_any_format(data: bytes) -> tuple[WorksheetPage, ...]:
     """Read the file's non-empty worksheets. Raises FileUnusable or MemoryError."""
     for read in (read_with_formatting, _read_values_only):
         try:

@@ -18,7 +18,7 @@ _NOT_SHOWN = frozenset({"del", "moveFrom", "Fallback"})
 
 def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
     """Read each table, as if tracked changes were accepted. Raises FileUnusable if there is none."""
-    document = archive.parse(archive.find_main_part())
+    document = archive.parse_xml_part(archive.find_main_part())
     for element in document.iter():  # Strict OOXML has the same names in another namespace
         element.tag = element.tag.rpartition("}")[2]
     caption: deque[DisplayedValue] = deque(maxlen=CAPTION_PARAGRAPHS)
@@ -81,11 +81,11 @@ def _read_paragraph(paragraph: Element) -> str:
     return decode_legacy_font(text, _get_xml_attribute(paragraph.find("r/rPr/rFonts"), "", "ascii"))
 
 
-def _is_all_text_styled(parent: Element, *marks: str) -> bool:
+def _is_all_text_styled(parent: Element, *property_tags: str) -> bool:
     """Return whether every run with text has one of these properties switched on."""
     return all(
         any(
-            mark.tag in marks and _get_xml_attribute(mark, "on") in ("1", "true", "on")
+            mark.tag in property_tags and _get_xml_attribute(mark, "on") in ("1", "true", "on")
             for mark in run.iterfind("rPr/*")
         )
         for run in _iter_outermost_elements(parent, "r")

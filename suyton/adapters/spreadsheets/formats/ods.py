@@ -25,12 +25,12 @@ _INHERITED_LEVELS = 10
 
 def read_ods(archive: Archive, book: WorkbookBuilder) -> None:
     """Read each worksheet. Raises FileUnusable if the file is encrypted."""
-    if archive.parse("META-INF/manifest.xml").find(".//{*}encryption-data") is not None:
+    if archive.parse_xml_part("META-INF/manifest.xml").find(".//{*}encryption-data") is not None:
         raise FileUnusable("encrypted")
     reader = _ContentReader(book)
-    for style in archive.parse("styles.xml").iter(f"{_STYLE}style"):
+    for style in archive.parse_xml_part("styles.xml").iter(f"{_STYLE}style"):
         reader.add_style(style)
-    for event, element in archive.stream("content.xml", "start", "end"):
+    for event, element in archive.stream_xml_events("content.xml", "start", "end"):
         if event == "start":
             if element.tag == f"{_TABLE}table":
                 reader.start_table(element)
@@ -38,7 +38,7 @@ def read_ods(archive: Archive, book: WorkbookBuilder) -> None:
             reader.read_row(element)
             element.clear()
         elif element.tag == f"{_TABLE}table-column":
-            reader.add_columns(element)
+            reader.add_column_default_styles(element)
         elif element.tag == f"{_STYLE}style":
             reader.add_style(element)
 
@@ -55,11 +55,11 @@ class _ContentReader:
         self._styles[style.get(f"{_STYLE}name", "")] = properties
 
     def start_table(self, table: Element) -> None:
-        display = self._get_property(table.get(f"{_TABLE}style-name"), f"{_TABLE}display")
+        display = self._get_inherited_style_property(table.get(f"{_TABLE}style-name"), f"{_TABLE}display")
         self._book.start_sheet(table.get(f"{_TABLE}name", ""), is_hidden=display == "false")
         self._column_styles, self._next_row = [], 1
 
-    def add_columns(self, columns: Element) -> None:
+    def add_column_default_styles(self, columns: Element) -> None:
         count = _get_repeat_count(columns, f"{_TABLE}number-columns-repeated")
         style = columns.get(f"{_TABLE}default-cell-style-name", "")
         self._column_styles += [style] * min(count, _LAST_COLUMN - len(self._column_styles))
@@ -93,7 +93,7 @@ class _ContentReader:
                 or row.get(f"{_TABLE}default-cell-style-name")
                 or "".join(self._column_styles[columns.start - 1 : columns.start])
             )
-            if font := self._get_property(style, f"{_STYLE}font-name"):
+            if font := self._get_inherited_style_property(style, f"{_STYLE}font-name"):
                 displayed = replace(displayed, text=decode_legacy_font(displayed.text, font))
             yield columns, cell, displayed, self._is_struck(cell, style)
 
@@ -101,15 +101,15 @@ class _ContentReader:
         struck_text = "".join(
             "".join(span.itertext())
             for span in cell.iter(f"{_TEXT}span")
-            if self._has_strike(span.get(f"{_TEXT}style-name"))
+            if self._is_strikethrough_style(span.get(f"{_TEXT}style-name"))
         )
         is_all = bool(struck_text) and struck_text.strip() == "".join(cell.itertext()).strip()
-        return is_all or self._has_strike(style)
+        return is_all or self._is_strikethrough_style(style)
 
-    def _has_strike(self, style: str | None) -> bool:
-        return self._get_property(style, f"{_STYLE}text-line-through-style") not in ("", "none")
+    def _is_strikethrough_style(self, style: str | None) -> bool:
+        return self._get_inherited_style_property(style, f"{_STYLE}text-line-through-style") not in ("", "none")
 
-    def _get_property(self, style: str | None, name: str) -> str:
+    def _get_inherited_style_property(self, style: str | None, name: str) -> str:
         for _ in range(_INHERITED_LEVELS):
             if style not in self._styles:
                 break

@@ -52,7 +52,7 @@ _DEFAULT_STYLE = _Style()
 def read_xlsx(archive: Archive, book: WorkbookBuilder) -> None:
     """Read each worksheet, with the stored results of its formulas."""
     main = archive.find_main_part()
-    workbook = archive.parse(main)
+    workbook = archive.parse_xml_part(main)
     related = list(archive.list_relationships(main))
     parts = {kind: path for _, kind, path in related}
     worksheets = {key: path for key, kind, path in related if kind == "worksheet"}
@@ -62,7 +62,7 @@ def read_xlsx(archive: Archive, book: WorkbookBuilder) -> None:
         archive,
         book,
         list(_list_shared_texts(archive, parts.get("sharedStrings", "xl/sharedStrings.xml"))),
-        _read_styles(archive.parse(parts.get("styles", "xl/styles.xml"))),
+        _read_styles(archive.parse_xml_part(parts.get("styles", "xl/styles.xml"))),
         any(element.get("date1904") in _TRUE for element in workbook),
     )
     for sheet in workbook.iterfind("{*}sheets/{*}sheet"):
@@ -103,13 +103,13 @@ def _has_strike(font: Element) -> bool:
 
 def _list_shared_texts(archive: Archive, part: str) -> Iterator[_Text]:
     if part in archive:
-        for _, element in archive.stream(part, "end"):
+        for _, element in archive.stream_xml_events(part, "end"):
             if element.tag.endswith("}si"):
-                yield _read_text(element, element.tag.removesuffix("si"))
+                yield _read_rich_text(element, element.tag.removesuffix("si"))
                 element.clear()
 
 
-def _read_text(item: Element, namespace: str) -> _Text:
+def _read_rich_text(item: Element, namespace: str) -> _Text:
     """Read a plain text, or one that consists of runs with their own fonts."""
     text = item.findtext(f"{namespace}t", "")
     struck = set()
@@ -123,7 +123,7 @@ def _read_text(item: Element, namespace: str) -> _Text:
     return _Text(text, False if False in struck else True if struck == {True} else None)
 
 
-def _parse_reference(reference: str) -> tuple[int, int]:
+def _parse_cell_reference(reference: str) -> tuple[int, int]:
     """Return the row and column of a reference such as ``C5``."""
     match = _REFERENCE.fullmatch(reference)
     if match is None:
@@ -144,14 +144,14 @@ class _SheetReader:
 
     def read_sheet(self, part: str) -> None:
         number = 0
-        for _, element in self.archive.stream(part, "end"):
+        for _, element in self.archive.stream_xml_events(part, "end"):
             if element.tag.endswith("}row"):
                 number = int(float(element.get("r", number + 1)))
                 self._read_row(element, number)
                 element.clear()
             elif element.tag.endswith("}mergeCell") and ":" in element.get("ref", ""):
                 first, _, last = element.attrib["ref"].partition(":")
-                self.book.add_merged_range((*_parse_reference(first), *_parse_reference(last)))
+                self.book.add_merged_range((*_parse_cell_reference(first), *_parse_cell_reference(last)))
 
     def _read_row(self, row: Element, number: int) -> None:
         namespace = row.tag.removesuffix("row")
@@ -160,7 +160,7 @@ class _SheetReader:
             # A cell without a reference follows the previous one.
             reference, offset = (cell.attrib["r"], 0) if cell.get("r") else (reference, offset + 1)
             if len(cell):
-                column = offset + (_parse_reference(reference)[1] if reference else 0)
+                column = offset + (_parse_cell_reference(reference)[1] if reference else 0)
                 displayed, is_struck = self._read_cell(cell, namespace)
                 self.book.add_cell(number, column, displayed, is_struck=is_struck)
         if row.get("hidden") in _TRUE:
@@ -171,13 +171,13 @@ class _SheetReader:
         style = self.styles.get(cell.get("s", "0"), _DEFAULT_STYLE)
         kind, value = cell.get("t", "n"), cell.findtext(f"{namespace}v")
         if (inline := cell.find(f"{namespace}is")) is not None:
-            text = _read_text(inline, namespace)
+            text = _read_rich_text(inline, namespace)
         elif kind == "s" and value:
             text = self.shared_texts[int(value)]
         elif kind in ("str", "inlineStr") and value is not None:  # a formula's result may be ""
             text = _Text(value)
         elif value:
-            return self._read_value(kind, value, style.number_format), style.is_struck
+            return self._format_non_text_value(kind, value, style.number_format), style.is_struck
         elif (formula := cell.findtext(f"{namespace}f")) is not None:
             return DisplayedValue(f"={formula}", fault="formula"), style.is_struck
         else:
@@ -185,13 +185,13 @@ class _SheetReader:
         is_struck = style.is_struck if text.is_struck is None else text.is_struck
         return DisplayedValue(decode_legacy_font(text.text, style.font)), is_struck
 
-    def _read_value(self, kind: str, value: str, number_format: str) -> DisplayedValue:
-        if kind == "e":
+    def _format_non_text_value(self, cell_type: str, value: str, number_format: str) -> DisplayedValue:
+        if cell_type == "e":
             return DisplayedValue(value, fault="error")
-        if kind == "b":
+        if cell_type == "b":
             return format_as_displayed(value in _TRUE)
         try:
-            if kind == "d":
+            if cell_type == "d":
                 iso_type = datetime if "-" in value else time
                 return format_as_displayed(iso_type.fromisoformat(value), number_format)
             return format_excel_number_or_date(float(value), number_format, self.counts_from_1904)

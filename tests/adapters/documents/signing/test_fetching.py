@@ -39,7 +39,7 @@ class Service:
     def fetch(self, *issued, everything=True):
         """Return the failure of each kind of source."""
         fetcher = RevocationFetcher(self.trust, self.store)
-        asyncio.run(fetcher.refresh_sources([one.pem for one in issued], everything=everything))
+        asyncio.run(fetcher.refresh_revocation_data([one.pem for one in issued], everything=everything))
         return {one.kind: one.failure for one in self.store.list_sources()}
 
     def judge(self, issued, at=None):
@@ -75,7 +75,7 @@ def test_one_working_source_is_enough(online, database, tmp_path, issued, broken
     assert service.fetch(issued) == {broken: "http_status", working: None}
     assert service.judge(issued) == "good"
     assert not any(
-        one.has_missing_or_expiring_data(datetime.now(UTC)) for one in service.trust.load_snapshot().iter_authorities()
+        one.needs_issuer_or_fresh_crl(datetime.now(UTC)) for one in service.trust.load_snapshot().iter_authorities()
     )
 
     online.authority.revoke(issued, AT)
@@ -202,7 +202,7 @@ def test_nobody_is_asked_to_upload_a_list_that_is_being_fetched(online, service,
     online.replies |= {"/crl": (200, daily), "/ocsp": (404, b"")}
     service.fetch(issued)
     (authority,) = service.trust.list_authorities()
-    assert (authority.has_missing_or_expiring_data(now), authority.has_missing_or_expiring_data(now + 3 * HOUR)) == (
+    assert (authority.needs_issuer_or_fresh_crl(now), authority.needs_issuer_or_fresh_crl(now + 3 * HOUR)) == (
         False,
         True,
     )
