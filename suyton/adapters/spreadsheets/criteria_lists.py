@@ -1,14 +1,16 @@
 """Parses a bloc's own score table: “TT | Nội dung | Điểm tối đa”, in numbered parts.
 
 A part becomes a group. A criterion is replaced by its sub-rows if their points add up to its own;
-otherwise they only explain how it is scored.
+otherwise they only explain how it is scored. Rows that share a merged cell of points form one criterion.
+Negative points mark a deduction.
 """
 
 import re
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields, replace
 from decimal import Decimal
 from io import BytesIO
+from itertools import groupby
 from typing import BinaryIO
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder, format_cell_reference
@@ -124,6 +126,17 @@ class _Line:
     """The fields for which it has a cell of its own."""
     level: int
     points: Decimal
+    """Negative for a deduction that is written with a minus sign."""
+    points_place: str
+    """The merged cell that holds its points, or else the row's own place."""
+    is_bulleted: bool
+
+    def to_criterion(self, default_kind: str = CriterionKind.POINTS.value) -> TypedCriterion:
+        """Return the criterion with its kind, and a deduction's maximum without the minus sign."""
+        kind = self.typed.kind if "kind" in self.filled else ""
+        if self.points < 0 and (not kind or _guess_criterion_kind(kind) == CriterionKind.DEDUCTION):
+            return replace(self.typed, kind=CriterionKind.DEDUCTION.value, maximum=_MINUS.sub("", self.typed.maximum))
+        return replace(self.typed, kind=kind or default_kind)
 
     def to_skipped_row(self, why: str) -> SkippedRow:
         return SkippedRow(self.place, f"{self.typed.name} {self.typed.maximum}".strip(), why)
@@ -135,12 +148,16 @@ def _read_criteria_from_worksheets(pages: Sequence[WorksheetPage]) -> CriteriaLi
     if not read:
         needed = ", ".join(f"“{heading.words[0]}”" for heading in HEADINGS if heading.is_needed)
         raise FileUnusable("other_list", columns=needed)
-    merged = {format_cell_reference(page.title, left, top) for page in pages for top, left, *_ in page.merged}
+    merged = {
+        format_cell_reference(page.title, left, top): bottom for page in pages for top, left, bottom, _ in page.merged
+    }
     lines = [_parse_criterion_row(table, row, merged) for table in read for row in table.rows if _is_criterion_row(row)]
+    lines, joined = _join_lines_that_share_points(lines)
     has_groups = any(table.has_field("group") for table in read)
     found = list(
         _list_criteria_of_flat_table(lines) if has_groups else _flatten_nested_criteria(lines, TypedCriterion())
     )
+    found += joined
     found += (skipped for table in tables for skipped in _list_skipped_rows_and_columns(table))
     return CriteriaList(
         tuple(item for item in found if isinstance(item, TypedCriterion)),
@@ -195,38 +212,60 @@ def _map_fields_to_first_column(table: Table) -> dict[str, int]:
 
 _NUMBERED = re.compile(r"([IVX]+|[A-Za-zĐđ]|\d+(?:\.\d+)*)[.)/] +(.+)")
 _UNIT = re.compile(r" ?(điểm|đ|points?)$", re.IGNORECASE)
+_MINUS = re.compile(r"^[-–—−] ?")
+_BULLETS = tuple("-–+*•")
 
 
-def _parse_criterion_row(table: Table, row: SheetRow, merged: Container[str]) -> _Line:
+def _parse_criterion_row(table: Table, row: SheetRow, merged: Mapping[str, int]) -> _Line:
+    """Parse a row. ``merged`` maps the first cell of each merged range to its last row."""
     columns = _map_fields_to_first_column(table)
     cells = {name: row.cells[column] for name, column in columns.items() if column in row.cells}
-    merged_from_above = {
-        name
-        for name, cell in cells.items()
-        if cell.place in merged and cell.place != format_cell_reference(table.sheet, columns[name], row.number)
-    }
-    if "maximum" in merged_from_above:  # the points count once, for the first of their rows
-        cells = {name: cells[name] for name in cells.keys() - (merged_from_above & {"code", "maximum"})}
+    place = format_cell_reference(table.sheet, columns.get("name", 1), row.number)
+    has_merged_points = "maximum" in cells and row.number <= merged.get(cells["maximum"].place, 0)
     typed = TypedCriterion(**{name: " ".join(normalize_typed_text(cell.text).split()) for name, cell in cells.items()})
     if not (typed.code and typed.name) and (both := _NUMBERED.fullmatch(typed.code + typed.name)):
         typed = replace(typed, code=both[1], name=both[2])
     code = typed.code.replace(",", ".")  # a spreadsheet turns 1.1 into the number 1,1
     code = code if "group" in columns else code.strip(".)-+*– ")
     maximum = _UNIT.sub("", typed.maximum)
-    digits = maximum.replace(",", ".")
+    digits = _MINUS.sub("-", maximum).replace(",", ".")
     return _Line(
         replace(typed, code=code, maximum=maximum),
-        format_cell_reference(table.sheet, columns.get("name", 1), row.number),
+        place,
         cells.keys(),
         next(level for level, pattern in enumerate(_LEVELS) if re.fullmatch(pattern, code)),
-        Decimal(digits if re.fullmatch(r"\d+(\.\d+)?", digits) else 0),
+        Decimal(digits if re.fullmatch(r"-?\d+(\.\d+)?", digits) else 0),
+        cells["maximum"].place if has_merged_points else place,
+        typed.code.startswith(_BULLETS) or typed.name.startswith(_BULLETS),
     )
+
+
+def _join_lines_that_share_points(lines: Sequence[_Line]) -> tuple[list[_Line], list[SkippedRow]]:
+    """Join the lines of each merged cell of points into the first, and list those that were joined.
+
+    Bulleted lines under a line without a bullet stay apart, as its guidance.
+    """
+    kept: list[_Line] = []
+    joined: list[SkippedRow] = []
+    for _, (first, *others) in groupby(lines, key=lambda line: line.points_place):
+        names, evidence, guidance = [first.typed.name], first.typed.evidence, []
+        for line in others:
+            evidence = evidence or line.typed.evidence
+            if line.is_bulleted and not first.is_bulleted:
+                typed = TypedCriterion(name=line.typed.name)
+                guidance.append(replace(line, typed=typed, filled=(), level=len(_LEVELS), points=Decimal(0)))
+            elif line.typed.name not in {"", names[-1]}:  # a merged name repeats in each of its rows
+                names.append(line.typed.name)
+                joined.append(SkippedRow(line.place, line.typed.name, "shared_points"))
+        typed = replace(first.typed, name="; ".join(filter(None, names)), evidence=evidence)
+        kept += [replace(first, typed=typed), *guidance]
+    return kept, joined
 
 
 def _list_criteria_of_flat_table(lines: Sequence[_Line]) -> Iterator[TypedCriterion | SkippedRow]:
     """Read a table that names each criterion's group in a column."""
     for line in lines:
-        yield line.typed if line.typed.code or line.typed.maximum else line.to_skipped_row("detail")
+        yield line.to_criterion() if line.typed.code or line.typed.maximum else line.to_skipped_row("detail")
 
 
 _KINDS = {
@@ -246,20 +285,21 @@ def _guess_criterion_kind(name: str) -> str:
 def _flatten_nested_criteria(lines: Sequence[_Line], parent: TypedCriterion) -> Iterator[TypedCriterion | SkippedRow]:
     """Flatten the lines under ``parent`` into criteria and skipped rows."""
     for position, (line, children) in enumerate(_group_rows_under_top_level(lines), start=1):
-        typed = line.typed
+        typed = line.to_criterion(_guess_criterion_kind(line.typed.name) or parent.kind)
         own_code = typed.code.rpartition(".")[2] if parent.code else typed.code  # 3.1 under 3 is 1
         typed = replace(
-            typed,
-            code=".".join(filter(None, (parent.code, own_code or str(position)))),
-            group=parent.group,
-            kind=typed.kind if "kind" in line.filled else _guess_criterion_kind(typed.name) or parent.kind,
+            typed, code=".".join(filter(None, (parent.code, own_code or str(position)))), group=parent.group
         )
-        points = sum(child.points for child, _ in _group_rows_under_top_level(children))
-        if line.level < _PART_LEVELS and any(child.points for child in children):
-            if points and line.points not in {0, points}:
+        # Negative points under an ordinary line with points of its own are no share of those.
+        counts_deductions = typed.kind == CriterionKind.DEDUCTION or not line.points
+        shares = {child.place: abs(child.points) for child in children if child.points > 0 or counts_deductions}
+        points = sum(shares.get(child.place, 0) for child, _ in _group_rows_under_top_level(children))
+        adds_up = abs(line.points) in {0, points}
+        if line.level < _PART_LEVELS and any(shares.values()):
+            if points and not adds_up:
                 yield line.to_skipped_row("part_points")
             yield from _flatten_nested_criteria(children, replace(typed, group=typed.name))
-        elif points and line.points in {0, points}:
+        elif points and adds_up:
             yield from _flatten_nested_criteria(children, typed)
         elif typed.maximum or "code" in line.filled:
             yield typed

@@ -40,6 +40,86 @@ def test_points_merged_over_a_criterion_and_its_guidance_count_once(merged):
     assert list_skipped(table) == [("detail", "- Đạt 100%"), ("detail", "- Không đạt")]
 
 
+@pytest.mark.parametrize(
+    ("code", "merged"), [(None, ["C3:C4"]), (None, ["A3:A4", "C3:C4"]), (2, ["C3:C4"])], ids=["none", "merged", "own"]
+)
+def test_rows_that_share_merged_points_form_one_criterion_whatever_their_number(code, merged):
+    table = read(
+        HEADINGS, ["I", "Nhiệm vụ", 60], [1, "Chỉ tiêu", 40], [code, "Giải ngân"], [3, "Cải cách", 20], merged=merged
+    )
+    assert list_points(table) == [("Chỉ tiêu; Giải ngân", "40"), ("Cải cách", "20")]
+    assert list_skipped(table) == [("shared_points", "Giải ngân")]
+
+
+def test_rows_that_share_merged_points_are_joined_in_a_table_with_groups():
+    table = read(
+        [*HEADINGS, "Nhóm", "Minh chứng"],
+        [1, "Công đoàn", 15, "Đoàn thể"],
+        [2, "Đoàn thanh niên", None, "Đoàn thể", "x"],
+        merged=["C2:C3"],
+    )
+    assert [(row.name, row.maximum, row.evidence) for row in table.rows] == [("Công đoàn; Đoàn thanh niên", "15", "x")]
+
+
+def test_bulleted_rows_that_share_points_only_with_each_other_are_joined():
+    table = read(HEADINGS, [1, "Đoàn thể", 15], ["-", "Công đoàn", 15], ["-", "Đoàn thanh niên"], merged=["C3:C4"])
+    assert list_points(table) == [("Công đoàn; Đoàn thanh niên", "15")]
+
+
+def test_a_name_merged_like_its_points_is_read_once():
+    table = read(
+        [*HEADINGS, "Cách chấm"], [1, "Chỉ tiêu", 60, "Đạt"], [2, None, None, "Vượt"], merged=["B2:B3", "C2:C3"]
+    )
+    assert list_points(table) == [("Chỉ tiêu", "60")]
+
+
+def test_merged_points_go_to_the_first_row_that_is_not_hidden():
+    table = read(HEADINGS, [1, "Chỉ tiêu", 60], [2, "Giải ngân"], merged=["C2:C3"], hidden=[2])
+    assert list_points(table) == [("Giải ngân", "60")]
+
+
+def test_a_ditto_mark_below_merged_points_repeats_them():
+    table = read(HEADINGS, [1, "Chỉ tiêu", 50], [2, "Giải ngân"], [3, "Phong trào", "nt"], merged=["C2:C3"])
+    assert list_points(table) == [("Chỉ tiêu; Giải ngân", "50"), ("Phong trào", "50")]
+
+
+@pytest.mark.parametrize(
+    ("part", "points", "maximum"),
+    [
+        (["IV", "Điểm trừ"], -2, "2"),
+        (["IV", "Điểm trừ", -2], "−2 điểm", "2"),
+        (["IV", "Điểm trừ", 2], -2, "2"),
+        (["IV", "Vi phạm"], "– 0,5", "0,5"),
+    ],
+)
+def test_a_part_with_negative_points_lists_deductions(part, points, maximum):
+    table = read(HEADINGS, ["I", "Nhiệm vụ", 100], part, [1, "Nộp báo cáo chậm", points])
+    assert list_points(table) == [("Nhiệm vụ", "100"), ("Nộp báo cáo chậm", maximum)]
+    assert (table.rows[1].group, table.rows[1].kind, table.passed) == (part[1], "deduction", ())
+
+
+def test_a_deduction_does_not_count_towards_the_points_of_an_ordinary_part():
+    table = read(HEADINGS, ["I", "Nhiệm vụ", 60], [1, "Chỉ tiêu", 60], [2, "Nộp chậm", -2])
+    assert ([(row.maximum, row.kind) for row in table.rows], table.passed) == (
+        [("60", "points"), ("2", "deduction")],
+        (),
+    )
+
+
+@pytest.mark.parametrize("code", ["I", 1])
+def test_negative_points_under_an_ordinary_criterion_are_guidance(code):
+    table = read(HEADINGS, [code, "Báo cáo", 10], [None, "Không nộp", -10])
+    assert (list_points(table), list_skipped(table)) == ([("Báo cáo", "10")], [("detail", "Không nộp -10")])
+
+
+@pytest.mark.parametrize(
+    ("kind", "expected"), [(None, ("2", "deduction")), ("Điểm trừ", ("2", "deduction")), ("bonus", ("-2", "bonus"))]
+)
+def test_negative_points_do_not_overrule_a_stated_kind(kind, expected):
+    table = read([*HEADINGS, "Nhóm", "Loại"], [1, "Nộp chậm", -2, "Báo cáo", kind])
+    assert [(row.maximum, row.kind) for row in table.rows] == [expected]
+
+
 def test_a_ditto_mark_repeats_the_points():
     table = read(HEADINGS, [1, "Chỉ tiêu", 50], [2, "Phong trào", "nt"])
     assert list_points(table) == [("Chỉ tiêu", "50"), ("Phong trào", "50")]
