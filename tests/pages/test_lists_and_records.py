@@ -180,3 +180,47 @@ async def test_the_api_names_why_a_list_cannot_be_sent(officer):
     existing, invented = await send(officer, unit_id="so-xay-dung"), await send(officer, unit_id="nowhere")
     assert (code(existing), existing.json()["detail"]) == ((403, "not_own_unit"), invented.json()["detail"])
     assert code(await send(await sign_in_client(officer.client, "quan-tri"))) == (403, "not_authorised")
+
+
+async def preview_table(officer, *lines, **fields):
+    return await preview(officer, pasted="\n".join(lines).replace("|", "\t"), **fields)
+
+
+async def test_the_preview_warns_of_names_in_a_column_that_is_not_read(officer):
+    for heading, cell, count in (("Họ và tên", "cư", 1), ("Khác", "La Văn Cư", 1), ("Quê", "Ba Bể", 0)):
+        shown = await preview_table(officer, f"{HEADINGS}|{heading}", f"La Văn An|Lái xe||Giấy khen|a|{cell}")
+        assert ["Column F" in warning for warning in shown["warnings"]] == [True] * count
+
+
+async def test_namesakes_in_a_list_are_told_apart_by_birth_or_post(officer):
+    for heading, first, second, details in (
+        ("Năm sinh|Chức vụ", "1970|Hộ lý", "1992|Hộ lý", ["1970", "1992"]),
+        ("Ngày, tháng, năm sinh|Chức vụ", "01/02/1970|Hộ lý", "3.4.1970|Hộ lý", ["1/2/1970", "3/4/1970"]),
+        ("Nam|Nữ|Chức vụ", "1970||Hộ lý", "|05/06/1992|Hộ lý", ["1970", "1992"]),
+        ("Năm sinh|Chức vụ", "|Hộ lý", "|Lái xe", ["Hộ lý", "Lái xe"]),
+        ("Năm sinh|Chức vụ", "1970|Hộ lý", "01/02/1970|Hộ lý", []),
+    ):
+        rows = (f"Lý Thị Hoa|{cells}|Giấy khen|a" for cells in (first, second))
+        shown = await preview_table(officer, f"Họ và tên|{heading}|Hình thức|Thành tích", *rows)
+        names = "; ".join(f"Lý Thị Hoa ({detail})" for detail in details) or "Lý Thị Hoa"
+        assert ([one["names"] for one in shown["changes"]], len(shown["errors"])) == ([names], 0 if details else 1)
+
+
+async def test_a_namesake_on_record_with_another_birth_year_is_asked_about(officer):
+    await officer.do(
+        LISTS, await build_body(officer, "Lý Thị Na (1970)|Hộ lý||Bằng khen|a", "Lý Thị Nụ|Hộ lý||Bằng khen|a")
+    )
+
+    async def show(*people, **fields):
+        rows = (f"{person}|Hộ lý|Giấy khen|a" for person in people)
+        shown = await preview_table(officer, "Họ và tên|Năm sinh|Chức vụ|Hình thức|Thành tích", *rows, **fields)
+        return [q for q in shown["questions"] if q["field"] == "same_as"], [one["names"] for one in shown["changes"]]
+
+    assert await show("Lý Thị Na|1970") == ([], ["Lý Thị Na (1970)"])
+    assert await show("Lý Thị Na|1970", "Lý Thị Na|1992") == ([], ["Lý Thị Na (1970); Lý Thị Na (1992)"])
+    [question], names = await show("Lý Thị Na|1992")
+    assert not names
+    for option, year in zip(question["options"], (1970, 1992), strict=True):
+        mapping = {"answers": {"same_as": {question["text"]: option["value"]}}}
+        assert (await show("Lý Thị Na|1992", mapping=mapping))[1] == [f"Lý Thị Na ({year})"]
+    assert len((await show("Lý Thị Nụ|1970", "Lý Thị Nụ|1992"))[0]) == 2

@@ -144,3 +144,10 @@ async def test_each_row_takes_its_own_route_while_the_bloc_has_its_round(clerk, 
     await clerk.post("/proposals/list", data=without_papers(shown.form("propose").untouched))
     rounds = {name: sent[2].round_id for name, sent in recorded.sent.items()}
     assert rounds == {"Nông Thị Huệ": "", "": "2024.vhxh"}
+
+
+async def test_the_preview_names_the_missing_papers(clerk):
+    await sign_in(clerk, UNIT)
+    content = build_xlsx(["Họ và tên", "Chức vụ", "Hình thức", "Thành tích"], ["La Văn An", "Lái xe", FIGHTER, "Tốt"])
+    preview = await looked_at(clerk, content, "submission_letter")
+    assert re.search("Còn thiếu giấy tờ: Báo cáo thành tích[^;]*; Biên bản", preview.text)

@@ -1,5 +1,6 @@
 """The preview of a list, as the page shows it and the API returns it."""
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
@@ -8,10 +9,14 @@ from openpyxl.utils import get_column_letter
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import NEW, SAME_AS, format_grouped_cell_errors
 from api.services.imports.list_review import ListReview
+from api.services.imports.proposal_columns import NAME_PATTERN
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry, Question
+from suyton.adapters.spreadsheets.headings import normalize_heading_text
 from suyton.adapters.spreadsheets.mapping import IGNORED
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
+from suyton.domain.office_phrases import is_person_rather_than_unit, split_person_cell
+from suyton.domain.personal_names import has_common_family_name
 
 SAMPLES_SHOWN = 3
 MAX_TEXT_SHOWN = 160
@@ -121,8 +126,9 @@ def build_import_preview(ctx: ImportContext, review: ListReview) -> ListPreview:
     plan, columns = review.plan, {one.id: one for one in review.request.list_format.columns}
     rows = _RowDescriber(ctx, review, columns)
     has_capitals = any(word.isupper() for entry in review.filled.rows for word in entry.original_name.split()[-1:])
+    tables = [_build_table_preview(table, rows) for table in review.filled.tables]
     return ListPreview(
-        tables=[_build_table_preview(table, rows) for table in review.filled.tables],
+        tables=tables,
         fields=[
             ListOption(IGNORED, ctx.say("list.not_read")),
             *(ListOption(column.id, column.heading) for column in columns.values()),
@@ -133,12 +139,28 @@ def build_import_preview(ctx: ImportContext, review: ListReview) -> ListPreview:
         ],
         has_capitals=has_capitals or not review.request.mapping.fix_capitals,
         errors=format_grouped_cell_errors(ctx, plan.faults),
-        warnings=list(review.request.list_warnings(review.filled)),
+        warnings=[*_warn_of_unread_names(ctx, tables, columns), *review.request.list_warnings(review.filled)],
         missing_papers=list(plan.missing_papers),
         changes=[PlannedChange(*change) for change in plan.summary],
         confirms=list(plan.hashes),
         is_ready=review.is_ready,
     )
+
+
+def _warn_of_unread_names(
+    ctx: ImportContext, tables: Sequence[TablePreview], fields: Mapping[str, Column]
+) -> Iterator[str]:
+    """Yield a warning for each column that is not read, though its heading or most of its samples are names."""
+    name = next(field for field in fields.values() if field.is_needed)
+    pattern = "|".join((NAME_PATTERN, *map(normalize_heading_text, (name.heading, *name.also_headed))))
+    for table in tables:
+        for column in (one for one in table.columns if one.field == IGNORED):
+            is_headed = any(re.match(rf"({pattern})\b", normalize_heading_text(t)) for t in column.heading.split(" / "))
+            people = (split_person_cell(text).name for text in column.samples if is_person_rather_than_unit(text))
+            if is_headed or 2 * sum(map(has_common_family_name, people)) > len(column.samples):
+                yield ctx.say(
+                    "list.unread_names", column=column.letter, table=str(table.table), given=column.samples[0]
+                )
 
 
 def _shorten(text: str, most: int = MAX_TEXT_SHOWN) -> str:

@@ -17,7 +17,7 @@ from suyton.wording import Language
 
 NAME_HEADINGS = ("Họ và tên", "Họ tên", "Tên cá nhân")
 NAME_PATTERN = "(cap bac |hoc ham |hoc vi |chuc danh |va )*ho (va )?ten"
-NAME_PARTS = "ho|ten|(ho (va )?)?(ten |chu )?(dem|lot)"
+NAME_PARTS = "ho( va)?|ten|(ho (va )?)?(ten |chu )?(dem|lot)"
 
 _OTHER_NAMES = re.compile(
     r"\b(dai dien|truong|lanh dao|dung dau|giam doc|chu tich|phu trach|lien he|dau moi|nguoi (ky|lap)|ghi chu|que)\b"
@@ -44,6 +44,7 @@ _SUMMARY_CLUES = Clues(
     pattern="(tom tat |trich ngang |noi dung )?thanh tich|tom tat|ly do|noi dung|trich yeu",
     recognize=lambda text: text.count(" ") >= 3 and not phrases.is_job_title(text),
 )
+_BIRTH_CLUES = Clues(pattern="((ngay|thang|nam|va) )+sinh|sinh (ngay|nam)|(ns|ntns)$|(date|year) of birth")
 
 
 def list_proposal_columns(
@@ -114,7 +115,7 @@ def list_proposal_columns(
             24,
             label("honorific", Honorific),
             guess=lambda text: {"ông": "mr", "bà": "ms"}.get(text.lower().strip(":."), IGNORED),
-            clues=Clues(pattern="gioi tinh|ong ba|ong$|danh xung|nam nu", is_ticked_by_date=True),
+            clues=Clues(pattern="gioi tinh|ong ba|ong$|danh xung|nam nu", date_field="birth"),
         ),
         Column(
             "post",
@@ -159,6 +160,8 @@ def build_proposal_spreadsheet_format(
     ctx: ImportContext, unit_id: str, awards: Mapping[str, AwardRule], kind: CommendationKind, mapping: ListMapping
 ) -> ListFormat:
     columns = list_proposal_columns(ctx, awards.values(), kind, *ctx.languages)
+    if any(column.id == "post" for column in columns):  # only tells namesakes apart, so the template lacks it
+        columns.append(Column("birth", ctx.say("list.birth"), clues=_BIRTH_CLUES))
     by_id = {column.id: column for column in columns}
     refiner = _ProposalRefiner(ctx.name_lookup.get_unit_name(unit_id), awards, by_id, mapping.fix_capitals)
     return ListFormat(
@@ -236,7 +239,7 @@ class _ProposalRefiner:
 
     def _normalise_collective_row(self, texts: dict[str, str], rule: AwardRule | None, kind: str) -> None:
         texts["address"] = texts["address"] or texts.get("post", "")  # “Chức vụ, đơn vị công tác”
-        for name in ("occupation", "post", "honorific"):
+        for name in ("occupation", "post", "honorific", "birth"):
             texts.pop(name, None)
         is_for_people = rule and rule.id == "advanced_worker" and kind == SubjectKind.COLLECTIVE
         if is_for_people and "advanced_labour_collective" in self.awards:

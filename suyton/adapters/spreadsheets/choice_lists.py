@@ -15,6 +15,7 @@ from suyton.adapters.spreadsheets.headings import (
     Clues,
     Heading,
     convert_tick_to_heading_value,
+    is_date_or_year,
     list_column_keys,
     strip_bullet,
 )
@@ -172,7 +173,7 @@ def read_spreadsheet_list(
     mapping, saved = mapping or ListMapping(), saved or SavedMapping()
     reader = _EntryReader(list_format, mapping, saved)
     headings = list(reader.headings.values())
-    tables = find_tables(read_worksheets(content), headings, mapping.tables, saved.columns)
+    tables = find_tables(read_worksheets(content), headings, mapping.tables, saved.columns, splits_side_by_side=True)
     most = MAX_EXTRA_ENTRIES + ENTRIES_PER_ROW * sum(len(table.rows) for table in tables)
     found = (entry for table in tables if table.should_be_imported for entry in reader.read_table(table))
     entries = list(islice(found, most + 1))
@@ -262,6 +263,8 @@ class _EntryReader:
             if cell and cell.fault:
                 faults.append(CellError(reference, f"cell_fault.{cell.fault}", {"given": text}))
                 continue
+            if column.clues.date_field in texts and is_date_or_year(text):
+                texts[column.clues.date_field] = texts[column.clues.date_field] or text
             if column.choices:
                 text = convert_tick_to_heading_value(self.headings[name], table.header.texts.get(number, ()), text)
             if text and column.clues.split:

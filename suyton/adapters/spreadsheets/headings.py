@@ -32,8 +32,8 @@ class Clues:
     """Whether a value left of the name may be written only in the first row of its group."""
     split: Callable[[str], Sequence[str]] | None = None
     """Splits a cell into its values, if a row may have several. Each makes an entry of its own."""
-    is_ticked_by_date: bool = False
-    """Whether any date counts as a tick, as a date of birth under “Nam” or “Nữ” does."""
+    date_field: str = ""
+    """If a date counts as a tick, as a date of birth under “Nam” or “Nữ” does: the field that gets the date."""
     outranks_fallbacks: Callable[[str, str], object] | None = None
     """Given a heading and a cell, returns whether that column holds the name rather than a fallback."""
 
@@ -105,6 +105,22 @@ def list_column_keys(texts: Mapping[int, tuple[str, ...]]) -> dict[int, str]:
     return keys
 
 
+def find_side_by_side_starts(header: Header, name_field: str) -> list[int]:
+    """List the columns at which the headings begin again: the name's heading, and at least one beside it."""
+    words = {column: normalize_heading_text(" ".join(texts)) for column, texts in header.texts.items()}
+    first = min((c for c in header.fields.keys() & words.keys() if header.fields[c] == name_field), default=0)
+    starts = []
+    for column in sorted(words):
+        if 0 < first < column and words[column] == words[first] != words.get(column - 1):
+            left = 0
+            while first - left - 1 in words and words[first - left - 1] == words.get(column - left - 1):
+                left += 1
+            right = next((step for step in range(1, column - first) if words.get(first + step) != words[first]), 0)
+            if left or (right and first + right in words and words[first + right] == words.get(column + right)):
+                starts.append(column - left)
+    return [start for start in starts if start > first]
+
+
 class HeaderReader:
     """Reads rows of one worksheet as headings."""
 
@@ -138,7 +154,7 @@ class HeaderReader:
             return Header(first_row, first_row + 1, self._read_headings_by_column(first_row + 1, first_row + 1), by_id)
         last = self._find_last_row(first_row)
         texts = self._read_headings_by_column(first_row, last)
-        return Header(first_row, last, texts, self._match_columns_to_fields(texts))
+        return Header(first_row, last, texts, self.match_columns_to_fields(texts))
 
     def _find_last_row(self, first: int) -> int:
         if len(self._rows.get(first, {})) < 2:
@@ -155,7 +171,7 @@ class HeaderReader:
         filled = {column for above in range(first, number) for column in self._rows.get(above, {})}
         if len(lower) < 2 or min(lower) <= min(filled) or lower.keys() <= filled:
             return False
-        fields = self._match_columns_to_fields(self._read_headings_by_column(first, number - 1))
+        fields = self.match_columns_to_fields(self._read_headings_by_column(first, number - 1))
         return not any(
             cell.text.strip().lower() == "x"
             or (fields.get(column) == self._name.id and not _matches_normalized_text(self._name.clues.parts, cell.text))
@@ -178,7 +194,7 @@ class HeaderReader:
                 texts[column] = (*texts.get(column, ()), text)
         return dict(sorted(texts.items()))
 
-    def _match_columns_to_fields(self, texts: Mapping[int, tuple[str, ...]]) -> dict[int, str]:
+    def match_columns_to_fields(self, texts: Mapping[int, tuple[str, ...]]) -> dict[int, str]:
         """Give each column the field that its heading fits best."""
         ids = {IGNORED, *(heading.id for heading in self._headings)}
         keys = list_column_keys(texts if self._saved else {}).items()
@@ -239,6 +255,10 @@ _NO_TICK = re.compile(r"[0☐–—-]|không", re.IGNORECASE)
 _PAST = re.compile(r"\b(da (duoc|dat|nhan|khen)|nam truoc|cac nam|gan nhat|qua trinh|lien ke)\b")
 
 
+def is_date_or_year(text: str) -> bool:
+    return bool(_DATE.fullmatch(text))
+
+
 def convert_tick_to_heading_value(heading: Heading, column_headings: Sequence[str], cell_text: str) -> str:
     """Return the value of a cell in a column of choices. A tick stands for the column's heading."""
     if _NO_TICK.fullmatch(cell_text):
@@ -250,8 +270,8 @@ def convert_tick_to_heading_value(heading: Heading, column_headings: Sequence[st
     value = both if is_split else column_headings[-1]
     if _TICK.fullmatch(cell_text):
         return value
-    if heading.clues.is_ticked_by_date:
-        return value if _DATE.fullmatch(cell_text) else cell_text
+    if heading.clues.date_field:
+        return value if is_date_or_year(cell_text) else cell_text
     is_unclear = _is_value_of_field(heading, value) and not _is_value_of_field(heading, cell_text)
     return value + UNCLEAR_MARK + cell_text if is_unclear else cell_text
 

@@ -7,8 +7,9 @@ returned, a skipped one with the reason. A `TableMapping` overrides any of the g
 import re
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from copy import deepcopy
 from dataclasses import dataclass, field, replace
-from itertools import count, islice
+from itertools import count, islice, pairwise
 
 from openpyxl.utils import get_column_letter
 
@@ -17,6 +18,7 @@ from suyton.adapters.spreadsheets.headings import (
     Header,
     HeaderReader,
     Heading,
+    find_side_by_side_starts,
     get_name_heading,
     guess_field_of_each_column,
     list_column_keys,
@@ -41,6 +43,7 @@ SAMPLED_CELLS = 2_000
 MAX_HEADER_CELLS = 10_000
 """The cells of a file that may be tried as headings, which costs far more than reading a value."""
 MAX_TABLES_PER_SHEET = 20
+MAX_TABLES_SIDE_BY_SIDE = 4
 
 
 @dataclass(slots=True)
@@ -94,21 +97,28 @@ def find_tables(
     headings: Sequence[Heading],
     mappings: Iterable[TableMapping] = (),
     saved: Mapping[str, str] | None = None,
+    *,
+    splits_side_by_side: bool = False,
 ) -> list[Table]:
     """List the tables of all worksheets. ``saved`` gives field ids by heading, from earlier lists.
 
     The reader proposes to read the tables that have all needed fields; failing that, those with
-    names; failing that, the longest.
+    names; failing that, the longest. Tables side by side are proposed together.
     """
     by_number = {mapping.table: mapping for mapping in mappings}
     tables: list[Table] = []
     header_cells = count(1)
+    leftmost: dict[int, int] = {}
     for page in pages:
         if not _is_drop_down_options_sheet(page):
             reader = _TableFinder(page, headings, saved or {}, header_cells)
             for header, numbers in reader.split_sheet_into_tables():
-                mapping = by_number.get(len(tables) + 1, TableMapping(len(tables) + 1))
-                tables.append(reader.read_table(header, numbers, mapping))
+                parts = reader.split_side_by_side(header, numbers) if splits_side_by_side else []
+                first = len(tables) + 1
+                for position, (finder, own_header, own_rows) in enumerate(parts or [(reader, header, numbers)], first):
+                    mapping = by_number.get(position, TableMapping(position))
+                    tables.append(finder.read_table(own_header, own_rows, mapping))
+                    leftmost[position] = first
     visible = [table for table in tables if not table.reason]
     name, needed = get_name_heading(headings).id, [one.id for one in headings if one.is_needed]
     named = [table for table in visible if name in table.header.fields.values()] or [
@@ -116,9 +126,9 @@ def find_tables(
     ]
     complete = [table for table in named if all(map(table.has_field, needed))]
     longest = sorted(visible, key=lambda table: -len(table.rows))[:1]
-    chosen = {table.mapping.table for table in complete or named or longest}
+    chosen = {leftmost[table.mapping.table] for table in complete or named or longest}
     for table in visible:
-        table.reason = "" if table.mapping.table in chosen else "sheet"
+        table.reason = "" if leftmost[table.mapping.table] in chosen else "sheet"
     return tables
 
 
@@ -162,6 +172,37 @@ class _TableFinder:
                     header, numbers, found = other, [], found + 1
             numbers.append(number)
         yield header, numbers
+
+    def split_side_by_side(
+        self, header: Header, numbers: Sequence[int]
+    ) -> list[tuple["_TableFinder", Header, list[int]]]:
+        """List a finder, header and row numbers for each part of a table whose headings repeat to the right."""
+        starts = find_side_by_side_starts(header, self._name.id)
+        if not 0 < len(starts) < MAX_TABLES_SIDE_BY_SIDE:
+            return []
+        end = max(max(header.texts), *(max(self._page.rows[number]) for number in numbers)) + 1
+        parts: list[tuple[_TableFinder, Header, list[int]]] = []
+        for left, right in pairwise([1, *starts, end]):
+            page = self._crop_page(header, numbers, range(left, right))
+            finder = _TableFinder(page, self._headings, self._saved, self._header_cells)
+            finder._repeated_headers = self._repeated_headers
+            finder._groups = deepcopy(self._groups) if parts else self._groups
+            texts = {column: texts for column, texts in header.texts.items() if left <= column < right}
+            fields = finder._headers.match_columns_to_fields(texts)
+            parts.append((finder, replace(header, texts=texts, fields=fields), list(page.rows)))
+        return [part for part in parts if part[2]]
+
+    def _crop_page(self, header: Header, numbers: Sequence[int], columns: range) -> WorksheetPage:
+        """Keep these rows and columns. A title or group row with nothing in the columns applies to them too."""
+        rows = {}
+        for number in numbers:
+            row = self._page.rows[number]
+            if own := {column: cell for column, cell in row.items() if column in columns}:
+                rows[number] = own
+            elif number < header.first_row or parse_group_title_row(row, self._headings, columns.start):
+                rows[number] = row
+        merged = tuple(area for area in self._page.merged if area[0] in rows and area[1] in columns)
+        return replace(self._page, rows=rows, merged=merged)
 
     def _read_header_within_cell_limit(self, number: int) -> Header:
         if max(next(self._header_cells) for _ in self._page.rows[number]) > MAX_HEADER_CELLS:

@@ -378,3 +378,35 @@ def test_lines_of_a_decision_are_read_as_a_list():
     ]
     book = build("1. Ông Cao Minh Hiển, Giám đốc Sở Y tế - Ủy viên;\n2. Mời bà La Thị Quế, Chủ tịch Hội A, Ủy viên.")
     assert pick(read("people", book), "name office") == ["Cao Minh Hiển|council_member", "La Thị Quế|council_member"]
+
+
+@pytest.mark.parametrize("gap", ["|", "||"])
+def test_lists_side_by_side_are_tables_of_their_own_under_a_shared_title(gap):
+    text = f"""
+        DANH SÁCH ĐỀ NGHỊ LAO ĐỘNG TIÊN TIẾN
+        TT|Họ và tên|Chức vụ{gap}TT|Họ và tên|Chức vụ|Ghi chú
+        1|La Văn An|Lái xe{gap}3|La Văn Cư|Văn thư
+        2|La Văn Bảo|Lái xe
+        II. Chiến sĩ thi đua cơ sở
+        1|La Văn Du|Lái xe{gap}2|La Văn Em|Kế toán"""
+    assert pick(read("proposals", build(text)), "subject_name post award_id") == [
+        f"La Văn An|Lái xe|{WORKER}",
+        f"La Văn Bảo|Lái xe|{WORKER}",
+        f"La Văn Du|Lái xe|{FIGHTER}",
+        f"La Văn Cư|Văn thư|{WORKER}",
+        f"La Văn Em|Kế toán|{FIGHTER}",
+    ]
+
+
+def test_lists_side_by_side_keep_their_own_titles_and_split_names():
+    text = """
+        Lao động tiên tiến|||Chiến sĩ thi đua cơ sở
+        Họ|Tên|Chức vụ|Họ|Tên|Chức vụ
+        La Văn|An|Lái xe|La Văn|Cư|Lái xe"""
+    expected = [f"La Văn An|{WORKER}", f"La Văn Cư|{FIGHTER}"]
+    assert pick(read("proposals", build(text)), "subject_name award_id") == expected
+
+
+def test_a_name_heading_may_be_divided_before_its_last_word():
+    book = build("TT|Họ và|tên|Vai trò\n1|Đỗ Minh|Uyên|Ủy viên Hội đồng")
+    assert pick(read("people", book), "name") == ["Đỗ Minh Uyên"]
