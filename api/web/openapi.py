@@ -214,7 +214,7 @@ def _restore_nulls_in_examples(spec: dict[str, Any]) -> None:
 
 
 def _replace_stream_item_schemas(spec: dict[str, Any]) -> None:
-    """Replace a stream's ``itemSchema``, which OpenAPI has only since 3.2."""
+    """Replace a stream's ``itemSchema``, which needs OpenAPI 3.2, with a plain string schema."""
     for response in spec["responses"].values():
         for content in response.get("content", {}).values():
             if "itemSchema" in content:
