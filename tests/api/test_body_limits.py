@@ -39,7 +39,7 @@ async def server_url(sqlite_database: Database, tmp_path: Path) -> AsyncIterator
     app.state.container = replace(app.state.container, public_limits=limits)
     for one in app.user_middleware:
         if "limit_mb" in one.kwargs:
-            one.kwargs.update(patience=2.0, grace=GRACE)
+            one.kwargs.update(drain_seconds=2.0, grace_seconds=GRACE)
     async with served(app) as there:
         yield there
 

@@ -104,7 +104,7 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(s
 
 
 async def check_page(service, path):
-    texts = {"en": f"{BATCH} of {NAMES} placed", "vi": f"Đã cập nhật {BATCH}/{NAMES} hồ sơ"}
+    texts = {"en": f"{BATCH} of {NAMES} added", "vi": f"Đã cập nhật {BATCH}/{NAMES} hồ sơ"}
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as browser:
         await sign_in(browser, "so-noi-vu")
         for language, progress in texts.items():

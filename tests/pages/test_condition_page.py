@@ -43,7 +43,7 @@ async def test_a_violated_invariant_is_shown_with_its_repair(visitor, populated)
 
 
 def test_every_remedy_is_worded(app):
-    named = {getattr(remedies, name) for name in dir(remedies) if name.isupper() and name != "CODES"}
+    named = {getattr(remedies, name) for name in dir(remedies) if name.isupper() and name != "REMEDY_CODES"}
     assert named == set(remedies.REMEDY_CODES)
     for code in remedies.REMEDY_CODES.values():
         assert "{" not in app.state.container.wording.format_message("vi", f"remedy.{code}", code="3fa29c01d7")

@@ -38,7 +38,7 @@ async def test_signing_and_issuing_go_on_once_the_store_is_well(signing_office, 
     await refused_while(full, FolderStore, "put", signing_office.sign)
     await refused_while(unread, DocumentActivities, "_read_document", signing_office.sign)
     await signing_office.sign()
-    await refused_while(unread, DocumentActivities, "_check", signing_office.issue)
+    await refused_while(unread, DocumentActivities, "_verify_added_signature", signing_office.issue)
     await signing_office.issue()
     assert signing_office.now.stage is DecisionStage.ISSUED
 

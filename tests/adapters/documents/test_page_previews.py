@@ -76,7 +76,7 @@ def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, 
 def test_few_wait_for_a_hard_file_and_the_rest_of_the_service_goes_on(monkeypatch):
     over, begun = threading.Event(), threading.Semaphore(0)
 
-    def hard(_: SandboxedProcess, module: str, *, given: bytes) -> bytes:
+    def hard(_: SandboxedProcess, module: str, *, stdin: bytes) -> bytes:
         begun.release()
         assert over.wait(10)
         return b""

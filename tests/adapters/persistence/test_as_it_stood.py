@@ -181,4 +181,4 @@ def test_a_check_of_the_audit_log_finds_a_past_that_was_changed(database):
     assert list(database.records.find_broken_audit_links()) == []
     run_sql(database, "UPDATE nominations_stood SET stage = 'in_council'")
     (broken,) = database.records.find_broken_audit_links()
-    assert "past" in broken.fault
+    assert "stored history" in broken.fault

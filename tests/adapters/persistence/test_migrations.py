@@ -79,7 +79,7 @@ import sys
 from suyton.adapters.persistence.database import Database
 with Database.connect(sys.argv[1]) as database:
     database.migrate()
-    assert database.records.is_ready()
+    assert database.records.is_database_ready()
 """
 
 
