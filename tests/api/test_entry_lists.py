@@ -286,3 +286,8 @@ async def test_a_unit_that_has_ended_is_named_before_any_unit_is_added(admin, sq
     answer = await send(admin, table(HEADS, *CLINICS, ["Trạm Cũ", "Khối Y"]))
     assert "A4: Trạm Cũ đã giải thể" in read_page(answer.text).words
     assert "Trạm Một" not in names_in(sqlite_database)
+
+
+@pytest.mark.parametrize("path", ["/lists/proposals", "/lists/abc", "/lists/abc.xlsx"])
+async def test_an_unknown_kind_of_list_is_not_found(admin, path):
+    assert (await admin.get(path)).status_code == 404

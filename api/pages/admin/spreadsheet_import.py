@@ -40,7 +40,7 @@ def download_import_template(what: str, ctx: SignedIn) -> Response:
 
 @router.get("/{what}")
 def show_import_upload_form(what: str, ctx: SignedIn) -> Response:
-    """Show the upload form of an import."""
+    get_permitted_import_type(ctx.import_context, what)
     return _render_upload_page(ctx, what)
 
 

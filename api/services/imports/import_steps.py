@@ -274,7 +274,8 @@ def format_grouped_cell_errors(ctx: Translator, faults: Iterable[CellError]) -> 
     for one in faults:
         places.setdefault(ctx.say(one.sentence, **one.facts), []).append(_format_cell_reference(ctx, one.place))
     cells_by_message = {
-        message: _join_first_names_and_count_rest(ctx, cells, MAX_CELLS_SHOWN) for message, cells in places.items()
+        message: _join_first_names_and_count_rest(ctx, list(dict.fromkeys(cells)), MAX_CELLS_SHOWN)
+        for message, cells in places.items()
     }
     return [": ".join(filter(None, (cells, message))) for message, cells in cells_by_message.items()]
 

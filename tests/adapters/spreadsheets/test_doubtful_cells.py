@@ -2,8 +2,10 @@
 
 import pytest
 
+from api.services.imports.import_steps import format_grouped_cell_errors
 from suyton.adapters.spreadsheets.mapping import ListMapping
-from tests.adapters.spreadsheets.test_first_guesses import MERIT, build, pick, read
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from tests.adapters.spreadsheets.test_first_guesses import CONTEXT, MERIT, build, pick, read
 
 
 def list_open_questions(filled):
@@ -86,3 +88,9 @@ def test_people_are_found_by_their_names_whatever_the_heading():
 def test_a_column_of_people_is_the_nominee_unless_they_stand_for_their_unit(heading, read_as):
     book = build(f"TT|Đơn vị|{heading}|Đề nghị\n1|Khoa Nhi|NGÔ VĂN THẮNG|Giấy khen")
     assert pick(read("proposals", book), "subject_name address") == [read_as]
+
+
+def test_a_cell_is_named_once_however_many_awards_its_row_has():
+    errors = [CellError(place, "fault.missing", {}) for place in ("B9", "B9", "B10")]
+    (message,) = format_grouped_cell_errors(CONTEXT, errors)
+    assert message.startswith("B9; B10: ")
