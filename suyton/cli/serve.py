@@ -272,6 +272,7 @@ def _play_story_and_print_guide(
     password = read_province_file(province.DEMO_PROVINCE_FILES[demo_province_id]).initial_password
     has_story = not options.skip_story and demo_province_id == "bac-kan"
     with contextlib.suppress(Stopped, NoAnswer), Site(options.base_url, password) as site:
+        site.give_up_when(is_stopped)
         tour = DemoTour(site, pages, options.language, is_stopped=is_stopped)
         if has_story and not instance.story_played_marker_file.exists() and tour.play_demo_stories():
             instance.story_played_marker_file.touch()

@@ -67,12 +67,13 @@ async def test_a_higher_levels_answer_and_its_correction_do_not_precede_the_lett
         await (await sign_in_client(caller, login)).do(f"/decisions/{letter}/{act}", {"secret": SECRET})
     await until(lambda: service.database.records.get_nomination(case).stage == "forwarded")
 
+    dated = service.database.records.get_decision(letter).dated_on
     path = f"/nominations/{case}/higher-decision"
-    answer = {"granted": True, "number": "1234/QĐ-TTg", "decided_on": str(TODAY)}
-    early = answer | {"decided_on": str(TODAY - timedelta(days=1))}
+    answer = {"granted": True, "number": "1234/QĐ-TTg", "decided_on": str(dated)}
+    early = answer | {"decided_on": str(dated - timedelta(days=1))}
     assert code(await office.act(path, early)) == (422, "day_before_forwarding")
     await office.do_twice(path, answer)
     assert code(await office.act(path, early)) == (422, "day_before_forwarding")
     typed = early | {"granted": "yes"}
     page = await send_in_bulk(caller, "so-noi-vu", "record_higher_decision", case, typed)
-    assert f"ở trước ngày của tờ trình gửi cấp trên ({TODAY:%d/%m/%Y})" in page
+    assert f"ở trước ngày của tờ trình gửi cấp trên ({dated:%d/%m/%Y})" in page

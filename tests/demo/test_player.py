@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 import httpx
 import pytest
 
-from suyton.client import Refused
+from suyton.client import NoAnswer, Refused
 from suyton.demo.player import Overdue, StoryPlayer
 from suyton.demo.site import Site
 
@@ -118,3 +118,17 @@ def test_waiting_gives_up_with_the_stage_it_stuck_at(monkeypatch):
         player = StoryPlayer(counter, "s", lambda line: None)
         with pytest.raises(Overdue, match="balloting"):
             player.wait_until_past_stages("so-y-te", "/rounds/r", {"balloting"})
+
+
+def test_a_broken_request_is_not_retried_once_the_service_is_stopping():
+    sent = []
+
+    def break_connection(request):
+        sent.append(request)
+        raise httpx.ReadError("closed")
+
+    site = Site("http://service.test", "", transport=httpx.MockTransport(break_connection))
+    site.give_up_when(lambda: bool(sent))
+    with pytest.raises(NoAnswer):
+        site.send("GET", "/tasks")
+    assert len(sent) == 1
