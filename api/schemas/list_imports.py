@@ -92,7 +92,7 @@ class ListBody(RequestBody):
 
 @dataclass(frozen=True)
 class ImportProgress:
-    """How far an import is. `id` is empty if it finished within the request."""
+    """The progress of an import. `id` is empty if it finished within the request."""
 
     id: str
     is_finished: bool

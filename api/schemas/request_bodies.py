@@ -161,7 +161,7 @@ class Vote(RequestBody):
 
 
 class Signature(RequestBody):
-    """How to sign: either ``secret``, to unlock the server-side key, or ``document``, signed elsewhere."""
+    """A signature: either ``secret``, to unlock the server-side key, or ``document``, signed elsewhere."""
 
     secret: SecretStr | None = None
     document: Attachment | None = None
@@ -180,7 +180,7 @@ class Signature(RequestBody):
 
 
 class Sealing(Signature):
-    """How to seal a decision, and whether to put the issued paper on the public list."""
+    """The seal for a decision, with the choice to put the issued paper on the public list."""
 
     publish: bool = False
 

@@ -117,7 +117,7 @@ class BallotShown:
     tally: Tally | None
     arithmetic: Arithmetic | None
     revealing: Revealing
-    """How much the count can reveal with so few voters, and whether secrecy is promised."""
+    """The risk that the count reveals votes with so few voters, and whether secrecy is promised."""
 
     @classmethod
     def from_ballot_view(cls, view: BallotView) -> "BallotShown":

@@ -84,7 +84,7 @@ class PersonRow:
     person: Person
     offices: tuple[Appointment, ...]
     ends_at: datetime | None
-    """When the first appointment ends, if that is within `ENDING_SOON`."""
+    """The earliest end of an appointment, if it is within `ENDING_SOON`."""
 
     @property
     def is_current_staff(self) -> bool:

@@ -15,13 +15,8 @@ from urllib.parse import quote, unquote, urlsplit
 from starlette.datastructures import FormData, UploadFile
 from starlette.requests import Request
 
-from api.schemas.fields import (
-    MAX_TEXT_LENGTH,
-    UNPRINTABLE,
-    check_date_in_range,
-    check_datetime_in_range,
-    check_document_reference,
-)
+from api.schemas.fields import check_date_in_range, check_datetime_in_range, check_document_reference
+from api.services.text_limits import MAX_TEXT_LENGTH, UNPRINTABLE
 from api.web.auth.identity import get_request_language
 from api.web.middleware.body_limit import MAX_ANONYMOUS_FIELDS, MOST_FIELDS, is_upload_route
 from api.web.openapi import KEY_LENGTH

@@ -111,7 +111,7 @@ class AwardRequirements:
     rulebook: Rulebook
     subjects: tuple[SubjectKind, ...]
     is_named: bool
-    """Whether a subject's name is required, because the subject cannot be the unit."""
+    """True if the nominee's name is required, because the nominee cannot be the unit itself."""
     grounds: tuple[Ground, ...]
     papers: tuple[str, ...]
     people: tuple[Subject, ...]
