@@ -133,6 +133,8 @@ async def build_error_response(
     key, values = f"error.{code}" if code in REFUSAL_STATUSES else f"problem.{code}", facts
     if code == "request_invalid":
         key, values = _pick_validation_message_key(facts)
+    elif code == "parameter_unknown" and (facts["nearest"] or not facts["known"]):
+        key = "request.parameter_misspelt" if facts["nearest"] else "request.no_parameters"
     wait = str(RETRY_AFTER_SECONDS) if status == HTTPStatus.SERVICE_UNAVAILABLE else ""
     wait = facts.get("seconds", wait)
     language = get_request_language(request)

@@ -3,6 +3,7 @@
 from suyton.domain import errors
 
 STATUS_BY_ERROR_CLASS = {
+    errors.Malformed: 400,
     errors.Forbidden: 403,
     errors.NotFound: 404,
     errors.NotNow: 409,
@@ -33,6 +34,7 @@ API_ERROR_STATUSES: dict[str, int] = {
     "request_too_large": 413,
     "charset_refused": 415,
     "request_invalid": 422,
+    "parameter_unknown": 422,
     "too_many_attempts": 429,
     "too_many_requests": 429,
     "internal_error": 500,

@@ -38,6 +38,7 @@ PROBLEM_SCHEMA = {
 KEY, KEY_LENGTH = "Idempotency-Key", 200
 KEY_SCHEMA = {"type": "string", "minLength": 1, "maxLength": KEY_LENGTH}
 
+ANY_REQUEST_PROBLEMS = ("request_invalid", "parameter_unknown", "unrecordable", "register_away")
 IDEMPOTENCY_PROBLEMS = ("idempotency_key_missing", "idempotency_key_reused", "csrf_missing")
 DATABASE_ACT_PROBLEMS = (*IDEMPOTENCY_PROBLEMS, "not_authorised", "unknown")
 """Problems of any act, with or without a workflow."""
@@ -65,7 +66,7 @@ def build_route_openapi_args(
 ) -> dict[str, Any]:
     """Return route decorator arguments: summary, example result and problems. ``public`` means no sign-in."""
     signed_in = () if public else ("not_signed_in", "token_narrow")
-    responses = build_problem_responses(*codes, *signed_in, "request_invalid", "unrecordable", "register_away")
+    responses = build_problem_responses(*codes, *signed_in, *ANY_REQUEST_PROBLEMS)
     responses[status] = {"description": summary}
     if example is not None:
         example = _ANYTHING.dump_python(example, mode="json")
@@ -232,7 +233,7 @@ def _mark_idempotency_key_required(spec: dict[str, Any]) -> None:
 def _add_size_and_cursor_error_docs(spec: dict[str, Any]) -> None:
     """Add the problems implied by the inputs: an oversized body, an unknown cursor."""
     codes = ["request_too_large"] if "requestBody" in spec else []
-    codes += ["unknown" for one in spec.get("parameters", ()) if one["name"] == "cursor"]
+    codes += ["cursor_invalid" for one in spec.get("parameters", ()) if one["name"] == "cursor"]
     for status, response in build_problem_responses(*codes).items():
         known = spec["responses"].setdefault(str(status), response)["content"]
         known[PROBLEM_MEDIA_TYPE]["examples"] |= response["content"][PROBLEM_MEDIA_TYPE]["examples"]

@@ -10,6 +10,7 @@ from inspect import isasyncgenfunction, iscoroutinefunction, isgeneratorfunction
 from typing import Any
 
 from fastapi import APIRouter
+from fastapi.params import Depends
 from fastapi.routing import APIRoute
 from starlette.concurrency import run_in_threadpool
 from starlette.routing import Match
@@ -17,6 +18,7 @@ from starlette.types import Scope
 
 from api.web.container import READ_SNAPSHOT, end_read_snapshot
 from api.web.openapi import build_operation_id
+from api.web.unknown_params import KNOWN_PARAMS_ONLY
 
 API_PREFIX = "/api/v1"
 
@@ -61,8 +63,10 @@ def create_page_router(prefix: str = "") -> APIRouter:
 
 
 def create_json_router(prefix: str = "", **options: Any) -> APIRouter:
-    return _make_router(API_PREFIX + prefix, generate_unique_id_function=build_operation_id, **options)
+    return _make_router(
+        API_PREFIX + prefix, KNOWN_PARAMS_ONLY, generate_unique_id_function=build_operation_id, **options
+    )
 
 
-def _make_router(prefix: str, route_class: type[APIRoute] = QuickRoute, **more: Any) -> APIRouter:
-    return APIRouter(prefix=prefix, route_class=route_class, dependencies=[READ_SNAPSHOT], **more)
+def _make_router(prefix: str, *checks: Depends, route_class: type[APIRoute] = QuickRoute, **more: Any) -> APIRouter:
+    return APIRouter(prefix=prefix, route_class=route_class, dependencies=[*checks, READ_SNAPSHOT], **more)

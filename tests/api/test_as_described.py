@@ -203,7 +203,7 @@ async def test_it_says_what_any_list_and_any_body_may_be_refused_for(caller, ope
     long = {"Content-Type": "application/json"}
     for one in operations:
         if "cursor" in {parameter["name"] for parameter in one.told.get("parameters", ())}:
-            lost = {"cursor": "none", "owner": "none"}
+            lost = {"cursor": "none"}
             one.check(await caller.client.get(one.path, params=lost, headers=caller.headers))
     (session,) = [one for one in operations if one.told["operationId"] == "sign_in-open_session"]
     sent = await caller.client.post(session.path, content=b" " * 2**21, headers=long)

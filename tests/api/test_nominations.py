@@ -184,7 +184,7 @@ async def test_a_list_is_given_in_pages_that_miss_nothing(client):
         if not cursor or len(seen) >= len(whole):
             break
     assert seen[: len(whole)] == [(one["entry"]["chain"], one["sequence"]) for one in whole]
-    assert code(await reader.ask("/history", cursor="not-one")) == (404, "unknown")
+    assert code(await reader.ask("/history", cursor="not-one")) == (400, "cursor_invalid")
     assert code(await reader.ask("/history", limit=0)) == (422, "request_invalid")
 
 

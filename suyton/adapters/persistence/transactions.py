@@ -38,7 +38,7 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.base import UtcDateTime
-from suyton.domain.errors import Unknown, Unrecordable
+from suyton.domain.errors import CursorInvalid, Unknown, Unrecordable
 
 T = TypeVar("T")
 OtherT = TypeVar("OtherT")
@@ -314,7 +314,7 @@ class SortColumn:
 def fetch_page(
     session: Session, statement: Select[ItemT], order: Sequence[SortColumn], cursor: str, limit: int
 ) -> Page[ItemT]:
-    """Fetch the page of results after ``cursor``; raise Unknown if the cursor is invalid."""
+    """Fetch the page of results after ``cursor``; raise CursorInvalid if it is not one of this list."""
     if cursor:
         statement = statement.where(_build_after_cursor_filter(order, _decode_cursor(cursor, order)))
     ordered = statement.order_by(*(by.build_order_clause() for by in order)).limit(limit + 1)
@@ -371,7 +371,7 @@ def _decode_cursor(cursor: str, order: Sequence[SortColumn]) -> tuple[SortValue,
         parts: Any = json.loads(base64.urlsafe_b64decode(cursor.encode()))
         return tuple(_parse_cursor_value(part, by) for part, by in zip(parts, order, strict=True))
     except (ValueError, TypeError, RecursionError) as error:
-        raise Unknown(noun="cursor", id=cursor) from error
+        raise CursorInvalid() from error
 
 
 def _parse_cursor_value(part: object, by: SortColumn) -> SortValue:

@@ -10,7 +10,7 @@ from suyton.adapters.persistence.decision_queries import DecisionFilter, Decisio
 from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
 from suyton.adapters.persistence.transactions import Page, iterate_pages
 from suyton.domain.decision.decision import Decision, DecisionStage
-from suyton.domain.errors import Unknown
+from suyton.domain.errors import CursorInvalid, Unknown
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.sitting.state import Sitting
 from tests.adapters.persistence import samples
@@ -86,10 +86,10 @@ def test_nominations_are_found_by_their_ids_in_one_query(filled):
 
 
 @pytest.mark.parametrize("cursor", ["x", "é", "WzFd", "WzEsMl0=", "bnVsbA==", "WzIwMjMsIG51bGxd"])
-def test_a_cursor_from_elsewhere_is_unknown(filled, cursor):
-    with pytest.raises(Unknown):
+def test_a_cursor_from_elsewhere_is_invalid(filled, cursor):
+    with pytest.raises(CursorInvalid):
         filled.records.list_nominations(NominationFilter(), cursor)
-    with pytest.raises(Unknown):
+    with pytest.raises(CursorInvalid):
         filled.records.list_audit_entries(HistoryFilter(), cursor)
 
 
