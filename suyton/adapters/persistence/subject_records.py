@@ -18,6 +18,7 @@ from suyton.adapters.persistence.audit_log import (
 )
 from suyton.adapters.persistence.mapping import build_fact_from_row, build_fact_row, from_row, to_row
 from suyton.adapters.persistence.organisation_queries import find_responsible_province
+from suyton.adapters.persistence.record_candidates import RecordCandidates, load_record_candidates
 from suyton.adapters.persistence.subject_names import (
     check_nominee_kind_fits_record,
     check_nominee_name_matches_record,
@@ -50,6 +51,7 @@ from suyton.domain.record.fact_acts import (
     YearStanding,
     build_subject_record,
 )
+from suyton.domain.record.identity import Identity
 from suyton.domain.record.record import Fact, FactKind, Initiative, MemberHonours, SubjectRecord
 from suyton.domain.round.score_table import list_top_scoring_units
 from suyton.domain.rules.terms import SubjectKind
@@ -70,6 +72,10 @@ class SqlSubjectRecords(Queries):
     def subjects_of(self, unit_id: str) -> tuple[Subject, ...]:
         with self._transactions.open_read_session() as session:
             return list_unit_subjects(session, unit_id)
+
+    def load_candidates(self, identities: Collection[Identity]) -> RecordCandidates:
+        with self._transactions.open_read_session() as session:
+            return load_record_candidates(session, identities)
 
     def check_name(self, draft: Nomination) -> None:
         if draft.subject_id:

@@ -108,6 +108,12 @@ class Subject:
     standing_body_id: str
     earlier_id: str = ""
     """The same person's record at their previous unit. Its facts count here too."""
+    workplace: str = ""
+    """Where the subject works, lives or belongs, if not directly with the unit."""
+    birth: str = ""
+    """A person's date of birth (``1985-03-08``) or its year (``1985``); empty if unknown."""
+    staff_number: str = ""
+    """A person's number in the employer's personnel system; empty if unknown."""
 
     @property
     def chain(self) -> str:

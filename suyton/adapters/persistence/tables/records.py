@@ -3,10 +3,11 @@
 from datetime import datetime
 
 from sqlalchemy import Index
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, mapped_column, validates
 
 from suyton.adapters.persistence.tables.base import Base, EnumText, Json
 from suyton.domain.record.fact_acts import FactStanding
+from suyton.domain.record.identity import build_name_key
 from suyton.domain.record.record import FactKind
 from suyton.domain.rules.terms import SubjectKind
 
@@ -15,7 +16,7 @@ class SubjectRow(Base):
     """A subject with a record. A unit's row is added with its first fact, a person's with a nomination."""
 
     __tablename__ = "subjects"
-    __table_args__ = (Index(None, "unit_id"),)
+    __table_args__ = tuple(Index(None, column) for column in ("unit_id", "name_key", "staff_number", "earlier_id"))
 
     id: Mapped[str] = mapped_column(primary_key=True)
     kind: Mapped[SubjectKind] = mapped_column(EnumText(SubjectKind))
@@ -23,6 +24,18 @@ class SubjectRow(Base):
     unit_id: Mapped[str]
     standing_body_id: Mapped[str]
     earlier_id: Mapped[str] = mapped_column(server_default="")
+    workplace: Mapped[str] = mapped_column(server_default="")
+    birth: Mapped[str] = mapped_column(server_default="")
+    staff_number: Mapped[str] = mapped_column(server_default="")
+    name_key: Mapped[str] = mapped_column(
+        default=lambda context: build_name_key(context.get_current_parameters()["name"]), server_default=""
+    )
+    """Derived from the name on every insert and rename, to find namesakes by index."""
+
+    @validates("name")
+    def _update_name_key(self, _column: str, name: str) -> str:
+        self.name_key = build_name_key(name)
+        return name
 
 
 class FactRow(Base):

@@ -1,0 +1,168 @@
+"""Who is meant: matching a name, workplace, date of birth and staff number to the records of a unit."""
+
+import re
+from collections.abc import Collection, Container, Iterable
+from dataclasses import dataclass
+from datetime import date
+from enum import IntEnum, StrEnum
+from hashlib import sha256
+from itertools import count
+
+from suyton.domain.names import canonicalize_name, is_same_name, strip_namesake_suffix
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.naming import can_subject_be_both_kinds
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, SubjectKind
+
+_YEAR = re.compile(r"\b(?:19|20)\d\d\b")
+
+
+@dataclass(frozen=True)
+class Identity:
+    """What a form, a request or a row of a list says about a person, household or collective."""
+
+    unit_id: str
+    """The unit that keeps the record."""
+    kind: SubjectKind
+    name: str
+    workplace: str | None = None
+    """Empty for the unit itself; None if the source does not say."""
+    birth: str = ""
+    """As `parse_birth` returns it."""
+    staff_number: str = ""
+
+
+class MatchOutcome(StrEnum):
+    SAME = "same"
+    NEW = "new"
+    POSSIBLE_NAMESAKE = "possible_namesake"
+
+
+@dataclass(frozen=True)
+class RecordMatch:
+    outcome: MatchOutcome
+    records: tuple[Subject, ...] = ()
+    """The one record that is meant, or those that somebody must choose from; none for a new record."""
+
+
+class _Likeness(IntEnum):
+    DIFFERENT = 0
+    POSSIBLE = 1
+    SAME_WORKPLACE = 2
+    SAME_BIRTH = 3
+    SAME_STAFF_NUMBER = 4
+
+
+def match_identity(identity: Identity, candidates: Collection[Subject]) -> RecordMatch:
+    """Decide whether an identity means one of the candidates, a new record, or needs a person's answer.
+
+    Only records of the identity's unit count. A record that was joined to another there stands for that other.
+    """
+    own = [record for record in candidates if record.unit_id == identity.unit_id != record.id]
+    likeness = {record: _compare_with_record(identity, record) for record in own}
+    best = max(likeness.values(), default=_Likeness.DIFFERENT)
+    if best is _Likeness.DIFFERENT:
+        return RecordMatch(MatchOutcome.NEW)
+    found = tuple(dict.fromkeys(follow_joins(record, own) for record in own if likeness[record] is best))
+    is_certain = best is not _Likeness.POSSIBLE and len(found) == 1
+    return RecordMatch(MatchOutcome.SAME if is_certain else MatchOutcome.POSSIBLE_NAMESAKE, found)
+
+
+def follow_joins(record: Subject, records: Iterable[Subject]) -> Subject:
+    """Return the record among ``records`` that continues this one, or else this one."""
+    later = {other.earlier_id: other for other in records if other.earlier_id}
+    while record.id in later:
+        record = later.pop(record.id)
+    return record
+
+
+def _compare_with_record(identity: Identity, record: Subject) -> _Likeness:
+    if not can_subject_be_both_kinds(identity.kind, record.kind):
+        return _Likeness.DIFFERENT
+    if identity.kind in NON_UNIT_SUBJECT_KINDS:
+        return _compare_with_person(identity, record)
+    if identity.workplace and is_same_name(f"{identity.name}, {identity.workplace}", record.name):
+        return _Likeness.SAME_WORKPLACE  # older records have the workplace in their name
+    if not is_same_name(identity.name, record.name):
+        return _Likeness.DIFFERENT
+    if identity.workplace is None:
+        return _Likeness.POSSIBLE if record.workplace else _Likeness.SAME_WORKPLACE
+    return _Likeness.SAME_WORKPLACE if is_same_name(identity.workplace, record.workplace) else _Likeness.DIFFERENT
+
+
+def _compare_with_person(identity: Identity, record: Subject) -> _Likeness:
+    birth = identity.birth or _read_year_in_suffix(identity.name)
+    known_birth = record.birth or _read_year_in_suffix(record.name)
+    births_agree = birth.startswith(known_birth) or known_birth.startswith(birth)
+    names_agree = build_name_key(identity.name) == build_name_key(record.name)
+    if identity.staff_number and identity.staff_number.casefold() == record.staff_number.casefold():
+        return _Likeness.SAME_STAFF_NUMBER if names_agree and births_agree else _Likeness.POSSIBLE
+    if not (names_agree and births_agree):
+        return _Likeness.DIFFERENT
+    has_same_birthday = birth == known_birth and "-" in birth
+    if identity.staff_number and record.staff_number:
+        return _Likeness.POSSIBLE if has_same_birthday else _Likeness.DIFFERENT
+    if has_same_birthday:
+        return _Likeness.SAME_BIRTH
+    if not is_same_name(identity.workplace or "", record.workplace):
+        return _Likeness.POSSIBLE
+    if birth and known_birth:
+        return _Likeness.SAME_BIRTH
+    suffix, known_suffix = _read_suffix(identity.name), _read_suffix(record.name)
+    if is_same_name(suffix, known_suffix) or (record.workplace and is_same_name(known_suffix, record.workplace)):
+        return _Likeness.SAME_WORKPLACE
+    return _Likeness.DIFFERENT if suffix and known_suffix else _Likeness.POSSIBLE
+
+
+def _read_suffix(name: str) -> str:
+    """Return the brackets' content in a name such as “Nguyễn Thị Lan (1985)”, which older records have."""
+    return name.removeprefix(strip_namesake_suffix(name)).strip(" ()")
+
+
+def _read_year_in_suffix(name: str) -> str:
+    return found[0] if (found := _YEAR.search(_read_suffix(name))) else ""
+
+
+def build_name_key(name: str) -> str:
+    """Build the key that all records which may bear this name share."""
+    return canonicalize_name(strip_namesake_suffix(name))
+
+
+def list_name_keys(identity: Identity) -> set[str]:
+    """List the name keys of the records that `match_identity` needs as candidates."""
+    names = [identity.name, f"{identity.name}, {identity.workplace}"] if identity.workplace else [identity.name]
+    return set(map(build_name_key, names))
+
+
+def build_new_record_id(identity: Identity, taken_ids: Container[str]) -> str:
+    """Derive an id for a new record, given the ids of its namesakes.
+
+    The id becomes part of case ids, which stay in the audit log for ever, so it is a hash. Date of birth and staff
+    number stay out of it, because trying all values would reveal them.
+    """
+    parts = [identity.unit_id, *map(canonicalize_name, filter(None, (identity.name, identity.workplace)))]
+    texts = ("/".join(parts) + (f"#{number}" if number else "") for number in count())
+    return next(id_ for text in texts if (id_ := sha256(text.encode()).hexdigest()[:12]) not in taken_ids)
+
+
+def build_new_record(identity: Identity, standing_body_id: str, taken_ids: Container[str]) -> Subject:
+    return Subject(
+        build_new_record_id(identity, taken_ids),
+        identity.kind,
+        identity.name,
+        identity.unit_id,
+        standing_body_id,
+        workplace=identity.workplace or "",
+        birth=identity.birth,
+        staff_number=identity.staff_number,
+    )
+
+
+def parse_birth(text: str) -> str:
+    """Read a typed date of birth as ``1985-03-08``, or as ``1985`` if only the year is clear; "" without a year."""
+    if not (year := _YEAR.search(text)):
+        return ""
+    numbers = [int(number) for number in re.findall(r"\d{1,4}", text)][:3]
+    try:
+        return date(*(numbers if numbers[0] == int(year[0]) else reversed(numbers))).isoformat()
+    except (TypeError, ValueError):
+        return year[0]

@@ -1,0 +1,71 @@
+"""Which record a name, workplace, date of birth and staff number mean."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.identity import Identity, build_new_record_id, match_identity, parse_birth
+from suyton.domain.rules.terms import SubjectKind
+
+LAN = Subject("lan", SubjectKind.INDIVIDUAL, "Nguyễn Thị Lan", "so-y-te", "so-noi-vu", workplace="Trạm A")
+SAID = Identity("so-y-te", SubjectKind.INDIVIDUAL, "Bà Nguyễn Thị Lan", "trạm A")
+SECTION = {"kind": SubjectKind.COLLECTIVE, "name": "Khoa Dược"}
+
+
+@pytest.mark.parametrize(
+    ("said", "on_record", "outcome"),
+    [
+        ({}, {}, "same"),
+        ({"birth": "1985"}, {"birth": "1985-03-08"}, "same"),
+        ({"birth": "1985"}, {"birth": "1990"}, "new"),
+        ({"name": "Nguyễn Thị Lân"}, {}, "new"),
+        ({"unit_id": "so-van-hoa"}, {}, "new"),
+        ({"workplace": "Trạm B"}, {}, "possible_namesake"),
+        ({"workplace": None}, {}, "possible_namesake"),
+        ({"workplace": "Trạm B", "birth": "1985"}, {"birth": "1985"}, "possible_namesake"),
+        ({"workplace": "Trạm B", "birth": "1985-03-08"}, {"birth": "1985-03-08"}, "same"),
+        ({"workplace": "Trạm B", "staff_number": "7"}, {"staff_number": "7"}, "same"),
+        ({"staff_number": "8"}, {"staff_number": "7"}, "new"),
+        ({"name": "Nguyễn Thị Lân", "staff_number": "7"}, {"staff_number": "7"}, "possible_namesake"),
+        ({"birth": "1985"}, {"name": "Nguyễn Thị Lan (1985)"}, "same"),
+        ({"birth": "1990"}, {"name": "Nguyễn Thị Lan (1985)"}, "new"),
+        ({}, {"name": "Nguyễn Thị Lan (1985)"}, "possible_namesake"),
+        ({}, {"name": "Nguyễn Thị Lan (Trạm A)"}, "same"),
+        (SECTION, SECTION, "same"),
+        ({**SECTION, "workplace": "Trạm B"}, SECTION, "new"),
+        ({**SECTION, "workplace": None}, SECTION, "possible_namesake"),
+        (SECTION, {**SECTION, "name": "Khoa Dược, Trạm A", "workplace": ""}, "same"),
+    ],
+)
+def test_an_identity_is_compared_with_a_record(said, on_record, outcome):
+    assert match_identity(replace(SAID, **said), [replace(LAN, **on_record)]).outcome == outcome
+
+
+def test_two_records_that_fit_are_asked_about_unless_one_fits_better_or_they_are_joined():
+    other = replace(LAN, id="other", birth="1990")
+    assert match_identity(SAID, [LAN, other]).outcome == "possible_namesake"
+    assert match_identity(replace(SAID, birth="1990"), [LAN, other]).records == (other,)
+    joined = replace(other, earlier_id=LAN.id, workplace="Trạm B")
+    assert match_identity(SAID, [LAN, joined]).records == (joined,)
+
+
+def test_a_new_id_is_free_and_reveals_no_personal_data():
+    first = build_new_record_id(SAID, ())
+    assert build_new_record_id(replace(SAID, birth="1985", staff_number="7"), ()) == first
+    assert build_new_record_id(SAID, {first}) != first
+
+
+@pytest.mark.parametrize(
+    ("typed", "birth"),
+    [
+        ("8/3/1985", "1985-03-08"),
+        ("1985-03-08 00:00", "1985-03-08"),
+        ("SN 1985", "1985"),
+        ("31/2/1985", "1985"),
+        ("03/1985", "1985"),
+        ("x", ""),
+    ],
+)
+def test_a_typed_birth_is_read(typed, birth):
+    assert parse_birth(typed) == birth
