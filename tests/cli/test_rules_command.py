@@ -107,7 +107,7 @@ def test_acts_tells_who_may_do_what_at_which_stage(capsys):
 
 
 def test_explain_without_a_pack_takes_the_newest(capsys):
-    assert _told(capsys, "explain", FLAG).startswith("2026-10.5: ")
+    assert _told(capsys, "explain", FLAG).startswith("2026-10.6: ")
 
 
 def test_an_award_or_a_pack_that_is_not_there_is_refused_with_those_that_are(capsys):

@@ -3,6 +3,7 @@
 from suyton.adapters.rules.fingerprint import hash_text, serialize_pack
 from suyton.adapters.rules.pack import Pack
 from suyton.adapters.rules.provision import Provision
+from suyton.adapters.rules.quotation import find_cited_instrument
 from suyton.adapters.rules.tables import CALENDAR_DAY_LIMITS
 from suyton.domain.record.record import RatingLevel
 from suyton.domain.rules.edition import Edition, Origin, Stated
@@ -24,14 +25,18 @@ def describe_edition(pack: Pack) -> Edition:
         based_on=pack.based_on,
         award_ids=tuple(award.id for award in pack.awards),
         provisions=tuple(
-            describe_provision(path, found, is_uninherited=path in its_own) for path, found in pack.provisions.items()
+            describe_provision(path, found, is_uninherited=path in its_own, amended=pack.amends)
+            for path, found in pack.provisions.items()
         ),
         text=text,
     )
 
 
-def describe_provision(path: str, provision: Provision, *, is_uninherited: bool = True) -> Stated:
-    value = provision.value
+def describe_provision(
+    path: str, provision: Provision, *, is_uninherited: bool = True, amended: tuple[str, ...] = ()
+) -> Stated:
+    value, citation = provision.value, provision.citation
+    checked_against = find_cited_instrument(citation.source) if citation.confirmed and provision.phrase else ""
     code, facts = _describe_provision_value(path, value)
     return Stated(
         path=path,
@@ -46,6 +51,8 @@ def describe_provision(path: str, provision: Provision, *, is_uninherited: bool 
         name_vi=value.name_vi if isinstance(value, Ground) else "",
         name_en=value.name_en if isinstance(value, Ground) else "",
         origin=provision.origin,
+        checked_against=checked_against,
+        is_text_amended=checked_against in amended,
     )
 
 

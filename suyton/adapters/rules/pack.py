@@ -43,6 +43,8 @@ class Pack:
     """Paths of the base pack, such as ``award.<id>``, that this pack leaves out."""
     overlay: str = ""
     """The suffix that the province's overlay and own rules add to the edition, if any."""
+    amends: tuple[str, ...] = ()
+    """The instruments that have been amended since the text in ``instruments/``, such as ``Luật 06/2022/QH15``."""
 
     @property
     def edition_id(self) -> str:
@@ -104,6 +106,7 @@ def _parse_pack_header(root: Section, folder: str) -> Pack:
         version=head.get_positive_int("version") if head.has_key("version") else 1,
         based_on=head.get_text("based_on", ""),
         without=head.get_texts("without") if head.has_key("without") else (),
+        amends=head.get_texts("amends") if head.has_key("amends") else (),
     )
     head.check_all_keys_read()
     if pack.id != folder:

@@ -21,6 +21,12 @@ def read_cited_text(citation: str) -> str:
     return _split_by_heading(r"^(\d+)\. ", body).get(found["clause"], "") if found["clause"] else body
 
 
+def find_cited_instrument(citation: str) -> str:
+    """Return “Luật 06/2022/QH15” for “Luật 06/2022/QH15 Điều 26”, or "" if the citation has another form."""
+    found = _CITATION.fullmatch(citation)
+    return citation[: found.end("number")] if found else ""
+
+
 @cache
 def _load_articles(instrument_number: str) -> dict[str, str]:
     file = _TEXTS / f"{instrument_number.replace('/', '-')}.txt"

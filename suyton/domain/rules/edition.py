@@ -42,6 +42,10 @@ class Stated:
     name_vi: str = ""
     name_en: str = ""
     origin: Origin = Origin.STATE
+    checked_against: str = ""
+    """The instrument in whose text, as first enacted, the phrase was found; empty if none."""
+    is_text_amended: bool = False
+    """Whether that instrument has been amended since, so that the check vouches only for the older text."""
 
     @property
     def award_id(self) -> str:

@@ -67,3 +67,16 @@ def test_what_only_one_pack_says_stands_alone_in_the_comparison():
     (come,) = list_edition_differences(fewer, OLD)
     assert (gone.after, come.before) == (None, None)
     assert isinstance(gone.before, Stated)
+
+
+def test_a_check_names_its_text_and_says_whether_that_was_amended_since():
+    def describe(pack, path):
+        edition, _ = RulePacks.load().read("", pack)
+        (found,) = (one for one in edition.provisions if one.path == f"award.{path}")
+        return found.checked_against, found.is_text_amended
+
+    law = "Luật 06/2022/QH15"
+    assert describe("2025-07", "provincial_emulation_flag.decided_by") == (law, False)
+    assert describe("2026-10", "provincial_emulation_flag.decided_by") == (law, True)
+    assert describe("2025-07", "grassroots_emulation_fighter.ground.excellent_year") == (law, False)
+    assert describe("2026-10", "grassroots_emulation_fighter.ground.excellent_year") == ("", False)
