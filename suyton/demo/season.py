@@ -39,7 +39,7 @@ STAGES_PASSED_BY_PHASE: dict[Phase, frozenset[str]] = {
     Phase.VOTING: frozenset({"in_bloc", "in_ballot", "awaiting_fresh_ballot", "acclaimed"}),
     Phase.APPRAISAL: frozenset({"awaiting_unit_decision", "in_appraisal", "returned"}),
     Phase.COUNCIL: frozenset({"awaiting_council", "in_council"}),
-    Phase.SIGNING: frozenset({"awaiting_decision", "in_signing"}),
+    Phase.SIGNING: frozenset({"awaiting_opinions", "awaiting_decision", "in_signing"}),
     Phase.CLOSING: frozenset({"in_recovery"}),
 }
 

@@ -15,9 +15,9 @@ from dataclasses import dataclass
 NOMINATION = """
 propose           | new, withdrawn                  | unit_officer            | =                 |
 return_for_supplement | in_bloc                         | bloc_leader bloc_deputy | returned          | reason
-return_for_supplement | in_appraisal, awaiting_council, awaiting_decision | standing_officer | returned | reason
+return_for_supplement | in_appraisal, awaiting_council, awaiting_opinions, awaiting_decision | standing_officer | returned | reason
 resubmit          | returned, refused               | unit_officer            | =                 |
-withdraw          | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_decision, in_signing, returned | unit_officer | withdrawn | reason
+withdraw          | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned | unit_officer | withdrawn | reason
 place_on_slate    | in_bloc                         | process                 | in_ballot         |
 place_on_fresh_ballot | awaiting_fresh_ballot       | process                 | in_ballot         |
 take_off_slate    | in_ballot                       | process                 | in_bloc           | reason
@@ -26,21 +26,22 @@ not_acclaim       | in_bloc, in_ballot, returned    | process                 | 
 report            | acclaimed                       | process                 | =                 |
 record_unit_decision | awaiting_unit_decision       | unit_officer            | awarded           |
 pass_appraisal    | in_appraisal                    | standing_officer        | =                 |
-refuse            | in_appraisal, awaiting_council, awaiting_decision | standing_officer | refused | reason
-consult           | in_appraisal                    | standing_officer        | =                 | reason
-answer_consultation | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_decision, in_signing, returned | agency_officer standing_officer | = |
-note_silence      | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_decision, in_signing, returned | process | = | reason
-close_consultation | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_decision, in_signing, returned | standing_officer | = | reason
+refuse            | in_appraisal, awaiting_council, awaiting_opinions, awaiting_decision | standing_officer | refused | reason
+consult           | in_appraisal, awaiting_opinions | standing_officer        | =                 | reason
+answer_consultation | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned | agency_officer standing_officer | = |
+note_silence      | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned | process | = | reason
+close_consultation | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned | standing_officer | = | reason
 waive_lateness    | in_appraisal                    | chairman vice_chairman standing_officer | = | reason
-invite_objections | in_appraisal                    | standing_officer        | =                 |
-record_objection  | in_appraisal                    | standing_officer        | =                 |
-answer_objection  | in_appraisal                    | standing_officer        | =                 |
-open_hold         | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_decision, in_signing, returned | standing_officer | = | reason
-close_hold        | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_decision, in_signing, returned | standing_officer | = | reason
+invite_objections | in_appraisal, awaiting_opinions | standing_officer        | =                 |
+record_objection  | in_appraisal, awaiting_opinions | standing_officer        | =                 |
+answer_objection  | in_appraisal, awaiting_opinions | standing_officer        | =                 |
+open_hold         | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned | standing_officer | = | reason
+close_hold        | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned | standing_officer | = | reason
 place_on_agenda   | awaiting_council                | process                 | in_council        |
 take_off_agenda   | in_council                      | process                 | awaiting_council  | reason
 recommend         | in_council                      | process                 | =                 |
 not_recommend     | in_council                      | process                 | not_recommended   | reason
+conclude_opinions | awaiting_opinions               | standing_officer        | =                 |
 place_on_decision | awaiting_decision               | process                 | in_signing        |
 send_back         | in_signing                      | process                 | awaiting_decision | reason
 note_tie          | in_ballot, in_council           | process                 | =                 | reason
@@ -56,12 +57,12 @@ record_higher_refusal  | forwarded, awarded, not_granted | standing_officer reco
 record_recovery   | in_recovery                     | standing_officer        | award_cancelled   | reason
 recover_part      | in_recovery                     | standing_officer        | =                 | reason
 complain          | awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled | unit_officer | = | reason
-answer_complaint  | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_decision, in_signing, returned, awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled, withdrawn, not_granted, in_recovery | standing_officer council_secretary chairman | = | reason
+answer_complaint  | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned, awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled, withdrawn, not_granted, in_recovery | standing_officer council_secretary chairman | = | reason
 note_number       | awarded, forwarded, award_cancelled, in_recovery | process | = |
 undo_decision     | awarded, forwarded | process | in_signing | reason
 undo_correction   | awarded            | process | =          | reason
 undo_cancellation | in_recovery        | process | awarded    | reason
-take_back         | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_decision, in_signing, returned, awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled, withdrawn, not_granted, in_recovery | unit_officer standing_officer agency_officer bloc_leader bloc_deputy council_secretary chairman vice_chairman | = |
+take_back         | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned, awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled, withdrawn, not_granted, in_recovery | unit_officer standing_officer agency_officer bloc_leader bloc_deputy council_secretary chairman vice_chairman | = |
 keep_dossier      | awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled, withdrawn, not_granted | records_clerk standing_officer | = | reason
 destroy_dossier   | awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled, withdrawn, not_granted | records_clerk | = | reason
 """

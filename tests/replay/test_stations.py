@@ -27,6 +27,7 @@ WITH_COMMANDS = [
 WITH_STATUS = [
     ("awarded.2-nomination", "_await_bloc_endorsement", "its bloc to endorse"),
     ("decided-by-the-unit.1-nomination", "_await_unit_decision", "the head of its unit"),
+    ("opinions-after-the-council.2-nomination", "_await_opinions", "the written opinions"),
     ("cancelled.6-nomination", "_await_prize_recovery", "certificate and prize"),
     ("awarded.1-round", "_await_ballot_opening", "the leader to open the ballot"),
     ("tie-broken-in-the-bloc.1-round", "_await_tie_break", "the leader to break the tie"),

@@ -154,6 +154,23 @@ async def slow_appraisal(d: Director) -> None:
     await d.do_all(late, "refuse", "take_back")
 
 
+async def opinions_after_council(d: Director) -> None:
+    """Two bodies give their opinions in turn, one of them twice, and then the name is published."""
+    await d.set_rule("opinions", "Ban Thường vụ; Ủy ban", FIGHTER)
+    await d.set_rule("publication_after_council", "2", FIGHTER)
+    case = await d.appraise(UNITS[0], FIGHTER, "merit")
+    await d.do("sitting.record_presence", await d.convene(case), present=MEMBERS)
+    await d.vote(MEMBERS)
+    await d.attempt("nomination.conclude_opinions", case)
+    await d.do("nomination.answer_consultation", case, by="so-noi-vu", agrees=False)
+    await d.do("nomination.close_hold", case, conclusion="no_fault")
+    for _ in range(2):
+        await d.do("nomination.answer_consultation", case, by="so-noi-vu", agrees=True)
+    await d.do("nomination.invite_objections", case)
+    await d.wait(14)
+    await d.do("nomination.conclude_opinions", case)
+
+
 async def small_matters(d: Director) -> None:
     """A unit's own award, a bloc that puts nobody forward, and signing by key."""
     await d.do("nomination.record_unit_decision", await d.propose(UNITS[0], "letter_of_praise"))
@@ -201,6 +218,7 @@ OPENINGS = (
     annulled_entries,
     years_later,
     slow_appraisal,
+    opinions_after_council,
     administration,
     small_matters,
 )

@@ -52,6 +52,8 @@ REQUESTS: Mapping[str, type[Request[Any]]] = {
     "return_for_supplement": of_nomination.ReturnForSupplement,
     "consult": of_nomination.Consult,
     "answer_consultation": of_nomination.AnswerConsultation,
+    "invite_objections": of_nomination.InviteObjections,
+    "conclude_opinions": of_nomination.ConcludeOpinions,
     "record_unit_decision": of_nomination.RecordUnitDecision,
     "record_higher_decision": of_nomination.RecordHigherDecision,
     "take_back": of_nomination.TakeBack,
@@ -132,9 +134,7 @@ def _render_bulk_review(ctx: PageContext, act: str, ids: list[str], back: str, u
     return ctx.render_page(
         "nomination/many.html",
         act=act,
-        asked=build_act_form(
-            ctx, REQUESTS[act], _build_bulk_form_options(ctx, act, answers, requires_remark=bool(unclear))
-        ),
+        asked=build_act_form(ctx, REQUESTS[act], _build_bulk_form_options(ctx, act, answers, fit)),
         fit=fit,
         unclear=unclear,
         groups=group_by(sorted(fit, key=lambda one: not one.open), partial(_format_award_or_unclear_heading, ctx)),
@@ -169,20 +169,22 @@ def _read_seen_revision(form: Form, case_id: str) -> int | None:
     return parse_count_or_none(form.get_text(f"seen:{case_id}"))
 
 
-def _build_bulk_form_options(ctx: PageContext, act: str, agency_id: str, *, requires_remark: bool) -> FormOptions:
+def _build_bulk_form_options(ctx: PageContext, act: str, agency_id: str, fit: Sequence[ChosenCase]) -> FormOptions:
     phrases = {name: list_recent_reasons(ctx, REQUESTS[act]) for name in _FIELDS_WITH_SUGGESTIONS.get(act, ())}
     papers = [UPLOAD_FIELDS[act]] if act in UPLOAD_FIELDS else []
-    hidden = {"record_unit_decision": "remark", "answer_consultation": "consultation_id"}
+    hidden = {"record_unit_decision": "remark", "answer_consultation": "consultation_id" if agency_id else ""}
+    awaited = {asked.agency_id: asked.agency_name for one in fit for asked in one.case.open_consultations}
     return FormOptions(
         options={
             "agrees": [
                 ("yes", ctx.get_label("agency_answer", "positive")),
                 ("no", ctx.get_label("agency_answer", "negative")),
             ],
+            "consultation_id": list(awaited.items()),
             "to_bring": ctx.build_select_options("paper", COMMON_PAPER_KINDS),
             "agency_id": list_agency_options(ctx) if act == "consult" else [],
         },
-        required={"remark": requires_remark, "reason": False},
+        required={"remark": any(one.open for one in fit), "reason": False},
         papers=papers,
         defaults={"consultation_id": agency_id},
         hidden=[hidden.get(act, "")],

@@ -27,7 +27,7 @@ STAGES_BY_STATION: Mapping[str, tuple[NominationStage, ...]] = {
     "appraisal": (_S.IN_APPRAISAL,),
     "to_council": (_S.AWAITING_COUNCIL,),
     "council": (_S.IN_COUNCIL,),
-    "signing": (_S.AWAITING_DECISION, _S.IN_SIGNING),
+    "signing": (_S.AWAITING_OPINIONS, _S.AWAITING_DECISION, _S.IN_SIGNING),
     "forwarded": (_S.FORWARDED,),
     "honoured": (_S.AWARDED,),
 }

@@ -103,10 +103,15 @@ def format_yearly_table_cell_label(ctx: PageContext, cell: YearlyTableCell | Non
 
 
 def list_allowed_bulk_acts(ctx: PageContext) -> tuple[str, ...]:
-    return BULK_ACT_NAMES if ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now) else ()
+    if not ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now):
+        return ()
+    awaited = {task.act for task in ctx.user_tasks}
+    return (*BULK_ACT_NAMES, *(act for act in BULK_ACTS_AFTER_COUNCIL if act in awaited))
 
 
 BULK_ACT_NAMES = ("pass_appraisal", "return_for_supplement", "consult", "convene", "draft")
+BULK_ACTS_AFTER_COUNCIL = ("answer_consultation", "invite_objections", "conclude_opinions")
+"""Offered only while a case awaits them, since many provinces have no such station."""
 
 
 # --- files ---------------------------------------------------------------------------------------

@@ -598,12 +598,13 @@ def _build_act_form_options(
     say, term, nomination = ctx.say, ctx.get_label, case.nomination
     file_names = {paper.kind: paper.name for paper in nomination.dossier}
     open_questions, body = nomination.open_consultations, nomination.standing_body_id
-    consultations = [(one.id, f"{one.agency_name}: {one.question}") for one in open_questions]
+    consultations = [(one.id, ": ".join(filter(None, (one.agency_name, one.question)))) for one in open_questions]
+    required_ids = {one.id for one in open_questions if one.is_required}
     answerable_ids = {
         one.id
         for one in open_questions
         if ctx.actor.holds(Role.AGENCY_OFFICER, one.agency_id, ctx.now)
-        or (one.letter and ctx.actor.holds(Role.STANDING_OFFICER, body, ctx.now))
+        or (one.is_on_paper and ctx.actor.holds(Role.STANDING_OFFICER, body, ctx.now))
     }
     answers = ("yes", term("agency_answer", "positive")), ("no", term("agency_answer", "negative"))
     causes = [one for one in HoldCause if one not in {HoldCause.CONSULTATION, HoldCause.UNSAID}]
@@ -650,9 +651,11 @@ def _build_act_form_options(
         of_nomination.Consult: FormOptions({"agency_id": agencies}, takes_more=["agency_id"]),
         of_nomination.AnswerConsultation: FormOptions(
             {"consultation_id": [one for one in consultations if one[0] in answerable_ids], "agrees": answers},
-            papers=[FileField("agency_answer")],
+            papers=[FileField("agency_answer", needed=bool(answerable_ids) and answerable_ids <= required_ids)],
         ),
-        of_nomination.CloseConsultation: FormOptions({"consultation_id": consultations}),
+        of_nomination.CloseConsultation: FormOptions(
+            {"consultation_id": [one for one in consultations if one[0] not in required_ids]}
+        ),
         of_nomination.AnswerObjection: FormOptions({"objection_id": objections}),
         of_nomination.RecordRecovery: FormOptions(
             lead=[] if due is None else [say("page.incident.money_due", due=due)]

@@ -50,7 +50,7 @@ from suyton.domain.nomination import tasks as nomination_tasks
 from suyton.domain.nomination.appraisal import RELEASING_STAGES
 from suyton.domain.nomination.candidature import Achievement
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import CONSULTING_STAGES
 from suyton.domain.placing import PlacingProgress
 from suyton.domain.record.record import Honour
 from suyton.domain.round import bloc_round
@@ -215,10 +215,10 @@ class RegisterQueries(OrganisationQueries, DecisionQueries, AuditQueries, CaseLi
         return tuple(by_id[one] for one in sorted(by_id))
 
     def list_open_to_objections(self, at: datetime) -> tuple[Nomination, ...]:
-        """List the nominations in appraisal whose names are published for objections at ``at``."""
+        """List the nominations whose names are published for objections at ``at``."""
         until = NominationRow.state["publication"]["until"].as_string()
         query = select(NominationRow.state).where(
-            NominationRow.stage == NominationStage.IN_APPRAISAL, until > at.isoformat()[:19]
+            NominationRow.stage.in_(sorted(CONSULTING_STAGES)), until > at.isoformat()[:19]
         )
         return self._list_values(query.order_by(NominationRow.id))
 

@@ -7,6 +7,7 @@ from typing import Any, TypeVar, cast
 from suyton.adapters.rules.pack import AwardName, Pack
 from suyton.adapters.rules.provision import Provision
 from suyton.adapters.rules.tables import BALLOT_KEYS, CALENDAR_DAY_LIMITS, CORE_LIMITS
+from suyton.adapters.rules.values import split_opinion_bodies
 from suyton.adapters.rules.working_calendar import WorkingCalendar
 from suyton.domain.authority import Role
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
@@ -110,6 +111,8 @@ def _build_award_rule(pack: Pack, award: AwardName) -> AwardRule:
         decision_citation=pack.provisions[f"{base}decided_by"].citation,
         units=cast(tuple[UnitKind, ...], find_provision_value("units") or ()),
         publication=cast(int | None, find_provision_value("publication")),
+        opinions=split_opinion_bodies(str(find_provision_value("opinions") or "")),
+        publication_after_council=cast(int | None, find_provision_value("publication_after_council")),
         orders=tuple(
             order for key in ("orders", "medals") for order in cast(tuple[str, ...], find_provision_value(key) or ())
         ),

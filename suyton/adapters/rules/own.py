@@ -123,6 +123,8 @@ def _list_settable_rules() -> Iterator[SettableRule]:
     yield SettableRule("cut_off", Shape.DAY)
     yield SettableRule("dossier", Shape.MANY)
     yield SettableRule("publication", Shape.COUNT)
+    yield SettableRule("opinions", Shape.TEXT)
+    yield SettableRule("publication_after_council", Shape.COUNT)
     yield SettableRule("signed_for_by", Shape.MANY, (Role.VICE_CHAIRMAN, Role.CHAIRMAN))
     for kind in CommendationKind:
         yield SettableRule(f"route.{kind}", Shape.WAY)

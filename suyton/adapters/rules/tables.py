@@ -56,6 +56,7 @@ FURTHER_LIMITS = tuple(
         "registration",
         "review",
         "issue",
+        "opinions",
     )
 )
 CALENDAR_DAY_LIMITS = tuple(f"{name}_limit_days" for name in ("correction", "recovery", "complaint"))
@@ -103,6 +104,7 @@ def parse_non_award_provisions(root: Section) -> ProvisionsByPath:
 
 def parse_award_provisions(award: Section) -> ProvisionsByPath:
     found = _parse_simple_and_ballot_rules(award, (*PLAIN_KEYS, "units", "publication", "orders", "medals"))
+    found |= _parse_simple_and_ballot_rules(award, ("opinions", "publication_after_council"))
     if award.has_key("cut_off"):
         table = award.get_table("cut_off")
         found[table.path] = read_provision(table, values.parse_submission_deadline(table))

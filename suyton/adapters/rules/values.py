@@ -59,11 +59,28 @@ def parse_award_provision_value(section: Section, key: str) -> object:
             return parse_ratio(section, "value", allow_more_than=key == "threshold")
         case "secret" | "caps_yes":
             return section.get_bool("value")
-        case "choose_at_most" | "second_ballots" | "secrecy_least" | "publication":
+        case "choose_at_most" | "second_ballots" | "secrecy_least" | "publication" | "publication_after_council":
             return section.get_positive_int("value")
+        case "opinions":
+            return _parse_opinion_bodies(section)
     if section.get_raw_value("value", "a whole number or unlimited") == UNLIMITED:
         return None
     return section.get_positive_int("value")
+
+
+def split_opinion_bodies(text: str) -> tuple[tuple[str, ...], ...]:
+    """Split ``A; B + C`` into the groups of bodies that are asked one after the other."""
+    groups = text.split(";") if text else ()
+    return tuple(tuple(" ".join(body.split()) for body in group.split("+")) for group in groups)
+
+
+def _parse_opinion_bodies(section: Section) -> str:
+    text = section.get_text("value")
+    bodies = [body for group in split_opinion_bodies(text) for body in group]
+    if not all(bodies) or len(set(bodies)) < len(bodies) or "/" in text:
+        allowed = 'names without "/", with ";" between steps and "+" between bodies that are asked together'
+        section.raise_invalid_key("value", "has a name that is empty, repeated or not allowed", allowed)
+    return text
 
 
 def parse_route(section: Section, name: str) -> Route:

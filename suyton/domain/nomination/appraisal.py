@@ -247,7 +247,8 @@ def _get_decision_date(case: Nomination) -> date:
 _S = NominationStage
 
 RESERVING_STAGES = frozenset(
-    {_S.AWAITING_COUNCIL, _S.IN_COUNCIL, _S.AWAITING_DECISION, _S.IN_SIGNING, _S.AWARDED, _S.FORWARDED}
+    {_S.AWAITING_COUNCIL, _S.IN_COUNCIL, _S.AWAITING_OPINIONS, _S.AWAITING_DECISION, _S.IN_SIGNING}
+    | {_S.AWARDED, _S.FORWARDED}
 )
 """Stages in which a case reserves its achievement, year and initiatives; a forwarded one is undecided."""
 

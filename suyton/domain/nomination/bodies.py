@@ -21,6 +21,7 @@ from suyton.domain.nomination.incidents import (
 )
 from suyton.domain.nomination.limits import compute_clock_after_act
 from suyton.domain.nomination.nomination import Nomination, apply_nomination_act, check_not_on_hold
+from suyton.domain.nomination.opinions import advance_opinions, list_awaited_opinions
 from suyton.domain.nomination.procedure import ACTS_LEAVING_AGENDA, NominationAct, NominationStage
 from suyton.domain.procedure import Act, Change, Step
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -86,7 +87,9 @@ def record_act_from_other_case(
         to=_find_next_stage_override(nomination, body_act),
         outcome=body_act.outcome,
         clock=compute_clock_after_act(nomination, body_act.act, act.at, rulebook),
-        apply_effects=lambda case: _set_fields_from_other_case_act(case, body_act, act, rulebook),
+        apply_effects=lambda case: advance_opinions(
+            nomination.stage, _set_fields_from_other_case_act(case, body_act, act, rulebook), act.at, rulebook
+        ),
     )
 
 
@@ -249,7 +252,8 @@ def record_agency_silence(
     nomination: Nomination, consultation_id: str, rulebook: Rulebook, act: Act
 ) -> Step[Nomination]:
     """Record that an agency missed its deadline. Silence is consent only if the rules say so."""
-    consents = rulebook.silence is Silence.CONSENT
+    is_required = any(one.id == consultation_id for one in list_awaited_opinions(nomination))
+    consents = rulebook.silence is Silence.CONSENT and not is_required
     answer = AgencyAnswer.CONSENT_BY_SILENCE if consents else AgencyAnswer.SILENT
     outcome = Outcome.AGENCY_SILENCE_CONSENTS if consents else Outcome.AGENCY_SILENT
     return apply_nomination_act(
@@ -281,7 +285,7 @@ def record_dossier_arrival(case: Nomination, rulebook: Rulebook, at: datetime) -
         return case
     rule = rulebook.award(case.award_id)
     late = None if case.has_complained_rightly else find_dossier_lateness(case, rule, at)
-    publication = Publication(rule.publication) if rule.publication else None
+    publication = Publication(rule.publication) if rule.publication and not rule.publication_after_council else None
     arrived = replace(case, received_at=at, lateness=late, publication=publication)
     return replace(arrived, outcome=Outcome.LATE.value, reason="") if late else arrived
 

@@ -51,6 +51,7 @@ STATIONS_BY_STAGE: dict[NominationStage, frozenset[Station]] = {
     _S.IN_COUNCIL: frozenset({Station.COUNCIL, Station.STANDING_COMMITTEE}),
     _S.NOT_RECOMMENDED: frozenset({Station.COUNCIL, Station.STANDING_COMMITTEE}),
     _S.NOT_GRANTED: frozenset({Station.FORWARDING}),
+    _S.AWAITING_OPINIONS: frozenset({Station.OPINIONS}),
     _S.AWAITING_DECISION: frozenset({Station.DECISION, Station.FORWARDING}),
     _S.IN_SIGNING: frozenset({Station.DECISION, Station.FORWARDING}),
 }
@@ -291,6 +292,10 @@ def explain_station_rules(station: Station, award: AwardRule, rulebook: Rulebook
             return (build_explanation_line("appraisal", limit.citation, days=str(limit.value)),)
         case Station.STANDING_COMMITTEE | Station.COUNCIL:
             return explain_vote_rules(award.council_ballot)
+        case Station.OPINIONS:
+            asked = [build_explanation_line("opinion_of", bodies=", ".join(group)) for group in award.opinions]
+            days = award.publication_after_council
+            return (*asked, build_explanation_line("published_for", days=str(days))) if days else tuple(asked)
         case Station.DECISION:
             roles = ", ".join(role.value for role in award.signed_for_by)
             decides = build_explanation_line("decided_by", source, by=by, signers=roles)
@@ -358,6 +363,7 @@ def _explain_open_consultations(nomination: Nomination, rulebook: Rulebook) -> I
     source = get_consultation_limit(rulebook).citation
     for consultation in nomination.open_consultations:
         code = "agency_silent" if consultation.answer is AgencyAnswer.SILENT else "agency_awaited"
+        code = "agency_awaited" if consultation.is_required else code  # nobody may go on without it
         until = consultation.due_at.isoformat()
         yield build_explanation_line(code, source, agency=consultation.agency_name, until=until)
 

@@ -22,6 +22,8 @@ class NominationStage(StrEnum):
     AWAITING_COUNCIL = "awaiting_council"
     """Awaiting review by the council or by its standing committee, depending on the route."""
     IN_COUNCIL = "in_council"
+    AWAITING_OPINIONS = "awaiting_opinions"
+    """Awaiting the written opinions, or the publication, that the rules require after the council."""
     AWAITING_DECISION = "awaiting_decision"
     IN_SIGNING = "in_signing"
     RETURNED = "returned"
@@ -60,6 +62,7 @@ ENTRY_STAGE_BY_STATION: dict[Station, NominationStage] = {
     Station.APPRAISAL: _S.IN_APPRAISAL,
     Station.STANDING_COMMITTEE: _S.AWAITING_COUNCIL,
     Station.COUNCIL: _S.AWAITING_COUNCIL,
+    Station.OPINIONS: _S.AWAITING_OPINIONS,
     Station.DECISION: _S.AWAITING_DECISION,
     Station.FORWARDING: _S.AWAITING_DECISION,
 }
@@ -90,6 +93,7 @@ class NominationAct(StrEnum):
     TAKE_OFF_AGENDA = "take_off_agenda"
     RECOMMEND = "recommend"
     NOT_RECOMMEND = "not_recommend"
+    CONCLUDE_OPINIONS = "conclude_opinions"
     PLACE_ON_DECISION = "place_on_decision"
     SEND_BACK = "send_back"
     AWARD = "award"
@@ -136,8 +140,10 @@ _ROLES_THAT_MAY_UNDO = (
     *(*_UNIT, *_STANDING, Role.AGENCY_OFFICER, Role.BLOC_LEADER, Role.BLOC_DEPUTY),
     *(Role.COUNCIL_SECRETARY, Role.CHAIRMAN, Role.VICE_CHAIRMAN),
 )
-STANDING_BODY_STAGES = frozenset({_S.IN_APPRAISAL, _S.AWAITING_COUNCIL, _S.AWAITING_DECISION})
+STANDING_BODY_STAGES = frozenset({_S.IN_APPRAISAL, _S.AWAITING_COUNCIL, _S.AWAITING_OPINIONS, _S.AWAITING_DECISION})
 """Stages in which the standing body has the case, and may return or refuse it."""
+CONSULTING_STAGES = frozenset({_S.IN_APPRAISAL, _S.AWAITING_OPINIONS})
+"""Stages in which the standing body asks for opinions and publishes a name for objections."""
 _BY_ROUTE = None
 """The next stage is that of the route's next station; see ``get_next_route_stage``."""
 
@@ -160,15 +166,15 @@ PROCEDURE: Procedure[NominationAct, NominationStage] = Procedure(
         define_transition(_A.RECORD_UNIT_DECISION, {_S.AWAITING_UNIT_DECISION}, _S.AWARDED, _UNIT, "unit:decision:recorded", back=_A.TAKE_BACK),
         define_transition(_A.PASS_APPRAISAL, {_S.IN_APPRAISAL}, _BY_ROUTE, _STANDING, "standing:nomination:appraised", back=_A.TAKE_BACK),
         define_transition(_A.REFUSE, STANDING_BODY_STAGES, _S.REFUSED, _STANDING, "standing:nomination:refused", True, _A.TAKE_BACK),
-        define_transition(_A.CONSULT, {_S.IN_APPRAISAL}, None, _STANDING, "standing:consultation:asked", True, _A.TAKE_BACK),
+        define_transition(_A.CONSULT, CONSULTING_STAGES, None, _STANDING, "standing:consultation:asked", True, _A.TAKE_BACK),
         define_transition(_A.ANSWER_CONSULTATION, UNDER_WAY_STAGES, None, (Role.AGENCY_OFFICER,), "agency:consultation:answered", back=_A.TAKE_BACK),
         define_transition(_A.ANSWER_CONSULTATION, UNDER_WAY_STAGES, None, _STANDING, "standing:consultation:answered", back=_A.TAKE_BACK),
         define_transition(_A.NOTE_SILENCE, UNDER_WAY_STAGES, None, _PROCESS, "agency:consultation:silent", True),
         define_transition(_A.CLOSE_CONSULTATION, UNDER_WAY_STAGES, None, _STANDING, "standing:consultation:closed", True, _A.TAKE_BACK),
         define_transition(_A.WAIVE_LATENESS, {_S.IN_APPRAISAL}, None, (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.STANDING_OFFICER), "standing:lateness:waived", True, _A.TAKE_BACK),
-        define_transition(_A.INVITE_OBJECTIONS, {_S.IN_APPRAISAL}, None, _STANDING, "standing:nomination:published", back=_A.TAKE_BACK),
-        define_transition(_A.RECORD_OBJECTION, {_S.IN_APPRAISAL}, None, _STANDING, "standing:objection:recorded", back=_A.TAKE_BACK),
-        define_transition(_A.ANSWER_OBJECTION, {_S.IN_APPRAISAL}, None, _STANDING, "standing:objection:answered", back=_A.TAKE_BACK),
+        define_transition(_A.INVITE_OBJECTIONS, CONSULTING_STAGES, None, _STANDING, "standing:nomination:published", back=_A.TAKE_BACK),
+        define_transition(_A.RECORD_OBJECTION, CONSULTING_STAGES, None, _STANDING, "standing:objection:recorded", back=_A.TAKE_BACK),
+        define_transition(_A.ANSWER_OBJECTION, CONSULTING_STAGES, None, _STANDING, "standing:objection:answered", back=_A.TAKE_BACK),
         define_transition(_A.OPEN_HOLD, UNDER_WAY_STAGES, None, _STANDING, "standing:hold:opened", True, _A.CLOSE_HOLD),
         define_transition(_A.CLOSE_HOLD, UNDER_WAY_STAGES, None, _STANDING, "standing:hold:closed", True, _A.TAKE_BACK),
         define_transition(_A.PLACE_ON_AGENDA, {_S.AWAITING_COUNCIL}, _S.IN_COUNCIL, _PROCESS, "council:nomination:listed"),
@@ -180,6 +186,7 @@ PROCEDURE: Procedure[NominationAct, NominationStage] = Procedure(
         define_transition(_A.NOTE_PUT_OFF, {_S.IN_COUNCIL}, None, _PROCESS, "council:nomination:put_off", True),
         define_transition(_A.HOLD_AT_COUNCIL, {_S.IN_COUNCIL}, _S.AWAITING_COUNCIL, _PROCESS, "council:nomination:held", True),
         define_transition(_A.SEND_TO_APPRAISAL, {_S.IN_COUNCIL}, _S.IN_APPRAISAL, _PROCESS, "council:nomination:sent_back", True),
+        define_transition(_A.CONCLUDE_OPINIONS, {_S.AWAITING_OPINIONS}, _BY_ROUTE, _STANDING, "standing:opinions:concluded", back=_A.TAKE_BACK),
         define_transition(_A.PLACE_ON_DECISION, {_S.AWAITING_DECISION}, _S.IN_SIGNING, _PROCESS, "decision:nomination:listed"),
         define_transition(_A.SEND_BACK, {_S.IN_SIGNING}, _S.AWAITING_DECISION, _PROCESS, "decision:nomination:sent_back", True),
         define_transition(_A.AWARD, {_S.IN_SIGNING}, _S.AWARDED, _PROCESS, "decision:nomination:awarded"),

@@ -13,7 +13,7 @@ from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI, deadline_in_working_days, end_of_day
 from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
-from suyton.domain.nomination import appraisal
+from suyton.domain.nomination import appraisal, opinions
 from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.bodies import record_consultation_answer, record_dossier_arrival
 from suyton.domain.nomination.incidents import (
@@ -89,7 +89,9 @@ class OnNomination(Request[Nomination]):
             to=self.leads_to(case),
             outcome=self.outcome,
             clock=compute_clock_after_act(case, nomination_act, act.at, rulebook),
-            apply_effects=lambda moved: self.apply_change(moved, act, rulebook),
+            apply_effects=lambda moved: opinions.advance_opinions(
+                case.stage, self.apply_change(moved, act, rulebook), act.at, rulebook
+            ),
             role_scopes=self.get_role_scopes(case),
         )
 
@@ -143,15 +145,25 @@ class PassAppraisal(OnNomination):
         late = case.lateness
         if late is not None and not late.waived_by:
             raise errors.LateUnwaived(last_day=late.last_day.astimezone(HANOI).date().isoformat())
-        waiting = [one.agency_name for one in case.open_consultations]
-        if waiting:
-            raise errors.ConsultationOpen(agencies=", ".join(waiting))
-        if case.publication is not None:
-            case.publication.check_over(act.at)
+        opinions.check_opinions_and_objections_settled(case, act.at, is_after_council=False)
         if self.judgement is None:
             return Change(case)
         appraisal.check_eligible_to_pass_appraisal(self.judgement.verdict, rulebook, self.remark)
         return Change(case, appraisal.build_verdict_audit_facts(self.judgement.verdict, self.actor.name))
+
+
+class ConcludeOpinions(OnNomination):
+    """The standing body passes the case on to the decision, after the opinions and objections that follow the council."""
+
+    remark: Remark = ""
+    notice = (UNIT, "opinions_concluded")
+    endpoint = Endpoint("/opinions-conclusion", "Conclude the opinions after the council", stage="awaiting_decision")
+    example = {"remark": "Ban Thường vụ Tỉnh ủy đã nhất trí."}
+    refusals = "case_held consultation_open publication_needed publication_runs objection_open"
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        opinions.check_opinions_and_objections_settled(case, act.at, is_after_council=True)
+        return Change(case)
 
 
 class Resubmit(OnNomination):
@@ -246,6 +258,8 @@ class Consult(OnNomination):
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if any(one.agency_id == self.agency_id for one in case.open_consultations):
             raise errors.AlreadyConsulted(agency=self.agency_name)
+        # Asking such a body again replaces its opinion, which is how a wrong entry is put right later.
+        required = {one.agency_name for one in case.consultations if one.is_required}
         consultation = Consultation(
             id=f"c{len(case.consultations) + 1}",
             agency_id=self.agency_id,
@@ -254,6 +268,7 @@ class Consult(OnNomination):
             asked_at=act.at,
             due_at=end_of_day(self.answer_by) if self.answer_by else consultation_deadline(act.at, rulebook),
             letter=self.letter,
+            is_required=case.stage is NominationStage.AWAITING_OPINIONS and self.agency_name in required,
         )
         facts = {"agency": self.agency_name, "until": consultation.due_at.isoformat()}
         facts |= {"letter": self.letter} if self.letter else {}
@@ -270,7 +285,8 @@ class Consult(OnNomination):
 class AnswerConsultation(OnNomination):
     """The agency agrees or objects. An objection puts the case on hold.
 
-    If the agency was asked by letter, the standing body enters its answer.
+    If the agency was asked by letter, the standing body enters its answer. An opinion that the rules require after the
+    council needs its scan; after an objection, that body is asked again once the hold is cleared.
     """
 
     consultation_id: str
@@ -282,6 +298,7 @@ class AnswerConsultation(OnNomination):
     notice = (STANDING_BODY, "agency_answered")
     endpoint = Endpoint("/consultations/{consultation_id}/answer", "Answer for an agency", stage="in_appraisal")
     example = {"agrees": True, "remark": "Đã hoàn thành nghĩa vụ thuế."}
+    refusals = "paper_not_attached"
 
     @property
     def outcome(self) -> str:
@@ -289,8 +306,10 @@ class AnswerConsultation(OnNomination):
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         consultation = self._get_consultation(case)
-        if not (consultation.letter or act.actor.holds(AGENCY, consultation.agency_id, act.at)):
+        if not (consultation.is_on_paper or act.actor.holds(AGENCY, consultation.agency_id, act.at)):
             raise errors.NotAuthorised(act=self.act.value, roles=AGENCY.value)
+        if consultation.is_required and self.paper is None:
+            raise errors.PaperNotAttached(paper="agency_answer")
         answer = AgencyAnswer.POSITIVE if self.agrees else AgencyAnswer.NEGATIVE
         change = record_consultation_answer(case, consultation.id, answer, act)
         if self.agrees:
@@ -302,7 +321,7 @@ class AnswerConsultation(OnNomination):
         return build_role_scopes(case, self._get_consultation(case).agency_id)
 
     def get_notice(self, case: Nomination) -> tuple[Role, str] | None:
-        return None if self._get_consultation(case).letter else self.notice
+        return None if self._get_consultation(case).is_on_paper else self.notice
 
     def _get_consultation(self, case: Nomination) -> Consultation:
         for consultation in reversed(case.consultations):
@@ -320,13 +339,17 @@ class CloseConsultation(OnNomination):
         "/consultations/{consultation_id}/closing", "Continue without an agency's answer", stage="in_appraisal"
     )
     example = {"reason": "Đã hết thời hạn và không có dấu hiệu vi phạm."}
+    refusals = "opinion_required"
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        for awaited in opinions.list_awaited_opinions(case):
+            if awaited.id == self.consultation_id:
+                raise errors.OpinionRequired(agency=awaited.agency_name)
         return record_consultation_answer(case, self.consultation_id, AgencyAnswer.DISPENSED, act)
 
     @staticmethod
     def is_called_for(case: Nomination) -> bool:
-        return bool(case.open_consultations)
+        return any(not one.is_required for one in case.open_consultations)
 
 
 class InviteObjections(OnNomination):
@@ -334,10 +357,12 @@ class InviteObjections(OnNomination):
 
     notice = (UNIT, "objections_invited")
     endpoint = Endpoint("/publication", "Publish a name for objections")
-    refusals = "unknown"
+    refusals = "unknown opinion_required"
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        if case.publication is None or case.publication.until is not None:
+        if awaited := opinions.list_awaited_opinions(case):
+            raise errors.OpinionRequired(agency=awaited[0].agency_name)
+        if case.publication is None or not opinions.is_publication_due(case):
             raise errors.Unknown(noun="publication", id=case.id)
         until = deadline_in_working_days(act.at, case.publication.working_days, rulebook)
         published = replace(case.publication, until=until)
@@ -349,7 +374,7 @@ class InviteObjections(OnNomination):
 
     @staticmethod
     def is_called_for(case: Nomination) -> bool:
-        return case.publication is not None and case.publication.until is None
+        return opinions.is_publication_due(case)
 
 
 class RecordObjection(OnNomination):
@@ -804,7 +829,7 @@ def list_available_requests(case: Nomination, actor: Actor, at: datetime) -> tup
         acts -= ACTS_BLOCKED_BY_HOLD
     if not may_answer_complaint(case, actor, at):
         acts.discard(NominationAct.ANSWER_COMPLAINT)
-    if not (agency or any(one.letter for one in case.open_consultations)):
+    if not (agency or any(one.is_on_paper for one in case.open_consultations)):
         acts.discard(NominationAct.ANSWER_CONSULTATION)
     if not may_undo_last_act(case, actor, at):
         acts.discard(NominationAct.TAKE_BACK)

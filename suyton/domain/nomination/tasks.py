@@ -6,6 +6,7 @@ from datetime import datetime
 from suyton.domain.authority import Role
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination, build_role_scopes
+from suyton.domain.nomination.opinions import is_publication_due, list_awaited_opinions
 from suyton.domain.nomination.procedure import STANDING_BODY_STAGES, NominationAct, NominationStage
 from suyton.domain.task import Task
 
@@ -20,6 +21,7 @@ _AWAITED_ACT_BY_STAGE: dict[NominationStage, tuple[NominationAct, Role]] = {
     _S.AWAITING_UNIT_DECISION: (_A.RECORD_UNIT_DECISION, Role.UNIT_OFFICER),
     _S.IN_APPRAISAL: (_A.PASS_APPRAISAL, Role.STANDING_OFFICER),
     _S.AWAITING_COUNCIL: (_A.PLACE_ON_AGENDA, Role.STANDING_OFFICER),
+    _S.AWAITING_OPINIONS: (_A.CONCLUDE_OPINIONS, Role.STANDING_OFFICER),
     _S.AWAITING_DECISION: (_A.PLACE_ON_DECISION, Role.STANDING_OFFICER),
     _S.RETURNED: (_A.RESUBMIT, Role.UNIT_OFFICER),
     _S.IN_RECOVERY: (_A.RECORD_RECOVERY, Role.STANDING_OFFICER),
@@ -46,6 +48,10 @@ def _list_next_step_tasks(nomination: Nomination) -> Iterator[Task]:
         act, role = NominationAct.REFUSE, Role.STANDING_OFFICER
     elif nomination.is_held and nomination.stage in _STAGES_AWAITING_UNIT:
         act, role = NominationAct.WITHDRAW, Role.UNIT_OFFICER
+    elif list_awaited_opinions(nomination):
+        act, role = NominationAct.ANSWER_CONSULTATION, Role.STANDING_OFFICER
+    elif nomination.stage is _S.AWAITING_OPINIONS and is_publication_due(nomination):
+        act, role = NominationAct.INVITE_OBJECTIONS, Role.STANDING_OFFICER
     elif nomination.stage in _AWAITED_ACT_BY_STAGE:
         act, role = _AWAITED_ACT_BY_STAGE[nomination.stage]
     else:
@@ -59,7 +65,7 @@ def _list_consultation_tasks(nomination: Nomination) -> Iterator[Task]:
         return
     answer = NominationAct.ANSWER_CONSULTATION, Role.AGENCY_OFFICER
     go_on = NominationAct.CLOSE_CONSULTATION, Role.STANDING_OFFICER
-    for consultation in nomination.open_consultations:
+    for consultation in (one for one in nomination.open_consultations if not one.is_required):
         for act, role in (answer, go_on) if consultation.answer is AgencyAnswer.SILENT else (answer,):
             yield _make_task(nomination, act, role, consultation.asked_at, consultation.due_at, consultation.agency_id)
 

@@ -125,6 +125,10 @@ class AwardRule:
     """Working days for which a name is published for objections before forwarding; None if it is not."""
     orders: tuple[str, ...] = ()
     """The State orders and medals that it may be, by name and class. Empty in older packs."""
+    opinions: tuple[tuple[str, ...], ...] = ()
+    """The bodies whose written opinions are needed after the council, in order; one group is asked at a time."""
+    publication_after_council: int | None = None
+    """Working days for which a name is published after those opinions. It replaces ``publication``."""
 
     def route(self, kind: CommendationKind, *, within: bool = False) -> tuple[Station, ...]:
         """Return the stations for a kind of commendation.
@@ -147,8 +151,13 @@ class AwardRule:
     def ways(self, kind: CommendationKind) -> dict[bool, tuple[Station, ...]]:
         """Return the routes for a kind: the unit's under False, its members' under True."""
         if not self.routes and kind is CommendationKind.MERIT:
-            return {False: MERIT_ROUTE}
-        return {one.within: one.stations for one in self.routes if one.kind is kind}
+            return {False: self._add_opinions_station(MERIT_ROUTE)}
+        return {one.within: self._add_opinions_station(one.stations) for one in self.routes if one.kind is kind}
+
+    def _add_opinions_station(self, stations: tuple[Station, ...]) -> tuple[Station, ...]:
+        if Station.APPRAISAL in stations and (self.opinions or self.publication_after_council):
+            return (*stations[:-1], Station.OPINIONS, stations[-1])
+        return stations
 
     def subjects_for(self, kind: CommendationKind) -> tuple[SubjectKind, ...]:
         """List the kinds of subject that have a ground of this kind, or all if none has."""

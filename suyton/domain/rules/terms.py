@@ -134,6 +134,8 @@ class Station(StrEnum):
     APPRAISAL = "appraisal"
     STANDING_COMMITTEE = "standing_committee"
     COUNCIL = "council"
+    OPINIONS = "opinions"
+    """Written opinions and publication after the council. An award's rules add it; no route lists it."""
     DECISION = "decision"
     """The Chairman decides."""
     FORWARDING = "forwarding"
@@ -437,6 +439,8 @@ def find_route_error(stations: Sequence[Station], decided_by: str) -> str:
     end = LAST_STATION_BY_AUTHORITY[decided_by]
     if not stations or stations[-1] is not end:
         return f"does not end at {end.value}, where an award decided by {decided_by} ends"
+    if Station.OPINIONS in stations:
+        return f"names {Station.OPINIONS.value}, which the award's own table `opinions` adds to its routes"
     positions = [_STATION_ORDER[station] for station in stations]
     for before, station in enumerate(stations[1:]):
         if positions[before + 1] <= positions[before]:

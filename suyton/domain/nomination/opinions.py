@@ -1,0 +1,90 @@
+"""What a case awaits from outside: agencies' opinions, and objections to its published name.
+
+In the appraisal the standing body chooses whom to ask. At the station after the council the rules
+name the bodies and their order, so these consultations open by themselves; publication follows them.
+"""
+
+from dataclasses import replace
+from datetime import datetime
+
+from suyton.domain.errors import ConsultationOpen
+from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Publication
+from suyton.domain.nomination.limits import consultation_deadline
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Change
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
+
+_STATION = NominationStage.AWAITING_OPINIONS
+
+
+def check_opinions_and_objections_settled(case: Nomination, at: datetime, *, is_after_council: bool) -> None:
+    """Raise ConsultationOpen, or as ``Publication.check_over`` does if this station publishes the name."""
+    if waiting := [one.agency_name for one in case.open_consultations]:
+        raise ConsultationOpen(agencies=", ".join(waiting))
+    if case.publication is not None and case.publication.is_after_council == is_after_council:
+        case.publication.check_over(at)
+
+
+def is_publication_due(case: Nomination) -> bool:
+    """Return whether the name is to be published now; after the council, the opinions come first."""
+    publication = case.publication
+    if publication is None or publication.until is not None:
+        return False
+    if not publication.is_after_council:
+        return True
+    return case.stage is _STATION and not (case.is_held or list_awaited_opinions(case))
+
+
+def list_awaited_opinions(case: Nomination) -> tuple[Consultation, ...]:
+    return tuple(one for one in case.open_consultations if one.is_required)
+
+
+def list_bodies_yet_to_agree(case: Nomination, rule: AwardRule) -> tuple[str, ...]:
+    """List the bodies of the first incomplete group whose latest required opinion is not positive."""
+    latest = {one.agency_name: one.answer for one in case.consultations if one.is_required}
+    groups = (tuple(body for body in group if latest.get(body) is not AgencyAnswer.POSITIVE) for group in rule.opinions)
+    return next(filter(None, groups), ())
+
+
+def advance_opinions(
+    stage_before: NominationStage, change: Change[Nomination], at: datetime, rulebook: Rulebook
+) -> Change[Nomination]:
+    """Keep the required consultations in step with an act that enters the station, stays at it or leaves it."""
+    case = change.state
+    if case.stage is _STATION:
+        entered = case if stage_before is _STATION else _enter_station(case, rulebook.award(case.award_id))
+        return replace(change, state=entered if entered.is_held else _ask_next_bodies(entered, at, rulebook))
+    if stage_before is _STATION and case.stage is not NominationStage.AWAITING_DECISION:
+        return replace(change, state=_abandon_station(case, at))
+    return change
+
+
+def _enter_station(case: Nomination, rule: AwardRule) -> Nomination:
+    """Start afresh: opinions from an earlier visit were given on a dossier that may have changed."""
+    case = replace(case, consultations=tuple(replace(one, is_required=False) for one in case.consultations))
+    if not rule.publication_after_council:
+        return case
+    objections = case.publication.objections if case.publication else ()
+    return replace(case, publication=Publication(rule.publication_after_council, None, objections, True))
+
+
+def _ask_next_bodies(case: Nomination, at: datetime, rulebook: Rulebook) -> Nomination:
+    asked = {one.agency_name for one in list_awaited_opinions(case)}
+    bodies = [one for one in list_bodies_yet_to_agree(case, rulebook.award(case.award_id)) if one not in asked]
+    opened = (
+        Consultation(f"c{number}", body, body, "", at, consultation_deadline(at, rulebook), is_required=True)
+        for number, body in enumerate(bodies, len(case.consultations) + 1)
+    )
+    return replace(case, consultations=(*case.consultations, *opened))
+
+
+def _abandon_station(case: Nomination, at: datetime) -> Nomination:
+    awaited, publication = list_awaited_opinions(case), case.publication
+    consultations = tuple(
+        replace(one, answer=AgencyAnswer.LAPSED, answered_at=at) if one in awaited else one
+        for one in case.consultations
+    )
+    if publication is not None and publication.is_after_council:
+        publication = replace(publication, until=None)
+    return replace(case, consultations=consultations, publication=publication)

@@ -1,0 +1,93 @@
+"""After the council, named bodies give their opinions in turn, and then the name may be published."""
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+
+from suyton.domain import errors
+from suyton.domain.authority import SYSTEM_ACTOR, Role
+from suyton.domain.nomination import requests
+from suyton.domain.nomination.bodies import BodyAct, record_act_from_other_case, record_agency_silence
+from suyton.domain.nomination.incidents import HoldConclusion
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.rules.terms import Silence
+from tests.domain.cases import NOW, act, done, nomination, paper, rulebook, someone
+
+OFFICE = someone(Role.STANDING_OFFICER)
+BODIES = (("Party",), ("Police", "Foreign affairs"))
+RULES = rulebook(*(replace(one, opinions=BODIES, publication_after_council=7) for one in rulebook().awards))
+LATER = NOW + timedelta(days=30)
+
+
+def recommend(case):
+    route = RULES.award(case.award_id).route(case.kind)
+    case = replace(case, stage=NominationStage.IN_COUNCIL, route=route, sitting_id="s")
+    body_act = BodyAct(NominationAct.RECOMMEND, "sitting:s", "k")
+    return record_act_from_other_case(case, body_act, act(SYSTEM_ACTOR), RULES).state
+
+
+def do(case, kind, *fields, at=NOW):
+    return done(case, kind(OFFICE, *fields), RULES, at).state
+
+
+def answer(case, *bodies, agrees=True):
+    for body in bodies:
+        case = do(case, requests.AnswerConsultation, body, agrees, "", paper("agency_answer"))
+    return case
+
+
+def list_awaited(case):
+    return [one.agency_name for one in case.open_consultations], [task.act for task in list_open_tasks(case)]
+
+
+WAITING = recommend(nomination())
+
+
+def test_the_bodies_are_asked_in_turn_and_the_name_is_published_last():
+    assert list_awaited(WAITING) == (["Party"], ["answer_consultation"])
+    case = answer(WAITING, "Party")
+    assert list_awaited(case)[0] == ["Police", "Foreign affairs"]
+    with pytest.raises(errors.OpinionRequired):
+        do(case, requests.InviteObjections)
+    case = answer(case, "Foreign affairs", "Police")
+    assert list_awaited(case) == ([], ["invite_objections"])
+    with pytest.raises(errors.PublicationNeeded):
+        do(case, requests.ConcludeOpinions)
+    case = do(case, requests.InviteObjections)
+    with pytest.raises(errors.PublicationRuns):
+        do(case, requests.ConcludeOpinions)
+    assert do(case, requests.ConcludeOpinions, at=LATER).stage is NominationStage.AWAITING_DECISION
+
+
+def test_nothing_replaces_the_scan_of_a_required_opinion():
+    with pytest.raises(errors.PaperNotAttached):
+        do(WAITING, requests.AnswerConsultation, "Party", True)
+    with pytest.raises(errors.OpinionRequired):
+        do(WAITING, requests.CloseConsultation, "c1", "No answer")
+    silent = record_agency_silence(WAITING, "c1", replace(RULES, silence=Silence.CONSENT), act(SYSTEM_ACTOR, "–"))
+    with pytest.raises(errors.ConsultationOpen):
+        do(silent.state, requests.ConcludeOpinions)
+
+
+def test_a_body_that_objects_holds_the_case_and_is_asked_again_once_the_hold_is_cleared():
+    held = answer(WAITING, "Party", agrees=False)
+    assert list_awaited(held) == ([], ["close_hold"])
+    with pytest.raises(errors.CaseHeld):
+        do(held, requests.ConcludeOpinions)
+    assert list_awaited(do(held, requests.CloseHold, "h1", HoldConclusion.FAULT, "Final")) == ([], ["refuse"])
+    assert list_awaited(do(held, requests.CloseHold, "h1", HoldConclusion.NO_FAULT, "Clarified"))[0] == ["Party"]
+
+
+def test_asking_a_body_again_replaces_its_opinion():
+    asked = do(answer(WAITING, "Party", "Police", "Foreign affairs"), requests.Consult, "Party", "Slip", "Party", "1")
+    with pytest.raises(errors.OpinionRequired):
+        do(asked, requests.CloseConsultation, "c4", "No answer")
+
+
+def test_a_returned_dossier_passes_the_appraisal_again_and_needs_new_opinions():
+    returned = do(answer(WAITING, "Party"), requests.ReturnForSupplement, "Figures")
+    assert returned.returned_from is NominationStage.IN_APPRAISAL
+    appraised = do(replace(returned, stage=returned.returned_from), requests.PassAppraisal)
+    assert list_awaited(recommend(appraised))[0] == ["Party"]
