@@ -1,7 +1,6 @@
 """Parses untrusted files in a subprocess with limits, since a crafted PDF can take hours or gigabytes."""
 
 import os
-import resource
 import subprocess
 import sys
 import threading
@@ -62,9 +61,12 @@ class SandboxedProcess:
 
 def apply_resource_limits() -> list[str]:
     """Apply the resource limits from the command line, and return the other arguments."""
+    import resource  # lazy: Windows lacks it, and the commands that verify a file run there too
+
     seconds, memory_mb, *arguments = sys.argv[1:]
     memory = int(memory_mb) * 1024 * 1024
-    resource.setrlimit(resource.RLIMIT_AS, (memory, memory))
+    if sys.platform != "darwin":  # macOS refuses this limit
+        resource.setrlimit(resource.RLIMIT_AS, (memory, memory))
     resource.setrlimit(resource.RLIMIT_CPU, (int(seconds), int(seconds)))
     resource.setrlimit(resource.RLIMIT_FSIZE, (0, 0))
     return arguments

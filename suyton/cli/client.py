@@ -93,7 +93,8 @@ def _read_url_and_token(ctx: ClientContext) -> tuple[str, str]:
         return url or LOCAL_URL, token
     if not file.is_file():
         raise UsageFault(terminal.format_message("no_token", file=file, variable=TOKEN))
-    if file.stat().st_mode & GROUP_AND_OTHER_BITS:
+    # Windows has no such bits: it reports them as set, and protects the file by its folder.
+    if sys.platform != "win32" and file.stat().st_mode & GROUP_AND_OTHER_BITS:
         raise UsageFault(terminal.format_message("token_open", file=file))
     words = file.read_text("utf-8").split()
     if not 1 <= len(words) <= 2:
