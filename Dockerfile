@@ -1,16 +1,18 @@
 # One image; its command selects the process: migrate, worker or api.
 FROM python:3.13-slim AS build
 WORKDIR /build
-COPY requirements.lock ./
+COPY requirements.lock requirements-build.lock ./
 RUN python -m venv /opt/suyton \
     && /opt/suyton/bin/pip install --no-cache-dir --require-hashes --no-deps -r requirements.lock
+# The build tools get an environment of their own, which stays out of the image.
+RUN python -m venv /opt/tools \
+    && /opt/tools/bin/pip install --no-cache-dir --require-hashes --no-deps -r requirements-build.lock
 COPY pyproject.toml README.md worker.py ./
 COPY workflows workflows
 COPY activities activities
 COPY api api
 COPY suyton suyton
-# The build tools are in the lock, so that no build environment is fetched.
-RUN /opt/suyton/bin/pip install --no-cache-dir --no-build-isolation --no-deps .
+RUN /opt/tools/bin/hatchling build -t wheel && /opt/suyton/bin/pip install --no-cache-dir --no-deps dist/*.whl
 
 FROM python:3.13-slim
 # psql, pg_dump and pg_restore, for `suyton backup` and `restore`.

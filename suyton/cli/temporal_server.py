@@ -3,66 +3,22 @@
 import asyncio
 import contextlib
 import os
-import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 import time
 from pathlib import Path
 from typing import IO
 
-from temporalio.testing import WorkflowEnvironment
-
+from suyton.cli.temporal_download import find_or_download_temporal_cli
 from suyton.process import CannotStart, reserve_port
 from workflows.connection import connect
-
-VERSION = "1.7.0"
-"""The Temporal CLI version to download; its server's minor version matches docker-compose.yml."""
 
 PORT, WEB_UI_PORT = 7233, 8233
 """The default ports of Temporal and its Web UI, which the Temporal CLI expects too."""
 
 READY_WITHIN_SECONDS = 30
 STOP_WITHIN_SECONDS = 5
-
-
-def find_or_download_temporal_cli() -> Path:
-    """Find the CLI next to the interpreter or on PATH, or else download it. Raises CannotStart."""
-    local_path = Path(sys.executable).with_name("temporal")
-    path = os.pathsep.join((str(local_path.parent), os.environ.get("PATH", "")))
-    found = shutil.which("temporal", path=path)
-    return Path(found) if found else _fetch_cli(local_path)
-
-
-def _fetch_cli(target: Path) -> Path:
-    """Install the Temporal CLI from conda-forge with micromamba, or else through the SDK."""
-    try:
-        with tempfile.TemporaryDirectory(dir=target.parent) as name:
-            folder = Path(name)
-            (_install_with_micromamba(folder) or asyncio.run(_download_with_sdk(folder))).replace(target)
-    except (OSError, RuntimeError) as error:
-        raise CannotStart(cause="no_engine", version=VERSION, fault=error) from error
-    return target
-
-
-def _install_with_micromamba(folder: Path) -> Path | None:
-    """Install the CLI with micromamba; return None if that is missing or fails."""
-    package = ("-c", "conda-forge", f"temporalio-cli={VERSION}")
-    with contextlib.suppress(FileNotFoundError):
-        subprocess.run(  # noqa: S603
-            ("micromamba", "create", "-y", "-q", "-p", str(folder / "conda"), *package),  # noqa: S607
-            capture_output=True,
-            check=False,
-        )
-    return next(folder.glob("conda/bin/temporal"), None)
-
-
-async def _download_with_sdk(folder: Path) -> Path:
-    async with await WorkflowEnvironment.start_local(
-        dev_server_download_version=f"v{VERSION}", download_dest_dir=str(folder)
-    ):
-        return folder / f"temporal-v{VERSION}"
 
 
 class TemporalServer:
@@ -171,10 +127,3 @@ class TemporalServer:
             self._log.close()
         for held in self._held:
             held.close()
-
-
-if __name__ == "__main__":  # `make` runs this on install, to download the CLI early
-    try:
-        find_or_download_temporal_cli()
-    except CannotStart as error:
-        sys.exit(str(error))

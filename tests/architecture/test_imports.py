@@ -3,12 +3,15 @@
 import ast
 import re
 import sys
+import tomllib
 from importlib.metadata import packages_distributions
 from pathlib import Path
 
 from importlinter.cli import lint_imports
 
 from tests.architecture.source import PRODUCT, ROOT, sources
+
+PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
 
 
 def test_the_import_contracts_hold(capsys, monkeypatch):
@@ -19,22 +22,31 @@ def test_the_import_contracts_hold(capsys, monkeypatch):
     assert status == 0, capsys.readouterr().out
 
 
-def test_product_and_benchmarks_import_only_what_is_installed_to_run():
+def list_package_names(requirements):
+    return {re.split(r"[^\w.-]", one)[0].lower().replace("_", "-") for one in requirements}
+
+
+def test_what_product_and_benchmarks_import_is_declared_as_a_dependency():
     """The benchmarks also use the tests' factories, which are held to the same rule."""
-    locked = set(re.findall(r"^[\w-]+", (ROOT / "requirements.lock").read_text("utf-8"), re.M))
-    there = {top.removesuffix(".py") for top in (*PRODUCT, "bench")} | sys.stdlib_module_names
-    for module, packages in packages_distributions().items():
-        if locked & {package.lower().replace("_", "-") for package in packages}:
-            there.add(module)
-    assert not [
-        f"{source.place(node)} {name}"
+    declared = list_package_names(PROJECT["dependencies"])
+    allowed = {top.removesuffix(".py") for top in (*PRODUCT, "bench")} | sys.stdlib_module_names
+    allowed |= {module for module, names in packages_distributions().items() if declared & list_package_names(names)}
+    allowed.add("rattler")  # of the extra `serve`, and imported only to download Temporal
+    assert not {
+        name.partition(".")[0]: source.place(node)
         for source in sources(*PRODUCT, "bench", "tests/factories")
         for node in source.walk()
         if isinstance(node, ast.Import | ast.ImportFrom)
         for name in (getattr(node, "module", "") or one.name for one in node.names)
-        if name.partition(".")[0] not in there
+        if name.partition(".")[0] not in allowed
         if source.path.startswith(PRODUCT) or not name.startswith("tests.factories")
-    ]
+    }
+
+
+def test_production_gets_every_dependency_and_no_installation_tool():
+    locked = set(re.findall(r"^[\w-]+", (ROOT / "requirements.lock").read_text("utf-8"), re.M))
+    assert list_package_names(PROJECT["dependencies"]) <= locked
+    assert not locked & {"hatchling", "editables", "py-rattler", "uv"}
 
 
 def test_every_folder_of_python_is_a_package():

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import httpx
 
-from suyton.cli.temporal_server import find_or_download_temporal_cli
+from suyton.cli.temporal_download import find_or_download_temporal_cli
 
 HOME = Path(__file__).parents[2]
 START_SECONDS = 90
