@@ -9,12 +9,14 @@ import smtplib
 import ssl
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, timedelta
 from email import policy
 from email.message import EmailMessage
 from email.utils import format_datetime
 from functools import cache, cached_property, partial
+from pathlib import Path
 from typing import Self, cast
 from urllib.parse import unquote, urlsplit
 
@@ -35,6 +37,7 @@ MAX_ITEMS_PER_TOPIC = 20
 """How many items an e-mail lists per topic; the rest are only counted."""
 DUE_SOON_WINDOW = timedelta(days=3)
 TIMEOUT_SECONDS = 30
+SMTP_OK = 250
 SEVEN_BIT_POLICY = policy.SMTP.clone(cte_type="7bit")
 """7-bit encoding, which also passes servers without 8BITMIME."""
 FREE_TEXT_FACTS = frozenset({"reason", "question", "answer"})
@@ -47,23 +50,49 @@ class SmtpServer:
 
     url: str
     sender: str
+    ca_file: Path | None = None
+    """The server's own certificate or its CA, to trust instead of the system's authorities."""
 
     def send_email(self, message: EmailMessage) -> None:
         """Send one e-mail. SMTPRecipientsRefused and SMTPDataError concern only it; other errors affect all."""
+        with self._connect() as server:
+            server.send_message(message)
+
+    def check_accepts_sender(self) -> None:
+        """Raise the error that would keep every e-mail from being sent, without sending one."""
+        with self._connect() as server:
+            code, reply = server.mail(self.sender)
+            if code != SMTP_OK:
+                raise smtplib.SMTPSenderRefused(code, reply, self.sender)
+
+    @contextmanager
+    def _connect(self) -> Iterator[smtplib.SMTP]:
         parts = urlsplit(self.url)
-        host, port, tls_context = parts.hostname or "", parts.port or 0, ssl.create_default_context()
+        host, port = parts.hostname or "", parts.port or 0
+        needs_tls = parts.scheme == "smtps" or bool(parts.username or self.ca_file)
+        tls_context = self._build_tls_context(verifies=needs_tls)
         with (
             smtplib.SMTP_SSL(host, port, timeout=TIMEOUT_SECONDS, context=tls_context)
             if parts.scheme == "smtps"
             else smtplib.SMTP(host, port, timeout=TIMEOUT_SECONDS)
         ) as server:
             server.ehlo()
-            if parts.scheme == "smtp" and (parts.username or server.has_extn("starttls")):
+            if parts.scheme == "smtp" and (needs_tls or server.has_extn("starttls")):
                 # Never send a password in clear text: this fails if the server lacks TLS.
                 server.starttls(context=tls_context)
+                server.ehlo()
             if parts.username:
                 server.login(unquote(parts.username), unquote(parts.password or ""))
-            server.send_message(message)
+            yield server
+
+    def _build_tls_context(self, *, verifies: bool) -> ssl.SSLContext:
+        context = ssl.create_default_context(cafile=self.ca_file)
+        if self.ca_file:  # from Python 3.13 on, the default rejects many self-made certificates
+            context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        if not verifies:  # where clear text would do, any certificate is better (RFC 7435)
+            context.check_hostname = False
+            context.verify_mode = ssl.CERT_NONE
+        return context
 
 
 def _short_hash(*parts: object) -> str:
@@ -90,20 +119,23 @@ class SmtpMailer:
 
     @classmethod
     def from_settings(cls, settings: Settings, database: Database) -> Self:
-        smtp_server = SmtpServer(settings.smtp_url, settings.mail_from) if settings.smtp_url else None
+        smtp_server = (
+            SmtpServer(settings.smtp_url, settings.mail_from, settings.smtp_ca_file) if settings.smtp_url else None
+        )
         return cls(database, settings.public_url, smtp_server, settings.province_overlay)
 
     def deliver(self, day: date) -> int:
-        """Send this day's morning e-mails and return their number; raises PostAway."""
+        """Send this day's morning e-mails and return how many were accepted; raises PostAway."""
         return self._send_emails_for_frequency(EmailFrequency.MORNING, day)
 
     def hurry(self, day: date) -> int:
-        """Retry deferred e-mails, send the immediate ones, and return their number; raises PostAway."""
+        """Retry deferred e-mails, send the immediate ones, and return how many were accepted; raises PostAway."""
+        self._recheck_outage()
         sent = 0
         for email, preferences in self._database.letters.list_deferred_emails(day):
             retried = self._send_email(email, preferences)
             self._database.letters.record_sent_email(retried)
-            sent += not retried.is_deferred
+            sent += not retried.refusal
         return sent + self._send_emails_for_frequency(EmailFrequency.AT_ONCE, day)
 
     def _send_emails_for_frequency(self, frequency: EmailFrequency, day: date) -> int:
@@ -117,9 +149,18 @@ class SmtpMailer:
             if frequency is EmailFrequency.MORNING and frequency in rhythms_today:
                 continue
             if email := self._compose_email(preferences, frequency, day, earlier_emails):
-                self._database.letters.record_sent_email(self._send_email(email, preferences))
-                sent += 1
+                email = self._send_email(email, preferences)
+                self._database.letters.record_sent_email(email)
+                sent += not email.refusal
         return sent
+
+    def _recheck_outage(self) -> None:
+        """End a recorded outage once the server works, even if there is nothing to send."""
+        if self._database.letters.find_outage():
+            with suppress(smtplib.SMTPException, OSError):
+                if self._mailbox:
+                    self._mailbox.check_accepts_sender()
+                self._database.letters.end_outage()
 
     @cached_property
     def _rule_packs(self) -> RulePacks:
@@ -242,7 +283,9 @@ class SmtpMailer:
         except smtplib.SMTPDataError as refused:
             code, reply = refused.smtp_code, cast(bytes, refused.smtp_error)
         except (smtplib.SMTPException, OSError) as error:
+            self._database.letters.record_outage(f"{type(error).__name__}: {error}")
             raise PostAway(type(error).__name__) from error
         else:
+            self._database.letters.end_outage()
             return replace(email, refusal="")
         return replace(email, refusal=f"{code} {reply.decode(errors='replace')}")

@@ -47,3 +47,17 @@ def test_every_remedy_is_worded(app):
     assert named == set(remedies.REMEDY_CODES)
     for code in remedies.REMEDY_CODES.values():
         assert "{" not in app.state.container.wording.format_message("vi", f"remedy.{code}", code="3fa29c01d7")
+
+
+async def test_the_page_has_a_line_for_mail(visitor, populated, monkeypatch):
+    monkeypatch.setattr("api.services.background.service_health.CACHE_SECONDS", 0)
+    await sign_in(visitor, "quan-tri")
+    populated.database.letters.record_outage("ConnectionRefusedError")
+    page = (await visitor.get("/condition")).text
+    assert "Chưa đặt máy chủ thư" in page
+    assert "ConnectionRefusedError" in page
+    ready = await visitor.get("/health/ready")
+    assert "mail_away" in ready.text
+    assert "ConnectionRefusedError" not in ready.text
+    populated.database.letters.end_outage()
+    assert "mail_away" not in (await visitor.get("/health/ready")).text

@@ -103,7 +103,7 @@ async def test_each_person_gets_one_email_a_morning(dev_server, settled, mailbox
     client: Client = dev_server.client
     post = SmtpMailer(settled, PUBLIC, mailbox)
     async with build_worker(client, settled, plain_paperwork(), post, task_queue="letters"):
-        for morning, sent in (("first", 2), ("again", 0)):
+        for morning, sent in (("first", 1), ("again", 0)):
             run = client.execute_workflow(LettersWorkflow.run, id=morning, task_queue="letters")
             assert await run == sent
     (message,) = received.letters
@@ -191,7 +191,7 @@ def test_one_persons_bad_address_blocks_nobody_elses_email(settled, mailbox, rec
     }
     for login, address in addresses.items():
         waits_for(settled, login, address)
-    assert SmtpMailer(settled, PUBLIC, mailbox).deliver(date(2026, 3, 5)) == len(addresses)
+    assert SmtpMailer(settled, PUBLIC, mailbox).deliver(date(2026, 3, 5)) == 1, "only the accepted one counts"
     assert [one["To"] for one in received.letters] == ["lan@example.vn"]
     refusals = [settled.letters.list_sent_emails(one)[0].refusal for one in addresses]
     assert [one[:3] for one in refusals] == ["552", "553", "553", ""]

@@ -22,6 +22,12 @@ async def show_service_health(ctx: SignedIn) -> Response:
     verifications = await run_in_threadpool(
         ctx.container.database.verifications.list_latest_results, VERIFICATIONS_SHOWN
     )
+    emails = await run_in_threadpool(ctx.container.health.count_recent_emails)
     return await run_in_threadpool(
-        ctx.render_page, "condition.html", troubles=troubles, walks=verifications, remedies=remedies.REMEDY_CODES
+        ctx.render_page,
+        "condition.html",
+        troubles=troubles,
+        walks=verifications,
+        emails=emails,
+        remedies=remedies.REMEDY_CODES,
     )

@@ -1,7 +1,8 @@
-"""Briefly cached health checks of the database, Temporal, audit log, certificates, portal and disk."""
+"""Briefly cached health checks of the database, Temporal, audit log, certificates, portal, mail and disk."""
 
 import asyncio
 import math
+import re
 import shutil
 import time
 from collections.abc import Callable, Iterator, Mapping
@@ -35,6 +36,9 @@ EXPIRY_WARNING_PERIOD = timedelta(days=30)
 """An office needs some weeks to get a new certificate."""
 MAX_VERIFICATION_AGE = timedelta(days=2)
 """The audit log is verified nightly; one missed night is tolerated."""
+MAIL_PERIOD = timedelta(days=1)
+REFUSALS_IN_A_ROW = 5
+"""So many refused e-mails, with no accepted one between them, point at the server and not at a mailbox."""
 
 
 @dataclass(frozen=True)
@@ -63,6 +67,7 @@ class ServiceHealth:
         self._database = database
         self._unreceived = list_stuck_dossiers
         self._client = client
+        self._has_mail_server = bool(settings.smtp_url)
         self._trust = TrustFolder(settings.trust_dir, get_mirrored_folder, database.revocations)
         self._folders = tuple(_list_data_folders(settings))
         self._began_at = datetime.now(UTC)
@@ -110,7 +115,12 @@ class ServiceHealth:
     def _run_database_backed_checks(self) -> tuple[Trouble, ...]:
         try:
             if self._database.records.is_database_ready():
-                return (*self._check_audit_log(), *self._check_certificates(), *self._check_portal_backlog())
+                return (
+                    *self._check_audit_log(),
+                    *self._check_certificates(),
+                    *self._check_portal_backlog(),
+                    *self.check_mail(),
+                )
         except SQLAlchemyError:
             pass  # the database went down between two queries
         return (Trouble(DATABASE_UNAVAILABLE),)
@@ -190,6 +200,21 @@ class ServiceHealth:
         if waiting := {**unreported, **self._unreceived()}:
             named = tuple(f"{dossier}: {reason}" for dossier, reason in waiting.items())
             yield Trouble("portal_waits", {"count": len(waiting)}, named)
+
+    def check_mail(self) -> Iterator[Trouble]:
+        if outage := self._database.letters.find_outage():
+            yield Trouble("mail_away", {"since": outage.since}, (outage.reason,))
+        latest = self._database.letters.list_refusals_since(datetime.now(UTC) - MAIL_PERIOD, REFUSALS_IN_A_ROW)
+        if len(latest) == REFUSALS_IN_A_ROW and all(latest):
+            without_addresses = (re.sub(r"\S+@\S+", "…", one) for one in latest)
+            yield Trouble("mail_refused", {"count": len(latest)}, tuple(dict.fromkeys(without_addresses)))
+
+    def count_recent_emails(self) -> Mapping[str, int] | None:
+        """Count the last day's accepted and refused e-mails; None if no mail server is set."""
+        if not self._has_mail_server:
+            return None
+        refusals = self._database.letters.list_refusals_since(datetime.now(UTC) - MAIL_PERIOD)
+        return {"accepted": refusals.count(""), "refused": sum(map(bool, refusals))}
 
     def _check_disk_space(self) -> tuple[Trouble, ...]:
         return tuple(trouble for folder in self._folders for trouble in _check_free_space(folder))

@@ -7,7 +7,7 @@ from sqlalchemy import delete, or_, select
 
 from suyton.adapters.persistence.mapping import from_row, to_row
 from suyton.adapters.persistence.tables.bodies import AccountRow
-from suyton.adapters.persistence.tables.personal import EmailPreferenceRow, SentEmailRow
+from suyton.adapters.persistence.tables.personal import EmailPreferenceRow, MailOutageRow, SentEmailRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.email_preferences import EmailFrequency, EmailPreferences, EmailTopic
 
@@ -33,6 +33,14 @@ class Letter:
     def is_deferred(self) -> bool:
         """Whether the rejection is temporary, so that it can be retried (RFC 5321, 4.2.1)."""
         return self.refusal.startswith("4")
+
+
+@dataclass(frozen=True)
+class MailOutage:
+    """Since when no e-mail can be sent, and the latest error."""
+
+    since: datetime
+    reason: str
 
 
 class EmailStore(Queries):
@@ -89,3 +97,22 @@ class EmailStore(Queries):
         with self._transactions.open_write_session() as session:
             session.merge(to_row(email, SentEmailRow))
             session.execute(delete(SentEmailRow).where(*old))
+
+    def list_refusals_since(self, since: datetime, limit: int | None = None) -> tuple[str, ...]:
+        """List the SMTP error of each e-mail, newest first; it is empty for an accepted e-mail."""
+        query = select(SentEmailRow.refusal).where(SentEmailRow.sent_at > since)
+        return tuple(one for (one,) in self._list_rows(query.order_by(SentEmailRow.sent_at.desc()).limit(limit)))
+
+    def find_outage(self) -> MailOutage | None:
+        return next(iter(self._list_as_dataclasses(MailOutage, select(MailOutageRow))), None)
+
+    def record_outage(self, reason: str) -> None:
+        """Begin an outage, or update the reason of the current one."""
+        with self._transactions.open_write_session() as session:
+            since = session.scalar(select(MailOutageRow.since)) or datetime.now(UTC)
+            session.merge(MailOutageRow(since=since, reason=reason))
+
+    def end_outage(self) -> None:
+        if self.find_outage():
+            with self._transactions.open_write_session() as session:
+                session.execute(delete(MailOutageRow))

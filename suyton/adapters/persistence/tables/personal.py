@@ -57,6 +57,15 @@ class SentEmailRow(Base):
     reported: Mapped[tuple[str, ...] | None] = mapped_column(Structured(tuple[str, ...]))
 
 
+class MailOutageRow(Base):
+    """Exists while workers cannot use the mail server."""
+
+    __tablename__ = "mail_outages"
+
+    since: Mapped[datetime] = mapped_column(primary_key=True)
+    reason: Mapped[str]
+
+
 class RecordReaderRow(Base):
     """A day on which a user read a disciplinary measure of another unit or its people."""
 
