@@ -29,9 +29,15 @@ def compose() -> Any:
     return yaml.safe_load(COMPOSE)
 
 
-def fill(value: str) -> str:
-    """What Compose makes of it with a file .env that has the three secrets alone."""
-    return re.sub(r"\$\{\w+:?(?:-([^}]*)|\?[^}]*)\}", lambda found: found[1] or "secret", value)
+def fill(value: str, dot_env: dict[str, str] | None = None) -> str:
+    """What Compose makes of it with a file .env that has the three secrets, and `dot_env`."""
+
+    def substitute(found: re.Match[str]) -> str:
+        name, operator, word = found.groups()
+        own = (dot_env or {}).get(name, "")
+        return {"?": "secret", "-": own or word, "+": own and word}[operator]
+
+    return re.sub(r"\$\{(\w+):?([-?+])([^}]*)\}", substitute, value)
 
 
 def given(service: str) -> dict[str, str]:
@@ -41,6 +47,8 @@ def given(service: str) -> dict[str, str]:
 
 
 def check(file: Any) -> None:
+    deploy = file["services"]["worker"]["deploy"]
+    deploy["replicas"] = int(fill(deploy["replicas"]))  # Compose validates after it has filled in variables
     jsonschema.Draft201909Validator(SCHEMA).validate(file)
 
 
@@ -63,7 +71,47 @@ def test_the_service_of_the_regulation_is_all_there():
 
 @pytest.mark.parametrize("service", ["migrate", "worker", "api"])
 def test_every_setting_given_is_one_and_every_one_is_given(service):
-    assert set(compose()["services"][service]["environment"]) == SETTINGS
+    assert {name for name in compose()["services"][service]["environment"] if name.startswith("SUYTON_")} == SETTINGS
+
+
+def test_a_setting_is_read_from_dot_env_unless_the_handbook_says_otherwise():
+    environment = compose()["services"]["api"]["environment"]
+    fixed = {name for name in SETTINGS if environment[name] is not None and f"${{{name}" not in environment[name]}
+    (sentence,) = re.findall(r"Compose fixes .*", OPERATIONS)
+    assert fixed == set(re.findall(r"`(SUYTON_\w+)`", sentence))
+    assert environment["AWS_ACCESS_KEY_ID"] is environment["AWS_SECRET_ACCESS_KEY"] is None
+
+
+def test_a_proxy_in_dot_env_is_trusted_besides_the_one_on_the_host():
+    proxies = compose()["services"]["api"]["environment"]["SUYTON_TRUSTED_PROXIES"]
+    (network,) = compose()["networks"]["default"]["ipam"]["config"]
+    assert fill(proxies, {"SUYTON_TRUSTED_PROXIES": "10.0.0.7"}) == f"{fill(network['subnet'])},10.0.0.7"
+
+
+def test_one_service_builds_the_image_and_none_pulls_it():
+    """Parallel builds of one tag fail, and the name in a public registry is not ours."""
+    ours = {name: one for name, one in compose()["services"].items() if one["image"].startswith("suyton:")}
+    assert [name for name, one in ours.items() if "build" in one] == ["api"]
+    assert {one["pull_policy"] for one in ours.values()} == {"never"}
+
+
+def test_backups_expire():
+    command = " ".join(map(fill, compose()["services"]["backup"]["command"]))
+    assert command.endswith("--keep-days 30")
+    assert parse(command)
+
+
+def test_the_number_of_workers_and_the_port_are_read_from_dot_env():
+    services = compose()["services"]
+    assert fill(services["worker"]["deploy"]["replicas"], {"WORKERS": "3"}) == "3"
+    assert [fill(one) for one in services["api"]["ports"]] == ["127.0.0.1:8080:8080"]
+    assert fill(services["api"]["ports"][0], {"API_ADDRESS": "10.0.0.2:81"}) == "10.0.0.2:81:8080"
+
+
+def test_temporals_page_is_read_only_and_its_cli_is_at_hand():
+    services = compose()["services"]
+    assert services["temporal-ui"]["environment"]["TEMPORAL_DISABLE_WRITE_ACTIONS"] == "true"
+    assert services["temporal-cli"]["entrypoint"] == ["temporal"]
 
 
 def test_neither_worker_nor_api_is_given_the_role_that_owns_the_audit_log():
@@ -153,12 +201,3 @@ def test_the_temporal_version_that_is_shipped_is_the_one_that_the_tests_run():
 
 def test_no_secret_has_a_default():
     assert not re.search(r"PASSWORD:-|PASSWORD-|PWD: [a-z]", COMPOSE)
-
-
-def test_the_services_of_systemd_are_given_real_settings_and_commands():
-    names = set(re.findall(r"(?m)^(SUYTON_\w+)=", (HOME / "deploy/env").read_text("utf-8")))
-    assert names <= SETTINGS
-    units = "\n".join(unit.read_text("utf-8") for unit in (HOME / "deploy").glob("suyton*"))
-    assert set(re.findall(r"SUYTON_\w+", units)) <= SETTINGS
-    for command in re.findall(r"bin/suyton (.+)", units):
-        assert parse(command.replace("%i", "worker"))
