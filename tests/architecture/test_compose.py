@@ -95,7 +95,7 @@ def test_one_service_builds_the_image_and_none_pulls_it():
     assert {one["pull_policy"] for one in ours.values()} == {"never"}
 
 
-def test_backups_expire():
+def test_backups_expire_after_thirty_days():
     command = " ".join(map(fill, compose()["services"]["backup"]["command"]))
     assert command.endswith("--keep-days 30")
     assert parse(command)
