@@ -449,6 +449,7 @@ BY_NAME = {
     "conclusion": lambda f: "no_fault" if f.chance(0.8) else "fault",
     "agency_id": lambda f: "so-xay-dung",
     "consultation_id": lambda f: f.pick(f.state.open_consultations).id,
+    "nomination.answer_consultation.paper": lambda f: f.file("agency_answer"),
     "objection_id": lambda f: f.pick(getattr(f.state.publication, "open_objections", ())).id,
     "nomination.number": lambda f: f"{f.number}/QĐ",
     "nomination.until": lambda f: f.day(f.pick((30, 9000))),
