@@ -3,6 +3,7 @@
 import gc
 import os
 import sys
+import warnings
 from collections.abc import Mapping, Sequence
 from io import TextIOWrapper
 
@@ -62,6 +63,8 @@ def main(arguments: Sequence[str] | None = None) -> None:
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, TextIOWrapper):  # the console may lack Vietnamese characters
             stream.reconfigure(errors="replace")
+    # A newer cryptography than the locked one warns of what pyHanko imports; no operator can mend that.
+    warnings.filterwarnings("ignore", message=".* is deprecated", module="pyhanko")
     gc.set_threshold(50_000)  # otherwise garbage collection takes a fifth of the startup
     try:
         status = run(sys.argv[1:] if arguments is None else arguments)
