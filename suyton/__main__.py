@@ -11,7 +11,7 @@ import click
 from click.exceptions import Exit
 
 from suyton.cli.base import CommandGroup, print_error
-from suyton.process import find_package_shadowing_error, flush_and_exit
+from suyton.process import detect_console_language, find_package_shadowing_error, flush_and_exit
 
 cli = CommandGroup(
     "suyton",
@@ -27,7 +27,7 @@ cli = CommandGroup(
         "migrate": ("production:migrate", "Migrate the database to this version's schema."),
         "verify": ("verify:verify_stored_data", "Verify the audit log, all cases and documents."),
         "backup": ("backup:backup", "Back up Temporal, the database and the documents."),
-        "restore": ("backup:restore", "Restore a backup, while the service is stopped."),
+        "restore": ("restore:restore", "Restore a backup, while the service is stopped."),
         "repair": ("repair:restart_lost_workflows", "Restart the workflows that Temporal has lost."),
         "access": ("production:reset_password", "Reset a password that no administrator can."),
         "province": ("production:province_group", "Set up a province."),
@@ -57,6 +57,14 @@ def run(arguments: Sequence[str], environ: Mapping[str, str] = os.environ) -> in
         return error.exit_code
     except Exit as exit_:
         return exit_.exit_code
+    except BrokenPipeError:  # as in `suyton history | head`
+        return 141
+    except Exception as error:
+        from suyton.adapters.operator_errors import describe_operator_error  # lazy: it imports both drivers
+
+        if description := describe_operator_error(error, detect_console_language(environ)):
+            return print_error(description)
+        raise
 
 
 def main(arguments: Sequence[str] | None = None) -> None:
@@ -68,7 +76,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
     gc.set_threshold(50_000)  # otherwise garbage collection takes a fifth of the startup
     try:
         status = run(sys.argv[1:] if arguments is None else arguments)
-    except KeyboardInterrupt:
+    except (KeyboardInterrupt, EOFError):  # Ctrl-C, or Ctrl-D at a prompt
         status = 130
     flush_and_exit(status)
 

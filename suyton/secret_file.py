@@ -1,6 +1,7 @@
 """Write small files that only their owner may read, such as key files."""
 
 import os
+import shutil
 from pathlib import Path
 
 
@@ -14,7 +15,31 @@ def create_private_file(file: Path, text: str) -> None:
 
 
 def replace_file_atomically(file: Path, text: str) -> None:
+    """Write the file, or the one it links to. An existing file keeps its owner, group and mode."""
+    file = file.resolve()
     temporary = file.with_name(f"{file.name}.new")
     temporary.unlink(missing_ok=True)
-    create_private_file(temporary, text)
-    temporary.replace(file)
+    try:
+        create_private_file(temporary, text)
+        if file.exists():
+            _copy_owner_and_mode(file, temporary)
+        temporary.replace(file)
+    finally:
+        temporary.unlink(missing_ok=True)
+
+
+def _copy_owner_and_mode(source: Path, target: Path) -> None:
+    old, new = source.stat(), target.stat()
+    if (old.st_uid, old.st_gid) != (new.st_uid, new.st_gid):
+        os.chown(target, old.st_uid, old.st_gid)
+    shutil.copystat(source, target)  # includes an access control list
+    target.touch()
+
+
+def describe_unreadable_key(file: Path, error: OSError, command: str) -> str:
+    """Say how to get the key back. A new one, made by ``suyton COMMAND``, reads nothing that the old one wrote."""
+    if isinstance(error, PermissionError):
+        advice = f"Keep it, and give it to the service's user: chown suyton {file}"
+    else:
+        advice = f"Put your copy back. Only if there never was one, make it with: suyton {command}"
+    return f"The key file {file} cannot be read ({error.strerror}). {advice}"

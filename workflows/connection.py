@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
 from temporalio.api.enums.v1 import WorkerVersioningMode
@@ -100,23 +101,33 @@ WORKER_POLLS_WITHIN = timedelta(seconds=90)
 """A live worker polls again within this time: one long poll lasts a minute at most."""
 
 
-async def list_temporal_workers(client: Client, *, within: timedelta = RPC_LIMIT) -> Mapping[str, bool]:
-    """Map each worker on our task queue (`process@machine`) to whether it gets tasks.
+@dataclass(frozen=True)
+class Poller:
+    identity: str
+    polled_at: datetime
+    gets_tasks: bool
+    """Only workers of the current version do."""
 
-    Only workers of the current version get tasks. A killed worker stays listed for
-    `WORKER_POLLS_WITHIN`. Raises one of `TEMPORAL_UNAVAILABLE_ERRORS`.
-    """
-    request = DescribeTaskQueueRequest(namespace=client.namespace, task_queue=TaskQueue(name=TASK_QUEUE))
+
+async def list_pollers(client: Client, task_queue: str, within: timedelta) -> list[Poller]:
+    """List who polls a task queue. A killed worker stays listed for `WORKER_POLLS_WITHIN`."""
+    request = DescribeTaskQueueRequest(namespace=client.namespace, task_queue=TaskQueue(name=task_queue))
     # The RPC timeout excludes connecting, which takes 30 s if the server does not respond.
     async with asyncio.timeout(within.total_seconds()):
         response = await client.workflow_service.describe_task_queue(request)
     since = datetime.now(UTC) - WORKER_POLLS_WITHIN
     current = response.versioning_info.current_deployment_version.build_id
-    return {
-        poller.identity: _get_build_id(poller) == current
+    return [
+        Poller(poller.identity, polled_at, _get_build_id(poller) == current)
         for poller in response.pollers
-        if poller.last_access_time.ToDatetime(UTC) > since
-    }
+        if (polled_at := poller.last_access_time.ToDatetime(UTC)) > since
+    ]
+
+
+async def list_temporal_workers(client: Client, *, within: timedelta = RPC_LIMIT) -> Mapping[str, bool]:
+    """Map each worker's `process@machine` to whether it gets tasks. Raises one of `TEMPORAL_UNAVAILABLE_ERRORS`."""
+    pollers = await list_pollers(client, TASK_QUEUE, within)
+    return {one.identity.rpartition("] ")[2]: one.gets_tasks for one in pollers}
 
 
 def _get_build_id(poller: PollerInfo) -> str:

@@ -1,5 +1,6 @@
 """The Click classes, options and error handling that the commands share."""
 
+import os
 import re
 import sys
 from collections.abc import Callable, Iterator, Mapping
@@ -11,6 +12,9 @@ from typing import Any
 
 import click
 from click.exceptions import Exit
+
+from suyton.process import CannotStart, detect_console_language
+from suyton.wording import Language, Wording
 
 LOCAL_URL = "http://127.0.0.1:8080"
 PORT = click.IntRange(0, 65535)
@@ -78,8 +82,25 @@ def print_error(message: object, status: int = 2) -> int:
     return status
 
 
+def get_console_language() -> Language:
+    ctx = click.get_current_context(silent=True)
+    return detect_console_language(ctx.obj if ctx and ctx.obj is not None else os.environ)
+
+
+def format_console_message(key: str, **facts: object) -> str:
+    return Wording.load().format_message(get_console_language(), key, **facts)
+
+
+def _describe_error(error: Exception) -> str:
+    if isinstance(error, CannotStart):
+        return error.format_message(get_console_language())
+    return str(error)
+
+
 @contextmanager
-def exit_on_errors(*errors: type[Exception], status: int = 2, describe: Callable[[Any], str] = str) -> Iterator[None]:
+def exit_on_errors(
+    *errors: type[Exception], status: int = 2, describe: Callable[[Any], str] = _describe_error
+) -> Iterator[None]:
     """Turn these errors into their message on standard error, and an exit status."""
     try:
         yield

@@ -12,6 +12,7 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import wraps
 from getpass import getpass
 from hashlib import sha256
+from inspect import Parameter, signature
 from itertools import islice
 from pathlib import Path
 from typing import Any
@@ -181,7 +182,7 @@ def submit_nominations(ctx: ClientContext, files: Sequence[Path], again: bool) -
     for position, (file, proposal) in enumerate(zip(files, proposals, strict=True), start=1):
         terminal.print_progress(f"{position}/{len(proposals)}  {file}")
         try:
-            outcomes.append({"file": str(file), **_submit_proposal(suyton, proposal, again=again)})
+            outcomes.append({"file": str(file), **_submit_proposal(suyton, terminal, proposal, again=again)})
         except Refused as refusal:
             outcomes.append({"file": str(file), "refused": refusal.code, "why": format_api_refusal(refusal)})
     rows = (
@@ -203,7 +204,7 @@ def _read_proposal_toml(terminal: Terminal, file: Path) -> Json:
     except (OSError, ValueError) as error:
         raise UsageFault(terminal.format_message("unreadable", file=file, fault=error)) from error
     dossier = proposal.get("dossier", {})
-    if not isinstance(dossier, dict):
+    if not isinstance(dossier, dict) or not all(map(_is_file_name_or_list, dossier.values())):
         raise UsageFault(terminal.format_message("dossier_wrong", file=file))
     proposal["dossier"] = [
         (kind, file.parent / name)
@@ -215,15 +216,27 @@ def _read_proposal_toml(terminal: Terminal, file: Path) -> Json:
     return proposal
 
 
-def _submit_proposal(suyton: Suyton, proposal: Json, *, again: bool) -> Json:
+def _is_file_name_or_list(names: object) -> bool:
+    return all(isinstance(name, str) for name in (names if isinstance(names, list) else [names]))
+
+
+def _check_field_names(terminal: Terminal, proposal: Json, accepted: Mapping[str, Parameter]) -> None:
+    """Raise Refused, naming all fields that the proposal lacks and all that the API does not know."""
+    wrong = {
+        "fields_unknown": [name for name in proposal if name not in accepted or name == "key"],
+        "fields_missing": [name for name, one in accepted.items() if one.default is one.empty and name not in proposal],
+    }
+    if errors := [terminal.format_message(key, fields=", ".join(names)) for key, names in wrong.items() if names]:
+        raise Refused("/nominations", 0, {"code": "request_invalid", "detail": " ".join(errors)})
+
+
+def _submit_proposal(suyton: Suyton, terminal: Terminal, proposal: Json, *, again: bool) -> Json:
     """Upload the dossier and submit the proposal; unless `again`, resending the same content is idempotent."""
+    _check_field_names(terminal, proposal, signature(suyton.nominations.propose).parameters)
     papers = [suyton.documents.store(file=file, kind=kind) for kind, file in proposal["dossier"]]
     fields = proposal | {"dossier": papers}
     content_hash = sha256(json.dumps(fields, sort_keys=True, default=str).encode()).hexdigest()
-    try:
-        receipt = suyton.nominations.propose(**fields, key=str(uuid4()) if again else content_hash)
-    except TypeError as error:  # an unknown or missing field
-        raise Refused("/nominations", 0, {"code": "request_invalid", "detail": str(error)}) from error
+    receipt = suyton.nominations.propose(**fields, key=str(uuid4()) if again else content_hash)
     nomination_id = receipt["chain"].partition(":")[2]
     stage = suyton.nominations.get(nomination_id)["stage"]
     return {"nomination_id": nomination_id, "stage": stage, "receipt": receipt}

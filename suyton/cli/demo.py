@@ -1,6 +1,7 @@
 """``suyton serve``, ``story`` and ``demo``."""
 
 from datetime import datetime
+from pathlib import Path
 from typing import Any
 
 import click
@@ -44,7 +45,10 @@ def serve(language: Language, **options: Any) -> int:
 
     from suyton.cli.serve import ServeOptions, run_embedded_service
 
-    return run_embedded_service(ServeOptions(language=language, **options))
+    keys = click.get_current_context().obj.get("SUYTON_PAYLOAD_KEYS_FILE")
+    return run_embedded_service(
+        ServeOptions(language=language, payload_keys_file=Path(keys) if keys else None, **options)
+    )
 
 
 @command

@@ -22,7 +22,8 @@ from suyton.adapters.payloads.keys import (
     read_payload_keys,
 )
 from suyton.adapters.persistence.database import Database
-from suyton.cli.base import CommandGroup, exit_on_errors, print_error
+from suyton.cli.base import CommandGroup, exit_on_errors, print_error, var_option
+from suyton.cli.service_settings import read_running_service_settings
 from suyton.settings import Settings, SettingsFault
 from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS, connect_from_settings
 
@@ -55,12 +56,13 @@ def promote_payload_key(file: Path) -> None:
 
 
 @payload_keys.command("check")
+@var_option
 @click.pass_obj
 @exit_on_errors(SettingsFault)
-def report_uses_of_older_keys(environ: Mapping[str, str]) -> int:
+def report_uses_of_older_keys(environ: Mapping[str, str], home: Path) -> int:
     """Show what still needs an older key. Exit with 1 if anything does."""
     try:
-        usage = asyncio.run(_count_uses_of_older_keys(Settings.read(environ)))
+        usage = asyncio.run(_count_uses_of_older_keys(read_running_service_settings(environ, home)))
     except (*TEMPORAL_UNAVAILABLE_ERRORS, SQLAlchemyError) as error:
         return print_error(f"Temporal or the database did not answer. Keep every key ({error}).")
     for key_id, uses in usage.items():

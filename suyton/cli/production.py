@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import click
 import uvicorn
@@ -21,14 +22,26 @@ from suyton.adapters.documents.offices import IssuingOffices, read_office_file, 
 from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.monitoring.logs import configure_logging
+from suyton.adapters.operator_errors import describe_operator_error
+from suyton.adapters.outages import retry_during_outages
 from suyton.adapters.payloads.keys import PayloadKeys, read_payload_keys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import grant_service_role
+from suyton.adapters.persistence.schema_revision import is_schema_current
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
 from suyton.adapters.toml_reader import DataFileFault
-from suyton.cli.base import CommandGroup, command, exit_on_errors, reason_option, var_option
+from suyton.cli.base import (
+    CommandGroup,
+    command,
+    exit_on_errors,
+    get_console_language,
+    print_error,
+    reason_option,
+    var_option,
+)
 from suyton.cli.invariants import report_violations
+from suyton.cli.service_settings import find_public_url
 from suyton.cli.terminal import format_refusal
 from suyton.demo import province
 from suyton.demo.province_file import ProvinceFile, read_province_file
@@ -43,6 +56,11 @@ from suyton.transparency.configured import load_log_key_and_witnesses
 from suyton.transparency.notes import Checkpoint
 from suyton.transparency.tree import ProofFault
 from suyton.wording import Language, Wording
+
+if TYPE_CHECKING:
+    from fastapi import FastAPI
+
+    from suyton.adapters.monitoring.monitor import Monitor
 
 log = logging.getLogger("suyton")
 
@@ -73,18 +91,14 @@ def verify_service_data(
 
 
 def run_on_database(environ: Mapping[str, str], home: Path, action: Callable[[Database], int]) -> int:
-    """Run ``action`` on the service's database and return its exit status, or 2 if it cannot be run."""
+    """Run ``action`` on the service's database and return its exit status."""
     try:
         with _open_ready_database(_locate_stores(environ, home)) as database:
             return action(database)
-    except (SettingsFault, CannotStart, ProofFault, OSError, UnicodeError) as error:
-        sys.stderr.write(f"{error}\n")
-    except SQLAlchemyError as error:
-        why = str(error).partition("\n")[0]
-        sys.stderr.write(f"The database does not answer, or parts of it are missing ({why}).\n")
+    except ProofFault as error:
+        return print_error(error)
     except StoreAway:
-        sys.stderr.write("The document store does not answer. Run this check again later.\n")
-    return 2
+        return print_error("The document store does not answer. Run this check again later.")
 
 
 def _locate_stores(environ: Mapping[str, str], home: Path) -> StoreSettings:
@@ -99,8 +113,8 @@ def _locate_stores(environ: Mapping[str, str], home: Path) -> StoreSettings:
 @contextmanager
 def _open_ready_database(settings: StoreSettings) -> Iterator[Database]:
     with Database.connect(settings.database_url) as database:
-        if not database.records.is_database_ready():
-            raise CannotStart("The database does not answer, or needs `suyton migrate`.")
+        if not is_schema_current(database.engine):
+            raise CannotStart(cause="schema")
         yield database
 
 
@@ -118,7 +132,7 @@ def reset_password(environ: Mapping[str, str], login: str, reason: str, home: Pa
         rules = RulePacks.load().packs()[-1]
         database.people.apply_request(person, renew, f"command:{now.isoformat()}", now, rules)
         if link := database.credentials.find_password_link(person.id):
-            click.echo(f"{login} chooses a password at SUYTON_PUBLIC_URL/join/{link.code}")
+            click.echo(f"{login} chooses a password at {find_public_url(environ, home)}/join/{link.code}")
 
 
 def verify_audit_log_and_documents(
@@ -150,7 +164,7 @@ def _print_audit_chain_progress(total_chains: int, done: int) -> None:
 @province_group.command("load")
 @click.argument("file", type=Path)
 @click.pass_obj
-@exit_on_errors(SettingsFault, DataFileFault, OSError)
+@exit_on_errors(SettingsFault, DataFileFault)
 def load_province(environ: Mapping[str, str], file: Path) -> None:
     """Validate and load a province file. Safe to repeat."""
     settings = DatabaseSettings.read(environ)
@@ -166,7 +180,7 @@ def load_province(environ: Mapping[str, str], file: Path) -> None:
     if own.rules or own.days:
         click.echo(f"Its own {len(own.rules)} rules and {len(own.days)} days stay as they were set.")
     for link in filter(None, links):
-        click.echo(f"{link.account.login} chooses a password at SUYTON_PUBLIC_URL/join/{link.code}")
+        click.echo(f"{link.account.login} chooses a password at {find_public_url(environ)}/join/{link.code}")
 
 
 def _check_names_printable(settings: DatabaseSettings, province_file: ProvinceFile, file: Path) -> None:
@@ -238,10 +252,7 @@ def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> 
                 log.warning("rules.left_out %s %s: %s", province.id, rule.rule, why)
         return rulebooks
     except SQLAlchemyError as error:
-        raise CannotStart(
-            "The database could not be read for the rule packs in use. Is the one of "
-            f"SUYTON_DATABASE_URL there, and was `suyton migrate` run? {type(error).__name__}."
-        ) from error
+        raise CannotStart(describe_operator_error(error, get_console_language()) or str(error)) from error
 
 
 def build_first_run_message(database: Database, public_url: str, language: Language = "en") -> str:
@@ -254,9 +265,8 @@ def build_first_run_message(database: Database, public_url: str, language: Langu
 
 
 async def _serve_api(settings: Settings, keys: PayloadKeys | None) -> None:
-    from api.app import create_app, warm_up
+    from api.app import warm_up
     from suyton.adapters.monitoring.monitor import monitor_process
-    from workflows.connection import connect_from_settings
 
     with (
         Database.connect(
@@ -267,30 +277,7 @@ async def _serve_api(settings: Settings, keys: PayloadKeys | None) -> None:
         ) as database,
         monitor_process(database, settings.metrics_address, settings.traces_url) as monitor,
     ):
-        rulebooks = await asyncio.to_thread(load_and_store_rulebooks, settings, database)
-        if begin := await asyncio.to_thread(build_first_run_message, database, settings.public_url):
-            log.warning(begin)
-        client = await connect_from_settings(
-            settings,
-            keys,
-            rules=database.rulebooks,
-            lazy=True,
-            runtime=monitor.runtime,
-            interceptors=monitor.interceptors,
-        )
-        app = create_app(
-            settings,
-            database=database,
-            paperwork=build_decision_pdf_adapters(
-                settings,
-                build_document_store(settings),
-                database.centres.find_province_and_settings,
-                database.centres.list_uploaded_files,
-                database.revocations,
-            ),
-            rulebooks=rulebooks,
-            client=client,
-        )
+        app = await retry_during_outages(partial(_build_api, settings, keys, database, monitor))
         monitor.trace_requests(app)
         gc.freeze()  # objects created at startup are permanent, so the collector can skip them
         config = uvicorn.Config(
@@ -302,6 +289,26 @@ async def _serve_api(settings: Settings, keys: PayloadKeys | None) -> None:
             forwarded_allow_ips=settings.trusted_proxies,
         )
         await asyncio.gather(ProductionServer(config, app.state.container.close_streams).serve(), warm_up(app))
+
+
+async def _build_api(settings: Settings, keys: PayloadKeys | None, database: Database, monitor: "Monitor") -> "FastAPI":
+    from api.app import create_app
+    from workflows.connection import connect_from_settings
+
+    rulebooks = await asyncio.to_thread(load_and_store_rulebooks, settings, database)
+    if begin := await asyncio.to_thread(build_first_run_message, database, settings.public_url):
+        log.warning(begin)
+    client = await connect_from_settings(
+        settings, keys, rules=database.rulebooks, lazy=True, runtime=monitor.runtime, interceptors=monitor.interceptors
+    )
+    paperwork = build_decision_pdf_adapters(
+        settings,
+        build_document_store(settings),
+        database.centres.find_province_and_settings,
+        database.centres.list_uploaded_files,
+        database.revocations,
+    )
+    return create_app(settings, database=database, paperwork=paperwork, rulebooks=rulebooks, client=client)
 
 
 class ProductionServer(uvicorn.Server):

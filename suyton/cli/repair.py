@@ -1,4 +1,4 @@
-"""``suyton repair``: compare the database with Temporal, and restart lost workflows."""
+"""``suyton repair``: compare the database with Temporal, and bring back lost workflows, schedules and search attributes."""
 
 import asyncio
 import sys
@@ -15,12 +15,15 @@ from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.consistency import SETTLING_TIME
 from suyton.adapters.persistence.database import Database
-from suyton.cli.base import CommandGroup, exit_on_errors, reason_option, var_option
+from suyton.cli.base import CommandGroup, exit_on_errors, format_console_message, reason_option, var_option
 from suyton.cli.invariants import accept_violation, repair_data
 from suyton.cli.production import load_and_store_rulebooks, run_on_database
+from suyton.cli.service_settings import read_running_service_settings
 from suyton.process import CannotStart
 from suyton.settings import Settings, SettingsFault
-from workflows.connection import connect_from_settings, list_temporal_workers
+from workflows.connection import connect_from_settings
+from workflows.schedules import register_attributes_and_schedules
+from workflows.worker_status import list_key_ids, list_worker_statuses
 
 GAP_DESCRIPTIONS = {
     Gap.GONE: "no workflow runs, though the case is not over",
@@ -44,17 +47,19 @@ WORKER_WITHIN_SECONDS = 30
     is_flag=True,
     help="Also restart workflows that do not answer, or have acts that the database lacks. Those acts are lost.",
 )
+@var_option
 @click.pass_context
 @exit_on_errors(SettingsFault, CannotStart)
-def restart_lost_workflows(ctx: click.Context, dry_run: bool, trust_database: bool) -> int:
+def restart_lost_workflows(ctx: click.Context, dry_run: bool, trust_database: bool, home: Path) -> int:
     if not ctx.invoked_subcommand:
         configure_logging("ERROR")
-        return asyncio.run(_repair_workflows(Settings.read(ctx.obj), dry_run, trust_database))
+        return asyncio.run(_repair_workflows(read_running_service_settings(ctx.obj, home), dry_run, trust_database))
     if dry_run or trust_database:
         raise CannotStart(
             f"`suyton repair {ctx.invoked_subcommand}` takes neither --only-look nor "
             "--by-register. To look, run `suyton verify invariants`."
         )
+    ctx.default_map = {ctx.invoked_subcommand: {"home": home}}  # --var may precede the subcommand
     return 0
 
 
@@ -82,8 +87,10 @@ async def _repair_workflows(settings: Settings, dry_run: bool, trust_database: b
             client = await connect_from_settings(settings, read_payload_keys(settings), rules=database.rulebooks)
         except RuntimeError as error:
             address = settings.temporal_address
-            raise CannotStart(f"Temporal does not answer at {address}.") from error
+            raise CannotStart(cause="temporal_address", address=address) from error
         await _wait_for_worker(client)
+        if not dry_run:
+            await register_attributes_and_schedules(client, tells_portal=settings.portal_file is not None)
         repairs = WorkflowRepairer(client, database, load_and_store_rulebooks(settings, database))
         found = await repairs.list_out_of_sync_cases()
         repaired = [one for one in found if not dry_run and (trust_database or one.gap in REPAIRABLE_GAPS)]
@@ -124,9 +131,13 @@ def format_workflow_mismatch_report(
 
 
 async def _wait_for_worker(client: Client) -> None:
-    """Wait for a worker, which may have just started: workflows need one to answer queries."""
+    """Wait for a worker that can answer this command's queries; it may have just started."""
+    problem: str = "worker_away"
     for _ in range(WORKER_WITHIN_SECONDS):
-        if any((await list_temporal_workers(client)).values()):
-            return
+        for worker in await list_worker_statuses(client):
+            found = worker.find_problem(list_key_ids(client))
+            if worker.gets_tasks and found != "worker_keys":
+                return
+            problem = found or "version_not_current"
         await asyncio.sleep(1)
-    raise CannotStart("No worker polls Temporal, so no workflow can be queried. Start one, then repair.")
+    raise CannotStart(format_console_message(f"condition.{problem}"))

@@ -32,6 +32,7 @@ from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_
 from suyton.adapters.webhooks import HttpWebhookSender
 from suyton.cli.base import print_error
 from suyton.cli.production import build_first_run_message
+from suyton.cli.service_settings import forget_embedded_settings, share_embedded_settings
 from suyton.cli.temporal_server import TemporalServer
 from suyton.client import NoAnswer
 from suyton.demo import province, signing, subject_records
@@ -61,6 +62,8 @@ class ServeOptions:
     province_id: str = "bac-kan"
     """The demo to load, a key of ``DEMO_PROVINCE_FILES``; ignored if the folder already has a province."""
     language: Language = "vi"
+    payload_keys_file: Path | None = None
+    """Used instead of the folder's own key file."""
 
     @property
     def base_url(self) -> str:
@@ -85,6 +88,7 @@ def run_embedded_service(options: ServeOptions) -> int:
 
 async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
     configure_logging("INFO", instance.home / "log" / "suyton.log")
+    forget_embedded_settings(instance.home)
     stop = _stop_on_signals()
     async with contextlib.AsyncExitStack() as stack:
         keys_of_ballots = FolderKeys(instance.ballot_keys_dir)
@@ -98,7 +102,7 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         demonstration = find_demo_province_id(database)
         if demonstration:
             await asyncio.to_thread(_create_demo_signing_keys, database, instance, demonstration)
-        keys = _load_or_create_payload_keys(instance, database)
+        keys = _load_or_create_payload_keys(instance, database, options.payload_keys_file)
         temporal = TemporalServer(instance.temporal_database_file, instance.home / "log" / "temporal.log")
         stack.push_async_callback(temporal.stop)
         await temporal.start()
@@ -108,6 +112,7 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         client = await connect(temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime)
         await register_attributes_and_schedules(client)
         settings = _build_settings(options, instance, temporal, _choose_demo_overlay(demonstration))
+        stack.enter_context(share_embedded_settings(instance.home, settings))
         paperwork = build_decision_pdf_adapters(
             settings,
             store,
@@ -206,7 +211,9 @@ def _create_demo_signing_keys(database: Database, instance: StateFolder, demo_pr
     )
 
 
-def _load_or_create_payload_keys(instance: StateFolder, database: Database) -> PayloadKeys | None:
+def _load_or_create_payload_keys(
+    instance: StateFolder, database: Database, named_file: Path | None
+) -> PayloadKeys | None:
     """Read the payload encryption keys, creating them on the first start.
 
     The demo gets none, so that its payloads can be read in Temporal's web UI, unless an earlier
@@ -214,6 +221,11 @@ def _load_or_create_payload_keys(instance: StateFolder, database: Database) -> P
     """
     file = instance.payload_keys_file
     try:
+        if named_file:
+            named = PayloadKeys.read(named_file)
+            if file.exists() and not PayloadKeys.read(file).keys.items() <= named.keys.items():
+                raise CannotStart(cause="keys_differ", named=named_file, own=file)
+            return named
         if not file.exists():
             if find_demo_province_id(database):
                 return None
@@ -234,7 +246,7 @@ def _load_or_create_log_keys(instance: StateFolder, options: ServeOptions) -> Lo
 
 
 def _build_settings(options: ServeOptions, instance: StateFolder, temporal: TemporalServer, overlay: str) -> Settings:
-    keys = instance.payload_keys_file
+    keys = options.payload_keys_file or instance.payload_keys_file
     return Settings(
         database_url=instance.database_url,
         temporal_address=temporal.address,

@@ -3,12 +3,15 @@
 import asyncio
 import socket
 from collections.abc import Mapping
+from datetime import UTC, datetime
 
 import click
 
-from suyton.cli.base import command, exit_on_errors
+from suyton.adapters.payloads.keys import read_payload_keys
+from suyton.cli.base import command, exit_on_errors, format_console_message
 from suyton.settings import Settings, SettingsFault
-from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS, connect_from_settings, list_temporal_workers
+from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS, connect_from_settings
+from workflows.worker_status import WorkerProblem, list_key_ids, list_worker_statuses, sample_keys_in_use
 
 
 @command
@@ -23,17 +26,25 @@ def run_worker(environ: Mapping[str, str]) -> int:
 @click.pass_obj
 @exit_on_errors(SettingsFault)
 def report_whether_worker_polls(environ: Mapping[str, str]) -> int:
-    if asyncio.run(is_worker_polling(Settings.read(environ))):
+    workers = asyncio.run(check_local_workers(Settings.read(environ)))
+    for name, problem in workers.items():
+        if problem:
+            click.echo(f"✗ {name}: {format_console_message(f'condition.{problem}')}")
+    if None in workers.values():
         click.echo("A worker on this machine polls Temporal.")
         return 0
-    click.echo("No worker on this machine polls Temporal.")
+    if not workers:
+        click.echo("No worker on this machine polls Temporal.")
     return 1
 
 
-async def is_worker_polling(settings: Settings) -> bool:
-    """Return whether a worker on this host or container has polled Temporal recently."""
+async def check_local_workers(settings: Settings) -> dict[str, WorkerProblem | None]:
+    """Map each worker on this host or container that has polled Temporal recently to its problem."""
     try:
-        pollers = await list_temporal_workers(await connect_from_settings(settings, lazy=True))
+        client = await connect_from_settings(settings, read_payload_keys(settings), lazy=True)
+        workers = await list_worker_statuses(client)
     except TEMPORAL_UNAVAILABLE_ERRORS:
-        return False
-    return any(one.endswith(f"@{socket.gethostname()}") for one in pollers)
+        return {}
+    keys_in_use = await sample_keys_in_use(client, datetime.now(UTC))
+    local = (one for one in workers if one.name.endswith(f"@{socket.gethostname()}"))
+    return {one.name: one.find_problem(list_key_ids(client), keys_in_use) for one in local}

@@ -22,7 +22,9 @@ def load_log_key_and_witnesses(settings: Settings) -> LogKeys | None:
 def read_log_signing_key(file: Path) -> SigningKey:
     try:
         return SigningKey.parse_private_key(file.read_text("utf-8"))
-    except (OSError, ValueError, ProofFault) as error:
+    except OSError as error:
+        raise SettingsFault(secret_file.describe_unreadable_key(file, error, f"log-key {file} NAME")) from error
+    except (ValueError, ProofFault) as error:
         raise SettingsFault(f"{file} is not a log key ({error}). Make one with: suyton log-key {file} NAME") from error
 
 

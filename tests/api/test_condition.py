@@ -6,6 +6,7 @@ import time
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import httpx
 from sqlalchemy import event, text
@@ -13,9 +14,10 @@ from sqlalchemy import event, text
 from api.services.background import service_health
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.portal import PortalBacklogItem
-from suyton.cli.workers import is_worker_polling
+from suyton.cli.workers import check_local_workers
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.settings import Settings
+from suyton.version import VERSION
 from tests.fixtures.province import actor, settle
 from tests.fixtures.service import NO_SERVER, application, running, settings_for
 from tests.fixtures.temporal import running_dev_server
@@ -23,6 +25,7 @@ from tests.support.in_process import visit
 from tests.support.pki import Authority, write_trust
 from tests.support.waiting import until
 from workflows.connection import connect
+from workflows.worker_status import WorkerStatus
 
 NOW = datetime.now(UTC)
 SIGNER = "Chứng thư của văn phòng"
@@ -45,9 +48,10 @@ async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(tmp_path, 
     async with running_dev_server() as server:
         address = server.client.service_client.config.target_host
         settings = replace(settings_for(tmp_path), temporal_address=address)
-        assert not await is_worker_polling(settings)
+        assert not await check_local_workers(settings)
         async with running(server.client, tmp_path) as service:
-            await until(lambda: is_worker_polling(settings))  # once it has asked for its first task
+            await until(lambda: check_local_workers(settings))  # once it has asked for its first task
+            assert [*(await check_local_workers(settings)).values()] == [None]
             answer = await readiness(settings, service.database, address)
             assert answer.json() == {"status": "ok", "register": "ok", "engine": "ok", "troubles": []}
     async with running_dev_server() as server:
@@ -68,10 +72,10 @@ async def test_an_unresponsive_temporal_blocks_no_queries(sqlite_database, tmp_p
 
 
 async def test_workers_that_are_given_no_work_are_no_workers(sqlite_database, tmp_path, monkeypatch):
-    async def upgraded_too_early(*_: object, **__: object) -> dict[str, bool]:
-        return {"7@new": False}
+    async def upgraded_too_early(*_: object, **__: object) -> list[WorkerStatus]:
+        return [WorkerStatus("7@new", NOW, gets_tasks=False)]
 
-    monkeypatch.setattr(service_health, "list_temporal_workers", upgraded_too_early)
+    monkeypatch.setattr(service_health, "list_worker_statuses", upgraded_too_early)
     found = troubles(await readiness(settings_for(tmp_path), sqlite_database, NO_SERVER))
     assert "set-current-version" in found["version_not_current"]
 
@@ -141,3 +145,25 @@ async def test_polling_often_costs_the_database_nothing(sqlite_database, tmp_pat
     once = len(queries)
     assert [await looked_at.list_failed_checks() for _ in range(50)] == [first] * 50
     assert len(queries) == once > 0
+
+
+async def test_a_process_is_ready_on_the_schema_of_a_later_version(sqlite_database, tmp_path):
+    with sqlite_database.engine.begin() as connection:
+        connection.execute(text("UPDATE alembic_version SET version_num = '9999'"))
+    answer = await readiness(settings_for(tmp_path), sqlite_database, NO_SERVER)
+    assert (answer.status_code, answer.json()["register"]) == (200, "ok")
+
+
+async def test_an_older_worker_is_named_unless_an_upgrade_has_just_stopped_it(sqlite_database, tmp_path, monkeypatch):
+    async def find_codes(*workers):
+        monkeypatch.setattr(service_health, "list_worker_statuses", AsyncMock(return_value=workers))
+        monkeypatch.setattr(service_health, "sample_keys_in_use", AsyncMock(return_value=set()))
+        client = await connect(NO_SERVER, lazy=True)
+        health = service_health.ServiceHealth(settings_for(tmp_path), sqlite_database, client)
+        return {one.code: one.named for one in await health.list_failed_checks() if one.code.startswith("worker")}
+
+    later = datetime.now(UTC) + timedelta(hours=1)
+    stopped, running_on = WorkerStatus("1@old", NOW), WorkerStatus("1@old", later)
+    current, newer = (WorkerStatus("2@new", later, True, version, ()) for version in (VERSION, "99.0.0"))
+    assert await find_codes(stopped) == await find_codes(running_on, current) == {"worker_outdated": ("1@old",)}
+    assert await find_codes(stopped, current) == await find_codes(current, newer) == {}

@@ -72,7 +72,10 @@ def test_nothing_is_put_back_under_a_running_service(home, tmp_path, capsys):
 
 def test_half_a_backup_is_none(home, tmp_path, capsys):
     assert run(["restore", str(tmp_path), "--var", str(home)]) == 2
-    assert "lacks engine-1, register" in capsys.readouterr().err
+    assert "There is no backup" in capsys.readouterr().err
+    (tmp_path / "register").touch()
+    assert run(["restore", str(tmp_path), "--var", str(home)]) == 2
+    assert "lacks engine-1" in capsys.readouterr().err
 
 
 def test_a_part_that_has_no_place_here_is_not_left_out_in_silence(home, tmp_path, capsys):

@@ -4,7 +4,7 @@ Usage: ``python -m tests.faults SEED MINUTES [FOLDER]``
 
 The same seed gives the same faults. Plan, journal, logs and, if anything was found, a database dump are left in FOLDER
 (``var/faults``). Exits with status 1 if an act was lost or done twice, a number given twice or left out, a ballot
-miscounted, an audit hash or a paper broken, a case stuck, or an invariant violated.
+miscounted, an audit hash or a paper broken, a case stuck, an invariant violated, or an API or worker process ended by itself.
 """
 
 import os
@@ -19,7 +19,7 @@ from suyton.process import flush_and_exit
 from tests.faults import checker
 from tests.faults.machinery import DISK, ServiceUnderFaults, service_under_faults
 from tests.faults.people import CREWS, Crowd, Doors
-from tests.faults.plan import Fault, plan
+from tests.faults.plan import SERVICE, Fault, plan
 
 MEMORY = "/dev/shm"
 DISK_SIZE = "1g"
@@ -92,6 +92,8 @@ def run(seed: int, minutes: float, folder: Path) -> int:
             verified = service.run(*command)
             print(verified.stdout, verified.stderr)
             status = status or verified.returncode
+        # PostgreSQL and Temporal may end on a full disk; our own processes must wait.
+        status = status or int(any(name in SERVICE for name in service.ended))
         if status:
             service.leave(folder)
     return status

@@ -147,13 +147,17 @@ def test_a_folder_that_cannot_be_written_is_one_plain_sentence(service, tmp_path
     assert "cannot be written to" in ended.stderr
 
 
-def test_a_worker_without_temporal_is_one_plain_sentence(tmp_path):
+@pytest.mark.parametrize(
+    ("command", "advice"), [("worker", "correct SUYTON_TEMPORAL_ADDRESS"), ("api", "correct SUYTON_DATABASE_URL")]
+)
+def test_a_process_waits_for_an_unavailable_store_and_says_why(command, advice, tmp_path):
     nobody = f"127.0.0.1:{find_free_port()}"
-    with processes(tmp_path, settings(tmp_path) | {"SUYTON_TEMPORAL_ADDRESS": nobody}) as service:
-        ended = service.run("worker")
-    assert ended.returncode == 1
-    assert len(ended.stderr.splitlines()) == 1
-    assert f"Temporal at {nobody}" in ended.stderr
+    away = {"SUYTON_TEMPORAL_ADDRESS": nobody, "SUYTON_DATABASE_URL": f"postgresql://suyton@{nobody}/suyton"}
+    with processes(tmp_path, settings(tmp_path) | away | {"LC_ALL": "C.UTF-8"}) as service:
+        service.start(command, suyton(command))
+        wait_for_output(service, command, f"process.waiting.*({advice})")
+        assert not service.has_ended(command)
+        assert "Traceback" not in service.log(command)
 
 
 def test_verify_names_the_folder_it_was_pointed_at(service, tmp_path):

@@ -25,7 +25,8 @@ from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import CertificateExpired, CertificateUntrusted, DomainError
 from suyton.settings import Settings
-from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS, list_temporal_workers
+from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS
+from workflows.worker_status import WorkerStatus, list_key_ids, list_worker_statuses, sample_keys_in_use
 
 CACHE_SECONDS = 5
 METRICS_INTERVAL_SECONDS = 30
@@ -105,12 +106,25 @@ class ServiceHealth:
 
     async def _check_temporal(self) -> tuple[Trouble, ...]:
         try:
-            at_work = await list_temporal_workers(self._client, within=TEMPORAL_CHECK_TIMEOUT)
+            workers = await list_worker_statuses(self._client, within=TEMPORAL_CHECK_TIMEOUT)
         except TEMPORAL_UNAVAILABLE_ERRORS:
             return (Trouble("engine_away"),)
-        if any(at_work.values()):
-            return ()
-        return (Trouble("version_not_current" if at_work else "worker_away", named=tuple(at_work)),)
+        if not workers:
+            return (Trouble("worker_away"),)
+        if wanted := [one for one in workers if one.gets_tasks or one.waits_for_migration]:
+            return await self._check_workers(wanted)
+        return (Trouble("version_not_current", named=tuple(one.name for one in workers)),)
+
+    async def _check_workers(self, workers: list[WorkerStatus]) -> tuple[Trouble, ...]:
+        keys_in_use = await sample_keys_in_use(self._client, self._began_at, within=TEMPORAL_CHECK_TIMEOUT)
+        problems = {one: one.find_problem(list_key_ids(self._client), keys_in_use) for one in workers}
+        if None in problems.values():
+            # Temporal still lists the workers that an upgrade stopped just before it started this process.
+            problems = {one: problem for one, problem in problems.items() if one.polled_at > self._began_at}
+        return tuple(
+            Trouble(code, named=tuple(one.name for one in problems if problems[one] == code))
+            for code in sorted({problem for problem in problems.values() if problem})
+        )
 
     def _run_database_backed_checks(self) -> tuple[Trouble, ...]:
         try:

@@ -23,7 +23,7 @@ from temporalio.client import (
 from temporalio.service import RPCStatusCode
 
 from api.services.temporal.errors import NotRunning, translate_temporal_errors, translate_workflow_not_found
-from api.services.temporal.starts import StartOptionsBuilder, WorkflowStart, build_workflow_start
+from api.services.temporal.starts import StartOptions, StartOptionsBuilder, WorkflowStart, build_workflow_start
 from suyton.adapters.persistence.audit_log import build_receipt
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
@@ -260,14 +260,18 @@ class WorkflowRepairer:
 
     async def _start_and_resend_signals(self, chain: str, requested_by: str) -> None:
         start = await run_in_threadpool(self._rebuild_workflow_input, chain)
-        await self._client.start_workflow(
-            start.workflow,
-            start.case,
-            **await self._starts.build_options(chain, start.case),
-            start_signal="say_again",
-            start_signal_args=[Unheard(requested_by)],
-            rpc_timeout=RPC_LIMIT,
-        )
+
+        async def start_with_signal(options: StartOptions) -> None:
+            await self._client.start_workflow(
+                start.workflow,
+                start.case,
+                **options,
+                start_signal="say_again",
+                start_signal_args=[Unheard(requested_by)],
+                rpc_timeout=RPC_LIMIT,
+            )
+
+        await self._starts.start_with_options(chain, start.case, start_with_signal)
 
     def _rebuild_workflow_input(self, chain: str) -> WorkflowStart:
         """Rebuild the input that the workflow would have passed to continue-as-new."""

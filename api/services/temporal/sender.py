@@ -14,7 +14,7 @@ from activities.failures import find_refusal_in_causes
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
 from api.services.temporal.placing import wait_for_nomination_updates
 from api.services.temporal.repairs import Obstacle, WorkflowRepairer
-from api.services.temporal.starts import StartOptionsBuilder, WorkflowStart
+from api.services.temporal.starts import StartOptions, StartOptionsBuilder, WorkflowStart
 from suyton.adapters.monitoring.metrics import ACTS_WAITING
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
@@ -152,8 +152,7 @@ class ActSender:
     async def send_opening_act(self, sent_act: SentAct, opening: WorkflowStart) -> Receipt:
         """Start the workflow and send its first act in one call (update-with-start)."""
 
-        async def send_update_with_start() -> Any:
-            options = await self._starts.build_options(sent_act.chain, opening.case)
+        async def send_update_with_start(options: StartOptions) -> Any:
             start: WithStartWorkflowOperation[Any, Any] = WithStartWorkflowOperation(
                 opening.workflow, opening.case, **options
             )
@@ -165,7 +164,8 @@ class ActSender:
             )
 
         try:
-            return await self._await_receipt(sent_act, send_update_with_start())
+            sending = self._starts.start_with_options(sent_act.chain, opening.case, send_update_with_start)
+            return await self._await_receipt(sent_act, sending)
         except (NotRunning, EngineAway) as error:
             # A workflow that has just started checks the database before it gives up.
             if done := await self.find_receipt_async(sent_act):

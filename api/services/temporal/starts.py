@@ -2,9 +2,10 @@
 
 import asyncio
 import logging
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from time import monotonic
-from typing import TypedDict
+from typing import TypedDict, TypeVar
 
 from temporalio.client import Client, RPCError
 from temporalio.common import TypedSearchAttributes, WorkflowIDConflictPolicy, WorkflowIDReusePolicy
@@ -27,6 +28,8 @@ ATTRIBUTE_MISSING_STATUSES = {RPCStatusCode.INVALID_ARGUMENT, RPCStatusCode.UNIM
 """The namespace lacks the search attribute, or a test server has no search at all."""
 RECHECK_SECONDS = 60
 """How long a missing attribute is cached: the server rate-limits these queries."""
+
+T = TypeVar("T")
 
 log = logging.getLogger("suyton.starts")
 
@@ -79,6 +82,18 @@ class StartOptionsBuilder:
         """The search attributes known to exist in the namespace."""
         self._recheck_at = 0.0
         self._check: asyncio.Task[None] | None = None
+
+    async def start_with_options(self, chain: str, case: AnyCase, start: Callable[[StartOptions], Awaitable[T]]) -> T:
+        """Call ``start``, and again if Temporal has lost its search attributes, as when it was emptied."""
+        options = await self.build_options(chain, case)
+        try:
+            return await start(options)
+        except RPCError as error:
+            if error.status is not RPCStatusCode.INVALID_ARGUMENT or not options["search_attributes"]:
+                raise
+        self._known.clear()
+        self._recheck_at = 0.0
+        return await start(await self.build_options(chain, case))
 
     async def build_options(self, chain: str, case: AnyCase) -> StartOptions:
         """Build options that reuse the workflow if it is already running."""

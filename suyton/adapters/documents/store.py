@@ -77,11 +77,11 @@ class FolderStore:
         """Update the file's modification time, which records when it was last needed."""
         os.utime(self._get_document_path(sha256))
 
-    def copy_documents_to(self, other: "FolderStore", *, overwrite: bool = False) -> tuple[str, ...]:
-        """Copy what ``other`` lacks, or all if ``overwrite``; skip damaged documents and return their hashes."""
+    def copy_documents_to(self, other: "FolderStore") -> tuple[str, ...]:
+        """Copy the documents that ``other`` lacks or has damaged. Return the hashes of those damaged here."""
         damaged = []
         for path in sorted(self._directory.glob("??/*")):
-            if not overwrite and other.has(path.name):
+            if other.has_intact(path.name):
                 other.touch_document(path.name)
                 continue
             try:
@@ -89,7 +89,16 @@ class FolderStore:
                     other.put(content, "", path.name, "")
             except DocumentDamaged:
                 damaged.append(path.name)
+            except DocumentMissing:
+                continue  # destroyed meanwhile, or not a document
         return tuple(damaged)
+
+    def has_intact(self, sha256: str) -> bool:
+        try:
+            self.open(sha256).close()
+        except (DocumentMissing, DocumentDamaged):
+            return False
+        return True
 
     def _move_into_place(self, temporary: Path, sha256: str) -> None:
         path = self._get_document_path(sha256)

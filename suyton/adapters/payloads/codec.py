@@ -27,6 +27,7 @@ class AesGcmCodec(PayloadCodec):
 
     def __init__(self, keys: PayloadKeys) -> None:
         self._cipher = Cipher(keys)
+        self.key_ids = tuple(keys.keys)
 
     async def encode(self, payloads: Sequence[Payload]) -> list[Payload]:
         """Encrypt each payload, including its metadata."""

@@ -41,8 +41,7 @@ class PayloadKeys:
         try:
             lines = file.read_text(encoding="ascii", errors="replace").splitlines()
         except OSError as error:
-            message = f"The key file {file} cannot be read ({error.strerror})."
-            raise KeysFault(f"{message} Make one with: suyton payload-keys new {file}") from error
+            raise KeysFault(secret_file.describe_unreadable_key(file, error, f"payload-keys new {file}")) from error
         keys: dict[str, bytes] = {}
         for number, line in enumerate(lines, start=1):
             if line.strip() and not line.startswith("#"):

@@ -35,7 +35,7 @@ class RulesByHashCodec(PayloadCodec):
     ) -> None:
         self._run = run_query
         self._archive = archive
-        self._next = next_codec
+        self.next_codec = next_codec
         self._rules_named = lru_cache(RULES_CACHE_SIZE)(self._read_verified_rules_by_hash)
 
     async def encode(self, payloads: Sequence[Payload]) -> list[Payload]:
@@ -44,11 +44,11 @@ class RulesByHashCodec(PayloadCodec):
             await self._run(partial(self._replace_rules_with_hash, one)) if _may_hold_rules(one) else one
             for one in payloads
         ]
-        return await self._next.encode(replaced) if self._next else replaced
+        return await self.next_codec.encode(replaced) if self.next_codec else replaced
 
     async def decode(self, payloads: Sequence[Payload]) -> list[Payload]:
         """Run the next codec, then restore the rules; raises PayloadUnreadable."""
-        decoded = await self._next.decode(payloads) if self._next else payloads
+        decoded = await self.next_codec.decode(payloads) if self.next_codec else payloads
         return [
             await self._run(partial(self._restore_rules_from_hash, one)) if RULES_HASH_KEY in one.metadata else one
             for one in decoded

@@ -3,87 +3,169 @@
 import os
 import sqlite3
 import subprocess
+import time
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import ExitStack, closing, contextmanager, suppress
+from enum import Enum
 from pathlib import Path
-from shutil import which
+from shutil import copyfileobj, which
 from tempfile import TemporaryDirectory, TemporaryFile
-from typing import BinaryIO, cast
+from typing import IO, cast
 
-from sqlalchemy import URL, func, make_url, select, text
-from sqlalchemy.exc import SQLAlchemyError
+from sqlalchemy import URL, Connection, func, inspect, select, text
+from sqlalchemy.exc import DBAPIError, OperationalError, SQLAlchemyError
 
 from suyton.adapters.persistence.tables.audit_log import EntryRow
-from suyton.adapters.persistence.transactions import make_engine
+from suyton.adapters.persistence.transactions import make_engine, parse_database_url
 from suyton.process import CannotStart
 
 RESTORE_WITHOUT_ROLES = ("--no-owner", "--no-privileges")
 """Owners and privileges are not restored, since another server may have other roles."""
 
 
-def database_exists(database_url: str) -> bool:
-    """Return whether the database exists. One on a PostgreSQL server is assumed to."""
-    url = make_url(database_url)
-    return url.get_backend_name() != "sqlite" or Path(url.database or "").exists()
+POSTGRES_DUMP_MAGIC = b"PGDMP"
+NEWER_SERVERS_SETTING = b"SET transaction_timeout = 0;\n"
+"""pg_restore writes this from version 17 on. Older servers reject it, and it is the default anyway."""
+
+
+class DatabaseState(Enum):
+    MISSING = "missing"
+    EMPTY = "empty"
+    FILLED = "filled"
+    """It has tables, or is too damaged to tell."""
+
+
+class BackupDamaged(CannotStart):
+    def __init__(self, file: Path, fault: str) -> None:
+        super().__init__(cause="backup_damaged", file=file, fault=fault)
+
+
+def find_database_state(database_url: str) -> DatabaseState:
+    """Tell whether the database holds anything, without creating it."""
+    url = parse_database_url(database_url)
+    if _is_sqlite(url) and not Path(url.database or "").exists():
+        return DatabaseState.MISSING
+    with ExitStack() as stack:
+        try:
+            connection = stack.enter_context(_connect(url))
+        except DBAPIError as error:
+            if _is_sqlite(url):
+                return DatabaseState.FILLED
+            if not _is_listed_on_server(url):
+                return DatabaseState.MISSING
+            raise CannotStart(cause="restore_failed", database=url.database, fault=error.orig) from error
+        with suppress(DBAPIError):
+            if not inspect(connection).get_table_names():
+                return DatabaseState.EMPTY
+    return DatabaseState.FILLED
+
+
+def _is_listed_on_server(url: URL) -> bool:
+    with _connect_to_server(url) as server:
+        return bool(server.scalar(text("SELECT true FROM pg_database WHERE datname = :name"), {"name": url.database}))
+
+
+def create_database(database_url: str) -> None:
+    """Create a missing database, owned by the URL's role. Raises CannotStart with the SQL if it may not."""
+    url = parse_database_url(database_url)
+    if _is_sqlite(url):
+        Path(url.database or "").parent.mkdir(parents=True, exist_ok=True)
+    else:
+        _create_postgres_database(url, url.database or "")
+
+
+def _create_postgres_database(server_url: URL, name: str) -> None:
+    with _connect_to_server(server_url) as server:
+        quote = server.dialect.identifier_preparer.quote_identifier
+        role = quote(server.scalar(select(func.current_user())) or "")
+        statement = f"CREATE DATABASE {quote(name)} OWNER {role} ENCODING 'UTF8' TEMPLATE template0"
+        try:
+            server.exec_driver_sql(statement)
+        except DBAPIError as error:
+            raise CannotStart(cause="create_database", database=name, role=role, fault=error.orig) from error
 
 
 def back_up_database(database_url: str, file: Path) -> None:
-    url = make_url(database_url)
-    if url.get_backend_name() == "sqlite":
-        _copy_sqlite(Path(url.database or ""), file)
-    else:
+    url = parse_database_url(database_url)
+    if not _is_sqlite(url):
         _run_postgres_client(url, "pg_dump", "--format=custom", f"--file={file}")
-
-
-def check_backup_restorable(file: Path, database_url: str) -> None:
-    """Raise CannotStart if the backup is damaged or the PostgreSQL database is in use."""
-    url = make_url(database_url)
-    if url.get_backend_name() == "sqlite":
-        with closing(sqlite3.connect(f"file:{file}?mode=ro", uri=True)) as backup:
-            _check_sqlite_integrity(backup, file)
         return
-    _run_postgres_client(url, "psql", "--no-psqlrc", "--command=SELECT 1")
-    # Read the whole dump: its table of contents is intact even if the file is truncated.
-    _run_postgres_client(None, "pg_restore", f"--file={os.devnull}", str(file))
-    _check_no_connections(database_url)
+    source = Path(url.database or "")
+    if not source.exists():
+        raise CannotStart(cause="no_database", file=source)
+    with closing(sqlite3.connect(source)) as database, closing(sqlite3.connect(file)) as copy:
+        database.backup(copy)
+
+
+def is_postgres_dump(file: Path) -> bool:
+    with file.open("rb") as content:
+        return content.read(len(POSTGRES_DUMP_MAGIC)) == POSTGRES_DUMP_MAGIC
+
+
+def check_backup_readable(file: Path) -> None:
+    """Read the whole backup without changing it. Raises BackupDamaged."""
+    if is_postgres_dump(file):
+        # Its table of contents is intact even if the file is truncated.
+        read = _call_postgres_client(None, "pg_restore", f"--file={os.devnull}", str(file))
+        if read.returncode:
+            raise BackupDamaged(file, read.stderr.strip())
+        return
+    try:
+        with closing(_open_sqlite_backup(file)) as backup:
+            [(result,)] = backup.execute("PRAGMA integrity_check(1)")
+    except sqlite3.DatabaseError as error:
+        result = str(error)
+    if not file.stat().st_size:  # which SQLite takes for a sound database
+        result = "0 bytes"
+    if result != "ok":
+        raise BackupDamaged(file, " ".join(result.split()))
+
+
+def check_backup_fits_database(file: Path, database_url: str) -> None:
+    url = parse_database_url(database_url)
+    if is_postgres_dump(file) == _is_sqlite(url):
+        raise CannotStart(cause="backup_kind", file=file, database=url.database)
 
 
 def restore_database(file: Path, database_url: str) -> None:
     """Restore a backup, all or nothing. Raises CannotStart on failure."""
-    url = make_url(database_url)
-    if url.get_backend_name() == "sqlite":
-        _copy_sqlite(file, Path(url.database or ""))
+    url = parse_database_url(database_url)
+    if _is_sqlite(url):
+        _restore_sqlite(file, Path(url.database or ""))
         return
-    _check_no_connections(database_url)
+    check_no_connections(database_url)
+    read_command = [_require_program_path("pg_restore"), *RESTORE_WITHOUT_ROLES, "--file=-", str(file)]
+    write_command = [_require_program_path("psql"), *_build_dbname_argument(url), "-Xq", "--set=ON_ERROR_STOP=1"]
     with TemporaryFile() as stderr:
         psql = subprocess.Popen(  # noqa: S603 (our own words; the address is the operator's)
-            [
-                _require_program_path("psql"),
-                *_build_dbname_argument(url),
-                "--no-psqlrc",
-                "--quiet",
-                "--set=ON_ERROR_STOP=1",
-            ],
+            write_command,
             env=_build_postgres_environment(url),
             stdin=subprocess.PIPE,
             stdout=subprocess.DEVNULL,
             stderr=stderr,
         )
-        with cast(BinaryIO, psql.stdin) as script:
+        with (
+            suppress(BrokenPipeError),  # psql has failed, and says why
+            cast(IO[bytes], psql.stdin) as script,
+            subprocess.Popen(read_command, stdout=subprocess.PIPE, stderr=stderr) as reader,  # noqa: S603
+        ):
             script.write(DROP_SCHEMA_SCRIPT)
-            script.flush()
-            read = subprocess.run(  # noqa: S603
-                [_require_program_path("pg_restore"), *RESTORE_WITHOUT_ROLES, "--file=-", str(file)],
-                stdout=script,
-                stderr=stderr,
-                check=False,
-            )
-            if read.returncode == 0:  # otherwise the transaction is rolled back
+            _copy_script_for_any_server(cast(IO[bytes], reader.stdout), script)
+            if reader.wait() == 0:  # otherwise the transaction is rolled back
                 script.write(b"COMMIT;\n")
-        if psql.wait() or read.returncode:
+        if psql.wait() or reader.returncode:
             stderr.seek(0)
             why = stderr.read().decode(errors="replace").strip()
-            raise CannotStart(f"The database {url.database} stays as it was: {why}")
+            raise CannotStart(cause="restore_failed", database=url.database, fault=why)
+
+
+def _copy_script_for_any_server(source: IO[bytes], target: IO[bytes]) -> None:
+    for line in source:
+        if line != NEWER_SERVERS_SETTING:
+            target.write(line)
+        if line.startswith(b"CREATE "):  # the settings are over, and data must pass unchanged
+            break
+    copyfileobj(source, target)
 
 
 DROP_SCHEMA_SCRIPT = b"""\
@@ -98,49 +180,78 @@ CREATE SCHEMA public;
 @contextmanager
 def restore_to_temp_database(file: Path, server_url: str) -> Iterator[str]:
     """Restore a backup into a temporary database (on that server) and yield its URL. Raises CannotStart."""
-    url = make_url(server_url)
-    if url.get_backend_name() == "sqlite":
+    if not is_postgres_dump(file):
         with TemporaryDirectory() as folder:
-            _copy_sqlite(file, Path(folder) / file.name)
+            _restore_sqlite(file, Path(folder) / file.name)
             yield f"sqlite:///{folder}/{file.name}"
         return
-    temporary = url.set(database=f"{url.database}_check_{os.getpid()}")
-    _run_postgres_client(url, "psql", "--no-psqlrc", f'--command=CREATE DATABASE "{temporary.database}"')
+    check_backup_fits_database(file, server_url)
+    url = parse_database_url(server_url)
+    name = f"{url.database}_check_{os.getpid()}"
+    _create_postgres_database(url, name)
     try:
-        temporary_url = temporary.render_as_string(hide_password=False)
+        temporary_url = url.set(database=name).render_as_string(hide_password=False)
         restore_database(file, temporary_url)
         yield temporary_url
     finally:
-        _run_postgres_client(url, "psql", "--no-psqlrc", f'--command=DROP DATABASE "{temporary.database}"')
+        with _connect_to_server(url) as server:
+            server.exec_driver_sql(f"DROP DATABASE {server.dialect.identifier_preparer.quote_identifier(name)}")
 
 
 def describe_act_count_and_last_time(database_url: str) -> str:
     """Describe the number of acts and the latest's time, ignoring errors so a corrupt database can be replaced."""
-    engine = make_engine(database_url)
     try:
-        with engine.connect() as connection:
+        with _connect(parse_database_url(database_url)) as connection:
             [(acts, latest)] = connection.execute(select(func.count(), func.max(EntryRow.at)))
     except SQLAlchemyError:
-        return "no readable database"
-    finally:
-        engine.dispose()
+        return "a database that cannot be read"
     return f"{acts} acts, the latest at {latest:%Y-%m-%d %H:%M} UTC" if acts else "no acts"
 
 
-def _copy_sqlite(source: Path, target: Path) -> None:
-    if not source.exists():
-        raise CannotStart(f"There is no database {source}.")
-    with closing(sqlite3.connect(source)) as source_db, closing(sqlite3.connect(target)) as target_db:
-        source_db.backup(target_db)
+def _is_sqlite(url: URL) -> bool:
+    return url.get_backend_name() == "sqlite"
 
 
-def _check_sqlite_integrity(connection: sqlite3.Connection, file: Path) -> None:
+@contextmanager
+def _connect(url: URL) -> Iterator[Connection]:
+    engine = make_engine(url.render_as_string(hide_password=False))
     try:
-        [(result,)] = connection.execute("PRAGMA quick_check(1)")
+        with engine.execution_options(suyton_writes=False).connect() as connection:
+            yield connection
+    finally:
+        engine.dispose()
+
+
+@contextmanager
+def _connect_to_server(url: URL) -> Iterator[Connection]:
+    """Connect outside a transaction to the URL's database or, if that is lost, to the server's own."""
+    with ExitStack() as stack:
+        try:
+            connection = stack.enter_context(_connect(url))
+        except OperationalError:
+            connection = stack.enter_context(_connect(url.set(database="postgres")))
+        yield connection.execution_options(isolation_level="AUTOCOMMIT")
+
+
+def _open_sqlite_backup(file: Path) -> sqlite3.Connection:
+    """Open it as immutable: even a read-only connection would create files beside it."""
+    return sqlite3.connect(f"{file.absolute().as_uri()}?immutable=1", uri=True)
+
+
+def _restore_sqlite(file: Path, target: Path) -> None:
+    def copy() -> None:
+        with closing(_open_sqlite_backup(file)) as backup, closing(sqlite3.connect(target)) as database:
+            backup.backup(database)
+
+    try:
+        copy()
     except sqlite3.DatabaseError as error:
-        result = str(error)
-    if result != "ok":
-        raise CannotStart(f"{file} is damaged: {result}. Take another backup.")
+        if error.sqlite_errorcode not in {sqlite3.SQLITE_NOTADB, sqlite3.SQLITE_CORRUPT}:
+            raise
+        target.write_bytes(b"")  # emptied, not removed, so that it keeps its owner and mode
+        for suffix in ("-wal", "-shm"):
+            Path(f"{target}{suffix}").unlink(missing_ok=True)
+        copy()
 
 
 COUNT_OTHER_CONNECTIONS = text(
@@ -150,18 +261,18 @@ COUNT_OTHER_CONNECTIONS = text(
 )
 
 
-def _check_no_connections(database_url: str) -> None:
-    engine = make_engine(database_url)
-    try:
-        with engine.connect() as connection:
+def check_no_connections(database_url: str) -> None:
+    """Raise CannotStart if a PostgreSQL database is in use."""
+    url = parse_database_url(database_url)
+    if _is_sqlite(url):
+        return
+    for _ in range(10):  # the server may still list a connection that has just been closed
+        with _connect(url) as connection:
             other_connections = connection.scalar(COUNT_OTHER_CONNECTIONS)
-    finally:
-        engine.dispose()
-    if other_connections:
-        raise CannotStart(
-            f"{other_connections} connections still use the database {engine.url.database}. Stop "
-            "what works on it (the API, workers, Temporal), then restore."
-        )
+        if not other_connections:
+            return
+        time.sleep(0.1)
+    raise CannotStart(cause="database_in_use", count=other_connections, database=url.database)
 
 
 def _build_dbname_argument(url: URL) -> tuple[str, ...]:
@@ -177,20 +288,22 @@ def _build_postgres_environment(url: URL | None) -> dict[str, str]:
 def _require_program_path(program: str) -> str:
     found = which(program)
     if found is None:
-        raise CannotStart(
-            f"The program {program} is missing. Install PostgreSQL's client programs, of the server's version or newer."
-        )
+        raise CannotStart(cause="program_missing", program=program)
     return found
 
 
-def _run_postgres_client(url: URL | None, program: str, *arguments: str) -> None:
-    try:
-        subprocess.run(  # noqa: S603 (our own words; the address is the operator's)
-            [_require_program_path(program), *(_build_dbname_argument(url) if url else ()), *arguments],
-            env=_build_postgres_environment(url),
-            check=True,
-            capture_output=True,
-            text=True,
-        )
-    except subprocess.CalledProcessError as error:
-        raise CannotStart(f"{program} could not do it: {error.stderr.strip()}") from error
+def _run_postgres_client(url: URL, program: str, *arguments: str) -> None:
+    ended = _call_postgres_client(url, program, *arguments)
+    if ended.returncode:
+        # Further lines quote the statement.
+        raise CannotStart(cause="program_failed", program=program, fault=" ".join(ended.stderr.splitlines()[:2]))
+
+
+def _call_postgres_client(url: URL | None, program: str, *arguments: str) -> "subprocess.CompletedProcess[str]":
+    return subprocess.run(  # noqa: S603 (our own words; the address is the operator's)
+        [_require_program_path(program), *(_build_dbname_argument(url) if url else ()), *arguments],
+        env=_build_postgres_environment(url),
+        check=False,
+        capture_output=True,
+        text=True,
+    )

@@ -1,28 +1,22 @@
-"""Migrate the schema, check its revision, and grant the service's database role.
+"""Migrate the schema, and grant the service's database role.
 
 A new column that is derived from a case's state is empty in old rows, and the previous version
 keeps leaving it stale until it is stopped. So such columns are not filled by one migration, but
 derived again for all stale rows on every migration run.
 """
 
-from functools import cache
-from pathlib import Path
-
 import psycopg
 from alembic import command
 from alembic.config import Config
-from alembic.runtime.migration import MigrationContext
-from alembic.script import ScriptDirectory
 from alembic.util import CommandError
 from psycopg import sql
-from sqlalchemy import Connection, Engine, inspect, make_url, select
+from sqlalchemy import Engine, inspect, make_url, select
 from sqlalchemy.orm import undefer
 
+from suyton.adapters.persistence.schema_revision import MIGRATIONS
 from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.transactions import Transactions, take_advisory_lock
 from suyton.process import CannotStart
-
-MIGRATIONS = Path(__file__).parent / "migrations"
 
 _LOCK = 0x5375596F746F6E
 """The advisory lock that keeps two services from migrating at once; any fixed number will do."""
@@ -105,16 +99,6 @@ def _backfill_column_batch(transactions: Transactions, kind: type[CaseRow]) -> b
         for row in rows:
             row.derive_columns_from_state("state", row.state)
         return bool(rows)
-
-
-def is_schema_up_to_date(connection: Connection) -> bool:
-    """Return whether the database is at exactly the revision that this code expects."""
-    return MigrationContext.configure(connection).get_current_revision() == get_latest_migration_revision()
-
-
-@cache
-def get_latest_migration_revision() -> str | None:
-    return ScriptDirectory.from_config(_build_alembic_config()).get_current_head()
 
 
 def _build_alembic_config() -> Config:

@@ -25,6 +25,7 @@ from suyton.adapters.persistence.nomination_queries import (
 )
 from suyton.adapters.persistence.organisation_queries import OrganisationQueries
 from suyton.adapters.persistence.placing import count_nominations_awaiting_update, get_nomination_update_progress
+from suyton.adapters.persistence.schema_revision import is_schema_usable
 from suyton.adapters.persistence.score_keeping import read_current_score_sheets
 from suyton.adapters.persistence.search import Search
 from suyton.adapters.persistence.signing_modes import read_past_signing_options
@@ -303,11 +304,8 @@ class RegisterQueries(OrganisationQueries, DecisionQueries, AuditQueries, CaseLi
         return self._list_values(query.order_by(SittingRow.meets_at, SittingRow.id))
 
     def is_database_ready(self) -> bool:
-        """Return whether the database answers and has the schema that this code expects."""
-        from suyton.adapters.persistence.migrating import is_schema_up_to_date  # Alembic is large: no worker needs it
-
+        """Return whether the database answers and has a schema that this version can work on."""
         try:
-            with self._transactions.open_read_session() as session:
-                return is_schema_up_to_date(session.connection())
+            return is_schema_usable(self._transactions.engine)
         except SQLAlchemyError:
             return False

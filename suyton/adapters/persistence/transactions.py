@@ -33,7 +33,7 @@ from sqlalchemy import (
     tuple_,
     type_coerce,
 )
-from sqlalchemy.exc import DataError, DBAPIError, StatementError
+from sqlalchemy.exc import ArgumentError, DataError, DBAPIError, StatementError
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.mapping import from_row
@@ -79,7 +79,7 @@ def make_engine(
     The pool never exceeds ``connections``, and keeps them open, since each new one costs PostgreSQL
     a process.
     """
-    url = _use_psycopg_driver(make_url(database_url))
+    url = parse_database_url(database_url)
     is_sqlite = url.get_backend_name() == "sqlite"
     engine = create_engine(
         url,
@@ -94,6 +94,16 @@ def make_engine(
         event.listen(engine, "connect", _set_sqlite_pragmas)
         event.listen(engine, "begin", _begin_sqlite_transaction)
     return engine
+
+
+def parse_database_url(database_url: str) -> URL:
+    """Parse the URL. Raises ArgumentError, also for a malformed port or a driver that is not installed."""
+    try:
+        url = _use_psycopg_driver(make_url(database_url))
+        url.get_dialect().import_dbapi()
+    except (ValueError, ImportError) as error:
+        raise ArgumentError("The database URL is not valid") from error
+    return url
 
 
 def _use_psycopg_driver(url: URL) -> URL:

@@ -1,5 +1,7 @@
 """A PostgreSQL database whose owner is no superuser is restored completely or left unchanged."""
 
+import os
+import shutil
 import uuid
 from collections.abc import Iterator
 from pathlib import Path
@@ -10,7 +12,8 @@ from sqlalchemy import make_url
 
 from suyton.adapters.persistence.backup import describe_act_count_and_last_time
 from suyton.adapters.persistence.database import Database
-from suyton.cli.backup import Stores, create_backup, restore_backup, verify_newest_backup
+from suyton.cli.backup import Stores, create_backup, verify_newest_backup
+from suyton.cli.restore import RestoreOptions, restore_backup
 from suyton.process import CannotStart
 from tests.adapters.persistence import samples
 from tests.fixtures.database import new_postgres_database
@@ -93,3 +96,46 @@ def test_a_backup_is_proved_in_an_empty_database(stores, tmp_path, capsys):
     enter_more(stores)
     assert verify_newest_backup(stores, tmp_path) == 0
     assert "✓ All" in capsys.readouterr().out
+
+
+def run_as_superuser(server: str, database: str, statement: str) -> None:
+    with psycopg.connect(f"{server}/{database}", autocommit=True) as connection:
+        connection.execute(statement)
+
+
+def test_a_lost_database_is_created_or_the_operator_is_told_how(stores, postgres_server, tmp_path, capsys):
+    url, taken = make_url(stores.databases["register"]), taken_in(stores, tmp_path)
+    before = describe_act_count_and_last_time(stores.databases["register"])
+    run_as_superuser(postgres_server, "postgres", f"DROP DATABASE {url.database} WITH (FORCE)")
+    run_as_superuser(postgres_server, "postgres", f"ALTER ROLE {url.username} NOCREATEDB")
+    with pytest.raises(CannotStart, match="ALTER ROLE") as refusal:
+        restore_backup(stores, taken)
+    run_as_superuser(postgres_server, "postgres", str(refusal.value).rpartition(": ")[2])
+    assert restore_backup(stores, taken) == 0
+    assert describe_act_count_and_last_time(stores.databases["register"]) == before
+    assert "Replaces a missing database" in capsys.readouterr().out
+
+
+def put_program_first(folder: Path, name: str, script: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    (folder / name).write_text(f"#!/bin/sh\n{script}\n")
+    (folder / name).chmod(0o700)
+    monkeypatch.setenv("PATH", str(folder), prepend=os.pathsep)
+
+
+def test_a_database_that_cannot_be_dumped_is_replaced_only_on_request(stores, tmp_path, monkeypatch, capsys):
+    url, taken = stores.databases["register"], taken_in(stores, tmp_path)
+    before, after = describe_act_count_and_last_time(url), enter_more(stores)
+    put_program_first(tmp_path, "pg_dump", "echo invalid page in block 1 >&2; exit 1", monkeypatch)
+    with pytest.raises(CannotStart, match="--no-save"):
+        restore_backup(stores, taken)
+    assert "invalid page" in capsys.readouterr().out
+    assert describe_act_count_and_last_time(url) == after
+    assert restore_backup(stores, taken, RestoreOptions(skip_saving=True)) == 0
+    assert describe_act_count_and_last_time(url) == before
+
+
+def test_programs_newer_than_the_server_can_restore(stores, tmp_path, monkeypatch):
+    """pg_restore 17 begins with a setting that servers 15 and 16 do not know."""
+    newer = f'echo "SET transaction_timeout = 0;"; exec {shutil.which("pg_restore")} "$@"'
+    put_program_first(tmp_path, "pg_restore", newer, monkeypatch)
+    assert restore_backup(stores, taken_in(stores, tmp_path)) == 0

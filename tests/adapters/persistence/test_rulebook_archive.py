@@ -156,7 +156,7 @@ def test_the_api_says_in_one_sentence_that_the_database_was_not_migrated(tmp_pat
     url = f"sqlite:///{tmp_path}/blank.sqlite"
     assert run(["api"], _settings(url, tmp_path)) == 1
     message = capsys.readouterr().err
-    assert "was `suyton migrate` run?" in message
+    assert "Run `suyton migrate`" in message
     assert len(message.splitlines()) == 1
 
 

@@ -1,0 +1,114 @@
+"""Recognise the errors that an operator can cause or mend, and describe their cause and remedy."""
+
+import errno
+import sqlite3
+from collections.abc import Iterator
+
+import psycopg
+from sqlalchemy.exc import ArgumentError, NoSuchModuleError
+from sqlalchemy.exc import TimeoutError as PoolTimeout
+from temporalio.service import RPCError
+
+from suyton.adapters.documents.store import DISK_FULL_ERRNOS
+from suyton.adapters.payloads.cipher import PayloadUnreadable
+from suyton.adapters.toml_reader import DataFileFault
+from suyton.domain.errors import DomainError
+from suyton.process import CannotStart
+from suyton.settings import SettingsFault
+from suyton.wording import Language, Wording
+
+OUTAGES = frozenset({"database_unavailable", "database_missing", "database_full", "temporal_unavailable"})
+"""The causes that pass without a restart of the process, which therefore waits."""
+
+TEMPORAL_SDK_MESSAGES = ("client connect", "Worker validation failed", "Poll failure")
+"""The SDK raises a plain RuntimeError with these when it cannot reach Temporal."""
+
+POSTGRES_CAUSES = {
+    "XX": "database_damaged",
+    "58P01": "database_damaged",
+    "53100": "database_full",
+    "42501": "database_forbidden",
+    "25006": "database_forbidden",
+    "42P01": "database_incomplete",
+    "42703": "database_incomplete",
+    "3F000": "database_incomplete",
+}
+"""By SQLSTATE, or by its class."""
+
+SQLITE_CAUSES = {
+    sqlite3.SQLITE_CORRUPT: "database_damaged",
+    sqlite3.SQLITE_NOTADB: "database_damaged",
+    sqlite3.SQLITE_FULL: "database_full",
+    sqlite3.SQLITE_IOERR: "database_full",
+    sqlite3.SQLITE_READONLY: "database_forbidden",
+    sqlite3.SQLITE_CANTOPEN: "database_forbidden",
+    sqlite3.SQLITE_BUSY: "database_unavailable",
+}
+
+FILE_CAUSES = {
+    **dict.fromkeys(DISK_FULL_ERRNOS, "disk_full"),
+    **dict.fromkeys((errno.EACCES, errno.EPERM, errno.EROFS), "file_forbidden"),
+}
+
+
+def describe_operator_error(error: BaseException, language: Language) -> str | None:
+    """Describe the error's cause and remedy, or return None if it is a defect of the program."""
+    for one in _list_causes(error):
+        if isinstance(one, CannotStart):
+            return one.format_message(language)
+        if isinstance(one, SettingsFault | DataFileFault):
+            return str(one)
+        if isinstance(one, DomainError):
+            return Wording.load().format_message(language, f"error.{one.code}", **one.facts)
+        if cause := _classify_error(one):
+            fault = " ".join(str(one).partition("\n")[0].split()).rstrip(".") or type(one).__name__
+            return CannotStart(cause=cause, fault=fault).format_message(language)
+    return None
+
+
+def describe_outage(error: BaseException, language: Language) -> str | None:
+    """Describe the outage of the database or Temporal that caused the error, or return None if none did."""
+    outage = next((one for one in _list_causes(error) if _classify_error(one) in OUTAGES), None)
+    return describe_operator_error(outage, language) if outage else None
+
+
+def _list_causes(error: BaseException | None) -> Iterator[BaseException]:
+    while error is not None:
+        yield error
+        error = error.exceptions[0] if isinstance(error, BaseExceptionGroup) else error.__cause__
+
+
+def _classify_error(error: BaseException) -> str | None:
+    """Return the key of the error's message under ``console.cannot_start``."""
+    match error:
+        case psycopg.Error():
+            return _classify_postgres_error(error)
+        case sqlite3.Error():
+            code = getattr(error, "sqlite_errorcode", 0) & 0xFF
+            return "database_incomplete" if str(error).startswith("no such") else SQLITE_CAUSES.get(code)
+        case PoolTimeout():
+            return "database_unavailable"
+        case ArgumentError() if isinstance(error, NoSuchModuleError) or "URL" in str(error):
+            return "database_url"
+        case RPCError() | TimeoutError():
+            return "temporal_unavailable"
+        case RuntimeError() if any(one in str(error) for one in TEMPORAL_SDK_MESSAGES):
+            return "temporal_unavailable"
+        case PayloadUnreadable():
+            return "payload_unreadable"
+        case UnicodeDecodeError():
+            return "file_encoding"
+        case OSError():
+            return FILE_CAUSES.get(error.errno or 0, "file_unusable")
+    return None
+
+
+def _classify_postgres_error(error: psycopg.Error) -> str | None:
+    state = error.sqlstate or ""
+    if cause := POSTGRES_CAUSES.get(state) or POSTGRES_CAUSES.get(state[:2]):
+        return cause
+    if not isinstance(error, psycopg.OperationalError | psycopg.InterfaceError):
+        return None
+    # A failed connection has no SQLSTATE.
+    is_missing = 'database "' in str(error) and "does not exist" in str(error)
+    return "database_missing" if is_missing else "database_unavailable"

@@ -1,0 +1,69 @@
+"""The layout of a backup: one file for each database, and ``about.txt`` with a description and their hashes."""
+
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Self
+
+from suyton.adapters.documents.store import FolderStore, hash_stream
+from suyton.adapters.persistence.backup import BackupDamaged, check_backup_readable
+from suyton.process import CannotStart
+
+DOCUMENTS = "documents"
+"""The folder of documents that all backups share, since a file stored by hash never changes."""
+MAIN_DATABASE = "register"
+PART_NAME = re.compile(rf"{MAIN_DATABASE}|engine-\d+")
+ABOUT = "about.txt"
+"""Also holds the hashes, because release 1.0.0 refuses to restore a backup with any other file."""
+
+
+@dataclass(frozen=True)
+class BackupFolder:
+    path: Path
+
+    @classmethod
+    def find(cls, folder: Path) -> Self:
+        """Return the backup in ``folder``, or the newest if it is a folder of backups. Raises CannotStart."""
+        own = cls(folder.resolve())
+        if folder.is_dir() and own.list_parts():
+            return own
+        if newest := max(own.path.glob("????-??-??T??-??-??"), default=None):
+            return cls(newest)
+        raise CannotStart(cause="no_backup", folder=folder)
+
+    @property
+    def documents(self) -> FolderStore:
+        return FolderStore(self.path.parent / DOCUMENTS)
+
+    def list_parts(self) -> set[str]:
+        """List the databases that it holds or once held."""
+        return {one.name for one in self.path.iterdir() if PART_NAME.fullmatch(one.name)} | set(self._read_hashes())
+
+    def write_about(self, description: str, parts: Iterable[str]) -> None:
+        hashes = (f"{self._hash_part(name)}  {name}" for name in parts)
+        (self.path / ABOUT).write_text("\n".join((description, *hashes)), "utf-8")
+
+    def read_description(self) -> str:
+        return self._read_about().partition("\n")[0] or f"the backup {self.path.name}"
+
+    def check_part(self, name: str) -> None:
+        """Raise BackupDamaged unless the part can be read and has its hash, which older backups lack."""
+        if not (self.path / name).is_file():
+            raise BackupDamaged(self.path / name, "missing")
+        check_backup_readable(self.path / name)
+        expected = self._read_hashes().get(name)
+        if expected and expected != self._hash_part(name):
+            raise BackupDamaged(self.path / name, f"SHA-256 ≠ {ABOUT}")
+
+    def _read_about(self) -> str:
+        about = self.path / ABOUT
+        return about.read_text("utf-8", "replace") if about.exists() else ""
+
+    def _read_hashes(self) -> dict[str, str]:
+        lines = re.findall(rf"^(\w{{64}})  ({PART_NAME.pattern})$", self._read_about(), re.MULTILINE)
+        return {name: sha256 for sha256, name in lines}
+
+    def _hash_part(self, name: str) -> str:
+        with (self.path / name).open("rb") as content:
+            return hash_stream(content)

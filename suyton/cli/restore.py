@@ -1,0 +1,169 @@
+"""``suyton restore``: replace a stopped service's data by a backup, even if that data is damaged or gone."""
+
+import sys
+from collections.abc import Mapping
+from contextlib import nullcontext, suppress
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+import click
+import psycopg
+from sqlalchemy.exc import SQLAlchemyError
+
+from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.operator_errors import describe_operator_error
+from suyton.adapters.persistence import backup as copying
+from suyton.adapters.persistence.backup import DatabaseState
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.migrating import grant_service_role
+from suyton.adapters.persistence.schema_revision import is_schema_current
+from suyton.cli.backup import Stores, describe_main_database, print_copied_stores, write_backup_folder
+from suyton.cli.backup_folder import MAIN_DATABASE, BackupFolder
+from suyton.cli.base import command, format_console_message, get_console_language, var_option
+from suyton.process import CannotStart, StateFolder
+
+YES = frozenset({"y", "yes", "c", "có", "co"})
+
+
+@dataclass(frozen=True)
+class RestoreOptions:
+    is_confirmed: bool = False
+    without_temporal: bool = False
+    save_to: Path | None = None
+    skip_saving: bool = False
+    keep_schema: bool = False
+
+    @property
+    def may_ask(self) -> bool:
+        return not self.is_confirmed and sys.stdin.isatty()
+
+
+@command
+@click.argument("folder", type=Path, help="A backup, or a folder of backups for its newest.")
+@click.option("--yes", "is_confirmed", is_flag=True, help="Do not ask for confirmation.")
+@click.option("--without-engine", "without_temporal", is_flag=True, help="Skip Temporal's data.")
+@click.option("--save-to", type=Path, help="Save the current data there, instead of beside the backup.")
+@click.option("--no-save", "skip_saving", is_flag=True, help="Do not save the current data first.")
+@click.option("--no-migrate", "keep_schema", is_flag=True, help="Keep the backup's schema, to go back to its version.")
+@var_option
+@click.pass_obj
+def restore(environ: Mapping[str, str], /, folder: Path, home: Path, **given: Any) -> int:
+    options = RestoreOptions(**given)
+    if options.save_to and options.skip_saving:
+        raise click.UsageError("Give either --save-to or --no-save.")
+    return restore_backup(Stores.locate(environ, home), folder, options)
+
+
+def restore_backup(stores: Stores, folder: Path, options: RestoreOptions = RestoreOptions()) -> int:
+    """Restore the backup in ``folder``, or its newest, after saving the current data. Raises CannotStart."""
+    source = BackupFolder.find(folder)
+    if options.without_temporal:
+        stores = replace(stores, databases={MAIN_DATABASE: stores.databases[MAIN_DATABASE]})
+    _check_backup(stores, source, without_temporal=options.without_temporal)
+    with nullcontext() if stores.home is None else StateFolder.create_and_lock(stores.home):
+        states = {name: copying.find_database_state(url) for name, url in stores.databases.items()}
+        missing = [url for name, url in stores.databases.items() if states[name] is DatabaseState.MISSING]
+        filled = {name: url for name, url in stores.databases.items() if states[name] is DatabaseState.FILLED}
+        for url in set(stores.databases.values()) - set(missing):
+            copying.check_no_connections(url)
+        click.echo(f"Replaces {describe_main_database(stores)},\nby {source.read_description()}.")
+        if options.may_ask:
+            _require_yes("go_on")
+        saved = _save_current_data(replace(stores, databases=filled), options.save_to or source.path.parent, options)
+        last_event = _read_last_event_position(filled[MAIN_DATABASE]) if MAIN_DATABASE in filled else None
+        for url in missing:
+            copying.create_database(url)
+        damaged = source.documents.copy_documents_to(FolderStore(stores.documents)) if stores.documents else ()
+        _replace_databases(stores, source, saved, last_event, keep_schema=options.keep_schema)
+    return print_copied_stores("Restored", stores, damaged)
+
+
+def _check_backup(stores: Stores, source: BackupFolder, *, without_temporal: bool) -> None:
+    """Raise CannotStart unless the backup has the databases that the settings name, and they are intact."""
+    parts = source.list_parts()
+    if lacking := [name for name in stores.databases if name not in parts]:
+        raise CannotStart(cause="backup_incomplete", folder=source.path, parts=", ".join(lacking))
+    unconfigured = sorted(parts - set(stores.databases))
+    if unconfigured and not without_temporal:
+        raise CannotStart(cause="backup_unconfigured", folder=source.path, parts=", ".join(unconfigured))
+    for name, url in stores.databases.items():
+        source.check_part(name)
+        copying.check_backup_fits_database(source.path / name, url)
+
+
+def _require_yes(question: str) -> None:
+    with suppress(EOFError):
+        if input(f"{format_console_message(f'console.backup.{question}')} ").strip().lower() in YES:
+            return
+    raise CannotStart(cause="nothing_changed")
+
+
+def _save_current_data(current: Stores, folder: Path, options: RestoreOptions) -> Path | None:
+    """Back up what is about to be replaced. If not all of it can be saved, go on only with the operator's consent."""
+    if options.skip_saving or not current.databases:
+        return None
+    if saved := _try_saving(current, folder):
+        return saved
+    if len(current.databases) > 1 and MAIN_DATABASE in current.databases:
+        # Only Temporal's data may be damaged, and the database alone has every act.
+        saved = _try_saving(replace(current, databases={MAIN_DATABASE: current.databases[MAIN_DATABASE]}), folder)
+    if not options.may_ask:
+        raise CannotStart(cause="not_saved")
+    _require_yes("go_on_unsaved")
+    return saved
+
+
+def _try_saving(current: Stores, folder: Path) -> Path | None:
+    parts = ", ".join(current.databases)
+    try:
+        saved, _ = write_backup_folder(current, folder, "-before-restore")
+    except Exception as error:
+        if (why := describe_operator_error(error, get_console_language())) is None:
+            raise
+        click.echo(format_console_message("console.backup.cannot_save", parts=parts, folder=folder, why=why))
+        return None
+    click.echo(format_console_message("console.backup.saved", parts=parts, folder=saved))
+    return saved
+
+
+def _read_last_event_position(url: str) -> int | None:
+    """Return the position of the last event sent to other systems, or None if unreadable."""
+    with Database.connect(url) as database:
+        try:
+            return database.order.get_last_public_position()
+        except SQLAlchemyError:
+            return None
+
+
+def _replace_databases(
+    stores: Stores, source: BackupFolder, saved: Path | None, last_event: int | None, *, keep_schema: bool
+) -> None:
+    """Replace each database. After a failure, put back those that were saved."""
+    replaced = []
+    try:
+        for name, url in stores.databases.items():
+            copying.restore_database(source.path / name, url)
+            replaced.append(name)
+        with Database.connect(stores.databases[MAIN_DATABASE]) as database:
+            if keep_schema and not is_schema_current(database.engine):
+                click.echo(format_console_message("console.backup.schema_kept"))
+                return
+            database.migrate()
+            database.order.skip_positions_after_restore(last_event)
+    except Exception:
+        for name in replaced:
+            if saved and (saved / name).exists():
+                copying.restore_database(saved / name, stores.databases[name])
+            else:
+                click.echo(format_console_message("console.backup.stays_replaced", name=name))
+        with suppress(SQLAlchemyError, psycopg.Error):  # the first error says more
+            _grant_privileges(stores)
+        raise
+    _grant_privileges(stores)
+
+
+def _grant_privileges(stores: Stores) -> None:
+    if stores.service:
+        with Database.connect(stores.databases[MAIN_DATABASE]) as database:
+            grant_service_role(database.engine, stores.service)

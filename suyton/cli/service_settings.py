@@ -1,0 +1,59 @@
+"""Let a command find its service: by the ``SUYTON_*`` settings, or else the embedded one in a folder."""
+
+import json
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from pathlib import Path
+
+from suyton.process import CannotStart, StateFolder
+from suyton.settings import Settings, to_env_var_name
+
+SETTINGS_FILE = "running.json"
+SHARED_SETTINGS = (
+    "database_url",
+    "temporal_address",
+    "store_dir",
+    "payload_keys_file",
+    "province_overlay",
+    "public_url",
+)
+
+
+@contextmanager
+def share_embedded_settings(home: Path, settings: Settings) -> Iterator[None]:
+    """Keep the running embedded service's settings in its folder, since its ports change with each start."""
+    values = {to_env_var_name(name): getattr(settings, name) or "" for name in SHARED_SETTINGS}
+    (home / SETTINGS_FILE).write_text(json.dumps(values, default=lambda path: str(path.absolute())), "utf-8")
+    try:
+        yield
+    finally:
+        forget_embedded_settings(home)
+
+
+def forget_embedded_settings(home: Path) -> None:
+    (home / SETTINGS_FILE).unlink(missing_ok=True)
+
+
+def read_running_service_settings(environ: Mapping[str, str], home: Path) -> Settings:
+    """Read the settings of a service whose Temporal is needed. Raises SettingsFault or CannotStart."""
+    if "SUYTON_DATABASE_URL" in environ or not (home / "suyton.db").exists():
+        return Settings.read(environ)
+    if shared := _read_embedded_settings(home):
+        return Settings.read(shared)
+    raise CannotStart(cause="not_running", folder=home)
+
+
+def find_public_url(environ: Mapping[str, str], home: Path | None = None) -> str:
+    embedded = _read_embedded_settings(home) if home and "SUYTON_DATABASE_URL" not in environ else {}
+    return {**environ, **embedded}.get("SUYTON_PUBLIC_URL") or Settings.public_url
+
+
+def _read_embedded_settings(home: Path) -> dict[str, str]:
+    """Return nothing unless the service runs: after a crash, another service may have taken its Temporal's port."""
+    if not (home / SETTINGS_FILE).exists():
+        return {}
+    try:
+        StateFolder.create_and_lock(home).release_lock()
+    except CannotStart:
+        return dict(json.loads((home / SETTINGS_FILE).read_text("utf-8")))
+    return {}

@@ -1,0 +1,133 @@
+"""An error that an operator can mend ends a command with its cause and remedy, in the console's language."""
+
+import errno
+import os
+import sqlite3
+from unittest.mock import AsyncMock, Mock
+
+import psycopg
+import pytest
+from temporalio.service import RPCError, RPCStatusCode
+
+from suyton.__main__ import run
+from suyton.adapters.payloads.cipher import PayloadUnreadable
+from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, create_key_file
+from suyton.cli import serve
+from suyton.cli.service_settings import share_embedded_settings
+from suyton.process import CannotStart, StateFolder, find_free_port
+from tests.fixtures.province import settle
+from tests.fixtures.service import settings_for
+
+
+@pytest.mark.parametrize(
+    ("error", "remedy"),
+    [
+        (OSError(errno.ENOSPC, "No space left on device"), "Free some space"),
+        (OSError(errno.EROFS, "Read-only file system"), "Change its permissions"),
+        (psycopg.errors.DataCorrupted("invalid page in block 1"), "run `suyton restore`"),
+        (psycopg.errors.InsufficientPrivilege("permission denied"), "SUYTON_OWNER_DATABASE_URL"),
+        (psycopg.OperationalError('FATAL:  database "suyton" does not exist'), "If it was lost"),
+        (sqlite3.OperationalError("no such table: tasks"), "Run `suyton migrate`"),
+        (RPCError("transport error", RPCStatusCode.UNAVAILABLE, b""), "SUYTON_TEMPORAL_ADDRESS"),
+        (PayloadUnreadable("the key ab12 is missing"), "SUYTON_PAYLOAD_KEYS_FILE"),
+    ],
+)
+def test_every_command_names_cause_and_remedy_in_both_languages(error, remedy, monkeypatch, capsys):
+    monkeypatch.setattr("suyton.cli.backup.create_backup", Mock(side_effect=error))
+    assert [run(["backup", "anywhere"], {"LANG": language}) for language in ("en", "vi_VN")] == [2, 2]
+    english, vietnamese = capsys.readouterr().err.splitlines()
+    assert remedy in english
+    assert "Hãy" in vietnamese
+    assert " ".join(str(error).split()) in vietnamese
+
+
+def test_a_defect_keeps_its_traceback(monkeypatch):
+    monkeypatch.setattr("suyton.cli.backup.create_backup", Mock(side_effect=RuntimeError("a defect")))
+    with pytest.raises(RuntimeError, match="a defect"):
+        run(["backup", "anywhere"], {})
+
+
+@pytest.mark.parametrize(
+    ("url", "cause"),
+    [
+        ("postgresql://suyton:secret@127.0.0.1:{port}/suyton", "does not answer"),
+        ("postgresql://suyton:secret@127.0.0.1:port/suyton", "URL"),
+        ("postgress://suyton:secret@127.0.0.1:{port}/suyton", "URL"),
+        ("postgresql+pg8000://suyton:secret@127.0.0.1:{port}/suyton", "URL"),
+    ],
+)
+def test_migrate_without_its_database_says_one_sentence(url, cause, capsys):
+    assert run(["migrate"], {"SUYTON_DATABASE_URL": url.format(port=find_free_port())}) == 2
+    [message] = capsys.readouterr().err.splitlines()
+    assert cause in message
+    assert "secret" not in message
+
+
+@pytest.mark.parametrize("command", ["add", "promote"])
+def test_a_key_file_keeps_its_owner_its_mode_and_its_link(command, tmp_path):
+    file, link = tmp_path / "payload.keys", tmp_path / "link"
+    create_key_file(file)
+    link.symlink_to(file)
+    file.chmod(0o640)
+    owner = (12345, 12346) if os.geteuid() == 0 else (os.geteuid(), os.getegid())  # only root gives files away
+    os.chown(file, *owner)
+    assert run(["payload-keys", command, str(link)], {}) == 0
+    kept = link.stat()
+    assert (kept.st_uid, kept.st_gid, kept.st_mode & 0o777, link.is_symlink()) == (*owner, 0o640, True)
+
+
+def test_nobody_is_told_to_replace_a_key_file_that_they_may_not_read():
+    file = Mock(read_text=Mock(side_effect=PermissionError(errno.EACCES, "Permission denied")))
+    with pytest.raises(KeysFault, match=r"Keep it.*chown") as refusal:
+        PayloadKeys.read(file)
+    assert "payload-keys new" not in str(refusal.value)
+
+
+def test_a_password_link_has_the_public_url(sqlite_database, sqlite_url, capsys):
+    settle(sqlite_database)
+    environ = {"SUYTON_DATABASE_URL": sqlite_url, "SUYTON_STORE_DIR": "x", "SUYTON_PUBLIC_URL": "https://thidua.test"}
+    assert run(["access", "quan-tri", "--reason", "Quên mật khẩu"], environ) == 0
+    assert " https://thidua.test/join/" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("command", "action"),
+    [("repair", "repair._repair_workflows"), ("payload-keys check", "payload_keys._count_uses_of_older_keys")],
+)
+def test_commands_find_the_embedded_service_only_while_it_runs(command, action, tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr(f"suyton.cli.{action}", called := AsyncMock(return_value={}))
+    (tmp_path / "suyton.db").touch()
+    line, settings = [*command.split(), "--var", str(tmp_path)], settings_for(tmp_path)
+    with share_embedded_settings(tmp_path, settings):
+        assert run(line, {}) == 2  # as after a crash
+        assert "Start `suyton serve`" in capsys.readouterr().err
+        with StateFolder.create_and_lock(tmp_path):
+            assert run(line, {}) == 0
+    assert called.call_args.args[0].temporal_address == settings.temporal_address
+
+
+def test_serve_takes_the_named_key_file_unless_its_own_keys_would_be_lost(sqlite_database, tmp_path, monkeypatch):
+    monkeypatch.setattr(serve, "run_embedded_service", started := Mock(return_value=0))
+    key_id = create_key_file(named := tmp_path / "named.keys")
+    run(["serve"], {"SUYTON_PAYLOAD_KEYS_FILE": str(named)})
+    assert started.call_args.args[0].payload_keys_file == named
+    with StateFolder.create_and_lock(tmp_path / "var") as folder:
+        assert serve._load_or_create_payload_keys(folder, sqlite_database, named).current[0] == key_id
+        create_key_file(folder.payload_keys_file)
+        with pytest.raises(CannotStart, match="lacks a key"):
+            serve._load_or_create_payload_keys(folder, sqlite_database, named)
+
+
+@pytest.mark.parametrize(
+    ("text", "status", "message"),
+    [("", 1, "The file lacks: award_id."), ("colour = 1", 1, "no field colour"), ("[dossier]\na = 1", 2, "[dossier]")],
+)
+def test_submit_names_what_a_file_lacks(text, status, message, tmp_path, monkeypatch, capsys):
+    def propose(*, award_id, dossier=(), key=None):
+        raise AssertionError
+
+    client = Mock(nominations=Mock(propose=propose))
+    monkeypatch.setattr("suyton.cli.client.ClientContext.connect", lambda _: client)
+    (tmp_path / "one.toml").write_text(text)
+    assert run(["submit", str(tmp_path / "one.toml"), "--lang", "en"], {}) == status
+    assert message in "".join(capsys.readouterr())

@@ -1,0 +1,149 @@
+"""`suyton restore` and `backup --check` when the database, the disk or the backup is not as it should be."""
+
+import errno
+import io
+import shutil
+import sqlite3
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from suyton.__main__ import run
+from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.migrating import migrate_schema
+from tests.cli.test_backup_command import back_up, note, said
+
+
+@pytest.fixture
+def home(tmp_path, sqlite_template, monkeypatch):
+    monkeypatch.delenv("SUYTON_DATABASE_URL", raising=False)
+    (home := tmp_path / "var").mkdir()
+    shutil.copyfile(sqlite_template, home / "suyton.db")
+    note(home / "suyton.db", "before")
+    note(home / "temporal.db", "before")
+    return home
+
+
+@pytest.fixture
+def taken(home, tmp_path):
+    taken = back_up(home, tmp_path / "backups")
+    note(home / "suyton.db", "after")
+    return taken
+
+
+def restore(home, taken, *flags):
+    return run(["restore", str(taken), "--var", str(home), *flags], {})
+
+
+def check(home, folder):
+    return run(["backup", "--check", str(folder), "--var", str(home)], {})
+
+
+def type_answers(monkeypatch, *answers):
+    terminal = io.StringIO("".join(f"{answer}\n" for answer in answers))
+    terminal.isatty = lambda: True
+    monkeypatch.setattr("sys.stdin", terminal)
+
+
+def read_files(folder):
+    return {file.name: file.read_bytes() for file in folder.iterdir()}
+
+
+def read_revision(home):
+    with closing(sqlite3.connect(home / "suyton.db")) as connection:
+        return connection.execute("SELECT version_num FROM alembic_version").fetchone()[0]
+
+
+def test_neither_a_refused_restore_nor_a_check_changes_the_backup(home, taken, monkeypatch):
+    before = read_files(taken)
+    type_answers(monkeypatch, "n", "y")
+    assert restore(home, taken) == 2
+    assert check(home, taken.parent) == 0
+    assert restore(home, taken) == 0
+    assert read_files(taken) == before
+
+
+def test_files_that_an_earlier_version_left_in_a_backup_are_no_parts(home, taken):
+    (taken / "register-wal").touch()
+    assert restore(home, taken) == 0
+
+
+def test_a_damaged_database_is_replaced_after_a_second_question(home, taken, monkeypatch, capsys):
+    (home / "suyton.db").write_bytes(b"damaged" * 1000)
+    assert run(["verify", "--var", str(home)], {}) == 2
+    assert "run `suyton restore`" in capsys.readouterr().err
+    assert restore(home, taken, "--yes") == 2
+    assert "--no-save" in capsys.readouterr().err
+    type_answers(monkeypatch, "y", "n", "y", "y")
+    assert restore(home, taken) == 2
+    assert "No safety copy" in capsys.readouterr().out
+    assert (home / "suyton.db").read_bytes() == b"damaged" * 1000
+    assert restore(home, taken) == 0
+    assert said(home / "suyton.db") == ["before"]
+
+
+def test_the_database_is_still_saved_if_only_temporal_is_damaged(home, taken, monkeypatch):
+    (home / "temporal.db").write_bytes(b"damaged" * 1000)
+    type_answers(monkeypatch, "y", "y")
+    assert restore(home, taken) == 0
+    [saved] = taken.parent.glob("*-before-restore")
+    assert (said(saved / "register"), said(home / "temporal.db")) == (["before", "after"], ["before"])
+
+
+def test_a_backup_on_a_read_only_disk_is_restored(home, taken, tmp_path, monkeypatch, capsys):
+    mkdir = Path.mkdir
+
+    def refuse_on_backup_disk(path, *arguments, **options):
+        if path.is_relative_to(taken.parent):
+            raise OSError(errno.EROFS, "Read-only file system", str(path))
+        mkdir(path, *arguments, **options)
+
+    monkeypatch.setattr(Path, "mkdir", refuse_on_backup_disk)
+    assert restore(home, taken) == 2
+    assert "--save-to" in capsys.readouterr().err
+    assert restore(home, taken, "--save-to", str(tmp_path / "elsewhere")) == 0
+    [saved] = (tmp_path / "elsewhere").glob("*-before-restore")
+    assert (said(saved / "register"), said(home / "suyton.db")) == (["before", "after"], ["before"])
+
+
+def test_a_lost_folder_is_named_as_missing_and_needs_no_safety_copy(home, taken, capsys):
+    shutil.rmtree(home)
+    assert restore(home, taken) == 0
+    assert "Replaces a missing database," in capsys.readouterr().out
+    assert not [*taken.parent.glob("*-before-restore")]
+
+
+@pytest.mark.parametrize(
+    "damage",
+    [Path.unlink, lambda file: file.write_bytes(b""), lambda file: note(file, "changed")],
+    ids=["deleted", "emptied", "changed"],
+)
+def test_damage_to_temporals_part_fails_the_check_and_the_restore(home, taken, damage, capsys):
+    damage(taken / "engine-1")
+    assert check(home, taken.parent) == 1
+    assert "engine-1 is damaged" in capsys.readouterr().out
+    assert restore(home, taken) == 2
+    assert said(home / "suyton.db") == ["before", "after"]
+
+
+def test_the_next_backup_replaces_a_damaged_copy_of_a_document(home, tmp_path):
+    sha256 = FolderStore(home / "documents").put(io.BytesIO(b"paper"), "", "paper", "").sha256
+    copy = back_up(home, tmp_path / "backups").parent / "documents" / sha256[:2] / sha256
+    copy.write_bytes(b"damaged")
+    assert run(["backup", str(tmp_path / "backups"), "--var", str(home)], {}) == 0
+    assert copy.read_bytes() == b"paper"
+
+
+def test_a_backup_of_an_older_schema_is_checked_and_restored_as_it_is(home, tmp_path, capsys):
+    (home / "suyton.db").unlink()
+    with Database.connect(f"sqlite:///{home / 'suyton.db'}") as database:
+        migrate_schema(database.engine, "0020")
+    taken = back_up(home, tmp_path / "backups")
+    assert check(home, taken.parent) == 0
+    assert restore(home, taken) == 0
+    assert read_revision(home) > "0020"
+    assert restore(home, taken, "--no-migrate") == 0
+    assert read_revision(home) == "0020"
+    assert "migrate --restored" in capsys.readouterr().out

@@ -1,0 +1,120 @@
+"""Find the workers that poll Temporal but cannot work.
+
+A worker reports its version and the ids of its payload keys in its Temporal identity, so reading
+them needs no database. Workers of release 1.0.0 report nothing.
+"""
+
+import asyncio
+import re
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
+from typing import Literal
+
+from temporalio.api.taskqueue.v1 import TaskQueue
+from temporalio.api.workflowservice.v1 import (
+    GetWorkflowExecutionHistoryRequest,
+    ListWorkflowExecutionsRequest,
+    PollWorkflowTaskQueueRequest,
+)
+from temporalio.client import Client
+
+from suyton.adapters.payloads.codec import KEY_ID, AesGcmCodec
+from suyton.adapters.payloads.rules_by_hash import RulesByHashCodec
+from suyton.version import VERSION, parse_version
+from workflows.base.ids import TASK_QUEUE
+from workflows.connection import RPC_LIMIT, TEMPORAL_UNAVAILABLE_ERRORS, Poller, list_pollers
+
+MIGRATION_QUEUE = f"{TASK_QUEUE}-waiting-for-migration"
+"""Never gets a task. A worker polls it instead of the real queue, to show why it does not work."""
+MIGRATION_POLL_TIMEOUT = timedelta(seconds=4)
+SAMPLED_WORKFLOWS = 3
+
+WorkerProblem = Literal["worker_schema", "worker_keys", "worker_outdated"]
+"""Its message has the wording key ``condition.CODE``."""
+
+
+@dataclass(frozen=True)
+class WorkerStatus:
+    name: str
+    """``process@machine``"""
+    polled_at: datetime
+    gets_tasks: bool = True
+    version: str = ""
+    key_ids: tuple[str, ...] | None = None
+    """The key that encrypts comes first. Empty without encryption, None if not reported."""
+    waits_for_migration: bool = False
+
+    def find_problem(self, own_key_ids: Sequence[str], keys_in_use: Collection[str] = ()) -> WorkerProblem | None:
+        """Tell why this worker cannot work with a process of this version that has ``own_key_ids``."""
+        if self.waits_for_migration:
+            return "worker_schema"
+        if self.key_ids is not None:
+            reads_ours = {*own_key_ids[:1], *keys_in_use} <= {*self.key_ids}
+            if not reads_ours or not {*self.key_ids[:1]} <= {*own_key_ids}:
+                return "worker_keys"
+        return "worker_outdated" if parse_version(self.version) < parse_version(VERSION) else None
+
+
+def list_key_ids(client: Client) -> tuple[str, ...]:
+    """List the ids of the client's payload keys, first the one that encrypts."""
+    codec = client.data_converter.payload_codec
+    if isinstance(codec, RulesByHashCodec):
+        codec = codec.next_codec
+    return codec.key_ids if isinstance(codec, AesGcmCodec) else ()
+
+
+def build_worker_identity(client: Client) -> str:
+    return f"v{VERSION} [{' '.join(list_key_ids(client))}] {client.identity}"
+
+
+def _parse_worker_identity(poller: Poller) -> WorkerStatus:
+    report = re.fullmatch(r"v(\S+) \[(.*)\] (.+)", poller.identity)
+    if report is None:
+        return WorkerStatus(poller.identity, poller.polled_at, poller.gets_tasks)
+    version, key_ids, name = report.groups()
+    return WorkerStatus(name, poller.polled_at, poller.gets_tasks, version, tuple(key_ids.split()))
+
+
+async def list_worker_statuses(client: Client, *, within: timedelta = RPC_LIMIT) -> list[WorkerStatus]:
+    """List the workers that poll or wait for a migration. Raises one of `TEMPORAL_UNAVAILABLE_ERRORS`."""
+    working = map(_parse_worker_identity, await list_pollers(client, TASK_QUEUE, within))
+    waiting = [
+        replace(_parse_worker_identity(one), gets_tasks=False, waits_for_migration=True)
+        for one in await list_pollers(client, MIGRATION_QUEUE, within)
+    ]
+    # A name can recur: a worker stops waiting, or restarts in a container with the same process id.
+    return [*{one.name: one for one in sorted((*waiting, *working), key=lambda one: one.polled_at)}.values()]
+
+
+async def announce_waiting_for_migration(client: Client) -> None:
+    """Poll the queue of waiting workers once, which takes a few seconds."""
+    request = PollWorkflowTaskQueueRequest(
+        namespace=client.namespace, task_queue=TaskQueue(name=MIGRATION_QUEUE), identity=build_worker_identity(client)
+    )
+    await client.workflow_service.poll_workflow_task_queue(request, timeout=MIGRATION_POLL_TIMEOUT)
+
+
+async def sample_keys_in_use(client: Client, started_before: datetime, *, within: timedelta = RPC_LIMIT) -> set[str]:
+    """Return the ids of the keys that encrypt the newest open workflows, as far as Temporal answers.
+
+    This reveals a wrong key file even if all processes share it.
+    """
+    service, found = client.workflow_service, set[str]()
+    query = f'ExecutionStatus = "Running" AND StartTime < "{started_before.isoformat()}"'
+    with suppress(*TEMPORAL_UNAVAILABLE_ERRORS):
+        async with asyncio.timeout(within.total_seconds()):
+            newest = await service.list_workflow_executions(
+                ListWorkflowExecutionsRequest(namespace=client.namespace, page_size=SAMPLED_WORKFLOWS, query=query)
+            )
+            for run in newest.executions:
+                first_page = await service.get_workflow_execution_history(
+                    GetWorkflowExecutionHistoryRequest(
+                        namespace=client.namespace, execution=run.execution, maximum_page_size=1
+                    )
+                )
+                for event in first_page.history.events[:1]:
+                    inputs = event.workflow_execution_started_event_attributes.input.payloads
+                    found |= {one.metadata[KEY_ID].decode() for one in inputs if KEY_ID in one.metadata}
+    return found
