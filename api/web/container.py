@@ -13,6 +13,7 @@ from starlette.datastructures import UploadFile
 from temporalio.client import Client
 
 from api.services.acts.dispatcher import Acts
+from api.services.award_labels import AwardLabelRefresher, collect_award_labels
 from api.services.background.live_updates import AuditLogWatcher, ChangeWatcher
 from api.services.background.portal_intake import PortalIntake
 from api.services.background.revocations import RevocationRefresher
@@ -51,8 +52,6 @@ from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.portal.interface import PortalConfig
 from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
-from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.terms import Ground
 from suyton.ports import DocumentStore, Paperwork, Rulebooks
 from suyton.settings import Settings
 from suyton.wording import Language, Wording
@@ -99,7 +98,7 @@ class Container:
         relay = TurnoutRelay(database.outbox, client, repairs.restart_if_lost)
         file_access = FileAccess(paperwork.store, database)
         uploads = build_upload_service(settings, paperwork.store)
-        wording = Wording.load().copy_with_extra_terms(_collect_award_translations(rulebooks))
+        wording = Wording.load().copy_with_extra_terms(collect_award_labels(rulebooks.packs()))
         papers = PaperSources(
             database.records,
             database.subject_records,
@@ -174,6 +173,7 @@ class Container:
                     audit_log_watcher,
                     portal_intake,
                 ),
+                AwardLabelRefresher(wording, database, rulebooks),
                 refresher,
                 health,
             ),
@@ -208,17 +208,6 @@ class Container:
         """End event streams and long polls, so that the server can shut down."""
         self.changes.close_streams()
         self.audit_log_watcher.release_waiters()
-
-
-def _collect_award_translations(rulebooks: Rulebooks) -> dict[Language, dict[str, str]]:
-    rules_by_key: dict[str, AwardRule | Ground] = {}
-    for award in (award for pack in rulebooks.packs() for award in pack.awards):
-        rules_by_key[f"award.{award.id}"] = award
-        rules_by_key |= {f"ground.{ground.id}": ground for ground in award.grounds}
-    return {
-        "vi": {key: one.name_vi for key, one in rules_by_key.items()},
-        "en": {key: one.name_en for key, one in rules_by_key.items()},
-    }
 
 
 def get_app_container(request: Request) -> Container:

@@ -249,7 +249,7 @@ def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> 
         rulebooks = archive_rulebooks(packs, database.rulebooks)
         for province in database.records.list_provinces():
             for rule, why in rulebooks.in_force(province.id).list_rejected_rules(datetime.now(HANOI).date()).items():
-                log.warning("rules.left_out %s %s: %s", province.id, rule.rule, why)
+                log.warning("rules.left_out %s %s: %s", province.id, rule.key.removesuffix("@"), why)
         return rulebooks
     except SQLAlchemyError as error:
         raise CannotStart(describe_operator_error(error, get_console_language()) or str(error)) from error

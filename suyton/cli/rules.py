@@ -107,7 +107,7 @@ def check_packs(directory: Path | None, overlay: str, province_id: str) -> Itera
         "counted without swaps"
     )
     for rule, why in packs.list_rejected_rules(datetime.now(HANOI).date()).items():
-        yield f"✗ {province_id}: {rule.rule} no longer holds: {why}"
+        yield f"✗ {province_id}: {rule.key.removesuffix('@')} no longer holds: {why}"
 
 
 @rules.command("list")

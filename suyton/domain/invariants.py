@@ -24,6 +24,7 @@ class Invariant(StrEnum):
     ONE_SOURCE = "one_source"
     PAPER_MATCHES_PRINT = "paper_matches_print"
     UNIQUE_NUMBERS = "unique_numbers"
+    ONCE_ONLY = "once_only"
     NO_DEAD_END = "no_dead_end"
     OUTCOME_ANNOUNCED = "outcome_announced"
     VISIBILITY = "visibility"
@@ -48,6 +49,7 @@ _STATEMENTS = {
     Invariant.ONE_SOURCE: ("Case, record and decisions agree on the standing, number, day and name of an award."),
     Invariant.PAPER_MATCHES_PRINT: ("A decision entered from paper says what the print that was signed said."),
     Invariant.UNIQUE_NUMBERS: ("No decision number and no golden-book number is given twice in a province and year."),
+    Invariant.ONCE_ONLY: "Nobody is granted twice an award that is given only once.",
     Invariant.NO_DEAD_END: "Every open case awaits somebody, and every task can be done.",
     Invariant.OUTCOME_ANNOUNCED: "Every outcome and every cancelled sitting has its notice.",
     Invariant.VISIBILITY: "No view shows what its reader may not read at the source.",

@@ -18,7 +18,7 @@ from suyton.domain.record.record import Fact, SubjectRecord
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreSheet
 from suyton.domain.rules.edition import Edition
-from suyton.domain.rules.own import OwnRule, OwnRules
+from suyton.domain.rules.own import OwnAward, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.sitting.state import Sitting
@@ -209,7 +209,7 @@ class RulebookArchive(Protocol):
 class RulesInForce(Protocol):
     """The rule packs that apply to one province now, and the choice among them."""
 
-    def list_rejected_rules(self, on: date) -> Mapping[OwnRule, DomainError]:
+    def list_rejected_rules(self, on: date) -> Mapping[OwnRule | OwnAward, DomainError]:
         """Return the province's own rules that a pack in force on or after that day disallows."""
         ...
 
@@ -250,7 +250,7 @@ class Rulebooks(Protocol):
         ...
 
     def packs(self) -> tuple[Rulebook, ...]:
-        """Return one rulebook for each rule pack, oldest first. All provinces have the same awards."""
+        """Return one rulebook for each rule pack, oldest first, without what provinces set by page or API."""
         ...
 
 

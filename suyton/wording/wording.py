@@ -42,7 +42,7 @@ Terms = Mapping[str, str]
 class Wording:
     """All sentences of all languages, by dotted key such as ``error.reason_missing``."""
 
-    sentences: Mapping[Language, Terms]
+    sentences: dict[Language, Terms]
     _speakers: dict[Language, "_MessageFormatter"] = field(default_factory=dict, compare=False, repr=False)
 
     @staticmethod
@@ -54,6 +54,13 @@ class Wording:
         return Wording(
             {language: {**sentences, **terms.get(language, {})} for language, sentences in self.sentences.items()}
         )
+
+    def update_terms(self, terms: Mapping[Language, Terms]) -> None:
+        """Add or replace terms in a copy from `copy_with_extra_terms`, while other threads may read it."""
+        for language, new in terms.items():
+            if not new.items() <= self.sentences[language].items():
+                self.sentences[language] = {**self.sentences[language], **new}
+                self._speakers[language] = _MessageFormatter(self.sentences[language], language)
 
     def has_message(self, language: Language, key: str) -> bool:
         return key in self.sentences[language]

@@ -166,6 +166,7 @@ share_register | standing | records_clerk administrator | = |
 choose_signing_mode | standing | administrator | = |
 set_rule       | standing | administrator | =        |
 take_back_rule | standing | administrator | =        |
+set_award      | standing | administrator | =        |
 set_day        | standing | administrator | =        |
 take_back_day  | standing | administrator | =        |
 demand_keys    | standing | administrator | =        |

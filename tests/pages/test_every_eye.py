@@ -118,6 +118,7 @@ PAGES = {
         "/provinces/bac-kan/signing",
         "/rules",
         "/rules/own",
+        "/rules/own-award",
         "/rules/own/council_ballot.quorum",
         "/rules/own/cut_off?award_id=provincial_emulation_flag",
         "/certificates",

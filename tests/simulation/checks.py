@@ -15,6 +15,7 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.procedure import CLOSED_STAGES
+from tests.simulation.forms import OWN_AWARD
 from tests.simulation.ledger import Award, Ledger
 from tests.simulation.moves import MOVES, ROWS, STARTED_BY, UNDOS
 from tests.simulation.view import View
@@ -298,7 +299,8 @@ class Checks:
         wage = max((vnd for since, vnd in BASE_WAGES.items() if since <= day), default=0)
         if decision.total_vnd:
             kind = "the money is not of the decision's day"
-            yield from compare(rule, kind, where, decision.wage_vnd, wage)
+            is_fixed_sum = decision.award_id.startswith(OWN_AWARD)
+            yield from compare(rule, kind, where, decision.wage_vnd, 0 if is_fixed_sum else wage)
         total = sum(one.prize_vnd for one in decision.standing)
         yield from compare(rule, "the total is not the sum", where, decision.total_vnd, total)
 

@@ -36,6 +36,8 @@ CLAIMS = {
     ("state_order", "sudden"): 1,
 }
 """Awards and kinds of commendation outside a bloc, with their weights: one for each route."""
+OWN_AWARD, LIKE_OWN_AWARD = "own_cong_dan_uu_tu", "provincial_emulation_fighter"
+"""The award that the example of ``set_award`` creates, and one whose proposal is filled in alike."""
 BLOC_AWARDS = ("provincial_emulation_flag", "provincial_certificate_of_merit")
 OFFICES = ("records_clerk/bac-kan", "standing_officer/so-noi-vu", "unit_officer/so-y-te", f"council_member/{COUNCIL}")
 WORD = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
@@ -166,7 +168,7 @@ def _propose(form: Form) -> dict[str, Any]:
     if own := [one for one in withdrawn if one.unit_id == body["unit_id"] and form.chance(0.3)]:
         award, kind = own[0].award_id, own[0].kind.value
     award, kind = form.given.get("award_id", award), form.given.get("kind", kind)
-    rule = rule_packs().select_rulebook_for_year(2026).award(award)
+    rule = rule_packs().select_rulebook_for_year(2026).award(LIKE_OWN_AWARD if award == OWN_AWARD else award)
     if "round_id" in form.given or (rounds and form.chance(0.4)):
         award, kind = form.given.get("award_id") or form.pick(BLOC_AWARDS), "merit"
         rule = rule_packs().select_rulebook_for_year(2026).award(award)

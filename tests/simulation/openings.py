@@ -4,6 +4,7 @@ Chance takes over somewhere in an opening, and the checks run after its steps as
 """
 
 from tests.simulation.director import FIGHTER, MERIT, Director, id_of
+from tests.simulation.forms import NAMES, OWN_AWARD
 from tests.simulation.world import COUNCIL, MEMBERS, UNITS
 
 ABOVE = "prime_minister_certificate_of_merit"
@@ -171,6 +172,17 @@ async def opinions_after_council(d: Director) -> None:
     await d.do("nomination.conclude_opinions", case)
 
 
+async def own_award(d: Director) -> None:
+    """The province creates an award for once in a life, gives it to somebody proposed twice, and retires it."""
+    await d.do("province.set_award", advised_by="nobody", begins_in_bloc=False, award_id="")
+    person = {"subject_id": f"{UNITS[0]}-0", "subject_name": NAMES[0]}
+    first, second = [await d.propose(UNITS[0], OWN_AWARD, "merit", year=year, **person) for year in (2025, 2026)]
+    await d.do("nomination.pass_appraisal", first)
+    await d.do("nomination.refuse", second)
+    await d.set_rule("retired", "yes", OWN_AWARD)
+    await d.do_all(await d.draft(first), "sign", "number", "issue")
+
+
 async def small_matters(d: Director) -> None:
     """A unit's own award, a bloc that puts nobody forward, and signing by key."""
     await d.do("nomination.record_unit_decision", await d.propose(UNITS[0], "letter_of_praise"))
@@ -219,6 +231,7 @@ OPENINGS = (
     years_later,
     slow_appraisal,
     opinions_after_council,
+    own_award,
     administration,
     small_matters,
 )

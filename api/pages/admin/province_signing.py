@@ -101,7 +101,7 @@ async def submit_ca_or_signature_image_act(province_id: str, name: str, ctx: Sig
 def show_print_offsets(province_id: str, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
     office = ctx.container.papers.office_of(province_id)
-    awards = {one.id: one for one in ctx.container.rulebooks.packs()[-1].awards}
+    awards = {one.id: one for one in ctx.container.rulebooks.in_force(province_id).packs()[-1].awards}
     printed = [
         (id_, ctx.get_label("award", id_))
         for id_, one in awards.items()

@@ -9,6 +9,7 @@ from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
+from api.pages.admin.own_award_form import build_own_award_form
 from api.pages.base.act_forms import FormOptions, build_act_form, get_request_class_or_404, parse_act_request
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form
@@ -38,6 +39,7 @@ from suyton.domain.rules.own import BASE_WAGE_RULE
 from suyton.domain.units.province_settings import (
     OWN_RULE_REQUESTS,
     OnOwnRules,
+    SetAward,
     SetDay,
     SetRule,
     TakeBackDay,
@@ -53,15 +55,22 @@ RECENT_CHANGES_SHOWN = 5
 def list_rule_packs(ctx: SignedIn) -> Response:
     own = ctx.container.database.rulebooks.get_province_rules(ctx.province_id)
     entries = ctx.container.records.list_chain_entries(f"province:{ctx.province_id}") if own.edition else ()
+    edition = _get_current_rule_pack_edition(ctx)
+    _, rulebook = ctx.container.rulebooks.read(ctx.province_id, edition.id)
     return ctx.render_page(
         "rules/list.html",
+        current=edition,
+        own_awards=[one for one in rulebook.awards if one.is_own],
+        entered_awards={one.id: one for one in own.awards},
         editions=ctx.rules_in_force.list_editions(),
         today=ctx.today,
         own=[(one, describe_own_rule(one)) for one in own.rules],
         left_out={
             one: ctx.format_domain_error(why) for one, why in ctx.rules_in_force.list_rejected_rules(ctx.today).items()
         },
-        by_file=[one for one in _get_current_rule_pack_edition(ctx).provisions if one.origin is Origin.FILE],
+        by_file=[
+            one for one in edition.provisions if one.origin is Origin.FILE and one.award_id not in edition.own_award_ids
+        ],
         days=own.days,
         changes=[one.entry for one in entries if one.entry.facts.get("edition")][-RECENT_CHANGES_SHOWN:],
         day_form=build_act_form(ctx, SetDay, FormOptions(is_grave=True)) if _may_set_rules(ctx) else None,
@@ -116,7 +125,7 @@ def list_settable_rules(ctx: SignedIn) -> Response:
     offered = (
         one
         for one in SETTABLE_RULES.values()
-        if (not one.is_set_per_award or list_awards_for_rule(one, today.award_ids, now))
+        if (not one.is_set_per_award or list_awards_for_rule(one, today.award_ids, now, today.own_award_ids))
         and (one.rule in now or one.rule.replace("_working_days", "_days") not in now)
     )
     groups = groupby(offered, lambda one: one.display_group)
@@ -131,7 +140,11 @@ def show_rule_form(rule: str, ctx: SignedIn, award_id: str = "") -> Response:
     _require_may_set_rules(ctx)
     settable_rule, today = get_settable_rule(rule), _get_current_rule_pack_edition(ctx)
     by_path = _index_provisions_by_path(ctx, today)
-    awards = list_awards_for_rule(settable_rule, today.award_ids, by_path) if settable_rule.is_set_per_award else ("",)
+    awards = (
+        list_awards_for_rule(settable_rule, today.award_ids, by_path, today.own_award_ids)
+        if settable_rule.is_set_per_award
+        else ("",)
+    )
     if not awards:
         raise HTTPException(404)
     if award_id not in awards and not (settable_rule.can_be_set_for_all_awards and not award_id):
@@ -153,6 +166,15 @@ def show_rule_form(rule: str, ctx: SignedIn, award_id: str = "") -> Response:
         chosen=chosen,
         form=build_act_form(ctx, SetRule),
     )
+
+
+@router.get("/own-award")
+def show_own_award_form(ctx: SignedIn, award_id: str = "") -> Response:
+    _require_may_set_rules(ctx)
+    own = ctx.container.database.rulebooks.get_province_rules(ctx.province_id)
+    award = own.get_award(award_id) if award_id else None
+    form = build_own_award_form(ctx, award, _get_current_rule_pack_edition(ctx))
+    return ctx.render_page("rules/own_award.html", form=form, award=award)
 
 
 def _require_may_set_rules(ctx: PageContext) -> None:
@@ -214,9 +236,12 @@ async def submit_rule_change(name: str, ctx: SignedIn) -> Response:
         if ctx.refusal and (review := ctx.refusal.review) and review.said:
             is_wage = any(one.path.startswith(BASE_WAGE_RULE) for one in review.details)
             follows = ctx.say("page.own_rules.wage_follows") if is_wage else ""
-            return ctx.render_page(review.page, found=review.details, follows=follows)
+            new_name = ctx.get_form_or_query_value("name_vi")
+            return ctx.render_page(review.page, found=review.details, follows=follows, new_name=new_name)
         if kind is SetRule:
             return show_rule_form(ctx.get_form_or_query_value("rule"), ctx, ctx.get_form_or_query_value("award_id"))
+        if kind is SetAward:
+            return show_own_award_form(ctx, ctx.get_form_or_query_value("award_id"))
         return list_rule_packs(ctx)
 
     return await handle_submitted_form(
@@ -230,6 +255,12 @@ def _describe_rule_request(ctx: PageContext, request: OnOwnRules) -> Sequence[tu
             found = [(ctx.say("page.own_rules.rule"), ctx.get_rule_label(request.rule))]
             if request.award_id:
                 found.append((ctx.say("page.award"), ctx.get_label("award", request.award_id)))
+        case SetAward():
+            found = [
+                (ctx.get_field_label("set_award", "name_vi"), request.name_vi),
+                (ctx.get_field_label("set_award", "name_en"), request.name_en or request.name_vi),
+                (ctx.get_field_label("set_award", "category"), ctx.get_label("award_category", request.category)),
+            ]
         case SetDay() | TakeBackDay():
             found = [(ctx.say("page.own_rules.day"), ctx.say("page.own_rules.on", day=request.day))]
             if isinstance(request, SetDay):
@@ -239,7 +270,7 @@ def _describe_rule_request(ctx: PageContext, request: OnOwnRules) -> Sequence[tu
                     (ctx.say("page.own_rules.before"), ctx.say(names[is_worked])),
                     (ctx.say("page.own_rules.after"), ctx.say(names[request.is_worked])),
                 ]
-    if isinstance(request, SetRule | SetDay):
+    if isinstance(request, SetRule | SetDay | SetAward):
         checked = "confirmed" if request.is_checked else "unconfirmed"
         source = f"{request.source} ({ctx.get_label('provision.source', checked)})"
         found.append((ctx.get_field_label(get_request_name(type(request)), "source"), source))

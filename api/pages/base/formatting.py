@@ -22,7 +22,7 @@ from suyton.domain.errors import DomainError
 from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.person import Office, Person, parse_role_and_scope
 from suyton.domain.rules.edition import Stated
-from suyton.domain.rules.own import BASE_WAGE_RULE
+from suyton.domain.rules.own import BASE_WAGE_RULE, OwnAward
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import Ground
 from suyton.domain.sitting.minutes import LineMinutes
@@ -266,7 +266,7 @@ class PageFormatter:
             return self.say("page.explain.our_value")
         return self.container.wording.translate_citation(self.language, followed)
 
-    def get_localized_name(self, item: AwardRule | Ground | TableLine | YearlyTable) -> str:
+    def get_localized_name(self, item: AwardRule | OwnAward | Ground | TableLine | YearlyTable) -> str:
         return item.name_vi if self.language == "vi" else item.name_en
 
     def format_decision_by_recipient(self, decision: Decision | DecisionLine) -> str:
@@ -294,8 +294,7 @@ class PageFormatter:
 
     @property
     def award_choices(self) -> Options:
-        ids = dict.fromkeys(a.id for pack in self.container.rulebooks.packs() for a in pack.awards)
-        return self.build_select_options("award", ids)
+        return self.build_select_options("award", self.list_vocabulary_codes("award"))
 
     @property
     def bloc_choices(self) -> Options:

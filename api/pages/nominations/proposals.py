@@ -66,7 +66,15 @@ from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.record import Initiative
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Ground, Occupation, Station, SubjectKind
+from suyton.domain.rules.terms import (
+    NON_UNIT_SUBJECT_KINDS,
+    CommendationKind,
+    Ground,
+    Measure,
+    Occupation,
+    Station,
+    SubjectKind,
+)
 from suyton.domain.units.organisation import Province
 
 router = create_page_router()
@@ -258,6 +266,7 @@ def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Ca
         here=build_proposal_form_url(round_, wanted).partition("?")[0],
         occupations=tuple(Occupation),
         honorifics=tuple(Honorific),
+        for_foreigners=requirements.rule.requires(Measure.FOREIGNER),
         asks_for_order=requires_state_order(requirements.rule),
         state_orders=[(one, one) for one in requirements.rule.orders],
         printed=_format_printed_name(ctx, wanted),

@@ -54,6 +54,7 @@ from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.round.plan import narrow_rulebook_for_round
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import Measure
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.units.blocs import list_active_members
 from suyton.domain.units.kinds import check_award_open_to_unit
@@ -106,6 +107,7 @@ def build_initial_nomination(
         achievement_id=candidature.achievement_id,
         achievement_name=candidature.achievement_name,
         rewards_year=rulebook.rewards_year(candidature.award_id, candidature.kind),
+        is_once_only=any(one.requires(Measure.NEVER_HELD) for one in rulebook.only([candidature.award_id]).awards),
         shares_initiatives_with=rulebook.shares_initiatives(candidature.award_id),
         initiatives=candidature.initiatives,
         achieved_from=first,

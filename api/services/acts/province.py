@@ -9,6 +9,7 @@ from tempfile import NamedTemporaryFile
 
 from api.services.acts.callers import get_actor_key_and_time
 from api.services.acts.printable_text import check_printable
+from api.services.award_labels import refresh_award_labels
 from api.services.papers.samples import check_word_template, render_letterhead_samples
 from api.services.papers.sources import PaperSources
 from api.services.queries.retention import list_awaiting_handover
@@ -71,6 +72,7 @@ class ProvinceActs:
         case, now = self._load_province(province_id), datetime.now(UTC)
         request.require_permission(case, now)
         today = now.astimezone(HANOI).date()
+        check_printable(self.papers.renderer.check_printable, request)
         own_rules = request.change_rules(case.rules).state
         before = self.rulebooks.in_force(province_id).list_editions()
         after = self.rulebooks.proposed(province_id, own_rules, today).list_editions()
@@ -103,10 +105,12 @@ class ProvinceActs:
             return receipt
         before, after = self.preview_rule_change(province_id, request)
         try:
-            return self._record_act(case, key, replace(request, editions=(before.id, after.id)))
+            receipt = self._record_act(case, key, replace(request, editions=(before.id, after.id)))
         except StaleRevision:
             # Another rule was set concurrently; retry, as the two may be compatible.
             return self._change_setting(province_id, key, request)
+        refresh_award_labels(self.papers.wording, self.database, self.rulebooks)
+        return receipt
 
     def _validate_document_setting(self, province_id: str, request: OnCentre, now: datetime) -> None:
         """Validate a setting that affects papers, by rendering samples where it can."""

@@ -184,7 +184,8 @@ def prepare_proposal_import(
 ) -> ListImport:
     """Prepare the import of a list of proposals, each of which gets the same dossier."""
     # An award that is not on offer is read too, so that its row can be told why.
-    others = {rule.id: rule for pack in ctx.rulebooks.packs() for rule in pack.awards}
+    packs = ctx.rulebooks.in_force(ctx.database.records.get_province_of_unit(offer.unit_id).id).packs()
+    others = {rule.id: rule for pack in packs for rule in pack.awards}
     awards = {**offer.awards, **others, **offer.awards}
     identify = partial(_derive_import_id, ctx, source, mapping)
 

@@ -122,7 +122,7 @@ class PaperSources:
 
     def get_all_award_rules(self, case: Nomination) -> dict[str, AwardRule]:
         """Return the awards of all rule packs by id; the case's own pack takes precedence."""
-        rules = {one.id: one for pack in self.rulebooks.packs() for one in pack.awards}
+        rules = {one.id: one for pack in self.rulebooks.in_force(case.province_id).packs() for one in pack.awards}
         return rules | {one.id: one for one in self.rulebooks.of(case).awards}
 
     def render_pdf(self, kind: DocumentKind, content: Content, at: datetime, subject: str) -> RenderedFile:

@@ -299,8 +299,17 @@ def _find_nomination_violations(snapshot: Snapshot, ids: Sequence[str]) -> Itera
         if snapshot.has_no_recent_acts(case.chain, nominations.find_awaited_chain_id(case)):
             yield from nominations.verify_awaited_case_lists_it(case, is_listed=is_listed(case))
             yield from nominations.verify_outcome_notified(case, notices[case.chain])
+    yield from _find_repeated_once_only_awards(session, cases)
     for case, names in list_name_mismatches(session, cases):
         yield from records.verify_nominee_name_on_record(case, names)
+
+
+def _find_repeated_once_only_awards(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
+    if once_only := [case for case in cases if case.is_once_only and case.stage is NominationStage.AWARDED]:
+        of_awards = NominationRow.award_id.in_({case.award_id for case in once_only})
+        awarded = _read_case_states(session, Nomination, of_awards, NominationRow.stage == NominationStage.AWARDED)
+        for case in once_only:
+            yield from records.verify_granted_once(case, awarded)
 
 
 def read_recorded_honours(session: Session, cases: Iterable[Nomination]) -> dict[str, RecordedFact]:

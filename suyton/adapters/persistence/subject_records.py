@@ -26,7 +26,7 @@ from suyton.adapters.persistence.subject_names import (
 )
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.bodies import UnitRow
-from suyton.adapters.persistence.tables.cases import RoundRow
+from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, ClosedYearRow, FactRow, SubjectRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.alphabet import vietnamese_sort_key
@@ -37,6 +37,7 @@ from suyton.domain.errors import IdempotencyKeyReused, Unknown
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion, build_achievement_key
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts as fact_keeping
 from suyton.domain.record import linking
@@ -351,7 +352,20 @@ def read_eligibility_evidence(session: Session, query: EvidenceQuestion) -> Evid
         replace(found, kind=subject.kind),
         _is_top_scorer_in_round(session, query),
         _find_case_using_achievement(session, query),
+        _list_parallel_case_stages(session, query) if query.once_only_award_id else (),
     )
+
+
+def _list_parallel_case_stages(session: Session, query: EvidenceQuestion) -> tuple[NominationStage, ...]:
+    """List the stages of the other open cases for the same award and record, or a record linked to it."""
+    row = session.get(SubjectRow, query.subject.id)
+    record_ids = _list_linked_record_ids(session, from_row(row, Subject)) if row else [query.subject.id]
+    cases = select(NominationRow.state).where(
+        NominationRow.award_id == query.once_only_award_id,
+        NominationRow.id != query.nomination_id,
+        ~NominationRow.is_closed,
+    )
+    return tuple(sorted(one.stage for one in session.scalars(cases) if one.honoured_id in record_ids))
 
 
 def _is_top_scorer_in_round(session: Session, evidence_query: EvidenceQuestion) -> bool | None:

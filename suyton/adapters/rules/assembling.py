@@ -84,8 +84,10 @@ def _build_award_rule(pack: Pack, award: AwardName) -> AwardRule:
     base = f"award.{award.id}."
     return AwardRule(
         id=award.id,
-        name_vi=award.name_vi,
-        name_en=award.name_en,
+        name_vi=str(find_provision_value("given_name") or award.name_vi),
+        name_en=str(find_provision_value("given_name_en") or find_provision_value("given_name") or award.name_en),
+        is_own=award.is_own,
+        is_retired=bool(find_provision_value("retired")),
         category=award.category,
         citation=award.citation,
         subjects=cast(tuple[SubjectKind, ...], find_provision_value("subjects")),

@@ -4,11 +4,12 @@ from itertools import pairwise
 from typing import cast
 
 from suyton.adapters.rules.assembling import find_award_provision
-from suyton.adapters.rules.pack import Overlay, Pack
+from suyton.adapters.rules.pack import AwardName, Overlay, Pack
 from suyton.adapters.rules.provision import Provision
 from suyton.adapters.rules.tables import BALLOT_KEYS, BALLOT_TABLES, CORE_LIMITS, PLAIN_KEYS
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.rules.terms import (
+    LAST_STATION_BY_AUTHORITY,
     Condition,
     EqualScores,
     Ground,
@@ -17,6 +18,7 @@ from suyton.domain.rules.terms import (
     Ratio,
     Recusal,
     Route,
+    Station,
     find_route_error,
 )
 
@@ -104,6 +106,7 @@ def check_pack_complete(pack: Pack) -> None:
         for key in (*PLAIN_KEYS, *(f"{body}.{name}" for body in BALLOT_TABLES for name in REQUIRED_BALLOT_KEYS)):
             if find_award_provision(pack, award.id, key) is None:
                 _raise_missing_provision(pack, f"award.{award.id}.{key}", "a table with value and citation")
+        _check_province_may_decide(pack, award)
         _check_award_routes(pack, award.id)
         _check_no_council_recusal(pack, award.id)
         for body in BALLOT_TABLES:
@@ -112,6 +115,24 @@ def check_pack_complete(pack: Pack) -> None:
             _check_secrecy_minimum_applies(pack, award.id, body)
     _check_tiebreak_group_named(pack)
     _check_no_orphan_provisions(pack)
+
+
+NAMED_BY_PROVINCE = ("commemorative_medal",)
+"""The State's awards that each province names (Law 06/2022/QH15 Art. 71.2)."""
+
+
+def _check_province_may_decide(pack: Pack, award: AwardName) -> None:
+    """Check that a province names only its medal, retires only its own awards, and decides those itself."""
+    base = f"award.{award.id}"
+    for key in ("given_name", "given_name_en"):
+        if (found := pack.provisions.get(f"{base}.{key}")) and award.id not in NAMED_BY_PROVINCE:
+            raise DataFileFault(found.file, f"{base}.{key}", "is not known here", ", ".join(NAMED_BY_PROVINCE))
+    if (found := pack.provisions.get(f"{base}.retired")) and not award.is_own:
+        raise DataFileFault(found.file, f"{base}.retired", "is not known here", "an award of the province's own")
+    decider = pack.provisions[f"{base}.decided_by"]
+    if award.is_own and LAST_STATION_BY_AUTHORITY[str(decider.value)] is Station.FORWARDING:
+        allowed = "chairman, unit_head, commune_chairman"
+        raise DataFileFault(decider.file, f"{base}.decided_by", f"is {decider.value!r}", allowed)
 
 
 def _check_award_routes(pack: Pack, award_id: str) -> None:

@@ -29,6 +29,7 @@ def describe_edition(pack: Pack) -> Edition:
             for path, found in pack.provisions.items()
         ),
         text=text,
+        own_award_ids=tuple(award.id for award in pack.awards if award.is_own),
     )
 
 
@@ -77,15 +78,14 @@ def _describe_provision_value(path: str, value: object) -> tuple[str, Facts]:
     match value:
         case Route():
             return "route", {"stations": ", ".join(value.stations)}
+        case Condition(measure=Measure.ATTESTED) if value.name_vi and not value.name_en:
+            return "condition.standard", {"name": value.name_vi}
         case Condition():
             return f"condition.{value.measure}", _describe_condition(value)
         case Ground():
             return "ground", {"kinds": ", ".join(value.kinds), "subjects": ", ".join(value.subjects)}
-        case Prize(by_class=classes) if classes:
-            every = dict(zip(ORDER_CLASSES, map(str, classes), strict=True))
-            return "prize_by_class", {"multiple": str(value.multiple)} | every
         case Prize():
-            return "prize", {"multiple": str(value.multiple)}
+            return _describe_prize(value)
         case BaseWage():
             return "base_wage", {"vnd": str(value.vnd), "since": value.valid_from.isoformat()}
         case GeneralRule(except_between=awards) if awards:
@@ -97,6 +97,13 @@ def _describe_provision_value(path: str, value: object) -> tuple[str, Facts]:
             day = {"day": f"{value.day:02}/{value.month:02}"}
             return code, day | ({"years": str(value.years_later)} if value.years_later else {})
     return _describe_simple_value(path, value)
+
+
+def _describe_prize(prize: Prize) -> tuple[str, Facts]:
+    if prize.vnd:
+        return "prize_fixed", {"vnd": str(prize.vnd)}
+    by_class = dict(zip(ORDER_CLASSES, map(str, prize.by_class), strict=False))
+    return ("prize_by_class" if by_class else "prize"), {"multiple": str(prize.multiple)} | by_class
 
 
 def _describe_simple_value(path: str, value: object) -> tuple[str, Facts]:
@@ -111,6 +118,8 @@ def _describe_simple_value(path: str, value: object) -> tuple[str, Facts]:
         return "unlimited", {}
     if key == "caps_yes":
         return ("caps_yes" if value else "caps_not"), {}
+    if key == "retired":
+        return ("retired" if value else "not_retired"), {}
     if isinstance(value, bool):
         return ("secret" if value else "open"), {}
     return key, {"value": ", ".join(value) if isinstance(value, tuple) else str(value)}
@@ -140,7 +149,13 @@ def _describe_condition(condition: Condition) -> Facts:
             return {"accepted": accepted, "at_least": str(condition.at_least)}
         case Measure.NO_DISCIPLINE | Measure.ATTESTED:
             return {"accepted": accepted}
-        case Measure.LEADS_BLOC:
+        case (
+            Measure.LEADS_BLOC
+            | Measure.NEVER_HELD
+            | Measure.NOT_POSTHUMOUS
+            | Measure.NEVER_DISCIPLINED
+            | Measure.FOREIGNER
+        ):
             return {}
         case Measure.MOVEMENT_YEARS:
             return {"count": count}

@@ -25,6 +25,11 @@ def merge_packs_with_bases(packs: Iterable[Pack]) -> tuple[Pack, ...]:
 def apply_overlay(packs: tuple[Pack, ...], overlay: Overlay) -> tuple[Pack, ...]:
     """Apply the overlay to each pack, skipping awards it lacks; raise DataFileFault for one that no pack has."""
     known = {name.id for pack in packs for name in pack.awards}
+    for name in overlay.awards:
+        if name.id in known:
+            allowed = "another id for an award of the province's own; given_name for the commemorative medal"
+            raise DataFileFault(overlay.file, f"award.{name.id}.name_vi", "renames an award of the State", allowed)
+    known |= {name.id for name in overlay.awards}
     for path in overlay.provisions:
         award = extract_award_id(path)
         if award and award not in known:
@@ -34,6 +39,7 @@ def apply_overlay(packs: tuple[Pack, ...], overlay: Overlay) -> tuple[Pack, ...]
 
 
 def _apply_overlay_to_pack(pack: Pack, overlay: Overlay) -> Pack:
+    pack = replace(pack, awards=pack.awards + overlay.awards)
     awards = {name.id for name in pack.awards}
     overrides = {
         path: replace(found, origin=Origin.FILE)

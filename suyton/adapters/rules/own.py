@@ -13,6 +13,7 @@ from typing import Any, cast
 from suyton.adapters.rules import tables, values
 from suyton.adapters.rules.assembling import find_award_provision
 from suyton.adapters.rules.checks import (
+    NAMED_BY_PROVINCE,
     AsksLess,
     Unfounded,
     check_overlay_not_weaker,
@@ -96,7 +97,7 @@ class SettableRule:
 
 
 _KEYS_WITH_DEFAULTS = {*tables.DEFAULT_KEYS, *tables.BALLOT_TABLES}
-_COMPANION_RULES = {"form": "choose_at_most", "equal_scores": "equal_scores_group"}
+_COMPANION_RULES = {"form": "choose_at_most", "equal_scores": "equal_scores_group", "given_name": "given_name_en"}
 
 
 def _list_enum_values(terms: type[StrEnum]) -> tuple[str, ...]:
@@ -125,6 +126,8 @@ def _list_settable_rules() -> Iterator[SettableRule]:
     yield SettableRule("publication", Shape.COUNT)
     yield SettableRule("opinions", Shape.TEXT)
     yield SettableRule("publication_after_council", Shape.COUNT)
+    yield SettableRule("given_name", Shape.TEXT, more=Shape.TEXT)
+    yield SettableRule("retired", Shape.YES_NO, ("yes", "no"))
     yield SettableRule("signed_for_by", Shape.MANY, (Role.VICE_CHAIRMAN, Role.CHAIRMAN))
     for kind in CommendationKind:
         yield SettableRule(f"route.{kind}", Shape.WAY)
@@ -149,8 +152,8 @@ def _list_settable_rules() -> Iterator[SettableRule]:
 SETTABLE_RULES: Mapping[str, SettableRule] = {one.rule: one for one in _list_settable_rules()}
 """The settable rules, in display order.
 
-An award's subjects, decider and conditions, and most rules across awards, are set by the State. An
-overlay file may still add conditions.
+The subjects, decider and conditions of the State's awards, and most rules across awards, are set by the
+State. An overlay file may still add conditions.
 """
 
 
@@ -189,9 +192,12 @@ def _list_dossier_paper_kinds(provision: Stated) -> tuple[str, ...]:
 
 
 def list_awards_for_rule(
-    settable_rule: SettableRule, award_ids: Iterable[str], paths: Collection[str]
+    settable_rule: SettableRule, award_ids: Iterable[str], paths: Collection[str], own_award_ids: Collection[str] = ()
 ) -> tuple[str, ...]:
     """List the awards that a rule can be set for; a route or prize must already exist in ``paths``."""
+    if settable_rule.rule in {"given_name", "retired"}:
+        allowed = NAMED_BY_PROVINCE if settable_rule.rule == "given_name" else own_award_ids
+        return tuple(one for one in award_ids if one in allowed)
     must_be_there = settable_rule.rule.partition(".")[0] in {"route", "prize"}
     return tuple(one for one in award_ids if not must_be_there or f"award.{one}.{settable_rule.rule}" in paths)
 
@@ -259,7 +265,10 @@ def _build_toml_table(shape: Shape, value: tuple[str, ...]) -> dict[str, Any]:
         case Shape.WAY:
             return {"stations": list(value)}
         case Shape.MULTIPLE:
-            every = [_require_regex_match(one.strip(), _DECIMAL).replace(",", ".") for one in value[0].split(";")]
+            every = [
+                _require_regex_match(one.strip(), WAGE_MULTIPLE_PATTERN).replace(",", ".")
+                for one in value[0].split(";")
+            ]
             return {"multiple": every[-1]} | ({"by_class": every} if every[1:] else {})
         case Shape.WAGE:
             vnd = _require_regex_match(re.sub(r"[ .,]", "", value[0]), r"\d{6,9}")
@@ -271,7 +280,7 @@ def _build_toml_table(shape: Shape, value: tuple[str, ...]) -> dict[str, Any]:
     return {"value": value[0]}
 
 
-_DECIMAL = r"\d{1,3}([.,]\d{1,3})?"
+WAGE_MULTIPLE_PATTERN = r"\d{1,3}([.,]\d{1,3})?"
 
 
 def _parse_int(text: str) -> int:
@@ -291,12 +300,13 @@ def format_as_form_values(settable_rule: SettableRule, provision: Stated) -> tup
         case Shape.QUOTA if provision.code == "unlimited":
             return ()
         case Shape.YES_NO:
-            return ("yes" if provision.code in {"secret", "caps_yes"} else "no",)
+            return ("yes" if provision.code in {"secret", "caps_yes", "retired"} else "no",)
         case Shape.WAY:
             return tuple(facts["stations"].split(", "))
         case Shape.MULTIPLE:
             return (
-                "; ".join(facts[provision] for provision in ORDER_CLASSES if provision in facts) or facts["multiple"],
+                "; ".join(facts[provision] for provision in ORDER_CLASSES if provision in facts)
+                or facts.get("multiple", ""),
             )
         case Shape.WAGE:
             return (facts["vnd"], facts["since"])
@@ -350,7 +360,7 @@ def apply_allowed_rules(
             apply_own_rules(pack, [*accepted, one], national_pack)
             accepted.append(one)
         except DataFileFault as error:
-            rejected[one] = _convert_error_to_refusal(error)
+            rejected[one] = convert_error_to_refusal(error)
         except DomainError as refusal:
             rejected[one] = refusal
     return apply_own_rules(pack, accepted, national_pack), rejected
@@ -374,7 +384,7 @@ def _expand_rule_to_provisions(own_rule: OwnRule, pack: Pack, national_pack: Pac
     if known.more is None:
         return dict.fromkeys(paths, found)
     more = _COMPANION_RULES[own_rule.rule.rpartition(".")[2]]
-    companion = own_rule.rule.rpartition(".")[0] + "." + more
+    companion = own_rule.rule.removesuffix(own_rule.rule.rpartition(".")[2]) + more
     given = _parse_rule_value(own_rule, companion, known.more, own_rule.value[1:]) if own_rule.value[1:] else None
     both: dict[str, Provision | None] = {}
     for path in paths:
@@ -396,7 +406,8 @@ def _check_route_and_inherit_dossier(provision: Provision, route: Route, pack: P
 def _list_paths_set_by_rule(own_rule: OwnRule, provision: Provision, pack: Pack, national_pack: Pack) -> Iterator[str]:
     """Yield the paths a rule sets; a rule for all awards overrides each award's, unless the law is stricter."""
     known = get_settable_rule(own_rule.rule)
-    awards = list_awards_for_rule(known, (award.id for award in pack.awards), pack.provisions)
+    own_award_ids = [award.id for award in pack.awards if award.is_own]
+    awards = list_awards_for_rule(known, (award.id for award in pack.awards), pack.provisions, own_award_ids)
     is_lacking = known.is_set_per_award and not own_rule.award_id and not known.can_be_set_for_all_awards
     if is_lacking or (own_rule.award_id and own_rule.award_id not in awards):
         raise AwardUnknown(pack=pack.edition_id, award=own_rule.award_id, known=", ".join(awards))
@@ -409,7 +420,7 @@ def _list_paths_set_by_rule(own_rule: OwnRule, provision: Provision, pack: Pack,
             yield path
 
 
-def _convert_error_to_refusal(error: DataFileFault) -> DomainError:
+def convert_error_to_refusal(error: DataFileFault) -> DomainError:
     award = extract_award_id(error.key)
     rule = error.key.rpartition(".")[2]
     if isinstance(error, AsksLess):

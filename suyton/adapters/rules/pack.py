@@ -1,5 +1,6 @@
 """Parses rule packs and provincial overlays from TOML files."""
 
+import re
 from dataclasses import dataclass, replace
 from datetime import date
 from pathlib import Path
@@ -22,6 +23,8 @@ class AwardName:
     citation: Citation
     phrase: str = ""
     category: AwardCategory = AwardCategory.FORM
+    is_own: bool = False
+    """Whether a province created the award."""
 
 
 @dataclass(frozen=True)
@@ -62,6 +65,8 @@ class Overlay:
     version: int = 1
     calendar: str = ""
     """The name, without .toml, of the province's own calendar file in ``calendar/``."""
+    awards: tuple[AwardName, ...] = ()
+    """The awards that the province has created."""
 
 
 def read_pack(file: Path) -> Pack:
@@ -88,9 +93,11 @@ def read_overlay(file: Path) -> Overlay:
     head.check_all_keys_read()
     names, provisions = parse_awards_and_provisions(root)
     for name in names:
-        key = f"award.{name.id}.name_vi"
-        raise DataFileFault(root.file, key, "is not known here", "an award of a pack, unnamed")
-    return Overlay(overlay_id, root.file, province_id, provisions, version, calendar)
+        if not re.fullmatch("[a-z][a-z0-9_]{0,59}", name.id):
+            allowed = "up to 60 small letters, digits and _, beginning with a letter"
+            raise DataFileFault(root.file, f"award.{name.id}", "is not a valid id", allowed)
+    awards = tuple(replace(name, is_own=True) for name in names)
+    return Overlay(overlay_id, root.file, province_id, provisions, version, calendar, awards)
 
 
 def _parse_pack_header(root: Section, folder: str) -> Pack:

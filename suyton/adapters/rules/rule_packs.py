@@ -11,6 +11,7 @@ from suyton.adapters.rules.checks import check_distinct_start_dates, check_overl
 from suyton.adapters.rules.describing import describe_edition
 from suyton.adapters.rules.merging import apply_overlay, merge_packs_with_bases
 from suyton.adapters.rules.own import apply_allowed_rules
+from suyton.adapters.rules.own_awards import add_own_awards, list_known_paper_kinds
 from suyton.adapters.rules.pack import MAIN_FILE_NAME, Pack, read_overlay, read_pack
 from suyton.adapters.rules.tables import LAST_YEAR_UNTIL
 from suyton.adapters.rules.working_calendar import WorkingCalendar, read_calendar
@@ -20,7 +21,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules import choice
 from suyton.domain.rules.edition import Edition, get_edition
-from suyton.domain.rules.own import OwnRule, OwnRules
+from suyton.domain.rules.own import OwnAward, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, CutOff, RulesBy
 
@@ -35,7 +36,7 @@ class RulePacks:
         packs: tuple[Pack, ...],
         calendar: WorkingCalendar,
         national_packs: tuple[Pack, ...],
-        rejected_rules: tuple[Mapping[OwnRule, DomainError], ...] = (),
+        rejected_rules: tuple[Mapping[OwnRule | OwnAward, DomainError], ...] = (),
     ) -> None:
         """Store the packs; ``rejected_rules`` has, for each pack, the province's rules that it does not allow."""
         self._packs = packs
@@ -68,9 +69,9 @@ class RulePacks:
             if own.suffix != ".toml":
                 own = home / "overlays" / f"{overlay}.toml"
             province = read_overlay(own)
-            for pack in packs:
-                check_overlay_not_weaker(pack, province)
             packs = apply_overlay(packs, province)
+            for pack in national_packs:
+                check_overlay_not_weaker(pack, province)
             for pack in packs:
                 check_pack_complete(pack)
             calendar_dir = own.parent if own == Path(overlay) else days
@@ -78,18 +79,21 @@ class RulePacks:
         return cls(packs, read_calendar(days / "vn.toml", province_calendar), national_packs)
 
     def apply_province_rules(self, own: OwnRules) -> "RulePacks":
-        """Apply the province's rules and calendar days, skipping rules that a pack rejects."""
-        found = (
-            apply_allowed_rules(pack, own.rules, national_pack)
-            for pack, national_pack in zip(self._packs, self._state, strict=True)
-        )
-        packs, rejected_rules = zip(*found, strict=True)
+        """Apply the province's awards, rules and calendar days, skipping those that a pack rejects."""
+        paper_kinds = list_known_paper_kinds(self._packs) if own.awards else ()
+
+        def apply_to_pack(pack: Pack, national_pack: Pack) -> tuple[Pack, dict[OwnRule | OwnAward, DomainError]]:
+            pack, rejected_awards = add_own_awards(pack, own.awards, paper_kinds)
+            pack, rejected = apply_allowed_rules(pack, own.rules, national_pack)
+            return pack, dict([*rejected_awards.items(), *rejected.items()])
+
+        packs, rejected_rules = zip(*map(apply_to_pack, self._packs, self._state), strict=True)
         return RulePacks(packs, self.calendar.apply_day_overrides(own.days), self._state, rejected_rules)
 
-    def list_rejected_rules(self, on: date) -> Mapping[OwnRule, DomainError]:
+    def list_rejected_rules(self, on: date) -> Mapping[OwnRule | OwnAward, DomainError]:
         """Return the province's rules that a pack in force on or after that day rejects."""
         over = (one.valid_to is not None and one.valid_to <= on for one in self._editions)
-        found: dict[OwnRule, DomainError] = {}
+        found: dict[OwnRule | OwnAward, DomainError] = {}
         for is_over, rejected_rules in zip(over, self._rejected, strict=False):
             found |= {} if is_over else rejected_rules
         return found

@@ -105,6 +105,9 @@ def parse_non_award_provisions(root: Section) -> ProvisionsByPath:
 def parse_award_provisions(award: Section) -> ProvisionsByPath:
     found = _parse_simple_and_ballot_rules(award, (*PLAIN_KEYS, "units", "publication", "orders", "medals"))
     found |= _parse_simple_and_ballot_rules(award, ("opinions", "publication_after_council"))
+    found |= _parse_simple_and_ballot_rules(award, ("retired",))
+    for name in filter(award.has_key, ("given_name", "given_name_en")):
+        found[award.format_key_path(name)] = _parse_provision(award, name, values.parse_award_name)
     if award.has_key("cut_off"):
         table = award.get_table("cut_off")
         found[table.path] = read_provision(table, values.parse_submission_deadline(table))

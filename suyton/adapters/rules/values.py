@@ -57,7 +57,7 @@ def parse_award_provision_value(section: Section, key: str) -> object:
             return section.get_texts("value")
         case "threshold" | "quorum":
             return parse_ratio(section, "value", allow_more_than=key == "threshold")
-        case "secret" | "caps_yes":
+        case "secret" | "caps_yes" | "retired":
             return section.get_bool("value")
         case "choose_at_most" | "second_ballots" | "secrecy_least" | "publication" | "publication_after_council":
             return section.get_positive_int("value")
@@ -83,6 +83,17 @@ def _parse_opinion_bodies(section: Section) -> str:
     return text
 
 
+MAX_NAME_LENGTH = 120
+"""The longest name of an award that fits on a certificate."""
+
+
+def parse_award_name(section: Section, _: str) -> str:
+    name = " ".join(section.get_text("value").split())
+    if len(name) > MAX_NAME_LENGTH:
+        section.raise_invalid_key("value", "is too long", f"up to {MAX_NAME_LENGTH} characters")
+    return name
+
+
 def parse_route(section: Section, name: str) -> Route:
     kind, within = ROUTES[name]
     stations = _parse_enum_list(section, "stations", Station)
@@ -103,6 +114,8 @@ def parse_eligibility_condition(section: Section, condition_id: str) -> Conditio
         evidence=_parse_optional_texts(section, "evidence"),
         held=tuple(map(_parse_required_prior_award, section.get_tables("held"))) if section.has_key("held") else (),
         kinds=_parse_enum_list(section, "kinds", CommendationKind) if section.has_key("kinds") else (),
+        name_vi=section.get_text("name_vi", ""),
+        name_en=section.get_text("name_en", ""),
     )
 
 
@@ -137,7 +150,9 @@ def _parse_required_prior_award(section: Section) -> Holding:
 
 
 def parse_prize(section: Section, subject: str) -> Prize:
-    """Parse a prize, whose multiple of the base wage is written as a string to avoid float rounding."""
+    """Parse a fixed sum ``vnd``, or a multiple of the base wage, written as a string to avoid float rounding."""
+    if section.has_key("vnd") and not section.has_key("multiple"):
+        return Prize(SubjectKind(subject), Decimal(0), read_citation(section), vnd=section.get_positive_int("vnd"))
     multiple = _parse_wage_multiple(section, "multiple", section.get_text("multiple"))
     by_class = tuple(
         _parse_wage_multiple(section, "by_class", one) for one in _parse_optional_texts(section, "by_class")

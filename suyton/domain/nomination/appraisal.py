@@ -39,6 +39,8 @@ class EvidenceQuestion:
     nomination_id: str
     round_id: str = ""
     achievement_id: str = ""
+    once_only_award_id: str = ""
+    """The claimed award, if nobody may receive it twice."""
 
 
 @dataclass(frozen=True)
@@ -50,6 +52,8 @@ class Evidence:
     """Whether the unit leads its bloc by adopted scores; None where that is not known."""
     achievement_used_by: str = ""
     """The id of another live case that has the same achievement, or empty."""
+    parallel_stages: tuple[NominationStage, ...] = ()
+    """The stages of the subject's other open cases for an award that nobody may receive twice."""
 
 
 @dataclass(frozen=True)
@@ -62,7 +66,11 @@ class Judgement:
 
 def build_evidence_query(nomination: Nomination) -> EvidenceQuestion:
     return EvidenceQuestion(
-        build_nomination_subject(nomination), nomination.id, nomination.round_id, nomination.achievement_id
+        build_nomination_subject(nomination),
+        nomination.id,
+        nomination.round_id,
+        nomination.achievement_id,
+        nomination.award_id if nomination.is_once_only else "",
     )
 
 
@@ -78,6 +86,8 @@ def build_eligibility_check_input(nomination: Nomination, leads_bloc: bool | Non
         on=at.astimezone(HANOI).date(),
         leads_bloc=leads_bloc,
         movement_years=_count_movement_years(nomination),
+        is_posthumous=nomination.particulars.is_posthumous,
+        is_foreigner=nomination.particulars.is_foreigner,
         nomination_id=nomination.id,
     )
 
@@ -86,6 +96,8 @@ def judge_nomination_eligibility(
     nomination: Nomination, evidence: Evidence, rulebook: Rulebook, at: datetime
 ) -> Judgement:
     claim = build_eligibility_check_input(nomination, evidence.leads_bloc, at)
+    passed = sum(stage in RESERVING_STAGES for stage in evidence.parallel_stages)
+    claim = replace(claim, open_cases=len(evidence.parallel_stages) - passed, passed_cases=passed)
     return Judgement(judge_eligibility(evidence.record, claim, rulebook), evidence)
 
 
@@ -261,7 +273,7 @@ class Reservation:
     """An achievement, year or initiative that a live case reserves. ``key`` is unique per kind."""
 
     what: str
-    """``achievement``, ``year`` or ``initiative``."""
+    """``achievement``, ``year``, ``initiative``, or an ``award`` that nobody may receive twice."""
     key: str
     name: str
     """The unit's name for what is reserved."""
@@ -280,6 +292,8 @@ def _iter_reservations(nomination: Nomination) -> Iterator[Reservation]:
         yield Reservation("achievement", key, nomination.achievement_name or nomination.achievement_id)
     if nomination.rewards_year:
         yield Reservation("year", f"{nomination.honoured_id}/{nomination.year}", str(nomination.year))
+    if nomination.is_once_only:
+        yield Reservation("award", f"{nomination.honoured_id}/{nomination.award_id}", nomination.award_id)
     for initiative in dict.fromkeys(nomination.initiatives):
         yield Reservation("initiative", initiative, initiative, nomination.shares_initiatives_with)
 
@@ -295,6 +309,8 @@ def enters_reserving_stage(before: NominationStage | None, after: NominationStag
 
 def build_already_used_error(reservation: Reservation, nomination_id: str, decision_number: str) -> errors.DomainError:
     by = decision_number or "–"
+    if reservation.what == "award":
+        return errors.AwardHeldOnce(award=reservation.name)
     if reservation.what == "initiative":
         return errors.InitiativeUsed(initiative=reservation.name, nomination=nomination_id, decision=by)
     return errors.AchievementRewarded(achievement=reservation.name, nomination=nomination_id, decision=by)

@@ -137,7 +137,7 @@ class PassAppraisal(OnNomination):
     judgement: Annotated[Judgement | None, LookedUp] = None
     endpoint = Endpoint("/appraisal", "Pass a dossier at appraisal", stage="awaiting_council")
     example = {"remark": "Hồ sơ đủ điều kiện trình Hội đồng.", "papers": []}
-    refusals = """case_held consultation_open late_unwaived achievement_rewarded initiative_used
+    refusals = """case_held consultation_open late_unwaived achievement_rewarded initiative_used award_held_once
         not_eligible eligibility_unproven pass_unexplained publication_needed publication_runs
         objection_open"""
 
@@ -511,7 +511,7 @@ class RecordUnitDecision(OnNomination):
     example = {"number": "12/QĐ-SYT", "decided_on": "2023-12-29", "paper": EXAMPLE_FILE,
                "remark": ""}  # fmt: skip
     refusals = """reason_missing day_ahead day_before_award_year day_before_achievement case_held
-        achievement_rewarded initiative_used"""
+        achievement_rewarded initiative_used award_held_once"""
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         _check_date_not_in_future(self.decided_on, at)

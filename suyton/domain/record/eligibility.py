@@ -39,6 +39,8 @@ AFTER_DISCIPLINE = "achieved_after_discipline"
 """The attestation needed for a year that a disciplinary period partly covers."""
 ANOTHER_ACHIEVEMENT = "another_achievement"
 """The attestation needed for a year that already counted toward the same award."""
+NEVER_DISCIPLINED = "never_disciplined"
+"""The attestation needed for a whole life, since a record may begin late."""
 
 
 class RuleResult(NamedTuple):
@@ -688,6 +690,32 @@ def _judge_movement_duration(claim_facts: ClaimFacts, condition: Condition) -> R
     return RuleResult(Answer.NOT_ELIGIBLE, used, ("movement_years",), facts)
 
 
+def _judge_never_held(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
+    claim = claim_facts.claim
+    if held := [one for one in claim_facts.list_other_valid_honours() if one.award_id == claim.award_id]:
+        return _reject_as_already_rewarded(held, ("held_in", _join_years(sorted({one.year for one in held}))))
+    if claim.passed_cases:
+        return RuleResult(Answer.NOT_ELIGIBLE, code="never_held.passed")
+    return RuleResult(Answer.CANNOT_TELL if claim.open_cases else Answer.ELIGIBLE)
+
+
+def _judge_not_posthumous(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
+    return _build_boolean_result(not claim_facts.claim.is_posthumous, ())
+
+
+def _judge_foreigner(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
+    is_foreigner = claim_facts.claim.is_foreigner
+    return RuleResult(Answer.CANNOT_TELL) if is_foreigner is None else _build_boolean_result(is_foreigner, ())
+
+
+def _judge_never_disciplined(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
+    if own := [one for one in claim_facts.record.disciplines if not one.of_member]:
+        return RuleResult(Answer.NOT_ELIGIBLE, tuple(sorted(map(describe_discipline, own))))
+    year = claim_facts.claim.year
+    answer = claim_facts.judge_by_attestations(NEVER_DISCIPLINED, year)
+    return RuleResult(answer, (), () if answer is Answer.ELIGIBLE else (f"attestation:{NEVER_DISCIPLINED}:{year}",))
+
+
 def _join_years(years: Iterable[int]) -> str:
     return ", ".join([str(year) for year in years])
 
@@ -707,4 +735,8 @@ MEASURE_JUDGES: dict[Measure, MeasureRule] = {
     Measure.ATTESTED: partial(_judge_each_year, _judge_attestation),
     Measure.LEADS_BLOC: _judge_leads_bloc,
     Measure.MOVEMENT_YEARS: _judge_movement_duration,
+    Measure.NEVER_HELD: _judge_never_held,
+    Measure.NOT_POSTHUMOUS: _judge_not_posthumous,
+    Measure.NEVER_DISCIPLINED: _judge_never_disciplined,
+    Measure.FOREIGNER: _judge_foreigner,
 }

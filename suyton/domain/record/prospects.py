@@ -31,7 +31,7 @@ def list_attainable_awards(record: SubjectRecord, year: int, rulebook: Rulebook,
     given = {one.award_id for one in record.honours if one.year == year and not one.cancelled}
     nearest: dict[str, Prospect] = {}
     for award in rulebook.awards:
-        if record.kind not in award.subjects or award.id in given:
+        if record.kind not in award.subjects or award.id in given or award.is_retired:
             continue
         for ground_id in _list_multi_year_grounds(award, record.kind):
             claim = Claim(award.id, year, ground_id=ground_id, on=on)

@@ -166,6 +166,13 @@ class Claim:
     nomination_id: str = ""
     """The claiming nomination. Its own reserved initiatives and honours do not count against it."""
     achievement_name: str = ""
+    is_posthumous: bool = False
+    is_foreigner: bool | None = None
+    """None if there is no nomination to tell it from."""
+    open_cases: int = 0
+    """The subject's other nominations for this award that have not passed appraisal yet."""
+    passed_cases: int = 0
+    """Those that have passed it and are not decided yet."""
 
 
 class Answer(StrEnum):

@@ -90,6 +90,8 @@ class Edition:
     """The first day of the next pack; None if there is none yet."""
     text: str = ""
     """The text that ``sha256`` covers, to export a case with its rules. Empty if stored before version 1.1."""
+    own_award_ids: tuple[str, ...] = ()
+    """Those of ``award_ids`` that the province has created."""
 
     def is_in_force_on(self, on: date) -> bool:
         return self.valid_from <= on and (self.valid_to is None or on < self.valid_to)

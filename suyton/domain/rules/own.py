@@ -1,16 +1,18 @@
-"""A province's overrides of the rule packs: its own rules, days off and working days.
+"""A province's overrides of the rule packs: its own rules, awards, days off and working days.
 
 Each change makes a new edition, and all editions are stored. Values are parsed and validated as
 strictly as in a pack file (:mod:`suyton.adapters.rules.own`).
 """
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
+from enum import StrEnum
 from typing import TypeVar
 
 from suyton.domain.errors import AlreadySo, Unknown
-from suyton.domain.rules.terms import Citation
+from suyton.domain.names import slugify_name
+from suyton.domain.rules.terms import AwardCategory, Citation
 
 
 @dataclass(frozen=True)
@@ -45,6 +47,46 @@ class OwnDay:
         return self.day.isoformat()
 
 
+class AwardAdviser(StrEnum):
+    """The body that advises the Chairman on a province's own award, after the appraisal."""
+
+    COUNCIL = "council"
+    STANDING_COMMITTEE = "standing_committee"
+    NOBODY = "nobody"
+
+
+@dataclass(frozen=True)
+class OwnAward:
+    """An award that the province created by page or API, as typed. The Chairman decides it."""
+
+    id: str
+    name_vi: str
+    name_en: str
+    category: AwardCategory
+    subjects: tuple[str, ...]
+    kinds: tuple[str, ...]
+    begins_in_bloc: bool
+    advised_by: AwardAdviser
+    conditions: tuple[str, ...]
+    standards: tuple[str, ...]
+    """The province's standards in its own words. Each must be attested."""
+    dossier: tuple[str, ...]
+    prize_multiple: str
+    prize_vnd: str
+    citation: Citation
+
+    @property
+    def key(self) -> str:
+        return self.id
+
+
+def derive_own_code(text: str) -> str:
+    """Derive the code of an own award or standard. The prefix keeps it apart from the State's codes."""
+    return f"own_{slugify_name(text).replace('-', '_')}"
+
+
+_SET_BY_AWARD_FORM = ("route.", "prize.", "dossier")
+
 BASE_WAGE_RULE = "money.base_wage"
 """A base wage is stored under its start date, so that a new one does not replace the previous."""
 
@@ -55,7 +97,7 @@ def move_wage_date_to_path(rule: str, value: tuple[str, ...]) -> tuple[str, tupl
     return rule, value
 
 
-OverrideT = TypeVar("OverrideT", OwnRule, OwnDay)
+OverrideT = TypeVar("OverrideT", OwnRule, OwnDay, OwnAward)
 
 
 @dataclass(frozen=True)
@@ -67,17 +109,33 @@ class OwnRules:
     rules: tuple[OwnRule, ...] = ()
     """In the order in which they were first set, since a later rule may depend on an earlier one."""
     days: tuple[OwnDay, ...] = ()
+    awards: tuple[OwnAward, ...] = ()
 
     def with_override(self, override: OwnRule | OwnDay) -> "OwnRules":
         """Return the next edition with this rule or day set; raise AlreadySo if nothing changes."""
         if isinstance(override, OwnDay):
             days = tuple(sorted(_add_or_replace_override(self.days, override), key=lambda own: own.day))
-            return OwnRules(self.edition + 1, self.rules, days)
-        return OwnRules(self.edition + 1, _add_or_replace_override(self.rules, override), self.days)
+            return replace(self, edition=self.edition + 1, days=days)
+        return replace(self, edition=self.edition + 1, rules=_add_or_replace_override(self.rules, override))
 
     def without_override(self, override: OwnRule | OwnDay) -> "OwnRules":
         rules = tuple(own for own in self.rules if own != override)
-        return OwnRules(self.edition + 1, rules, tuple(own for own in self.days if own != override))
+        days = tuple(own for own in self.days if own != override)
+        return replace(self, edition=self.edition + 1, rules=rules, days=days)
+
+    def with_award(self, award: OwnAward) -> "OwnRules":
+        """Return the next edition with this award, and without the rules that would hide its new values."""
+        awards = _add_or_replace_override(self.awards, award)
+        rules = (one for one in self.rules if one.award_id != award.id or not one.rule.startswith(_SET_BY_AWARD_FORM))
+        return replace(self, edition=self.edition + 1, rules=tuple(rules), awards=awards)
+
+    def get_award(self, award_id: str) -> OwnAward:
+        return _get_override(self.awards, award_id, "award")
+
+    def choose_new_award_id(self, name: str) -> str:
+        """Derive an id from the name. A renamed award keeps its id, so that id may be taken."""
+        taken, first = {one.id for one in self.awards}, derive_own_code(name)
+        return f"{first}_{self.edition + 1}" if first in taken else first
 
     def get_rule(self, rule: str, award_id: str) -> OwnRule:
         return _get_override(self.rules, f"{rule}@{award_id}", "own_rule")

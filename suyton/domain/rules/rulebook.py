@@ -10,7 +10,7 @@ from datetime import date
 from enum import StrEnum
 
 from suyton.domain.authority import Role
-from suyton.domain.errors import AwardUnknown, RouteUnknown, UnitsAlone
+from suyton.domain.errors import AwardRetired, AwardUnknown, RouteUnknown, UnitsAlone
 
 # These types are defined in terms.py and re-exported here.
 from suyton.domain.rules.terms import (
@@ -125,6 +125,10 @@ class AwardRule:
     """Working days for which a name is published for objections before forwarding; None if it is not."""
     orders: tuple[str, ...] = ()
     """The State orders and medals that it may be, by name and class. Empty in older packs."""
+    is_own: bool = False
+    """Whether the province created the award."""
+    is_retired: bool = False
+    """Whether the province no longer gives it. It has no routes then, but keeps its name."""
     opinions: tuple[tuple[str, ...], ...] = ()
     """The bodies whose written opinions are needed after the council, in order; one group is asked at a time."""
     publication_after_council: int | None = None
@@ -137,8 +141,11 @@ class AwardRule:
 
         Raises:
             RouteUnknown: the award is not given for this kind.
+            AwardRetired: the province no longer gives the award.
             UnitsAlone: a bloc gives it only to its units, not to anybody within one.
         """
+        if self.is_retired:
+            raise AwardRetired(award=self.id)
         routes = self.ways(kind)
         if not routes:
             given = ", ".join(one.value for one in CommendationKind if self.ways(one))
@@ -150,6 +157,8 @@ class AwardRule:
 
     def ways(self, kind: CommendationKind) -> dict[bool, tuple[Station, ...]]:
         """Return the routes for a kind: the unit's under False, its members' under True."""
+        if self.is_retired:
+            return {}
         if not self.routes and kind is CommendationKind.MERIT:
             return {False: self._add_opinions_station(MERIT_ROUTE)}
         return {one.within: self._add_opinions_station(one.stations) for one in self.routes if one.kind is kind}
@@ -182,6 +191,10 @@ class AwardRule:
         """List the kinds of paper that the dossier and the claimed ground require."""
         needed = next((one.dossier for one in self.routes if one.kind is kind), ()) or self.dossier
         return tuple(dict.fromkeys((*needed, *self.evidence(ground_id))))
+
+    def requires(self, measure: Measure) -> bool:
+        """Return whether a condition with this measure must hold on every ground and for every kind."""
+        return any(one.measure is measure and not one.kinds for one in self.requirements)
 
     def asks_for_initiatives(self, kind: CommendationKind) -> bool:
         """Return whether any condition for this kind of commendation counts initiatives."""

@@ -181,6 +181,13 @@ class Measure(StrEnum):
     """Leads its bloc by the scores that the bloc adopted for the year."""
     MOVEMENT_YEARS = "movement_years"
     """The movement under review lasted at least ``count`` years."""
+    NEVER_HELD = "never_held"
+    """Has never received this award, and has no other open nomination for it."""
+    NOT_POSTHUMOUS = "not_posthumous"
+    NEVER_DISCIPLINED = "never_disciplined"
+    """No disciplinary measure at any time: none is on record, and that is attested."""
+    FOREIGNER = "foreigner"
+    """The nomination names a nationality other than Vietnamese."""
 
 
 @dataclass(frozen=True)
@@ -216,6 +223,9 @@ class Condition:
     """Past awards, any of which proves the condition without a paper."""
     kinds: tuple[CommendationKind, ...] = ()
     """The kinds of commendation that it applies to; empty for all."""
+    name_vi: str = ""
+    """The wording of the attested fact, if it is a province's own standard."""
+    name_en: str = ""
 
 
 @dataclass(frozen=True)
@@ -235,7 +245,7 @@ class Ground:
 
 @dataclass(frozen=True)
 class Prize:
-    """The money for one kind of subject: ``multiple`` of the base wage."""
+    """The money for one kind of subject: ``multiple`` of the base wage, or the fixed sum ``vnd``."""
 
     subject: SubjectKind
     multiple: Decimal
@@ -244,6 +254,8 @@ class Prize:
     """The multiple for each class of ``order``, first class first."""
     order: str = ""
     """The State order that carries the prize. Empty in older packs."""
+    vnd: int = 0
+    """The fixed sum, if there is one; ``multiple`` is then 0."""
 
 
 @dataclass(frozen=True)

@@ -23,9 +23,9 @@ from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, define_transition, drop_empty_values
 from suyton.domain.request import File, LookedUp, Reason, Remark, Request, find_requests
-from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules, move_wage_date_to_path
+from suyton.domain.rules.own import AwardAdviser, OwnAward, OwnDay, OwnRule, OwnRules, move_wage_date_to_path
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import Citation
+from suyton.domain.rules.terms import AwardCategory, Citation
 from suyton.domain.units.document_settings import OwnBasis, OwnOffice, OwnPapers, PrintShift, signature_picture_path
 from suyton.domain.units.organisation import POSTS, Council, Province, Seat
 
@@ -46,6 +46,7 @@ class CentreAct(StrEnum):
     CHOOSE_SIGNING = "choose_signing_mode"
     SET_RULE = "set_rule"
     TAKE_BACK_RULE = "take_back_rule"
+    SET_AWARD = "set_award"
     SET_DAY = "set_day"
     TAKE_BACK_DAY = "take_back_day"
     DEMAND_KEYS = "demand_keys"
@@ -77,6 +78,7 @@ PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
         define_transition(_A.CHOOSE_SIGNING, {_S.STANDING}, None, _ADMINISTRATOR, SIGNING_MODE_CHOSEN),
         define_transition(_A.SET_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:set"),
         define_transition(_A.TAKE_BACK_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:taken_back"),
+        define_transition(_A.SET_AWARD, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:award:set"),
         define_transition(_A.SET_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:set"),
         define_transition(_A.TAKE_BACK_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:taken_back"),
         define_transition(_A.DEMAND_KEYS, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:keys:demanded"),
@@ -559,6 +561,68 @@ class TakeBackRule(OnOwnRules):
     def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         after = own_rules.without_override(own_rules.get_rule(self.rule, self.award_id))
         return Change(after, {"own_rule": self.rule, "award": self.award_id})
+
+
+class SetAward(OnOwnRules):
+    """Create an award of the province's own or, with `award_id`, change one. The Chairman decides it.
+
+    Its ballots, last day and other rules are set like those of any award. The rule `retired` ends it.
+    """
+
+    name_vi: str
+    category: AwardCategory
+    subjects: tuple[str, ...]
+    """Who may receive it: `collective`, `enterprise`, `individual`, `household`."""
+    kinds: tuple[str, ...]
+    """The kinds of commendation that it is given for, such as `merit` or `external`."""
+    advised_by: AwardAdviser
+    dossier: tuple[str, ...]
+    """The kinds of paper that a nomination needs."""
+    source: str
+    is_checked: bool
+    name_en: str = ""
+    """The English name; by default the Vietnamese one."""
+    begins_in_bloc: bool = False
+    """Whether a bloc first votes on the units that are nominated for yearly merit."""
+    conditions: tuple[str, ...] = ()
+    """Any of `never_held`, `not_posthumous`, `never_disciplined` and `foreigner`."""
+    standards: tuple[str, ...] = ()
+    """Further conditions in the province's own words. Each must be attested on the nominee's record."""
+    prize_multiple: str = ""
+    """The prize as a multiple of the base wage, such as `1.5`."""
+    prize_vnd: str = ""
+    """The prize as a fixed sum, instead of a multiple."""
+    award_id: str = ""
+    endpoint = Endpoint("/awards", "Create or change a provincial award")
+    example = {"name_vi": "Công dân ưu tú", "category": "emulation_title", "subjects": ["individual"],
+               "kinds": ["merit"], "advised_by": "council", "dossier": ["submission_letter", "achievement_report"],
+               "source": "Quyết định 71/2026/QĐ-UBND Điều 3", "is_checked": True, "name_en": "Outstanding citizen",
+               "begins_in_bloc": False, "conditions": ["never_held", "not_posthumous"], "standards": [],
+               "prize_multiple": "", "prize_vnd": "20000000", "award_id": ""}  # fmt: skip
+    refusals = "own_award_invalid name_taken already_so"
+
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+        name = " ".join(self.name_vi.split())
+        award = OwnAward(
+            own_rules.get_award(self.award_id).id if self.award_id else own_rules.choose_new_award_id(name),
+            name,
+            " ".join(self.name_en.split()) or name,
+            self.category,
+            self.subjects,
+            self.kinds,
+            self.begins_in_bloc,
+            self.advised_by,
+            self.conditions,
+            self.standards,
+            self.dossier,
+            self.prize_multiple,
+            self.prize_vnd,
+            Citation(self.source, self.is_checked),
+        )
+        facts = {"award": award.id, "new_name": name}
+        return Change(
+            own_rules.with_award(award), facts | _build_legal_source_facts(self.source, is_checked=self.is_checked)
+        )
 
 
 class SetDay(OnOwnRules):

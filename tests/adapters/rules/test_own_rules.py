@@ -55,7 +55,7 @@ def latest_with(*rules: OwnRule | OwnDay) -> Rulebook:
 @pytest.mark.parametrize("known", SETTABLE_RULES.values(), ids=lambda known: known.rule)
 def test_what_a_pack_says_can_be_typed_as_a_rule_of_ones_own(known):
     by_path = {one.path: one for one in LATEST.provisions}
-    awards = list_awards_for_rule(known, LATEST.award_ids, by_path) if known.is_set_per_award else ()
+    awards = list_awards_for_rule(known, (*LATEST.award_ids, "own"), by_path, ["own"]) if known.is_set_per_award else ()
     found = {build_rule_path(known.rule, one): one for one in (*awards, *[""] * known.can_be_set_for_all_awards)}
     found |= {} if known.is_set_per_award else {known.rule: ""}
     for path, award_id in found.items():

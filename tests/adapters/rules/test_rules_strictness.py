@@ -83,11 +83,11 @@ def test_an_overlay_for_an_award_that_no_pack_has_is_refused(rule_files):
     assert "provincial_emulation_flag" in refusal.allowed
 
 
-def test_an_overlay_may_not_make_an_award(rule_files):
+def test_an_overlay_may_not_make_an_award_by_its_name_alone(rule_files):
     named = '[award.flag]\nname_vi = "Cờ"\nname_en = "Flag"\ncategory = "emulation_title"\n'
     created = '[award.flag.created_by]\ncitation = "không có"\nconfirmed = false\n\n[award'
     refusal = rule_files.refusal_after(OVERLAY, "[award", named + created)
-    assert refusal.key == "award.flag.name_vi"
+    assert refusal.key == "award.flag.subjects"
 
 
 BELOW = """

@@ -5,7 +5,8 @@
 #letterhead(facts.letterhead)
 #sheet-title("BẢNG KÊ TIỀN THƯỞNG")
 
-#para("Hình thức khen thưởng: " + facts.award.name + ". Mức lương cơ sở: " + facts.wage + " đồng. Nguồn chi: " + facts.fund + ".")
+#let wage = if facts.wage == "" { "" } else { ". Mức lương cơ sở: " + facts.wage + " đồng" }
+#para("Hình thức khen thưởng: " + facts.award.name + wage + ". Nguồn chi: " + facts.fund + ".")
 #listing(
   (
     (title: "STT", width: 12, align: "center"),
