@@ -44,7 +44,7 @@ DOCUMENT_KINDS = {
 }
 
 
-def format_grant_title(award: AwardRule, year: int, recipients: Honoured = ()) -> str:
+def format_grant_title(award: AwardRule, year: int | str, recipients: Honoured = ()) -> str:
     granted = f"{format_granting_verb(recipients) or 'tặng'} {format_award_in_sentence(award, recipients)}"
     return f"{granted[0].upper()}{granted[1:]} năm {year}"
 

@@ -232,6 +232,7 @@ rotate_bloc | planned | standing_officer administrator | = |
 
 MOVEMENT = """
 launch_movement | new      | standing_officer | launched |
+set_last_day    | launched, reviewed | standing_officer | = |
 join_movement   | launched | unit_officer     | =        |
 report_movement | launched | unit_officer     | =        |
 review_movement | launched, reviewed | standing_officer | reviewed |

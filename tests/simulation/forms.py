@@ -343,6 +343,7 @@ WHOLE_FORMS = {
     "bloc.rotate": _rotate,
     "province.use_template": _use_template,
     "province.enter_authority": _enter_authority,
+    "movement.set_last_day": lambda f: {"dossiers_due_on": LEFT_OUT, "conference_on": f.day(30), "days_before": 10},
     "province.set_rule": _set_rule,
     "province.take_back_rule": _set_rule,
 }

@@ -35,7 +35,7 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import is_working_day
 from suyton.domain.request import get_request_name
 from suyton.domain.rules.edition import Edition, Origin, Stated, find_edition_in_force, list_edition_differences
-from suyton.domain.rules.own import BASE_WAGE_RULE
+from suyton.domain.rules.own import BASE_WAGE_RULE, BLOC_SCALE_PREFIX
 from suyton.domain.units.province_settings import (
     OWN_RULE_REQUESTS,
     OnOwnRules,
@@ -128,7 +128,9 @@ def list_settable_rules(ctx: SignedIn) -> Response:
         if (not one.is_set_per_award or list_awards_for_rule(one, today.award_ids, now, today.own_award_ids))
         and (one.rule in now or one.rule.replace("_working_days", "_days") not in now)
     )
-    groups = groupby(offered, lambda one: one.display_group)
+    blocs = ctx.container.records.list_administered_blocs(ctx.province_id)
+    scales = (get_settable_rule(BLOC_SCALE_PREFIX + one) for one in blocs)
+    groups = groupby((*offered, *scales), lambda one: one.display_group)
     return ctx.render_page(
         "rules/choice.html",
         groups=[(name, [(one.rule, now.get(build_rule_path(one.rule))) for one in rules]) for name, rules in groups],
@@ -202,6 +204,8 @@ def _list_rule_value_options(ctx: PageContext, settable_rule: SettableRule, awar
     if settable_rule.shape is Shape.MANY:
         if settable_rule.rule.startswith("general."):
             return ctx.build_select_options("award", edition.award_ids)
+        if settable_rule.rule.endswith("_units"):
+            return ctx.build_select_options("unit_kind", settable_rule.options)
         vocabulary = "role" if settable_rule.options else "paper"
         return ctx.build_select_options(
             vocabulary, settable_rule.options or list_required_paper_kinds(edition.provisions)

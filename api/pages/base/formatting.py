@@ -22,7 +22,7 @@ from suyton.domain.errors import DomainError
 from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.person import Office, Person, parse_role_and_scope
 from suyton.domain.rules.edition import Stated
-from suyton.domain.rules.own import BASE_WAGE_RULE, OwnAward
+from suyton.domain.rules.own import BASE_WAGE_RULE, BLOC_SCALE_PREFIX, OwnAward
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import Ground
 from suyton.domain.sitting.minutes import LineMinutes
@@ -46,7 +46,18 @@ def sort_options_by_name(named: Iterable[tuple[str, str]], *, are_people: bool =
 
 TIMESTAMP_FACTS = frozenset({"closes_at", "meets_at", "until", "scores_due_at", "valid_from", "valid_to"})
 
-DATE_FACTS = frozenset({"effective_on", "begins_on", "ends_on", "day_off", "day_worked", "day_taken_back"})
+DATE_FACTS = frozenset(
+    {
+        "dossiers_due_on",
+        "conference_on",
+        "effective_on",
+        "begins_on",
+        "ends_on",
+        "day_off",
+        "day_worked",
+        "day_taken_back",
+    }
+)
 
 SOFTWARE_DEFAULT_SOURCE = "giá trị mặc định của phần mềm"
 """The source that rule packs cite where no legal text sets a value."""
@@ -70,7 +81,7 @@ FACT_VOCABULARIES = (
 
 RULE_VOCABULARIES = (
     *("tie", "paper_form", "candidates", "recusal", "silence", "unproven", "stand_ins"),
-    *("unreturned", "voting_form", "equal_scores", "year_plan", "role", "station", "paper"),
+    *("unreturned", "voting_form", "equal_scores", "year_plan", "unit_kind", "role", "station", "paper"),
 )
 """Vocabularies in which the value of a province's own rule may be a code."""
 
@@ -157,6 +168,9 @@ class PageFormatter:
     def format_time(self, at: datetime | None) -> str:
         return "" if at is None else format_local_time(at, self.language)
 
+    def format_award_year(self, year: int, is_school_year: bool) -> str:
+        return self.say("page.school_year", first=year - 1, year=year) if is_school_year else str(year)
+
     def format_day(self, day: date) -> str:
         return format_local_date(day, self.language)
 
@@ -240,8 +254,11 @@ class PageFormatter:
     def get_rule_label(self, rule: str, *, is_short: bool = False) -> str:
         if rule.startswith(f"{BASE_WAGE_RULE}."):  # each base wage is stored under its date
             rule = BASE_WAGE_RULE
+        if rule.startswith(BLOC_SCALE_PREFIX):
+            bloc = self.name_lookup.get_bloc_name(rule.removeprefix(BLOC_SCALE_PREFIX))
+            return bloc if is_short else f"{self.get_label('rule_group', 'bloc_score_maximum')}: {bloc}"
         head, _, key = rule.rpartition(".")
-        vocabulary = {"route": "kind", "prize": "subject_kind"}.get(head, "rule_name")
+        vocabulary = {"route": "kind", "prize": "subject_kind", "unit_cut_off": "unit_kind"}.get(head, "rule_name")
         name = self.get_label(vocabulary, key)
         if is_short or head in {"", "limit", "policy", "money", "general"}:
             return name

@@ -94,6 +94,7 @@ from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
 from suyton.domain.units.organisation import Province
 from suyton.papers.decision import format_cancellation_title, format_correction_title, format_grant_title
+from suyton.papers.years import format_shared_award_year
 
 router = create_page_router("/decisions")
 NAME_FIELD_PREFIX = "name:"
@@ -371,7 +372,9 @@ def _build_default_grant_title(ctx: PageContext, nomination_ids: Sequence[str]) 
     nominations = list(ctx.queries_as_of_day.find_nominations_by_id(nomination_ids).values())
     if not nominations:
         return ""
-    return format_grant_title(_get_award_rule(ctx, nominations[0].id), nominations[0].year, nominations)
+    return format_grant_title(
+        _get_award_rule(ctx, nominations[0].id), format_shared_award_year(nominations), nominations
+    )
 
 
 def _get_award_rule(ctx: PageContext, nomination_id: str) -> AwardRule:

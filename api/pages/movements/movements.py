@@ -37,6 +37,7 @@ from suyton.domain.movement.movement import (
     LaunchMovement,
     Movement,
     ReportMovement,
+    SetLastDay,
     list_movement_awards,
 )
 from suyton.domain.rules.terms import CommendationKind
@@ -86,10 +87,17 @@ def show_movement(movement_id: str, ctx: SignedInAsOfDay) -> Response:
         "movement/page.html",
         movement=movement,
         aims=list_unit_award_targets(movement.registrations, cases),
-        forms=_build_join_and_report_forms(ctx, movement, awards),
+        forms=[*_build_join_and_report_forms(ctx, movement, awards), *_build_last_day_form(ctx, movement)],
         awards=awards,
         may_review=ctx.actor_for_forms.holds(Role.STANDING_OFFICER, movement.standing_body_id, ctx.now),
     )
+
+
+def _build_last_day_form(ctx: PageContext, movement: Movement) -> list[ActForm]:
+    if not ctx.actor_for_forms.holds(Role.STANDING_OFFICER, movement.standing_body_id, ctx.now):
+        return []
+    days = {"dossiers_due_on": movement.dossiers_due_on or "", "conference_on": movement.conference_on or ""}
+    return [build_act_form(ctx, SetLastDay, FormOptions(defaults=days))]
 
 
 def _build_join_and_report_forms(ctx: PageContext, movement: Movement, awards: Iterable[str]) -> list[ActForm]:

@@ -134,7 +134,7 @@ def _build_export_row(ctx: PageContext, case: CaseListRow) -> tuple[Value, ...]:
         case.honoured_name,
         case.unit_name,
         ctx.get_label("award", case.award_id),
-        case.year,
+        ctx.format_award_year(case.year, is_school_year=True) if case.is_school_year else case.year,
         ctx.get_label("stage.office", case.stage),
         ctx.to_hanoi_date(case.stage_since),
         ctx.to_hanoi_date(case.due_at) if case.due_at else None,

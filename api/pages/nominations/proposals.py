@@ -52,7 +52,7 @@ from suyton.domain.authority import Role
 from suyton.domain.decision.issue import calculate_prize
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, DossierIncomplete, PrizeUncertain
-from suyton.domain.names import is_same_name, strip_namesake_suffix
+from suyton.domain.names import is_same_name, slugify_name, strip_namesake_suffix
 from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
@@ -255,7 +255,9 @@ def _is_officer_of_active_unit(ctx: PageContext, unit_id: str) -> bool:
 
 def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> Response:
     requirements = _gather_award_requirements(ctx, round_, wanted)
-    cut_off = requirements.rule.cut_off_for(wanted.kind)
+    unit_kind = ctx.name_lookup.unit_histories.get_history(wanted.unit_id).kind
+    cut_off = requirements.rule.cut_off_for(wanted.kind, unit_kind)
+    movement = replace(wanted, achievement_id=slugify_name(wanted.achievement_name) or wanted.achievement_id)
     return ctx.render_page(
         "nomination/proposal.html",
         round=round_,
@@ -270,14 +272,15 @@ def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Ca
         asks_for_order=requires_state_order(requirements.rule),
         state_orders=[(one, one) for one in requirements.rule.orders],
         printed=_format_printed_name(ctx, wanted),
-        last_day=cut_off.day_of(wanted.year) if cut_off else None,
+        last_day=cut_off.day_of(wanted.year) if cut_off else ctx.container.database.movements.find_last_day(movement),
+        year_name=ctx.format_award_year(wanted.year, requirements.rulebook.counts_school_years(wanted.kind, unit_kind)),
         within=_build_member_proposal_url(requirements.rule, wanted) if round_ else "",
         others=OpenAwards(
             wanted.unit_id,
             wanted.year,
             wanted.kind,
             list_awards_open_to_unit_kind(
-                ctx.name_lookup.unit_histories.get_history(wanted.unit_id).kind,
+                unit_kind,
                 requirements.rulebook,
                 wanted.kind,
                 in_bloc=round_ is not None,

@@ -132,7 +132,7 @@ def render_score_table_editor(
         table=round_.table,
         rows=[*(rows or initial_rows), TypedCriterion()],
         total=_sum_maximum_points(ctx, rows or initial_rows),
-        most=rulebook.score_maximum.value if (rulebook := rounds.find_case_rulebook(ctx, round_)) else "",
+        most=rulebook.get_score_maximum(round_.bloc_id) if (rulebook := rounds.find_case_rulebook(ctx, round_)) else "",
         earlier=earlier,
         may_review=earlier and may_read_round(ctx.visibility, earlier),
         passed=[*describe_skipped_rows(ctx, passed)],

@@ -117,7 +117,7 @@ def build_score_grid(ctx: PageContext, round_: BlocRound) -> ScoreGrid:
 
 def _build_single_total_criterion(ctx: PageContext, round_: BlocRound) -> Criterion:
     rulebook = rounds.find_case_rulebook(ctx, round_)
-    maximum = Decimal(rulebook.score_maximum.value) if rulebook else Decimal(0)
+    maximum = Decimal(rulebook.get_score_maximum(round_.bloc_id)) if rulebook else Decimal(0)
     return Criterion(TOTAL_CRITERION_CODE, ctx.say("page.scores.one_total"), maximum=maximum)
 
 

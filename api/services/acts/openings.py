@@ -217,6 +217,13 @@ class CaseOpener:
             bloc_round.check_may_propose(round_, candidature.unit_id)
         self._database.subject_records.check_name(draft)
         draft = replace(draft, unit_name=name, route=route)
+        unit_kind = units.get_history(candidature.unit_id).kind
+        draft = replace(
+            draft,
+            unit_kind=unit_kind,
+            is_school_year=rulebook.counts_school_years(candidature.kind, unit_kind),
+            movement_last_day=self._database.movements.find_last_day(candidature),
+        )
         return NominationCase(draft, rulebook.only([candidature.award_id]))
 
     def _check_not_proposed(self, nomination_id: str, request: Propose, now: datetime) -> None:

@@ -25,6 +25,7 @@ from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import KeyFirst, StaleRevision, Unknown
 from suyton.domain.rules.edition import Edition, find_edition_in_force
+from suyton.domain.rules.own import BLOC_SCALE_PREFIX
 from suyton.domain.units.province_settings import (
     Centre,
     CentreStage,
@@ -38,6 +39,7 @@ from suyton.domain.units.province_settings import (
     HandOver,
     OnCentre,
     OnOwnRules,
+    SetRule,
     UsePicture,
     UseTemplate,
 )
@@ -73,6 +75,10 @@ class ProvinceActs:
         request.require_permission(case, now)
         today = now.astimezone(HANOI).date()
         check_printable(self.papers.renderer.check_printable, request)
+        if isinstance(request, SetRule) and request.rule.startswith(BLOC_SCALE_PREFIX):
+            bloc_id = request.rule.removeprefix(BLOC_SCALE_PREFIX)
+            if bloc_id not in self.database.records.list_administered_blocs(province_id):
+                raise Unknown(noun="bloc", id=bloc_id)
         own_rules = request.change_rules(case.rules).state
         before = self.rulebooks.in_force(province_id).list_editions()
         after = self.rulebooks.proposed(province_id, own_rules, today).list_editions()

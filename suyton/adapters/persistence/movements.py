@@ -25,6 +25,7 @@ from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.movement.movement import Movement, MovementStage, OnMovement, list_open_tasks
+from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind
@@ -83,6 +84,13 @@ class Movements(Queries):
         query = select_case_states_as_of(MovementRow, as_of).where(MovementRow.id == movement_id)
         found: Movement | None = self._find_first_value(query)
         return require_found(found, "movement", movement_id)
+
+    def find_last_day(self, candidature: Candidature) -> date | None:
+        """Find the last day for dossiers of the movement that a proposal names, if any."""
+        if candidature.kind is not CommendationKind.MOVEMENT:
+            return None
+        movement = self._find_first_value(select(MovementRow.state).where(MovementRow.id == candidature.achievement_id))
+        return movement.dossiers_due_on if movement else None
 
     def apply_request(self, case: Movement, request: OnMovement, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
         """Apply an act to the stored movement, or to ``case`` if the act creates it."""

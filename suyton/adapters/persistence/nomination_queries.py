@@ -144,6 +144,7 @@ class CaseListRow:
     reason: str
     """The reason given with the last act, such as why the case was returned."""
     outcome: str
+    is_school_year: bool
 
     @property
     def chain(self) -> str:

@@ -6,10 +6,11 @@ from typing import Any, TypeVar, cast
 
 from suyton.adapters.rules.pack import AwardName, Pack
 from suyton.adapters.rules.provision import Provision
-from suyton.adapters.rules.tables import BALLOT_KEYS, CALENDAR_DAY_LIMITS, CORE_LIMITS
+from suyton.adapters.rules.tables import BALLOT_KEYS, CALENDAR_DAY_LIMITS, CORE_LIMITS, UNIT_CUT_OFF
 from suyton.adapters.rules.values import split_opinion_bodies
 from suyton.adapters.rules.working_calendar import WorkingCalendar
 from suyton.domain.authority import Role
+from suyton.domain.rules.own import BLOC_SCALE_PREFIX
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
 from suyton.domain.rules.terms import (
     BaseWage,
@@ -44,6 +45,7 @@ def build_rulebook(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebo
         for name, found in _list_provisions_under(pack, "limit.")
     }
     policy = {name: str(found.value) for name, found in _list_provisions_under(pack, "policy.")}
+    school_years = pack.provisions.get("policy.school_year_units")
     return Rulebook(
         pack_id=pack.edition_id,
         pack_sha256=sha256,
@@ -67,6 +69,8 @@ def build_rulebook(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebo
         equal_scores=EqualScores(policy.get("equal_scores", EqualScores.SHARED)),
         equal_scores_group=policy.get("equal_scores_group", ""),
         year_plan=YearPlan(policy.get("year_plan", YearPlan.FREE)),
+        school_year_units=cast(tuple[UnitKind, ...], school_years.value if school_years else ()),
+        bloc_score_maxima={bloc: one.value_as_limit for bloc, one in _list_provisions_under(pack, BLOC_SCALE_PREFIX)},
     )
 
 
@@ -110,6 +114,9 @@ def _build_award_rule(pack: Pack, award: AwardName) -> AwardRule:
         routes=tuple(_list_provision_values_of_type(pack, f"{base}route.", Route)),
         prizes=tuple(_list_provision_values_of_type(pack, f"{base}prize.", Prize)),
         cut_off=cast(CutOff | None, find_provision_value("cut_off")),
+        unit_cut_offs=tuple(
+            cast(CutOff, found) for kind in UnitKind if (found := find_provision_value(f"{UNIT_CUT_OFF}.{kind}"))
+        ),
         decision_citation=pack.provisions[f"{base}decided_by"].citation,
         units=cast(tuple[UnitKind, ...], find_provision_value("units") or ()),
         publication=cast(int | None, find_provision_value("publication")),

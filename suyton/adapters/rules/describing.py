@@ -111,9 +111,9 @@ def _describe_simple_value(path: str, value: object) -> tuple[str, Facts]:
     if head == "general":
         between = {"awards": ", ".join(value)} if isinstance(value, tuple) else {}
         return ("general_between" if between else "general"), between
-    if head == "limit":
+    if head in {"limit", "bloc_score_maximum"}:
         code = "days" if key in CALENDAR_DAY_LIMITS else "working_days"
-        return ("score" if key == "score_maximum" else code), {"value": str(value)}
+        return ("score" if "score_maximum" in path else code), {"value": str(value)}
     if value is None:
         return "unlimited", {}
     if key == "caps_yes":

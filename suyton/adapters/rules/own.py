@@ -29,7 +29,7 @@ from suyton.domain.audit import hash_canonical_json
 from suyton.domain.authority import Role
 from suyton.domain.errors import AwardUnknown, DomainError, RuleBelowLaw, RuleUnfounded, RuleValueWrong, Unknown
 from suyton.domain.rules.edition import Origin, Stated, extract_award_id
-from suyton.domain.rules.own import BASE_WAGE_RULE, OwnRule
+from suyton.domain.rules.own import BASE_WAGE_RULE, BLOC_SCALE_PREFIX, OwnRule
 from suyton.domain.rules.rulebook import CandidateRule
 from suyton.domain.rules.terms import (
     LAST_STATION_BY_AUTHORITY,
@@ -45,6 +45,7 @@ from suyton.domain.rules.terms import (
     Station,
     SubjectKind,
     TieRule,
+    UnitKind,
     find_route_error,
 )
 
@@ -84,7 +85,7 @@ class SettableRule:
 
     @property
     def is_set_per_award(self) -> bool:
-        return self.rule.partition(".")[0] not in {"limit", "policy", "money", "general"}
+        return self.rule.partition(".")[0] not in {"bloc_score_maximum", "limit", "policy", "money", "general"}
 
     @property
     def display_group(self) -> str:
@@ -96,7 +97,7 @@ class SettableRule:
         return self.is_set_per_award and self.rule.partition(".")[0] in _KEYS_WITH_DEFAULTS
 
 
-_KEYS_WITH_DEFAULTS = {*tables.DEFAULT_KEYS, *tables.BALLOT_TABLES}
+_KEYS_WITH_DEFAULTS = {*tables.DEFAULT_KEYS, *tables.BALLOT_TABLES, tables.UNIT_CUT_OFF}
 _COMPANION_RULES = {"form": "choose_at_most", "equal_scores": "equal_scores_group", "given_name": "given_name_en"}
 
 
@@ -129,6 +130,8 @@ def _list_settable_rules() -> Iterator[SettableRule]:
     yield SettableRule("given_name", Shape.TEXT, more=Shape.TEXT)
     yield SettableRule("retired", Shape.YES_NO, ("yes", "no"))
     yield SettableRule("signed_for_by", Shape.MANY, (Role.VICE_CHAIRMAN, Role.CHAIRMAN))
+    for unit_kind in UnitKind:
+        yield SettableRule(f"{tables.UNIT_CUT_OFF}.{unit_kind}", Shape.DAY)
     for kind in CommendationKind:
         yield SettableRule(f"route.{kind}", Shape.WAY)
         if kind is CommendationKind.MERIT:  # blocs rank units, so individuals need another route
@@ -144,6 +147,7 @@ def _list_settable_rules() -> Iterator[SettableRule]:
         if terms is not RulesBy:  # the Law says which of its rules judge a year
             more = Shape.TEXT if name in _COMPANION_RULES else None
             yield SettableRule(f"policy.{name}", Shape.ONE, _list_enum_values(terms), more)
+    yield SettableRule("policy.school_year_units", Shape.MANY, _list_enum_values(UnitKind))
     yield SettableRule("policy.fund", Shape.TEXT)
     yield SettableRule("general.one_reward_a_year", Shape.MANY)
     yield SettableRule(tables.LAST_YEAR_UNTIL, Shape.DAY)
@@ -158,6 +162,8 @@ State. An overlay file may still add conditions.
 
 
 def get_settable_rule(rule: str) -> SettableRule:
+    if re.fullmatch(f"{re.escape(BLOC_SCALE_PREFIX)}[^.]+", rule):
+        return SettableRule(rule, Shape.COUNT)
     known = SETTABLE_RULES.get(BASE_WAGE_RULE if rule.startswith(f"{BASE_WAGE_RULE}.") else rule)
     if known is None:
         raise Unknown(noun="own_rule", id=rule)

@@ -13,6 +13,7 @@ from suyton.domain.rules.terms import (
     Silence,
     StandIns,
     SubjectKind,
+    UnitKind,
     Unproven,
     Unreturned,
     VotingForms,
@@ -59,7 +60,9 @@ FURTHER_LIMITS = tuple(
         "opinions",
     )
 )
-CALENDAR_DAY_LIMITS = tuple(f"{name}_limit_days" for name in ("correction", "recovery", "complaint"))
+CALENDAR_DAY_LIMITS = tuple(
+    f"{name}_limit_days" for name in ("correction", "recovery", "complaint", "movement_dossier")
+)
 POLICY_ENUMS = {
     "silence": Silence,
     "unproven": Unproven,
@@ -73,6 +76,8 @@ POLICY_ENUMS = {
 POLICY_ROLES = ("escalation_role", "lateness_waived_by")
 ROLES_IN_EVERY_CASE = (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.STANDING_OFFICER)
 POLICY_TEXTS = ("fund", "equal_scores_group")
+UNIT_CUT_OFF = "unit_cut_off"
+"""The table of last days by kind of unit, for one award or as a default."""
 LAST_YEAR_UNTIL = "policy.last_year_until"
 """The policy for how long pages still show the previous year. It affects no case."""
 
@@ -81,12 +86,13 @@ ProvisionsByPath = dict[str, Provision]
 
 
 def parse_non_award_provisions(root: Section) -> ProvisionsByPath:
-    policies = (*POLICY_ROLES, *POLICY_TEXTS, *POLICY_ENUMS, LAST_YEAR_UNTIL.partition(".")[2])
+    policies = (*POLICY_ROLES, *POLICY_TEXTS, *POLICY_ENUMS, "school_year_units", LAST_YEAR_UNTIL.partition(".")[2])
     found = _parse_table_entries(
         root, "limit", _parse_positive_int_value, (*CORE_LIMITS, *FURTHER_LIMITS, *CALENDAR_DAY_LIMITS)
     )
     found |= _parse_table_entries(root, "policy", _parse_policy_value, policies)
     found |= _parse_table_entries(root, "general", _parse_general_rule_value, tuple(GeneralRuleId))
+    found |= _parse_table_entries(root, "bloc_score_maximum", _parse_positive_int_value)
     if root.has_key("money"):
         money = root.get_table("money")
         for wage in money.get_tables("base_wage") if money.has_key("base_wage") else ():
@@ -98,7 +104,8 @@ def parse_non_award_provisions(root: Section) -> ProvisionsByPath:
     if root.has_key("default"):
         default = root.get_table("default")
         found |= _parse_simple_and_ballot_rules(default, DEFAULT_KEYS)
-        check_no_unknown_keys(default, DEFAULT_KEYS + BALLOT_TABLES)
+        found |= _parse_table_entries(default, UNIT_CUT_OFF, values.parse_unit_deadline, tuple(UnitKind))
+        check_no_unknown_keys(default, DEFAULT_KEYS + BALLOT_TABLES + (UNIT_CUT_OFF,))
     return found
 
 
@@ -111,6 +118,7 @@ def parse_award_provisions(award: Section) -> ProvisionsByPath:
     if award.has_key("cut_off"):
         table = award.get_table("cut_off")
         found[table.path] = read_provision(table, values.parse_submission_deadline(table))
+    found |= _parse_table_entries(award, UNIT_CUT_OFF, values.parse_unit_deadline, tuple(UnitKind))
     found |= _parse_table_entries(award, "prize", values.parse_prize, tuple(SubjectKind))
     found |= _parse_table_entries(award, "route", values.parse_route, tuple(values.ROUTES))
     found |= _parse_table_entries(award, "requirement", values.parse_eligibility_condition)
@@ -170,6 +178,8 @@ def _parse_general_rule_value(section: Section, name: str) -> object:
 def _parse_policy_value(section: Section, name: str) -> object:
     if section.path == LAST_YEAR_UNTIL:
         return values.parse_submission_deadline(section)
+    if name == "school_year_units":
+        return values.parse_award_provision_value(section, "units")
     if name in POLICY_TEXTS:
         return section.get_text("value")
     if name in POLICY_ROLES:

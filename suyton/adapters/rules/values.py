@@ -1,5 +1,6 @@
 """Parses the values of provisions into domain types."""
 
+from dataclasses import replace
 from decimal import Decimal, InvalidOperation
 from enum import StrEnum
 from typing import TypeVar
@@ -184,6 +185,10 @@ def parse_submission_deadline(section: Section) -> CutOff:
     except ValueError:
         section.raise_invalid_key("day", f"is {day} in month {month}", "a day that every year has")
     return found
+
+
+def parse_unit_deadline(section: Section, unit_kind: str) -> CutOff:
+    return replace(parse_submission_deadline(section), unit_kind=UnitKind(unit_kind))
 
 
 def parse_base_wage(section: Section) -> BaseWage:

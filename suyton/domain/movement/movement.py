@@ -7,7 +7,7 @@ achievement. It needs no timers, so there is no Temporal workflow.
 
 from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from enum import StrEnum
 from functools import partial
 
@@ -15,7 +15,7 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
-from suyton.domain.errors import ExemplarUnhonoured, NotInMovement, PeriodReversed
+from suyton.domain.errors import ExemplarUnhonoured, LastDayOutside, LastDayUnclear, NotInMovement, PeriodReversed
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, define_transition, drop_empty_values
 from suyton.domain.request import Files, Request, Text, find_requests
@@ -33,6 +33,7 @@ class MovementStage(StrEnum):
 
 class MovementAct(StrEnum):
     LAUNCH = "launch_movement"
+    SET_LAST_DAY = "set_last_day"
     JOIN = "join_movement"
     REPORT = "report_movement"
     REVIEW = "review_movement"
@@ -47,6 +48,7 @@ PROCEDURE: Procedure[MovementAct, MovementStage] = Procedure(
     "movement",
     (
         define_transition(_A.LAUNCH, {_S.NEW}, _S.LAUNCHED, _STANDING, "standing:movement:launched"),
+        define_transition(_A.SET_LAST_DAY, {_S.LAUNCHED, _S.REVIEWED}, None, _STANDING, "standing:movement:last_day_set", back=_A.SET_LAST_DAY),
         define_transition(_A.JOIN, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:joined"),
         define_transition(_A.REPORT, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:reported", back=_A.REPORT),
         define_transition(_A.REVIEW, {_S.LAUNCHED, _S.REVIEWED}, _S.REVIEWED, _STANDING, "standing:movement:reviewed", back=_A.REVIEW),
@@ -97,6 +99,10 @@ class Movement:
     honours: tuple[MovementHonour, ...] = ()
     exemplary: tuple[str, ...] = ()
     """The honoured units that become exemplary models once they have their award."""
+    conference_on: date | None = None
+    """The day of the conference that reviews it."""
+    dossiers_due_on: date | None = None
+    """The last day for its dossiers. Later ones need their lateness waived."""
 
     def check_unit_joined(self, unit_id: str) -> None:
         if unit_id not in self.registrations:
@@ -204,6 +210,41 @@ class JoinMovement(OnMovement):
         return Change(after, {"unit": self.unit_id, "aims": ", ".join(awards)})
 
 
+class SetLastDay(OnMovement):
+    """The standing body sets the last day for dossiers: a date, or some calendar days before the conference.
+
+    With only `conference_on`, the province's `movement_dossier_limit_days` applies. With no field, the last day is
+    removed. Dossiers that were already sent keep the last day that they had.
+    """
+
+    dossiers_due_on: date | None = None
+    conference_on: date | None = None
+    days_before: int | None = None
+    """Calendar days before `conference_on`, instead of `dossiers_due_on`."""
+    endpoint = Endpoint("/last-day", "Set a movement's last day for dossiers")
+    example = {"conference_on": "2031-01-20", "days_before": 10}
+    refusals = "last_day_unclear last_day_outside"
+
+    def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
+        due = self._compute_last_day(case, rulebook)
+        if due and not case.begins_on <= due <= (self.conference_on or due):
+            raise LastDayOutside(first=case.begins_on.isoformat())
+        days = {"dossiers_due_on": due, "conference_on": self.conference_on}
+        after = replace(case, dossiers_due_on=due, conference_on=self.conference_on)
+        return Change(after, {name: day.isoformat() for name, day in days.items() if day})
+
+    def _compute_last_day(self, case: Movement, rulebook: Rulebook) -> date | None:
+        if self.days_before is None and (self.dossiers_due_on or not self.conference_on):
+            return self.dossiers_due_on
+        usual = rulebook.limit("movement_dossier_limit_days")
+        days = usual.value if usual and self.days_before is None else self.days_before
+        if days is None or self.dossiers_due_on or not self.conference_on:
+            raise LastDayUnclear()
+        if days > (self.conference_on - case.begins_on).days:
+            raise LastDayOutside(first=case.begins_on.isoformat())
+        return self.conference_on - timedelta(days=days)
+
+
 class ReviewMovement(OnMovement):
     """The province ends the movement, and names units for awards and as exemplary models.
 
@@ -257,6 +298,7 @@ def list_open_tasks(movement: Movement, nominated: Container[str]) -> Iterator[T
         yield task(_A.REVIEW.value, Role.STANDING_OFFICER, movement.standing_body_id, until=until)
         for unit_id in movement.group_units_by_result()["unreported"]:
             yield task(_A.REPORT.value, Role.UNIT_OFFICER, unit_id, until=until)
+    due = datetime.combine(movement.dossiers_due_on, CLOSE_OF_BUSINESS, HANOI) if movement.dossiers_due_on else None
     for one in movement.honours:
         if one.unit_id not in nominated:
-            yield task(NOMINATE_TASK, Role.UNIT_OFFICER, one.unit_id)
+            yield task(NOMINATE_TASK, Role.UNIT_OFFICER, one.unit_id, until=due)

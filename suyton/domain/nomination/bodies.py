@@ -291,9 +291,9 @@ def record_dossier_arrival(case: Nomination, rulebook: Rulebook, at: datetime) -
 
 
 def find_dossier_lateness(nomination: Nomination, rule: AwardRule, received_at: datetime) -> Lateness | None:
-    cut_off = rule.cut_off_for(nomination.kind)
-    if cut_off is None:
+    cut_off = rule.cut_off_for(nomination.kind, nomination.unit_kind)
+    day = nomination.movement_last_day or (cut_off.day_of(nomination.year) if cut_off else None)
+    if day is None:
         return None
-    day = cut_off.day_of(nomination.year)
     last = datetime.combine(day, CLOSE_OF_BUSINESS, HANOI)
     return Lateness(last, received_at) if received_at > last else None

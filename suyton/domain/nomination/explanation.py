@@ -371,7 +371,7 @@ def _explain_open_consultations(nomination: Nomination, rulebook: Rulebook) -> I
 def _explain_lateness(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
     late = nomination.lateness
     if late is not None and not late.waived_by:
-        cut_off = rulebook.award(nomination.award_id).cut_off
+        cut_off = rulebook.award(nomination.award_id).cut_off_for(nomination.kind, nomination.unit_kind)
         yield build_explanation_line(
             "late",
             cut_off.citation if cut_off else None,

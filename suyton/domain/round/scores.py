@@ -103,7 +103,7 @@ def get_total_only_scale(round_: BlocRound, rulebook: Rulebook) -> TotalScale:
     """Return the scale for total scores. Raise ScoredByTable if the bloc has a table."""
     if round_.table is not None:
         raise errors.ScoredByTable(version=round_.table.version)
-    return TotalScale(rulebook.score_maximum.value)
+    return TotalScale(rulebook.get_score_maximum(round_.bloc_id))
 
 
 def get_table_scale(round_: BlocRound, version: int) -> TableScale:

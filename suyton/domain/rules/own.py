@@ -87,6 +87,9 @@ def derive_own_code(text: str) -> str:
 
 _SET_BY_AWARD_FORM = ("route.", "prize.", "dossier")
 
+BLOC_SCALE_PREFIX = "bloc_score_maximum."
+"""A bloc's score scale is the rule of this name, followed by the bloc's id."""
+
 BASE_WAGE_RULE = "money.base_wage"
 """A base wage is stored under its start date, so that a new one does not replace the previous."""
 

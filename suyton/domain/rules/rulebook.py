@@ -129,6 +129,8 @@ class AwardRule:
     """Whether the province created the award."""
     is_retired: bool = False
     """Whether the province no longer gives it. It has no routes then, but keeps its name."""
+    unit_cut_offs: tuple[CutOff, ...] = ()
+    """The deadlines that replace ``cut_off`` for some kinds of unit."""
     opinions: tuple[tuple[str, ...], ...] = ()
     """The bodies whose written opinions are needed after the council, in order; one group is asked at a time."""
     publication_after_council: int | None = None
@@ -173,9 +175,10 @@ class AwardRule:
         served = {one for ground in self.grounds if kind in ground.kinds for one in ground.subjects}
         return tuple(one for one in self.subjects if one in served) or self.subjects
 
-    def cut_off_for(self, kind: CommendationKind) -> CutOff | None:
-        """Return the submission deadline for a kind of commendation, or None."""
-        return self.cut_off if self.cut_off and kind in self.cut_off.kinds else None
+    def cut_off_for(self, kind: CommendationKind, unit_kind: UnitKind | None = None) -> CutOff | None:
+        """Return the submission deadline for a kind of commendation and of unit, or None."""
+        found = next((one for one in self.unit_cut_offs if one.unit_kind is unit_kind), self.cut_off)
+        return found if found and kind in found.kinds else None
 
     @property
     def decided_by_source(self) -> Citation:
@@ -248,6 +251,10 @@ class Rulebook:
     equal_scores_group: str = ""
     """The name of the group of criteria that breaks equal totals, as in the bloc's table."""
     year_plan: YearPlan = YearPlan.FREE
+    school_year_units: tuple[UnitKind, ...] = ()
+    """The kinds of unit whose yearly merit is that of the school year which ends in the award year."""
+    bloc_score_maxima: Mapping[str, Limit] = field(default_factory=dict)
+    """The scales that replace ``score_maximum``, by bloc id."""
 
     def only(self, award_ids: Iterable[str]) -> "Rulebook":
         """Return a copy with only these awards, for a case to carry."""
@@ -262,6 +269,12 @@ class Rulebook:
     def begun_in_blocs(self) -> tuple[str, ...]:
         """List the ids of the awards that have a route beginning in a bloc."""
         return tuple(rule.id for rule in self.awards if rule.begins_in_bloc)
+
+    def get_score_maximum(self, bloc_id: str) -> int:
+        return self.bloc_score_maxima.get(bloc_id, self.score_maximum).value
+
+    def counts_school_years(self, kind: CommendationKind, unit_kind: UnitKind | None) -> bool:
+        return kind is CommendationKind.MERIT and unit_kind in self.school_year_units
 
     def limit(self, name: str) -> Limit | None:
         return self.limits.get(name)

@@ -277,6 +277,8 @@ class CutOff:
     citation: Citation
     kinds: tuple[CommendationKind, ...] = tuple(CommendationKind)
     """The kinds that the deadline applies to. In cases under older packs it applies to all."""
+    unit_kind: UnitKind | None = None
+    """The kind of unit that this deadline is for; None for all that have none of their own."""
 
     def day_of(self, year: int) -> date:
         """Return the deadline for an emulation year."""

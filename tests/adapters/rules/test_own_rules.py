@@ -70,7 +70,7 @@ def test_every_rule_and_each_of_its_values_has_words(language):
     wording = Wording.load()
     for known in SETTABLE_RULES.values():
         head, _, key = known.rule.rpartition(".")
-        vocabulary = {"route": "kind", "prize": "subject_kind"}.get(head, "rule_name")
+        vocabulary = {"route": "kind", "prize": "subject_kind", "unit_cut_off": "unit_kind"}.get(head, "rule_name")
         assert wording.has_message(language, f"{vocabulary}.{key}"), known.rule  # type: ignore[arg-type]
         assert wording.has_message(language, f"rule_shape.{known.shape}")  # type: ignore[arg-type]
         assert wording.has_message(language, f"rule_group.{known.display_group}")  # type: ignore[arg-type]

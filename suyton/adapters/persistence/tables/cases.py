@@ -104,6 +104,7 @@ class NominationRow(NominationListColumns, CaseRow):
     pack_id: Mapped[str]
     pack_sha256: Mapped[str]
     reason: Mapped[str]
+    is_school_year: Mapped[bool]
     state: Mapped[Nomination] = deferred_json_column(Nomination)
 
     @validates("state")

@@ -1,0 +1,23 @@
+"""The name of an award's year on papers: a calendar year or a school year."""
+
+from collections.abc import Sequence
+
+from suyton.domain.nomination.nomination import Nomination
+
+
+def format_year_span(nomination: Nomination, years_before: int = 0) -> str:
+    """Return ``2026``, or ``2025-2026`` for a school year."""
+    year = nomination.year - years_before
+    return f"{year - 1}-{year}" if nomination.is_school_year else str(year)
+
+
+def format_award_year(nomination: Nomination, years_before: int = 0) -> str:
+    """Return what follows the word “năm”, also in a province's templates: ``2026`` or ``học 2025-2026``."""
+    span = format_year_span(nomination, years_before)
+    return f"học {span}" if nomination.is_school_year else span
+
+
+def format_shared_award_year(nominations: Sequence[Nomination]) -> str:
+    """Format the first nomination's year, as a school year only if all are for school years."""
+    first = nominations[0]
+    return format_award_year(first) if all(one.is_school_year for one in nominations) else str(first.year)

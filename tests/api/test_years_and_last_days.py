@@ -1,0 +1,98 @@
+"""School years, last days by kind of unit and by movement, and a bloc's own score scale."""
+
+from dataclasses import replace
+from datetime import UTC, date, datetime
+
+import pytest
+
+from suyton.domain import errors
+from suyton.domain.nomination.bodies import find_dossier_lateness
+from suyton.domain.round.scores import TotalScale, get_total_only_scale
+from suyton.domain.rules.terms import CommendationKind, UnitKind
+from suyton.papers.merits import format_merit_citation
+from tests.adapters.persistence import samples
+from tests.adapters.rules.test_own_awards import CITED, load_file
+from tests.api.callers import MERIT, code, sign_in_client
+from tests.domain import cases
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as
+
+RULES = "/provinces/bac-kan/rules"
+SOURCE = {"source": "Quyết định 86/2026/QĐ-UBND Điều 6", "is_checked": True}
+FILE = f"""
+overlay = {{ id = "own", province_id = "own" }}
+policy.school_year_units = {{ value = ["school"], {CITED} }}
+default.unit_cut_off.school = {{ month = 7, day = 10, {CITED} }}
+award.{MERIT}.cut_off = {{ month = 12, day = 10, {CITED} }}
+bloc_score_maximum.vhxh = {{ value = 1000, {CITED} }}
+"""
+
+
+def test_a_file_sets_school_years_last_days_and_scales(tmp_path):
+    rulebook = load_file(tmp_path, FILE).packs()[-1]
+    assert rulebook.counts_school_years(CommendationKind.MERIT, UnitKind.SCHOOL)
+    assert not rulebook.counts_school_years(CommendationKind.SUDDEN, UnitKind.SCHOOL)
+
+    def is_late_in_august(**fields):
+        case = replace(cases.nomination(), year=2026, **fields)
+        return bool(find_dossier_lateness(case, rulebook.award(MERIT), datetime(2026, 8, 1, tzinfo=UTC)))
+
+    assert is_late_in_august(unit_kind=UnitKind.SCHOOL)
+    assert not is_late_in_august(unit_kind=UnitKind.DEPARTMENT)
+    assert is_late_in_august(kind=CommendationKind.MOVEMENT, movement_last_day=date(2026, 3, 31))
+    for bloc, maximum in (("vhxh", 1000), ("another", 100)):
+        assert get_total_only_scale(replace(cases.bloc_round(), bloc_id=bloc), rulebook) == TotalScale(maximum)
+
+
+@pytest.mark.parametrize(
+    ("ground", "ending"),
+    [
+        ("excellent_year", "năm học 2025-2026"),
+        ("two_years", "(2024-2025, 2025-2026)"),
+        ("five_years", "từ năm học 2021-2022 đến năm học 2025-2026"),
+    ],
+)
+def test_a_citation_names_the_school_year(ground, ending):
+    case = replace(cases.nomination(), year=2026, is_school_year=True, ground_id=ground)
+    assert format_merit_citation(case).endswith(ending)
+
+
+async def test_a_school_sees_its_year_and_last_day(admin, without_temporal, sqlite_database):
+    await admin.do("/units/so-y-te/kind", {"kind": "school"})
+    await admin.do(RULES, SOURCE | {"rule": "policy.school_year_units", "value": ["school"]})
+    await admin.do(RULES, SOURCE | {"rule": "unit_cut_off.school", "value": ["10/7"]})
+    await admin.do(RULES, SOURCE | {"rule": "bloc_score_maximum.vhxh", "value": ["1000"]})
+    assert code(await admin.act(RULES, SOURCE | {"rule": "bloc_score_maximum.none", "value": ["9"]}))[0] == 404
+    assert "Thang điểm của từng khối: Khối" in (await open_as(without_temporal, "quan-tri", "/rules")).words
+    for rule in ("", "/policy.school_year_units", "/unit_cut_off.school", "/bloc_score_maximum.vhxh"):
+        await open_page(without_temporal, f"/rules/own{rule}")
+
+    url = "/proposals?unit_id=so-y-te&award_id=provincial_emulation_fighter&kind=merit&year=2026"
+    form = (await open_as(without_temporal, "so-y-te", url)).words
+    assert "năm học 2025-2026" in form
+    assert "10/07/2026" in form
+    stored = samples.store(sqlite_database, samples.NominationStage.IN_APPRAISAL, is_school_year=True)
+    listed = await open_as(without_temporal, "so-noi-vu", f"/nominations?year={stored.year}")
+    assert f"năm học {stored.year - 1}-{stored.year}" in listed.words
+
+
+async def test_a_movements_last_day_is_a_date_or_precedes_its_conference(office, without_temporal):
+    launch = {"name": "Cao điểm", "begins_on": "2026-01-01", "ends_on": "2026-03-01", "plan": "Kế hoạch"}
+    movement = "/movements/" + await office.open_case("/movements", launch)
+
+    async def set_last_day(**body):
+        answer = await office.act(f"{movement}/last-day", body)
+        return (await office.read_list("/movements"))[0]["dossiers_due_on"] if answer.is_success else code(answer)[1]
+
+    assert await set_last_day(dossiers_due_on="2026-03-31") == "2026-03-31"
+    assert await set_last_day(conference_on="2026-04-20", days_before=5) == "2026-04-15"
+    assert await set_last_day(conference_on="2026-04-20") == errors.LastDayUnclear.code
+    assert await set_last_day(conference_on="2026-04-20", days_before=999) == errors.LastDayOutside.code
+    assert await set_last_day(dossiers_due_on="2025-03-31") == errors.LastDayOutside.code
+    assert await set_last_day() is None
+    admin = await sign_in_client(without_temporal, "quan-tri")
+    await admin.do(RULES, SOURCE | {"rule": "limit.movement_dossier_limit_days", "value": ["10"]})
+    assert await set_last_day(conference_on="2026-04-20") == "2026-04-10"
+    assert "set_last_day" in (await open_as(without_temporal, "so-noi-vu", movement)).acts
+    url = f"/proposals?unit_id=so-y-te&award_id={MERIT}&kind=movement&achievement=Cao điểm"
+    assert "10/04/2026" in (await open_as(without_temporal, "so-y-te", url)).words
