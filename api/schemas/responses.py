@@ -7,7 +7,17 @@ from typing import Annotated, Generic, TypeVar
 
 from pydantic import BaseModel, Field, SecretStr
 
-from api.schemas.fields import Day, Id, Line, Name, RequestBody, Text, build_example_config, build_from_attributes
+from api.schemas.fields import (
+    CleanText,
+    Day,
+    Id,
+    Line,
+    Name,
+    RequestBody,
+    Text,
+    build_example_config,
+    build_from_attributes,
+)
 from api.services.queries.explanations import DeadlineSources
 from suyton.adapters.persistence.register_queries import BallotView
 from suyton.adapters.persistence.transactions import Page
@@ -339,6 +349,14 @@ class KindOfUnit(RequestBody):
     model_config = build_example_config(kind="department")
 
 
+class UnitParent(RequestBody):
+    """The unit that a unit is under."""
+
+    parent_id: Annotated[str, Field(max_length=200, description="One of `GET /units`; empty for no parent."), CleanText]
+
+    model_config = build_example_config(parent_id="so-y-te")
+
+
 class NewBloc(RequestBody):
     """A new bloc."""
 
@@ -391,6 +409,8 @@ class UnitShown:
     """The unit's current successor: itself while active, empty if there is none."""
     kind: UnitKind | None
     """Null until it is set."""
+    parent_id: str
+    """The unit that it is under, which may act for it; empty for none."""
 
     @classmethod
     def from_unit_histories(cls, units: UnitHistories, unit_id: str, today: date) -> "UnitShown":

@@ -1,6 +1,6 @@
 """Roles and permissions: an account holds roles at a unit, bloc, standing body or council."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime
 from enum import StrEnum
 
@@ -72,6 +72,10 @@ class Appointment:
         return self.scope_id == scope_id or whole_bloc
 
 
+class InheritedAppointment(Appointment):
+    """A unit officer's appointment at a unit under their own. It gives no vote, or one officer would have several."""
+
+
 @dataclass(frozen=True)
 class Actor:
     """The person, or the system, behind an act, with the appointments they hold."""
@@ -97,6 +101,10 @@ class Actor:
             one.covers(role, scope_id) and one.is_live(start) and (until is None or start < until)
             for one, start in starts
         )
+
+    def without_inherited_roles(self) -> "Actor":
+        own = tuple(held for held in self.appointments if not isinstance(held, InheritedAppointment))
+        return replace(self, appointments=own)
 
     def scopes(self, role: Role, at: datetime) -> tuple[str, ...]:
         """List the scopes at which the actor holds ``role`` at the given time."""

@@ -219,6 +219,7 @@ close_year | year_open | standing_officer | year_closed |
 UNIT = """
 found_unit    | new    | standing_officer administrator | active |
 classify_unit | active | standing_officer administrator | =    |
+set_unit_parent | active | standing_officer administrator | = |
 rename_unit   | active | standing_officer | =     |
 respell_unit  | active | standing_officer administrator | =    |
 merge_unit    | active | standing_officer | ended |

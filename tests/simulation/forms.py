@@ -522,6 +522,7 @@ BY_NAME = {
     "unit.unit_id": lambda f: f.case.id,
     "unit.merge.unit_id": _spare_unit,
     "unit.dissolve.unit_id": lambda f: f.pick([] if f.case.id in UNITS else [f.case.id]),
+    "unit.parent_id": lambda f: f.pick(("", UNITS[0])) if f.case.id not in UNITS else "",
     "unit.kind": lambda f: "department",
     "unit.name": lambda f: f"Sở số {f.number}",
     "unit.valid_from": lambda f: f.day(0),

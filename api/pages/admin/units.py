@@ -210,6 +210,10 @@ def show_unit(unit_id: str, ctx: SignedIn) -> Response:
         blocs=[year for year in ctx.container.database.units.list_bloc_years() if unit_id in year.member_unit_ids],
         cases=ctx.container.records.list_nominations(NominationFilter(unit_id=unit_id, visible_to=ctx.visibility)),
         joined=[one.unit_id for one in units.list_units_merged_into(unit_id)],
+        children=[child.unit_id for child in units.by_id.values() if child.parent_id == unit_id],
+        parents=[
+            (id_, name) for id_, name in ctx.unit_choices if id_ != unit_id and ctx.name_lookup.is_unit_active(id_)
+        ],
         acts=PROCEDURE.open_acts(get_unit_stage(unit), ctx.actor, where, ctx.now),
         others=[one.unit_id for one in units.by_id.values() if one.unit_id != unit_id and one.is_active_on(ctx.today)],
         entries=ctx.container.records.list_chain_entries(format_unit_chain_name(unit_id)),
@@ -223,6 +227,13 @@ def show_unit(unit_id: str, ctx: SignedIn) -> Response:
 async def set_unit_kind(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     kind = form.parse_choice("kind", UnitKind)
     return await ctx.container.acts.units.set_unit_kind(ctx.actor, form.idempotency_key, unit_id, kind)
+
+
+@router.post("/{unit_id}/parent")
+@form_route(show_unit, "/units/{unit_id}")
+async def set_unit_parent(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    parent_id = form.get_text("parent_id")
+    return await ctx.container.acts.units.set_unit_parent(ctx.actor, form.idempotency_key, unit_id, parent_id)
 
 
 @router.post("/{unit_id}/names")

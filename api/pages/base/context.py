@@ -254,7 +254,7 @@ class PageContext(PageFormatter):
     @property
     def current_appointments(self) -> list[Appointment]:
         """The user's current appointments; the first one determines their home page."""
-        return [one for one in self.actor.appointments if one.is_live(self.now)]
+        return [one for one in self.actor.without_inherited_roles().appointments if one.is_live(self.now)]
 
     @property
     def main_role_and_scope_labels(self) -> tuple[str, str]:

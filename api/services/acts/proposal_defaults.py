@@ -27,9 +27,10 @@ def fill_proposal_defaults(
     today = now.astimezone(HANOI).date()
     units = actor.scopes(Role.UNIT_OFFICER, now)
     if not candidature.unit_id:
-        if len(units) != 1:
-            raise UnitNeeded(units=", ".join(units))
-        candidature = replace(candidature, unit_id=units[0])
+        own_units = actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, now)
+        if len(own_units) != 1:
+            raise UnitNeeded(units=", ".join(own_units))
+        candidature = replace(candidature, unit_id=own_units[0])
     year = candidature.year or today.year
     if candidature.unit_id not in units or candidature.round_id:
         return replace(candidature, year=year)  # reveal nothing to an unauthorised user

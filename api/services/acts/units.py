@@ -44,6 +44,10 @@ class UnitActs:
             self.database.units.set_unit_kind, unit_id, kind, *get_actor_key_and_time(actor, key)
         )
 
+    async def set_unit_parent(self, actor: Actor, key: str, unit_id: str, parent_id: str) -> Receipt:
+        stamp = get_actor_key_and_time(actor, key)
+        return await run_in_threadpool(self.database.units.set_unit_parent, unit_id, parent_id, *stamp)
+
     async def create_bloc(self, actor: Actor, key: str, name: str) -> Receipt:
         """Create a bloc, deriving its id from its name."""
         await run_in_threadpool(check_names_printable, self.check_name, name=name)

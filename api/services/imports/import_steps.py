@@ -32,6 +32,7 @@ _HASHED_NAMES = {
     "office": "do",
     "unit": "found_units",
     "kind": "classify_unit",
+    "parent": "set_unit_parent",
     "bloc": "found_bloc",
     "bloc_year": "rotate_bloc",
 }

@@ -88,6 +88,12 @@ def _list_unit_spreadsheet_columns(ctx: ImportContext, *languages: Language) -> 
             ),
         ),
         Column("kind", ctx.say("page.unit_page.kind"), 30, kinds, also_headed=("Loại",)),
+        Column(
+            "parent",
+            ctx.say("page.unit_page.parent"),
+            50,
+            also_headed=("Đơn vị cấp trên", "Parent unit", "Trực thuộc", "Cơ quan chủ quản", "Đơn vị chủ quản"),
+        ),
     ]
 
 

@@ -25,6 +25,7 @@ from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units import changes
 from suyton.domain.units.kinds import guess_unit_kind
 from suyton.domain.units.organisation import Unit, UnitHistories, UnitHistory
+from suyton.domain.units.parents import set_unit_parent
 
 LISTED = "Danh mục đơn vị, khối thi đua"
 """What the audit log records as the founding decision of units that predate the service."""
@@ -41,6 +42,8 @@ def list_unit_template_rows(ctx: ImportContext) -> Iterator[dict[str, str]]:
         row = {"name": name, "short_name": unit.short_name_on(ctx.today)}
         if kind := unit.kind or guess_unit_kind(name):
             row["kind"] = ctx.get_label("unit_kind", kind)
+        if unit.parent_id:
+            row["parent"] = ctx.name_lookup.get_unit_name(unit.parent_id)
         for bloc in year:
             if unit_id in bloc.member_unit_ids:
                 row["bloc"] = ctx.name_lookup.get_bloc_name(bloc.bloc_id)
@@ -70,7 +73,6 @@ def plan_units_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: Ma
     outcome.faults += _find_unit_name_errors(ctx, listed)
     members: dict[str, dict[str, ListEntry]] = defaultdict(dict)
     outcome.steps += _build_unit_import_steps(ctx, listed)
-    outcome.known = len(rows) - sum(len(one.names) for one in outcome.steps)
     for unit_id, row in listed:
         if bloc := row.values["bloc"]:
             members[blocs.find_code(bloc)][unit_id] = row
@@ -88,6 +90,8 @@ def plan_units_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: Ma
             found = partial(ctx.acts.units.create_bloc, ctx.actor, name=row.values["bloc"])
             outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
     histories = _dry_run_unit_changes(ctx, listed, outcome)
+    _plan_parent_changes(ctx, listed, histories, outcome)
+    outcome.known = len(rows) - len({name for step in outcome.steps if step.kind != "bloc" for name in step.names})
     plan_bloc_membership_changes(ctx, members, histories, outcome)
     return outcome
 
@@ -122,6 +126,33 @@ def _dry_run_unit_changes(
             if reported.isdisjoint(row.places.values()):
                 outcome.faults.append(convert_refusal_to_cell_error(ctx, row, "name", refusal))
     return UnitHistories(after)
+
+
+def _plan_parent_changes(
+    ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]], histories: UnitHistories, outcome: ListOutcome
+) -> None:
+    """Add a step for each row that names another parent than its unit has. An empty cell changes nothing."""
+    names = KnownNames({id_: unit.all_names for id_, unit in _get_province_unit_histories(ctx).items()})
+    for unit_id, row in listed:
+        for name in filter(None, (row.values["name"], row.values["short_name"])):
+            names.add_name(unit_id, name)
+    scopes = changes.build_role_scopes(
+        ctx.name_lookup.provinces_by_id[ctx.province_id].standing_body_id, ctx.province_id
+    )
+    act, units = build_dry_run_act(ctx), dict(histories.by_id)
+    for unit_id, row in listed:
+        if not (given := row.values["parent"]):
+            continue
+        if not (parent_id := names.find_code_by_name(given)):
+            outcome.faults.append(row.build_cell_error("parent", "fault.parent_unknown", given=given))
+        elif parent_id != units[unit_id].parent_id:
+            try:
+                units[unit_id] = set_unit_parent(UnitHistories(units), unit_id, parent_id, scopes, act).state
+            except DomainError as refusal:
+                outcome.faults.append(convert_refusal_to_cell_error(ctx, row, "parent", refusal))
+                continue
+            step = partial(ctx.acts.units.set_unit_parent, ctx.actor, unit_id=unit_id, parent_id=parent_id)
+            outcome.steps.append(ListStep("parent", (row.values["name"],), step))
 
 
 def _build_unit_import_steps(ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[ListStep]:

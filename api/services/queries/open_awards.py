@@ -45,7 +45,9 @@ def list_awards_proposable_today(
     now: datetime,
 ) -> list[AwardOpening]:
     """List the awards that the actor's units may propose today, bloc rounds first."""
-    units = sorted(filter(names.is_unit_active, actor.scopes(Role.UNIT_OFFICER, now)))
+    own_units = actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, now)
+    active_units = set(filter(names.is_unit_active, actor.scopes(Role.UNIT_OFFICER, now)))
+    units = sorted(active_units, key=lambda unit_id: (unit_id not in own_units, unit_id))
     today, merit = now.astimezone(HANOI).date(), CommendationKind.MERIT
     openings = []
     for unit, round_ in product(units, records.list_open_rounds(visibility.round_ids)):

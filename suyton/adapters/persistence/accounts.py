@@ -32,7 +32,7 @@ from suyton.adapters.persistence.tables.bodies import (
     UnitRow,
 )
 from suyton.adapters.persistence.transactions import Queries, Transactions, require_found
-from suyton.adapters.persistence.unit_histories import read_unit_endings
+from suyton.adapters.persistence.unit_histories import read_unit_histories
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Appointment, Assignment, Role
@@ -45,13 +45,12 @@ from suyton.domain.units.organisation import (
     BlocYear,
     Council,
     Province,
-    UnitEnding,
     UnitHistories,
-    UnitHistory,
     derive_bloc_roles,
     derive_merged_province_roles,
     derive_merged_unit_roles,
 )
+from suyton.domain.units.parents import derive_child_unit_roles
 from suyton.domain.units.province_settings import sync_council_members
 
 
@@ -287,19 +286,19 @@ _SELECT_BLOC_YEARS_LED = (
 def add_derived_appointments(
     session: Session, appointments: tuple[Appointment, ...], load_provinces: Callable[[], Mapping[str, Province]]
 ) -> tuple[Appointment, ...]:
-    """Add the derived appointments: at merged bodies, then as leader of blocs."""
+    """Add the derived appointments: at merged bodies, as leader of blocs, and at units under their own."""
 
     def read_bloc_years_led(unit_ids: Collection[str]) -> list[BlocYear]:
         years = session.scalars(_SELECT_BLOC_YEARS_LED, {"units": [*unit_ids]})
         return [from_row(row, BlocYear) for row in years]
 
-    return derive_appointments(appointments, load_provinces, partial(read_unit_endings, session), read_bloc_years_led)
+    return derive_appointments(appointments, load_provinces, partial(read_unit_histories, session), read_bloc_years_led)
 
 
 def derive_appointments(
     appointments: tuple[Appointment, ...],
     load_provinces: Callable[[], Mapping[str, Province]],
-    load_endings: Callable[[], Mapping[str, UnitEnding]],
+    load_units: Callable[[], UnitHistories],
     load_years_led: Callable[[Collection[str]], Iterable[BlocYear]],
 ) -> tuple[Appointment, ...]:
     """Add the derived appointments, calling each data source only if it is needed."""
@@ -307,10 +306,10 @@ def derive_appointments(
         appointments = (*appointments, *derive_merged_province_roles(appointments, load_provinces()))
     if not any(one.role in UNIT_LEVEL_ROLES for one in appointments):
         return appointments
-    ended = {unit_id: UnitHistory(unit_id, "", ending=ending) for unit_id, ending in load_endings().items()}
-    officer = (*appointments, *derive_merged_unit_roles(appointments, UnitHistories(ended)))
+    units = load_units()
+    officer = (*appointments, *derive_merged_unit_roles(appointments, units))
     at_units = {one.scope_id for one in officer if one.role in UNIT_LEVEL_ROLES}
-    return (*officer, *derive_bloc_roles(officer, load_years_led(at_units)))
+    return (*officer, *derive_bloc_roles(officer, load_years_led(at_units)), *derive_child_unit_roles(officer, units))
 
 
 def _load_signer_actor(session: Session, account_id: str) -> Actor:

@@ -31,10 +31,11 @@ from suyton.adapters.persistence.tables.bodies import (
     SessionRow,
     TokenRow,
     UnitEndingRow,
+    UnitRow,
 )
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Actor, Appointment, Role
-from suyton.domain.units.organisation import BlocYear, Province
+from suyton.domain.units.organisation import BlocYear, Province, UnitHistories
 
 PartT = TypeVar("PartT")
 
@@ -74,7 +75,9 @@ def _select_caller(
             *_COLUMNS,
             *columns,
             exists().where(PasskeyRow.account_id == AccountRow.id).label("has_key"),
-            exists().where(UnitEndingRow.successor_id == scope).label("is_successor"),
+            or_(exists().where(UnitEndingRow.successor_id == scope), exists().where(UnitRow.parent_id == scope)).label(
+                "acts_for_others"
+            ),
         )
         .select_from(credential)
         .join(AccountRow, AccountRow.id == credential.account_id)
@@ -123,13 +126,13 @@ class Callers(Queries):
         (account,) = _extract_distinct_values(rows, Account)
         appointed = _extract_distinct_values(rows, Appointment)
         provinces = {one.id: one for one in _extract_distinct_values(rows, Province)}
-        if any(row.is_successor for row in rows):
-            # Other units were merged into theirs, perhaps indirectly, which takes more queries.
+        if any(row.acts_for_others for row in rows):
+            # Other units were merged into theirs or are under it, perhaps indirectly, which takes more queries.
             with self._transactions.open_read_session() as session:
                 appointments = add_derived_appointments(session, appointed, lambda: provinces)
         else:
             years = sorted(_extract_distinct_values(rows, BlocYear), key=lambda one: (one.bloc_id, one.year))
-            appointments = derive_appointments(appointed, lambda: provinces, dict, lambda _: years)
+            appointments = derive_appointments(appointed, lambda: provinces, UnitHistories, lambda _: years)
         return Identity(account, Actor(account.id, account.name, appointments), rows[0].has_key, provinces)
 
 

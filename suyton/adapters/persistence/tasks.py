@@ -99,13 +99,17 @@ def extract_case_type(subject: ColumnElement[str] | InstrumentedAttribute[str]) 
 
 def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type[NoticeRow]) -> ColumnElement[bool]:
     """Match tasks or notices that name the actor, or name nobody and a role they hold."""
-    held = {(one.role, one.scope_id) for one in actor.appointments if one.is_live(at)}
+    held = {(one.role, one.scope_id) for one in actor.without_inherited_roles().appointments if one.is_live(at)}
     role_filters = (
         and_(row.role == kind, or_(row.scope_id == scope, *_build_bloc_years_filter(kind, scope, row)))
         for kind, scope in sorted(held)
     )
     unnamed = (and_(row.account_id == "", role_filter) for role_filter in role_filters)
-    return or_(row.account_id == actor.account_id, *unnamed)
+    inherited = sorted(id_ for id_ in actor.scopes(Role.UNIT_OFFICER, at) if (Role.UNIT_OFFICER, id_) not in held)
+    if not inherited:
+        return or_(row.account_id == actor.account_id, *unnamed)
+    of_children = and_(row.account_id == "", row.role == Role.UNIT_OFFICER, row.scope_id.in_(inherited))
+    return or_(row.account_id == actor.account_id, *unnamed, and_(of_children, ~row.subject.startswith("ballot:")))
 
 
 def _build_bloc_years_filter(

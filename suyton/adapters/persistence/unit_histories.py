@@ -8,7 +8,7 @@ from suyton.adapters.persistence.tables.bodies import UnitEndingRow, UnitNameRow
 from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory, UnitName
 
 # Nearly every page names units, so these are built once and create no ORM objects.
-_UNITS = select(UnitRow.id, UnitRow.name, UnitRow.short_name, UnitRow.kind).order_by(UnitRow.id)
+_UNITS = select(UnitRow.id, UnitRow.name, UnitRow.short_name, UnitRow.kind, UnitRow.parent_id).order_by(UnitRow.id)
 _NAMES = select(UnitNameRow.unit_id, *list_columns(UnitName, UnitNameRow)).order_by(UnitNameRow.valid_from)
 _ENDINGS = select(UnitEndingRow.unit_id, *list_columns(UnitEnding, UnitEndingRow))
 
@@ -20,8 +20,8 @@ def read_unit_histories(session: Session) -> UnitHistories:
     endings, units = read_unit_endings(session), session.execute(_UNITS)
     return UnitHistories(
         {
-            unit_id: UnitHistory(unit_id, name, tuple(names.get(unit_id, ())), endings.get(unit_id), short_name, kind)
-            for unit_id, name, short_name, kind in units
+            id_: UnitHistory(id_, name, tuple(names.get(id_, ())), endings.get(id_), short_name, kind, parent_id)
+            for id_, name, short_name, kind, parent_id in units
         }
     )
 

@@ -56,6 +56,7 @@ from suyton.domain.units.organisation import (
     UnitHistory,
     UnitName,
 )
+from suyton.domain.units.parents import set_unit_parent
 
 UnitChange = Callable[[UnitHistories, str, Act], Step[UnitHistory]]
 """A function that takes the current units, the standing body's id and the act, and returns the step."""
@@ -120,6 +121,21 @@ class Units(Queries):
             step = unit_changes.set_unit_kind(read_unit_histories(session), unit_id, kind, where, act)
             head = lock_audit_chain(session, chain)
             session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(kind=kind))
+            return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
+
+    def set_unit_parent(self, unit_id: str, parent_id: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        chain, act = unit_changes.format_unit_chain_name(unit_id), Act(key, actor, at, asked=hash_user_input(parent_id))
+        with self._transactions.open_write_session() as session:
+            province = _lock_and_get_province(session, session.get(UnitRow, unit_id))
+            if receipt := find_receipt_by_key(session, chain, unit_changes.PARENT_SET, act):
+                return receipt
+            known = read_unit_histories(session).by_id
+            own_ids = list_province_unit_ids(session, read_provinces(session), province.id)
+            own = UnitHistories({id_: known[id_] for id_ in own_ids})
+            scopes = build_role_scopes(province.standing_body_id, province.id)
+            step = set_unit_parent(own, unit_id, parent_id, scopes, act)
+            head = lock_audit_chain(session, chain)
+            session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(parent_id=parent_id))
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
     def correct_name_spelling(

@@ -153,7 +153,7 @@ def get_voter_for_actor(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
     has_voter_role = bool(actor.scopes(ballot.voter_role, at))
     for voter in ballot.roll:
         if ballot.voter_role is Role.UNIT_OFFICER:
-            if actor.holds(Role.UNIT_OFFICER, voter.id, at):
+            if actor.without_inherited_roles().holds(Role.UNIT_OFFICER, voter.id, at):
                 return voter
         elif has_voter_role and voter.id == actor.account_id:
             return voter

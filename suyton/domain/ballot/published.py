@@ -201,7 +201,7 @@ def _is_actors_own_vote(vote_entry: SealedEntry, actor: Actor, at: datetime) -> 
         return False
     voter = vote_entry.entry.facts["voter"]
     if vote_entry.entry.role == Role.UNIT_OFFICER:
-        return actor.holds(Role.UNIT_OFFICER, voter, at)
+        return actor.without_inherited_roles().holds(Role.UNIT_OFFICER, voter, at)
     return voter == actor.account_id
 
 

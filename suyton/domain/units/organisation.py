@@ -141,6 +141,8 @@ class UnitHistory:
     ending: UnitEnding | None = None
     founding_short_name: str = ""
     kind: UnitKind | None = None
+    parent_id: str = ""
+    """The unit that it is under, which may act for it; empty for none."""
 
     def name_on(self, day: date) -> str:
         """Return the unit's own name on a day; after its end, its last name."""

@@ -54,6 +54,7 @@ class UnitRow(Base):
     short_name: Mapped[str]
     province_id: Mapped[str]
     kind: Mapped[UnitKind | None] = mapped_column(EnumText(UnitKind))
+    parent_id: Mapped[str] = mapped_column(server_default="", index=True)
 
 
 class BlocRow(Base):

@@ -97,6 +97,7 @@ class NominationRow(NominationListColumns, CaseRow):
         Index("ix_nominations_occupation", "year", **partial_index_where("occupation IS NOT NULL")),
     )
 
+    home_unit_id: Mapped[str] = mapped_column(server_default="", index=True)
     unit_name: Mapped[str]
     honoured_name: Mapped[str]
     title: Mapped[str]

@@ -1,0 +1,15 @@
+"""Units can have a parent, and a nominee can belong to another unit than the one that proposes."""
+
+import sqlalchemy as sa
+from alembic import op
+
+revision = "0043"
+down_revision = "0042"
+branch_labels = None
+depends_on = None
+
+
+def upgrade() -> None:
+    for table, column in (("units", "parent_id"), ("nominations", "home_unit_id")):
+        op.add_column(table, sa.Column(column, sa.Text(), nullable=False, server_default=""))
+        op.create_index(f"ix_{table}_{column}", table, [column])

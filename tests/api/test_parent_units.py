@@ -1,0 +1,65 @@
+"""A unit under another: its parent acts and reads for it, but does not vote."""
+
+from dataclasses import replace
+from datetime import UTC, datetime
+
+import pytest
+
+from api.schemas.examples import _BALLOT
+from suyton.domain.authority import Actor, Appointment, Role
+from suyton.domain.ballot.ballot import Voter, get_voter_for_actor
+from suyton.domain.errors import NotOnRoll
+from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory
+from suyton.domain.units.parents import derive_child_unit_roles
+from tests.api.callers import code, sign_in_client
+
+NOW = datetime(2026, 6, 1, tzinfo=UTC)
+HELD = Appointment(Role.UNIT_OFFICER, "top", datetime(2020, 1, 1, tzinfo=UTC))
+CHILDREN = {"mid": UnitHistory("mid", "", parent_id="top"), "low": UnitHistory("low", "", parent_id="mid")}
+
+
+def build_officer(ending=None):
+    units = UnitHistories({"top": UnitHistory("top", "", ending=ending), **CHILDREN})
+    return Actor("a", "A", (HELD, *derive_child_unit_roles([HELD], units)))
+
+
+def test_an_officer_acts_for_all_units_below_until_their_own_is_dissolved():
+    assert build_officer().scopes(Role.UNIT_OFFICER, NOW) == ("top", "mid", "low")
+    assert build_officer(UnitEnding(NOW.date(), "1")).scopes(Role.UNIT_OFFICER, NOW) == ("top",)
+
+
+def test_a_parent_has_no_vote_for_a_unit_under_it():
+    ballot = replace(_BALLOT, roll=(Voter("mid", ""), Voter("top", "")))
+    assert get_voter_for_actor(ballot, build_officer(), NOW).id == "top"
+    with pytest.raises(NotOnRoll):
+        get_voter_for_actor(replace(ballot, roll=ballot.roll[:1]), build_officer(), NOW)
+
+
+async def test_a_parent_is_set_and_removed_and_never_forms_a_cycle(without_temporal):
+    admin = await sign_in_client(without_temporal, "quan-tri")
+    parent = await sign_in_client(without_temporal, "so-y-te")
+    url, under = "/units/ban-dan-toc/parent", {"parent_id": "so-y-te"}
+    fact = "/subjects/ban-dan-toc/facts", {"kind": "rating", "content": {"year": 2022, "level": "good"}}
+    assert code(await parent.act(url, under)) == (403, "not_authorised")
+    assert (await parent.act(*fact)).status_code == 404
+    await admin.do(url, under)
+    assert (await parent.act(*fact)).status_code == 201
+    for parent_id in ("so-y-te", "ban-dan-toc"):
+        assert code(await admin.act("/units/so-y-te/parent", {"parent_id": parent_id})) == (422, "parent_cycle")
+    await admin.do(url, {"parent_id": ""})
+    assert (await parent.act(*fact)).status_code == 404
+
+
+async def test_the_list_of_units_sets_parents(without_temporal):
+    admin = await sign_in_client(without_temporal, "quan-tri")
+
+    def build_body(*rows):
+        return {"pasted": "\n".join(("Tên đơn vị\tĐơn vị cấp trên", *rows))}
+
+    rows = "Trạm Y tế Một\tTrung tâm Y tế Hai", "Trung tâm Y tế Hai\tSở Y tế"
+    for wrong in ("Sở Y tế\tTrạm Y tế Một", "Trạm Y tế Ba\tSở Không có"):
+        shown = await admin.do("/lists/units/preview", build_body(*rows, wrong))
+        assert len(shown["errors"]) == 1
+    await admin.do("/lists/units", build_body(*rows))
+    assert (await admin.read("/units/tram-y-te-mot"))["parent_id"] == "trung-tam-y-te-hai"
+    assert (await admin.do("/lists/units/preview", build_body(*rows)))["confirms"] == []
