@@ -52,6 +52,22 @@ class Proposal(RequestBody):
     honorific: Annotated[Honorific | None, Field(description="Of a person, printed before the name.")] = None
     post: Annotated[Line, Field(description="Of a person, printed after the name.")] = ""
     address: Annotated[Line, Field(description="Where they work or live. Left out: with the unit.")] = ""
+    birth: Annotated[Line, Field(description="Of a person: `1985-03-08`, or `1985`. Never printed or published.")] = ""
+    staff_number: Annotated[Line, Field(description="Of a person. Never printed or published.")] = ""
+    home_unit_id: Annotated[
+        str,
+        Field(
+            max_length=200,
+            description="The nominee's own unit. Left out: the one that the name or address names, else `unit_id`.",
+        ),
+        CleanText,
+    ] = ""
+    ask_about_namesakes: Annotated[
+        bool,
+        Field(
+            description="Refuse with `possible_namesake` if in doubt; implied by the three fields above. Otherwise a namesake at another workplace gets a separate record."
+        ),
+    ] = False
     nationality: Annotated[Line, Field(description="Of a person. Left out: Vietnamese.")] = ""
     is_posthumous: bool = False
     state_order: Annotated[Line, Field(description="Which order or medal of the State, with its class.")] = ""
@@ -73,12 +89,13 @@ class Proposal(RequestBody):
     )
 
     def to_candidature(self) -> Candidature:
-        given = self.model_dump(exclude={"summary", "dossier", "achievement"})
+        given = self.model_dump(exclude={"summary", "dossier", "achievement", "ask_about_namesakes"})
         particulars = Particulars(**{one.name: given.pop(one.name) for one in fields(Particulars)})
-        return Candidature(**given, achievement_name=self.achievement, particulars=particulars)
+        return Candidature(**given, achievement_name=self.achievement, workplace=self.address, particulars=particulars)
 
     def list_omitted_fields(self) -> frozenset[str]:
-        return frozenset(type(self).model_fields.keys() - self.model_fields_set)
+        declined = set() if self.ask_about_namesakes else {"ask_about_namesakes"}
+        return frozenset(type(self).model_fields.keys() - self.model_fields_set | declined)
 
 
 MULTIPART_PROPOSAL = {

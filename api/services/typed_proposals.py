@@ -5,38 +5,37 @@ from dataclasses import replace
 from enum import StrEnum
 from typing import TypeVar
 
-from api.services.acts.proposal_defaults import resolve_subject_by_name
 from suyton.adapters.persistence.database import Database
 from suyton.domain.names import fix_all_caps, strip_namesake_suffix
 from suyton.domain.nomination.candidature import Candidature, match_or_create_achievement_id
 from suyton.domain.nomination.particulars import Honorific, Particulars, requires_state_order
+from suyton.domain.record.identity import read_typed_birth
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Occupation, SubjectKind
 
 EnumT = TypeVar("EnumT", bound=StrEnum)
 
 
-def fill_candidature_from_form(
-    database: Database, base: Candidature, unit_name: str, fields: Mapping[str, str]
-) -> Candidature:
+def fill_candidature_from_form(database: Database, base: Candidature, fields: Mapping[str, str]) -> Candidature:
     """Add the typed fields, which may be incomplete, to a candidature.
 
-    Unrecognised choices fall back to their defaults.
+    `NomineeFinder` then finds the nominee's record. Unrecognised choices fall back to their defaults.
     """
     kind = _find_enum_member(CommendationKind, fields.get("kind")) or base.kind
     subject_kind = _find_enum_member(SubjectKind, fields.get("subject_kind")) or base.subject_kind
-    name = fields.get("subject_name", "")
-    if name and (mark := fields.get("namesake")):
-        name = f"{name} ({mark})"
-    subject_id, subject_name = resolve_subject_by_name(database, base.unit_id, unit_name, name)
+    subject_name = " ".join(fields.get("subject_name", "").split())
+    particulars = _read_nominee_details(fields, subject_kind, subject_name)
+    personal = fields if subject_kind is SubjectKind.INDIVIDUAL else {}
     candidature = replace(
         base,
         kind=kind,
         subject_kind=subject_kind,
-        subject_id=subject_id,
         subject_name=subject_name,
         occupation=_find_enum_member(Occupation, fields.get("occupation")),
-        particulars=_read_nominee_details(fields, subject_kind, subject_name),
+        particulars=particulars,
+        workplace=particulars.address,
+        birth=read_typed_birth(personal.get("birth", "")),
+        staff_number=personal.get("staff_number", ""),
         ground_id=fields.get("ground_id", ""),
         achievement_name=fields.get("achievement", ""),
     )

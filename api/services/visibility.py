@@ -348,18 +348,21 @@ def load_subject_record_and_log_read(
 def read_nominee_record(
     records: SubjectRecords, nomination: Nomination, visibility: Visibility, until: datetime | None
 ) -> SubjectRecord:
-    """Load the nominee's record, which is empty before their first nomination.
+    """Load the nominee's record; it is empty before their first nomination, and for a proposer who may not read it.
 
     Raises:
         Unknown: the reader may not read the records of the nominating unit.
         SubjectElsewhere: the nominee is on record with another unit.
     """
-    subject_id, unit_id = nomination.honoured_id, nomination.unit_id
-    check_visible(may_read_unit_data(visibility, unit_id), "subject", subject_id)
+    subject_id, unit_id = nomination.honoured_id, nomination.record_unit_id
+    check_visible(may_read_unit_data(visibility, nomination.unit_id), "subject", subject_id)
+    empty = SubjectRecord(subject_id, nomination.subject_kind, nomination.honoured_name, unit_id)
+    if not may_read_unit_data(visibility, unit_id):
+        return empty
     try:
         record = records.record(subject_id, until)
     except Unknown:
-        return SubjectRecord(subject_id, nomination.subject_kind, nomination.honoured_name, unit_id)
+        return empty
     if record.unit_id != unit_id:
         raise SubjectElsewhere(subject=subject_id)
     return redact_holds_in_subject_record(record, visibility)

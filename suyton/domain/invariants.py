@@ -46,7 +46,9 @@ _STATEMENTS = {
     Invariant.MONEY_FOLLOWS_DATE: (
         "A prize is calculated from the base wage of its decision's day, as known at the signature."
     ),
-    Invariant.ONE_SOURCE: ("Case, record and decisions agree on the standing, number, day and name of an award."),
+    Invariant.ONE_SOURCE: (
+        "Case, record and decisions agree on the standing, number, day and name of an award, and its kind of nominee."
+    ),
     Invariant.PAPER_MATCHES_PRINT: ("A decision entered from paper says what the print that was signed said."),
     Invariant.UNIQUE_NUMBERS: ("No decision number and no golden-book number is given twice in a province and year."),
     Invariant.ONCE_ONLY: "Nobody is granted twice an award that is given only once.",

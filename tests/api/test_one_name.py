@@ -2,7 +2,8 @@
 
 from dataclasses import replace
 
-from api.services.acts.proposal_defaults import resolve_subject_by_name
+from api.services.nominees import NomineeFinder, TypedNominee
+from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import build_already_proposed_error
 from suyton.domain.round.bloc_round import RoundStage
@@ -20,7 +21,12 @@ def test_a_person_is_found_however_their_name_is_typed(sqlite_database):
     settle(sqlite_database)
 
     def meant(typed: str) -> tuple[str, str]:
-        return resolve_subject_by_name(sqlite_database, UNIT, UNIT_NAME, typed)
+        finder = NomineeFinder(
+            sqlite_database, sqlite_database.records.get_unit_histories(), samples.officer(UNIT), UNIT, {}, samples.NOW
+        )
+        said = Candidature(UNIT, "award", 2026, subject_kind=SubjectKind.INDIVIDUAL, subject_name=typed)
+        found = finder.find_one(TypedNominee(said, states_workplace=False)).candidature
+        return found.subject_id, found.subject_name
 
     id_, _ = meant("Vũ Thị Thuỷ")
     assert meant("Bà Vũ Thị Thủy")[0] == id_
@@ -38,7 +44,7 @@ def test_nobody_is_told_to_withdraw_somebody_elses_nomination(sqlite_database):
         Wording.load().format_message("vi", "error.already_proposed", **build_already_proposed_error(one).facts)
         for one in (person, unit)
     ]
-    assert ["năm sinh" in one for one in messages] == [True, False]
+    assert ["ngày sinh" in one for one in messages] == [True, False]
     assert ["rút" in one for one in messages] == [False, True]
 
 

@@ -209,6 +209,8 @@ retract_honour | decided           | process                       | struck    |
 
 RECORD = """
 carry_record | record_alone  | standing_officer | record_joined |
+join_records | record_alone  | standing_officer | record_joined | reason
+correct_record_details | record_alone, record_joined | unit_officer standing_officer | = |
 part_records | record_joined | standing_officer | record_alone  | reason
 """
 

@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.record.fact_acts import Subject
-from suyton.domain.record.identity import Identity, build_new_record_id, match_identity, parse_birth
+from suyton.domain.record.identity import SubjectIdentity, build_new_record_id, match_identity, parse_birth
 from suyton.domain.rules.terms import SubjectKind
 
 LAN = Subject("lan", SubjectKind.INDIVIDUAL, "Nguyễn Thị Lan", "so-y-te", "so-noi-vu", workplace="Trạm A")
-SAID = Identity("so-y-te", SubjectKind.INDIVIDUAL, "Bà Nguyễn Thị Lan", "trạm A")
+SAID = SubjectIdentity("so-y-te", SubjectKind.INDIVIDUAL, "Bà Nguyễn Thị Lan", "trạm A")
 SECTION = {"kind": SubjectKind.COLLECTIVE, "name": "Khoa Dược"}
 
 

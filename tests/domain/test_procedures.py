@@ -80,7 +80,7 @@ def test_every_stage_can_be_reached_from_the_first(noun):
 
 AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
     "account": {("readmit_person", "gone")},
-    "record": {("part_records", "record_joined")},
+    "record": {("part_records", "record_joined"), ("correct_record_details", "record_joined")},
     "movement": {("review_movement", "reviewed"), ("set_last_day", "reviewed")},
     "round": {("open_ballot", "reported")},
     "decision": {

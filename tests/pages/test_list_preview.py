@@ -107,7 +107,7 @@ async def test_answers_given_once_complete_all_proposals(clerk, told):
     first, second = [(await officer.act("/lists/proposals", body, key="once")).json() for _ in "12"]
     assert (len(first["done"]), first, len(told.keys)) == (4, second, 4)
     assert await officer.read(f"/list-imports/{first['id']}") == first
-    assert sorted(told.sent) == ["Hà Văn Ba (Ban A)", "Hà Văn Ba (Ban B)", "Tổ bếp, Ban A", "Tổ bếp, Ban B"]
+    assert sorted(told.sent) == ["Hà Văn Ba", "Tổ bếp"]
 
 
 async def test_a_file_that_was_read_without_its_formatting_says_so(without_temporal):

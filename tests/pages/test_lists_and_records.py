@@ -124,11 +124,11 @@ async def test_a_namesake_with_another_post_or_workplace_is_asked_about_once(off
     as_same, as_another = ({"answers": {"same_as": {question["text"]: one["value"]}}} for one in (same, another))
     assert len((await preview(officer, *rows, mapping=as_same))["confirms"]) == 1
     await officer.do(LISTS, await build_body(officer, rows[1]) | {"mapping": as_another})
-    assert list(stored.sent) == ["Triệu Mùi Pham", "Triệu Mùi Pham (TTYT Pác Nặm)"]
+    records = await officer.read_list("/subjects", unit_id="so-y-te")
+    assert {one["workplace"] for one in records if one["name"] == "Triệu Mùi Pham"} == {"TTYT Ba Bể", "TTYT Pác Nặm"}
 
     assert not await list_questions(f"{nurse}|Giấy khen|a")
-    again = await preview(officer, *rows)
-    assert (len(again["confirms"]), {one["names"] for one in again["changes"]}) == (1, {list(stored.sent)[1]})
+    assert len((await preview(officer, *rows))["confirms"]) == 1
 
 
 async def test_a_collective_is_not_proposed_on_the_record_of_a_person(officer):
@@ -195,8 +195,9 @@ async def test_the_preview_warns_of_names_in_a_column_that_is_not_read(officer):
 async def test_namesakes_in_a_list_are_told_apart_by_birth_or_post(officer):
     for heading, first, second, details in (
         ("Năm sinh|Chức vụ", "1970|Hộ lý", "1992|Hộ lý", ["1970", "1992"]),
-        ("Ngày, tháng, năm sinh|Chức vụ", "01/02/1970|Hộ lý", "3.4.1970|Hộ lý", ["1/2/1970", "3/4/1970"]),
-        ("Nam|Nữ|Chức vụ", "1970||Hộ lý", "|05/06/1992|Hộ lý", ["1970", "1992"]),
+        ("Ngày, tháng, năm sinh|Chức vụ", "01/02/1970|Hộ lý", "3.4.1970|Hộ lý", ["01/02/1970", "03/04/1970"]),
+        ("Nam|Nữ|Chức vụ", "1970||Hộ lý", "|05/06/1992|Hộ lý", ["1970", "05/06/1992"]),
+        ("Mã số cán bộ|Chức vụ", "A1|Hộ lý", "A2|Hộ lý", ["A1", "A2"]),
         ("Năm sinh|Chức vụ", "|Hộ lý", "|Lái xe", ["Hộ lý", "Lái xe"]),
         ("Năm sinh|Chức vụ", "1970|Hộ lý", "01/02/1970|Hộ lý", []),
     ):
@@ -206,7 +207,7 @@ async def test_namesakes_in_a_list_are_told_apart_by_birth_or_post(officer):
         assert ([one["names"] for one in shown["changes"]], len(shown["errors"])) == ([names], 0 if details else 1)
 
 
-async def test_a_namesake_on_record_with_another_birth_year_is_asked_about(officer):
+async def test_a_birth_year_in_the_name_of_an_older_record_still_tells_namesakes_apart(officer):
     await officer.do(
         LISTS, await build_body(officer, "Lý Thị Na (1970)|Hộ lý||Bằng khen|a", "Lý Thị Nụ|Hộ lý||Bằng khen|a")
     )
@@ -217,10 +218,22 @@ async def test_a_namesake_on_record_with_another_birth_year_is_asked_about(offic
         return [q for q in shown["questions"] if q["field"] == "same_as"], [one["names"] for one in shown["changes"]]
 
     assert await show("Lý Thị Na|1970") == ([], ["Lý Thị Na (1970)"])
-    assert await show("Lý Thị Na|1970", "Lý Thị Na|1992") == ([], ["Lý Thị Na (1970); Lý Thị Na (1992)"])
-    [question], names = await show("Lý Thị Na|1992")
-    assert not names
-    for option, year in zip(question["options"], (1970, 1992), strict=True):
-        mapping = {"answers": {"same_as": {question["text"]: option["value"]}}}
-        assert (await show("Lý Thị Na|1992", mapping=mapping))[1] == [f"Lý Thị Na ({year})"]
+    assert await show("Lý Thị Na|1970", "Lý Thị Na|1992") == ([], ["Lý Thị Na (1970); Lý Thị Na"])
+    assert len((await show("Lý Thị Na|"))[0]) == 1
     assert len((await show("Lý Thị Nụ|1970", "Lý Thị Nụ|1992"))[0]) == 2
+
+
+async def test_sections_of_one_name_in_several_centres_get_a_record_each_and_only_a_true_duplicate_is_named(officer):
+    centres = "Trung tâm Y tế Một", "Trung tâm Y tế Hai", "Sở Y tế"
+    rows = [f"{name}|{centre}|Tập thể lao động tiên tiến" for centre in centres for name in ("Khoa Dược", "Khoa Nội")]
+
+    def build(*rows):
+        text = "\n".join(("Tên tập thể|Đơn vị công tác|Danh hiệu", *rows)).replace("|", "\t")
+        return {"pasted": text, "year": YEAR, "mapping": {"answers": {"summary": {"": "Hoàn thành tốt nhiệm vụ"}}}}
+
+    [error] = (await officer.do(f"{LISTS}/preview", build(*rows, rows[2])))["errors"]
+    assert "A8" in str(error)
+    await officer.do(LISTS, build(*rows) | {"dossier": await officer.dossier()})
+    records = await officer.read_list("/subjects", unit_id="so-y-te")
+    assert sorted(one["workplace"] for one in records if one["name"] == "Khoa Dược") == ["", *sorted(centres[:2])]
+    assert (await officer.do(f"{LISTS}/preview", build(*rows)))["confirms"] == []

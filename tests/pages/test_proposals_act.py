@@ -1,5 +1,6 @@
 """What is typed of a proposal outside a bloc reaches its command: dates, initiatives, subject."""
 
+import re
 from datetime import date
 from typing import Any
 
@@ -145,17 +146,20 @@ async def test_a_persons_year_of_merit_goes_past_the_ballot_of_the_bloc(clerk, r
     assert (candidature.round_id, candidature.subject_name) == ("", "Hoàng Thị B")
 
 
-async def test_a_namesake_is_told_apart_by_year_of_birth_or_department(clerk, recorded, populated):
+async def test_a_namesake_at_another_workplace_is_asked_about(clerk, recorded, populated):
     lan = {"subject_id": "lan", "subject_name": "Lường Thị Lan"}
     person = {"subject_kind": SubjectKind.INDIVIDUAL, **lan}
     store(populated.database, NominationStage.IN_BLOC, UNIT, id="n-lan", **person)
     form = await form_for(clerk, "provincial_emulation_fighter", "merit")
     typed = {"subject_name": "Lường Thị Lan", "occupation": "worker", "summary": "Giỏi"}
-    looked = read_page((await submit(clerk, form, {**typed, "review": "look"})).text)
-    assert looked.form("propose").value("namesake") == ""
-    ids = []
-    for mark in ("", "1985"):
-        assert (await submit(clerk, form, {**typed, "namesake": mark})).status_code == 303
-        ids.append(recorded.last[2].subject_id)
-    assert ids[0] == "lan" != ids[1]
-    assert recorded.last[2].subject_name == "Lường Thị Lan (1985)"
+    assert (await submit(clerk, form, typed)).status_code == 303
+    assert recorded.last[2].subject_id == "lan"
+
+    typed |= {"address": "Trạm Hai", "birth": "8/3/1985"}
+    asked = await submit(clerk, form, typed)
+    assert (asked.status_code, "Hãy chọn đúng đối tượng" in asked.text) == (422, True)
+    [new_id] = re.findall(r'<option value="(\w+)" *>Đối tượng khác', asked.text)
+    for answer in ("lan", new_id):
+        assert (await submit(clerk, form, {**typed, "same_as": answer})).status_code == 303
+        sent = recorded.last[2]
+        assert (sent.subject_id, sent.subject_name, sent.birth) == (answer, "Lường Thị Lan", "1985-03-08")

@@ -324,6 +324,8 @@ NEEDS = {
     "round.dispute_check": lambda case: any(one.is_checked_otherwise for one in case.scores),
     "sitting.record_opinion": list_seats_owing_opinion,
     "record.carry": lambda subject: subject.id != subject.unit_id,
+    "record.join": lambda subject: subject.id != subject.unit_id,
+    "record.correct_details": lambda subject: subject.kind == "individual",
     "record.part": lambda subject: subject.earlier_id,
 }
 """What a move needs besides its row's stage. Without it, it is seldom tried."""
@@ -405,6 +407,11 @@ def _tied(form: Form) -> list[str]:
 def _facts(form: Form, *standings: str) -> list[str]:
     facts = form.view.database.subject_records.file(form.case.id).facts
     return sorted(one.id for one in facts if one.standing in standings)
+
+
+def _duplicate_record(form: Form) -> str:
+    people = (one for unit in UNITS for one in form.view.database.subject_records.subjects_of(unit)[1:])
+    return form.pick(one.id for one in people if one.id != form.case.id)
 
 
 def _spare_account(form: Form) -> str:
@@ -518,6 +525,7 @@ BY_NAME = {
     "fact.confirm.fact_id": lambda f: f.pick(_facts(f, "declared")),
     "fact.kind": lambda f: "rating",
     "fact.content": lambda f: {"year": f.now.year - f.pick((1, 2)), "level": "excellent"},
+    "record.earlier_id": _duplicate_record,
     "record.unit_id": lambda f: f.pick(one for one in UNITS if one != f.state.unit_id),
     "unit.unit_id": lambda f: f.case.id,
     "unit.merge.unit_id": _spare_unit,

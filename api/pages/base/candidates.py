@@ -47,7 +47,7 @@ def build_candidate_profiles(records: RegisterQueries, cases: Collection[Nominat
 def _format_nominee_and_affiliation(case: Nomination, bloc_name: str) -> tuple[str, str]:
     if not case.subject_name:
         return case.unit_name, bloc_name
-    return case.particulars.name(case.subject_name), case.particulars.details(case.unit_name)
+    return case.particulars.name(case.subject_name), case.particulars.details(case.unit_name, case.subject_name)
 
 
 def _build_candidate_profile(case: Nomination, round_: BlocRound | None) -> CandidateProfile:

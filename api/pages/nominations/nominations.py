@@ -42,6 +42,7 @@ from suyton.domain.authority import Role
 from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference
 from suyton.domain.errors import DomainError, Unknown
 from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination.appraisal import build_nomination_subject
 from suyton.domain.nomination.explanation import (
     ROUTE_COMPLETED_STAGES,
     Explanation,
@@ -55,6 +56,8 @@ from suyton.domain.nomination.incidents import HoldCause, Outcome
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.identity import describe_record
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
 from suyton.domain.round.bloc_round import BlocRound, RoundAct, RoundStage
@@ -97,7 +100,7 @@ class NominationView:
         self.is_own = ctx.actor.holds(Role.UNIT_OFFICER, self.nomination.unit_id, ctx.now)
         # A record may hold a disciplinary measure, so the unit and central offices read it, not the
         # bloc.
-        self.reads_record = may_read_unit_data(ctx.visibility, self.nomination.unit_id)
+        self.reads_record = may_read_unit_data(ctx.visibility, self.nomination.record_unit_id)
         self.is_central = ctx.visibility.can_read_whole_province(self.nomination.province_id)
 
     @cached_property
@@ -544,10 +547,20 @@ def redirect_to_history(nomination_id: str) -> Response:
 
 def _find_namesakes_for_appraiser(ctx: PageContext, case: Nomination) -> tuple[Nomination, ...]:
     """Find nominations that may be for the same nominee, if the user is appraising this one."""
-    is_appraiser = case.stage is NominationStage.IN_APPRAISAL and ctx.actor.holds(
-        Role.STANDING_OFFICER, case.standing_body_id, ctx.now
-    )
-    return ctx.container.records.list_namesake_nominations(case) if is_appraiser else ()
+    return ctx.container.records.list_namesake_nominations(case) if _is_appraising(ctx, case) else ()
+
+
+def _find_duplicates_for_appraiser(ctx: PageContext, case: Nomination) -> list[Subject]:
+    """Find other records at the nominee's unit that may be the nominee's, if the user is appraising the case."""
+    if not (case.subject_id and _is_appraising(ctx, case)):
+        return []
+    duplicates = ctx.container.database.subject_records.list_possible_duplicates(build_nomination_subject(case))
+    return [record for record in duplicates if record.unit_id == case.record_unit_id]
+
+
+def _is_appraising(ctx: PageContext, case: Nomination) -> bool:
+    is_officer = ctx.actor.holds(Role.STANDING_OFFICER, case.standing_body_id, ctx.now)
+    return is_officer and case.stage is NominationStage.IN_APPRAISAL
 
 
 def _render_nomination_tab(
@@ -572,6 +585,7 @@ def _render_nomination_tab(
         forms=sorted(forms, key=lambda form: form.name not in awaited_acts),
         may_propose=of_nomination.Propose in offered,
         done_here=done_here,
+        duplicates=[(record.id, describe_record(record)) for record in _find_duplicates_for_appraiser(ctx, nomination)],
         namesakes=_find_namesakes_for_appraiser(ctx, nomination),
         awaited=awaited,
         holder=describe_who_has_case(case, ctx, awaited),

@@ -28,6 +28,7 @@ from api.pages.base.forms import (
 from api.pages.base.reviews import require_review_confirmed
 from api.services.acts.openings import build_initial_nomination, choose_nomination_rulebook
 from api.services.acts.printable_text import check_printable
+from api.services.nominees import NomineeFinder, NomineeMatch, TypedNominee
 from api.services.papers.of_nominations import NominationPaper, render_paper_for_draft_nomination
 from api.services.papers.sources import Ending, Reader
 from api.services.queries.explanations import EligibilityShown, build_eligibility_response, judge_eligibility_for_reader
@@ -52,7 +53,7 @@ from suyton.domain.authority import Role
 from suyton.domain.decision.issue import calculate_prize
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, DossierIncomplete, PrizeUncertain
-from suyton.domain.names import is_same_name, slugify_name, strip_namesake_suffix
+from suyton.domain.names import slugify_name
 from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
@@ -63,6 +64,7 @@ from suyton.domain.nomination.nomination import build_nomination_id, check_dossi
 from suyton.domain.nomination.particulars import Honorific, requires_state_order
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.identity import check_personal_details, describe_record, format_birth
 from suyton.domain.record.record import Initiative
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -124,8 +126,6 @@ class AwardRequirements:
     papers: tuple[str, ...]
     people: tuple[Subject, ...]
     """The unit's subjects that have a record, to choose from."""
-    has_namesake: bool
-    """Whether a subject on record has the typed name."""
     initiatives: tuple[Initiative, ...]
     """The initiatives in the chosen subject's record."""
     achievements: tuple[Achievement, ...]
@@ -152,7 +152,9 @@ def _gather_award_requirements(
         candidature = replace(candidature, ground_id=fitting[0].id if fitting else "")
     records = ctx.container.database.subject_records
     people = records.subjects_of(candidature.unit_id)
-    known = next((one for one in people if one.id == (candidature.subject_id or candidature.unit_id)), None)
+    is_at_child = candidature.home_unit_id and may_read_unit_data(ctx.visibility, candidature.home_unit_id)
+    at_home = records.subjects_of(candidature.home_unit_id) if is_at_child else people
+    known = next((one for one in at_home if one.id == (candidature.subject_id or candidature.unit_id)), None)
     case = build_initial_nomination(candidature, venue, rulebook, ctx.now)
     judgement = judge_eligibility_for_reader(records, case, rulebook, ctx.now, ctx.visibility)
     return AwardRequirements(
@@ -164,7 +166,6 @@ def _gather_award_requirements(
         fitting,
         rule.papers(candidature.kind, candidature.ground_id),
         people,
-        any(_are_namesakes(one.name, candidature.subject_name) for one in people),
         records.record(known.id).initiatives if known else (),
         ()
         if candidature.kind is CommendationKind.MERIT
@@ -172,10 +173,6 @@ def _gather_award_requirements(
         build_eligibility_response(case, judgement, ctx.container.wording, ctx.language),
         _estimate_prize_vnd(ctx, rule, rulebook, candidature),
     )
-
-
-def _are_namesakes(name: str, other_name: str) -> bool:
-    return is_same_name(strip_namesake_suffix(name), strip_namesake_suffix(other_name))
 
 
 def _get_venue_and_rulebook(
@@ -271,6 +268,8 @@ def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Ca
         for_foreigners=requirements.rule.requires(Measure.FOREIGNER),
         asks_for_order=requires_state_order(requirements.rule),
         state_orders=[(one, one) for one in requirements.rule.orders],
+        namesakes=_list_namesake_options(ctx, round_, wanted),
+        reads_record=may_read_unit_data(ctx.visibility, wanted.record_unit_id),
         printed=_format_printed_name(ctx, wanted),
         last_day=cut_off.day_of(wanted.year) if cut_off else ctx.container.database.movements.find_last_day(movement),
         year_name=ctx.format_award_year(wanted.year, requirements.rulebook.counts_school_years(wanted.kind, unit_kind)),
@@ -381,6 +380,7 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
         is_sudden = candidature.kind is CommendationKind.SUDDEN
         readers: dict[str, Callable[[], Any]] = {
             "subject_name": lambda: _check_subject_name(ctx, round_, candidature, form),
+            "same_as": lambda: _check_namesake_answered(ctx, round_, candidature, form),
             "achievement": lambda: is_sudden and form.require_text("achievement"),
             "occupation": lambda: require_individual_occupation(candidature),
             "state_order": lambda: require_state_order_field(candidature, _get_award_rule(ctx, round_, candidature)),
@@ -412,6 +412,7 @@ def _validate_and_build_review(ctx: PageContext, round_: BlocRound | None, wante
     check_printable(ctx.container.papers.renderer.check_printable, Propose(ctx.actor, summary), wanted)
     requirements = _gather_award_requirements(ctx, round_, wanted)
     check_candidature_dates(wanted, ctx.today)
+    check_personal_details(wanted.subject_kind, wanted.birth, wanted.staff_number, ctx.today)
     validate_candidature_get_route(wanted, requirements.rule)
     return Review(tuple(_list_review_rows(ctx, round_, wanted, requirements, summary)))
 
@@ -460,6 +461,11 @@ def _list_review_rows(
 def _list_optional_review_rows(
     ctx: PageContext, candidature: Candidature, requirements: AwardRequirements
 ) -> Iterator[tuple[str, str]]:
+    if candidature.home_unit_id:
+        yield ctx.say("page.identity.home_unit"), ctx.name_lookup.get_unit_name(candidature.home_unit_id)
+    for field, value in (("birth", format_birth(candidature.birth)), ("staff_number", candidature.staff_number)):
+        if value:
+            yield ctx.get_label("field", field), value
     if candidature.occupation:
         yield ctx.say("page.proposal.occupation"), ctx.get_label("occupation", candidature.occupation)
     if candidature.achievement_name:
@@ -522,6 +528,42 @@ def parse_candidature(
         round_id=round_.id if round_ else "",
         initiatives=form.get_all_values("initiatives"),
     )
-    return fill_candidature_from_form(
-        ctx.container.database, base, ctx.name_lookup.get_unit_name(unit_id), form.get_fields_with_prefix("")
+    match = _match_nominee(ctx, round_, base, form.get_fields_with_prefix(""))
+    return match.apply_answer(form.get_text("same_as")) or match.as_new
+
+
+def _match_nominee(
+    ctx: PageContext, round_: BlocRound | None, base: Candidature, fields: Mapping[str, str]
+) -> NomineeMatch:
+    database = ctx.container.database
+    typed = fill_candidature_from_form(database, replace(base, subject_id="", home_unit_id=""), fields)
+    if not typed.subject_name:
+        return NomineeMatch(typed)
+    finder = NomineeFinder(
+        database,
+        ctx.name_lookup.unit_histories,
+        ctx.actor,
+        base.unit_id,
+        {base.award_id: _get_award_rule(ctx, round_, typed)},
+        ctx.now,
     )
+    return finder.find_one(TypedNominee(typed, states_workplace=False))
+
+
+def _list_namesake_options(
+    ctx: PageContext, round_: BlocRound | None, candidature: Candidature
+) -> list[tuple[str, str]]:
+    """List the answers to “Who is meant?”, if the typed name is on record.
+
+    “Somebody else” is the id of the new record, so that sending the form twice creates only one.
+    """
+    fields = ctx.refusal.form.get_fields_with_prefix("") if ctx.refusal else ctx.query_params
+    match = _match_nominee(ctx, round_, candidature, fields)
+    options = [(record.id, describe_record(record)) for record in match.namesakes]
+    return options and [*options, (match.as_new.subject_id, ctx.say("page.identity.somebody_else"))]
+
+
+def _check_namesake_answered(ctx: PageContext, round_: BlocRound | None, candidature: Candidature, form: Form) -> None:
+    match = _match_nominee(ctx, round_, candidature, form.get_fields_with_prefix(""))
+    if match.apply_answer(form.get_text("same_as")) is None:
+        raise FormError("namesake_unanswered", "same_as")

@@ -98,5 +98,6 @@ def _find_open_proposal_form_url(
         and any(one.id == rule.id for one in opening.awards)
     )
     found = next(fitting, "")
-    subject_query = urlencode({"subject_kind": record.kind.value, "subject_name": record.name})
+    nominee = {"subject_name": record.name, "address": record.workplace, "same_as": record.subject_id}
+    subject_query = urlencode({"subject_kind": record.kind.value, **nominee})
     return f"{found}&{subject_query}" if found and within else found

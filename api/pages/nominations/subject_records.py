@@ -47,6 +47,7 @@ from suyton.domain.record.fact_acts import (
     YearStanding,
     build_role_scopes,
 )
+from suyton.domain.record.identity import describe_record, format_birth, read_typed_birth
 from suyton.domain.record.linking import RecordAct, RecordStanding
 from suyton.domain.record.record import (
     DISCIPLINE_LEVELS,
@@ -358,13 +359,21 @@ def show_subject_record(subject_id: str, ctx: SignedIn) -> Response:
     subject = file.subject
     log_sensitive_record_read(ctx.container.database, file, ctx.actor, ctx.now)
     waiting = [one for one in file.facts if one.standing is FactStanding.DECLARED]
+    others = [one for one in records.subjects_of(subject.unit_id) if one.id != subject.id]
+    status = linking.get_record_link_status(subject)
+    record_acts = linking.PROCEDURE.open_acts(status, ctx.actor, build_role_scopes(subject), ctx.now)
     return ctx.render_page(
         "record/page.html",
         subject=subject,
         facts=[one for one in file.facts if one.standing is not FactStanding.DECLARED],
         waiting=waiting,
         closed=[one.year for one in file.closed_years],
-        others=[one for one in records.subjects_of(subject.unit_id) if one.id != subject.id],
+        others=others,
+        later=next((other for other in others if other.earlier_id == subject.id), None),
+        birth=format_birth(subject.birth),
+        may_correct=subject.id != subject.unit_id and RecordAct.CORRECT in record_acts,
+        may_part=RecordAct.PART in record_acts,
+        duplicates=_list_duplicate_options(ctx, subject, others) if RecordAct.JOIN in record_acts else [],
         may=partial(_can_act_on_fact, ctx, subject),
         may_close=_can_close_record_year(ctx, subject),
         may_carry=_can_transfer_record(ctx, subject),
@@ -375,6 +384,18 @@ def show_subject_record(subject_id: str, ctx: SignedIn) -> Response:
         entries=ctx.container.records.list_chain_entries(subject.chain),
         readers=ctx.container.database.personal.list_discipline_record_readers(subject_id),
     )
+
+
+def _list_duplicate_options(ctx: PageContext, subject: Subject, unit_records: list[Subject]) -> list[tuple[str, str]]:
+    """List possible duplicates at any unit, then the unit's other records of the kind, for a misspelt name."""
+    namesakes = ctx.container.database.subject_records.list_possible_duplicates(subject)
+    joined_ids = {record.earlier_id for record in unit_records}
+    alike = [record for record in unit_records if record.kind is subject.kind and subject.id != subject.unit_id]
+    return [
+        (record.id, f"{describe_record(record)} ({ctx.name_lookup.get_unit_name(record.unit_id)})")
+        for record in dict.fromkeys((*namesakes, *alike))
+        if record.id != record.unit_id and record.id not in joined_ids
+    ]
 
 
 def _can_act_on_fact(ctx: PageContext, subject: Subject, act: str, fact_status: FactStanding) -> bool:
@@ -439,6 +460,23 @@ def transfer_record_to_unit(subject_id: str, ctx: SignedIn, form: Form) -> AnyRe
     return ctx.container.database.subject_records.carry(
         subject_id, form.require_text("unit_id"), *_get_actor_update_id_and_time(ctx, form)
     )
+
+
+@router.post("/{subject_id}/joining")
+@form_route(show_subject_record, "/subjects/{subject_id}")
+def join_duplicate_record(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    return ctx.container.database.subject_records.join(
+        subject_id, form.require_text("earlier_id"), form.get_text("reason"), *_get_actor_update_id_and_time(ctx, form)
+    )
+
+
+@router.post("/{subject_id}/details")
+@form_route(show_subject_record, "/subjects/{subject_id}")
+def correct_record_details(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    birth = read_typed_birth(form.get_text("birth"))
+    details = linking.RecordDetails(form.get_text("workplace"), birth, form.get_text("staff_number"))
+    stamp = _get_actor_update_id_and_time(ctx, form)
+    return ctx.container.database.subject_records.correct_details(subject_id, details, *stamp)
 
 
 @router.post("/{subject_id}/parting")

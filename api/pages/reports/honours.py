@@ -46,7 +46,7 @@ def export_honours(kind: FileKind, ctx: SignedIn, award_id: str = "", unit_id: s
 def _build_awards_by_year_row(ctx: PageContext, honoured: YearsHonoured, years: Iterable[int]) -> tuple[Value, ...]:
     subject = honoured.subject
     who = (
-        ctx.name_lookup.unit_names_by_id.get(subject.subject_id, subject.name),
+        ctx.name_lookup.unit_names_by_id.get(subject.subject_id, subject.name_with_workplace),
         ctx.name_lookup.get_unit_name(subject.unit_id),
     )
     by_year = (honoured.awards.get(year, ()) for year in years)

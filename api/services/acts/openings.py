@@ -35,6 +35,7 @@ from suyton.domain.nomination.candidature import (
     match_or_create_achievement_id,
     validate_candidature_get_route,
 )
+from suyton.domain.nomination.home_unit import check_may_propose_for_home_unit
 from suyton.domain.nomination.nomination import Nomination, check_dossier_complete
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import Propose, build_already_proposed_error
@@ -49,16 +50,17 @@ from suyton.domain.openings import (
     YearWithScores,
 )
 from suyton.domain.procedure import Act
+from suyton.domain.record.identity import check_personal_details
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.round.plan import narrow_rulebook_for_round
 from suyton.domain.round.score_table import ScoreLine
-from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import Measure
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.units.blocs import list_active_members
 from suyton.domain.units.kinds import check_award_open_to_unit
-from suyton.domain.units.organisation import Province
+from suyton.domain.units.organisation import Province, UnitHistories
 from suyton.papers.merits import format_merit_citation
 from suyton.papers.office import IssuingOffice
 from suyton.ports import Rulebooks
@@ -113,6 +115,10 @@ def build_initial_nomination(
         achieved_from=first,
         achieved_to=last,
         particulars=candidature.particulars,
+        home_unit_id=candidature.home_unit_id,
+        workplace=candidature.workplace,
+        birth=candidature.birth,
+        staff_number=candidature.staff_number,
     )
 
 
@@ -155,7 +161,7 @@ class CaseOpener:
         DossierIncomplete, DocumentMissing, NotAMember and the errors of `validate_candidature_get_route`; UnitNeeded or
         BlocTakesNone if an omitted field cannot be inferred.
         """
-        request = Propose(actor, summary, tuple(dossier)).with_input_hash(candidature)
+        request = Propose(actor, summary, tuple(dossier)).with_input_hash(candidature.hashed_input)
         if unsaid and not (candidature.unit_id and (candidature.round_id or candidature.year)):
             # On a retry the defaults may give another year or round, so look for the receipt first.
             lookup = actor.account_id, build_update_id(actor.account_id, key), request.asked
@@ -212,7 +218,7 @@ class CaseOpener:
         units = self._records.get_unit_histories()
         units.check_active(candidature.unit_id, received_on)
         name = units.get_history(candidature.unit_id).name_on(received_on)
-        check_award_open_to_unit(rulebook.award(candidature.award_id), units.get_history(candidature.unit_id), name)
+        self._check_nominee(candidature, rulebook.award(candidature.award_id), units, now)
         if round_ is not None:
             bloc_round.check_may_propose(round_, candidature.unit_id)
         self._database.subject_records.check_name(draft)
@@ -225,6 +231,18 @@ class CaseOpener:
             movement_last_day=self._database.movements.find_last_day(candidature),
         )
         return NominationCase(draft, rulebook.only([candidature.award_id]))
+
+    def _check_nominee(self, candidature: Candidature, rule: AwardRule, units: UnitHistories, now: datetime) -> None:
+        """Check the nominee's personal details, and that its own unit can have the award from this proposer."""
+        today, home = now.astimezone(HANOI).date(), units.get_history(candidature.record_unit_id)
+        check_personal_details(candidature.subject_kind, candidature.birth, candidature.staff_number, today)
+        if candidature.home_unit_id:
+            province_of = self._records.get_province_of_unit
+            if province_of(home.unit_id).id != province_of(candidature.unit_id).id:
+                raise Unknown(noun="unit", id=home.unit_id)
+            units.check_active(home.unit_id, today)
+            check_may_propose_for_home_unit(candidature, rule, units)
+        check_award_open_to_unit(rule, home, home.name_on(today))
 
     def _check_not_proposed(self, nomination_id: str, request: Propose, now: datetime) -> None:
         """Raise AlreadyProposed unless the nomination is new or was withdrawn."""

@@ -1,164 +1,123 @@
-"""Tells nominees of the same name apart by workplace, birth and post, within a list and from those on record."""
+"""Matches the rows of a list of proposals to records, and asks where a namesake may be meant."""
 
-import re
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
 
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import NEW, AmbiguousName
-from suyton.adapters.spreadsheets.choice_lists import ListEntry
-from suyton.domain.names import canonicalize_name, is_same_name, strip_namesake_suffix
-from suyton.domain.nomination.particulars import Particulars
+from api.services.nominees import NomineeFinder, NomineeMatch, TypedNominee
+from suyton.domain.names import canonicalize_name, is_same_name
+from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.record.fact_acts import Subject
-from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
-
-_YEAR = re.compile(r"\b(?:19|20)\d\d\b")
-_STATED_BIRTH_YEAR = re.compile(r"(?i)\b(?:sn|sinh|sinh năm)\W*((?:19|20)\d\d)\b")
+from suyton.domain.record.identity import describe_record, format_birth
 
 
-def distinguish_namesakes(rows: Sequence[ListEntry]) -> Iterator[ListEntry]:
-    """Add to a repeated name what tells its rows apart, such as the hospital to “Khoa Dược”.
+class RowMatcher:
+    """Matches rows in order. Rows that differ in workplace or post are different nominees, without a question."""
 
-    Birth, and then post, are added only where the rows are otherwise still alike.
-    """
-    details: list[list[str]] = [[] for _ in rows]
-    for read_detail in (_get_workplace, _read_birth_year, _read_birth_date, _get_post):
-        keys = [
-            tuple(map(canonicalize_name, (row.values["subject_name"], *own)))
-            for row, own in zip(rows, details, strict=True)
+    def __init__(
+        self, ctx: ImportContext, finder: NomineeFinder, rows: Collection[TypedNominee], answers: Mapping[str, str]
+    ) -> None:
+        self.questions: dict[str, AmbiguousName] = {}
+        self._finder, self._answers = finder, answers
+        self._chosen: dict[str, Subject] = {}
+        """The records that the user chose, by the description of the rows."""
+        finder.load_records(rows)
+        matches = list(map(finder.find, rows))
+        self._posts: defaultdict[str, list[str]] = defaultdict(list)
+        """The posts under which each record was nominated, the latest last."""
+        if record_ids := {record.id for match in matches for record in match.matches}:
+            for case in ctx.database.records.list_subject_nominations(finder.unit_id, record_ids):
+                self._posts[case.subject_id].append(case.particulars.post)
+        claims: defaultdict[str, list[Candidature]] = defaultdict(list)
+        for match in matches:
+            if record := self._find_certain_record(match):
+                claims[record.id].append(match.as_new)
+        self._contested_ids = {id_ for id_, claimants in claims.items() if _are_different_people(claimants)}
+        self._listed_ids = claims.keys() - self._contested_ids
+        """The records that some row is known to mean."""
+
+    def match_row(self, row: TypedNominee) -> Candidature | None:
+        """Return the row's candidature on its existing or new record; None while the user has to answer."""
+        match = self._finder.find(row)
+        record = self._find_certain_record(match)
+        is_certain = record is not None and record.id not in self._contested_ids
+        candidature = match.use_record(record) if record and is_certain else self._ask_about_namesakes(match)
+        if candidature and candidature.subject_id and not candidature.is_other_unit_itself:
+            self._finder.remember(candidature)
+            self._listed_ids.add(candidature.subject_id)
+            self._posts[candidature.subject_id].append(candidature.particulars.post)
+        return candidature
+
+    def _find_certain_record(self, match: NomineeMatch) -> Subject | None:
+        """Find the one record that fits the row, its post included."""
+        row = match.as_new
+        with_same_post = [
+            record
+            for record in match.matches
+            if is_same_name(record.workplace, row.workplace)
+            and is_same_name(record.name, row.subject_name)
+            and any(post and is_same_name(post, row.particulars.post) for post in self._posts[record.id])
         ]
-        seen: dict[tuple[str, ...], set[str]] = {key: set() for key in keys}
-        for key, detail in zip(keys, map(read_detail, rows), strict=True):
-            seen[key].add(canonicalize_name(detail))
-        for key, detail, own in zip(keys, map(read_detail, rows), details, strict=True):
-            if detail and key[0] and len(seen[key] - {""}) > 1:
-                own.append(detail)
-    for row, own in zip(rows, details, strict=True):
-        yield _append_detail_to_nominee_name(row, ", ".join(own)) if own else row
+        if len(with_same_post) == 1:
+            return with_same_post[0]
+        if match.is_in_doubt or not match.matches:
+            return None
+        record = match.matches[0]
+        has_other_post = row.particulars.post and any(self._posts[record.id])
+        is_proved = (row.birth and record.birth) or (row.staff_number and record.staff_number)
+        has_same_post = any(is_same_name(post, row.particulars.post) for post in self._posts[record.id])
+        return record if is_proved or has_same_post or not has_other_post else None
+
+    def _ask_about_namesakes(self, match: NomineeMatch) -> Candidature | None:
+        """Ask about each record that no other row means, until the answer is one of them or none is left."""
+        row = match.as_new
+        description = _join_with_commas(
+            row.subject_name, format_birth(row.birth), row.staff_number, row.particulars.post, row.particulars.address
+        )
+        if description in self._chosen:
+            return match.use_record(self._chosen[description])
+        unlisted = [record for record in match.matches if record.id not in self._listed_ids]
+        for number, record in enumerate(unlisted, 1):
+            text = description if number == 1 else f"{description} ({number})"
+            answer = given if (given := self._answers.get(text, "")) in {record.id, NEW} else ""
+            known = describe_record(record, post=(self._posts[record.id] or [""])[-1])
+            self.questions[text] = AmbiguousName(text, record.id, known, answer, is_nominee=True)
+            if not answer:
+                return None
+            if answer == record.id:
+                return match.use_record(self._chosen.setdefault(description, record))
+        return row
 
 
-def _get_workplace(row: ListEntry) -> str:
-    return row.values["address"]
+def _are_different_people(rows: Collection[Candidature]) -> bool:
+    birth_years = {row.birth[:4] for row in rows if row.birth}
+    birthdays = {row.birth for row in rows if "-" in row.birth}
+    staff_numbers = {row.staff_number for row in rows if row.staff_number}
+    return max(map(len, (birth_years, birthdays, staff_numbers))) > 1
 
 
-def _get_post(row: ListEntry) -> str:
-    return row.values.get("post", "")
-
-
-def _find_year(text: str) -> str:
-    return found[0] if (found := _YEAR.search(text)) else ""
-
-
-def _read_birth_year(row: ListEntry) -> str:
-    return _find_year(row.values.get("birth", ""))
-
-
-def _read_birth_date(row: ListEntry) -> str:
-    """Return the date of birth in one spelling, or "" unless the row gives day, month and year."""
-    numbers = re.findall(r"\d+", row.values.get("birth", ""))
-    return "/".join(number.lstrip("0") for number in numbers) if len(numbers) == 3 else ""
-
-
-def _read_birth_year_missing_from_name(row: ListEntry) -> str:
-    return "" if _find_year(row.values["subject_name"]) else _read_birth_year(row)
-
-
-def _append_detail_to_nominee_name(row: ListEntry, detail: str) -> ListEntry:
-    name, suffix = row.values["subject_name"], " ".join(re.sub("[()]", "", detail).split())
-    changed = {"subject_name": f"{name} ({suffix})"}
-    if row.values["subject_kind"] not in NON_UNIT_SUBJECT_KINDS:  # papers print its name in full
-        changed = {"subject_name": f"{name}, {detail}", "address": ""}
-    return replace(row, values={**row.values, **changed})
-
-
-def _join_nonempty_with_commas(*texts: str) -> str:
+def _join_with_commas(*texts: str) -> str:
     return " ".join(", ".join(filter(None, texts)).split())
 
 
-def _list_name_variants(row: ListEntry) -> list[ListEntry]:
-    """List copies of a row with birth year, workplace or post added to the nominee's name, then the unchanged row."""
-    post, address = row.values.get("post", ""), row.values["address"]
-    year = _read_birth_year_missing_from_name(row)
-    details = dict.fromkeys(filter(None, (year, address, post, _join_nonempty_with_commas(post, address))))
-    return [*(_append_detail_to_nominee_name(row, detail) for detail in details), row]
-
-
-def _differs_from_record(row: ListEntry, known: Particulars) -> bool:
-    """Compare a row with a nominee on record; a post with an empty address cell means the proposing unit."""
-    post, address = row.values.get("post", ""), row.values["address"]
-    year, stated = _read_birth_year(row), _STATED_BIRTH_YEAR.search(f"{known.post} {known.address}")
-    if year and stated and year != stated[1]:
-        return True
-    if post and known.post and not is_same_name(post, known.post):
-        return True
-    gives_workplace = address or (post and "address" not in row.lacking)
-    return bool(gives_workplace) and not is_same_name(address, known.address)
-
-
-class RecordMatcher:
-    """Matches rows to a unit's records, and asks where the name is the same but the nominee may not be."""
-
-    def __init__(self, ctx: ImportContext, unit_id: str, rows: Sequence[ListEntry], answers: Mapping[str, str]) -> None:
-        self.questions: dict[str, AmbiguousName] = {}
-        self._answers = answers
-        subjects = ctx.database.subject_records.subjects_of(unit_id) if rows else ()
-        self._records = {canonicalize_name(one.name): one for one in reversed(subjects) if one.id != unit_id}
-        listed = {canonicalize_name(row.values["subject_name"]) for row in rows}
-        self._unlisted: dict[str, list[Subject]] = {}
-        for name, record in self._records.items():
-            if name not in listed and record.kind in NON_UNIT_SUBJECT_KINDS:
-                self._unlisted.setdefault(canonicalize_name(strip_namesake_suffix(record.name)), []).append(record)
-        named = [self._find_subject_by_row_name(variant) for row in rows for variant in _list_name_variants(row)]
-        named += map(self._find_possible_namesake, rows)
-        self._particulars: dict[str, list[Particulars]] = {record.id: [] for record in named if record}
-        for case in ctx.database.records.list_subject_nominations(unit_id, list(self._particulars)) if rows else ():
-            self._particulars[case.subject_id].append(case.particulars)
-
-    def _find_subject_by_row_name(self, row: ListEntry) -> Subject | None:
-        return self._records.get(canonicalize_name(row.values["subject_name"]))
-
-    def _find_possible_namesake(self, row: ListEntry) -> Subject | None:
-        """Find a record of the same name with a birth year or no suffix, which no row names exactly."""
-        name = row.values["subject_name"]
-        records = self._unlisted.get(canonicalize_name(strip_namesake_suffix(name)), ())
-        likely = (one for one in records if _find_year(one.name) or one.name == strip_namesake_suffix(one.name))
-        year = _read_birth_year(row) or _find_year(name)
-        return min(likely, key=lambda one: (_find_year(one.name) != year, _find_year(one.name)), default=None)
-
-    def match_row_to_known_nominee(self, row: ListEntry) -> ListEntry | None:
-        """Return the row under the name of its existing or new record; None while the user has to answer."""
-        variants = _list_name_variants(row)
-        on_record = [(variant, record) for variant in variants if (record := self._find_subject_by_row_name(variant))]
-        on_record = [pair for pair in on_record if _find_year(pair[1].name)] or on_record
-        for variant, record in on_record:
-            known = self._particulars[record.id]
-            if not (known and all(_differs_from_record(variant, one) for one in known)):
-                return variant
-        if not on_record:
-            return self._match_row_to_possible_namesake(row)
-        same, record = on_record[0]
-        answer = self._ask_if_same_nominee(row, record)
-        if answer == NEW:
-            unused = (variant for variant in variants if not self._find_subject_by_row_name(variant))
-            return next(unused, None) or replace(row, faults=[row.build_cell_error("subject_name", "fault.namesake")])
-        return same if answer else None
-
-    def _match_row_to_possible_namesake(self, row: ListEntry) -> ListEntry | None:
-        record, name = self._find_possible_namesake(row), row.values["subject_name"]
-        if not record or row.values["subject_kind"] != record.kind:
-            return row
-        answer = self._ask_if_same_nominee(row, record)
-        if answer == NEW:
-            return _list_name_variants(row)[0] if name == strip_namesake_suffix(name) else row
-        return replace(row, values={**row.values, "subject_name": record.name}) if answer else None
-
-    def _ask_if_same_nominee(self, row: ListEntry, record: Subject) -> str:
-        """Add the question whether a row is the nominee on record, and return the user's answer or ""."""
-        text = _join_nonempty_with_commas(
-            row.values["subject_name"], _read_birth_year_missing_from_name(row), _get_post(row), _get_workplace(row)
-        )
-        given, latest = self._answers.get(text, ""), (self._particulars[record.id] or [Particulars()])[-1]
-        answer = given if given in {record.id, NEW} else ""
-        known = _join_nonempty_with_commas(record.name, latest.post, latest.address)
-        self.questions[text] = AmbiguousName(text, record.id, known, answer, is_nominee=True)
-        return answer
+def label_nominees(candidatures: Sequence[Candidature]) -> dict[str, str]:
+    """Label nominees by their record's id: the name, and for namesakes the first detail that tells them apart."""
+    namesakes: defaultdict[str, dict[str, Candidature]] = defaultdict(dict)
+    for candidature in candidatures:
+        namesakes[canonicalize_name(candidature.subject_name)][candidature.subject_id] = candidature
+    labels = {}
+    for group in namesakes.values():
+        details = {
+            id_: (row.particulars.address, format_birth(row.birth), row.staff_number, row.particulars.post)
+            for id_, row in group.items()
+        }
+        for id_, row in group.items():
+            rivals, shown = [other for other_id, other in details.items() if other_id != id_], []
+            for position, detail in enumerate(details[id_]):
+                alike = [other for other in rivals if other[position] == detail]
+                if detail and len(alike) < len(rivals):
+                    shown.append(detail)
+                rivals = alike
+            labels[id_] = f"{row.subject_name} ({', '.join(shown)})" if shown else row.subject_name
+    return labels

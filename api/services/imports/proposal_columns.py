@@ -45,6 +45,7 @@ _SUMMARY_CLUES = Clues(
     recognize=lambda text: text.count(" ") >= 3 and not phrases.is_job_title(text),
 )
 _BIRTH_CLUES = Clues(pattern="((ngay|thang|nam|va) )+sinh|sinh (ngay|nam)|(ns|ntns)$|(date|year) of birth")
+_STAFF_NUMBER_CLUES = Clues(pattern="(ma( so)?|so hieu) (can bo|cong chuc|vien chuc|nhan vien|cb|nv)|staff number")
 
 
 def list_proposal_columns(
@@ -160,8 +161,9 @@ def build_proposal_spreadsheet_format(
     ctx: ImportContext, unit_id: str, awards: Mapping[str, AwardRule], kind: CommendationKind, mapping: ListMapping
 ) -> ListFormat:
     columns = list_proposal_columns(ctx, awards.values(), kind, *ctx.languages)
-    if any(column.id == "post" for column in columns):  # only tells namesakes apart, so the template lacks it
+    if any(column.id == "post" for column in columns):  # these only tell namesakes apart, so the template lacks them
         columns.append(Column("birth", ctx.say("list.birth"), clues=_BIRTH_CLUES))
+        columns.append(Column("staff_number", ctx.say("field.staff_number"), clues=_STAFF_NUMBER_CLUES))
     by_id = {column.id: column for column in columns}
     refiner = _ProposalRefiner(ctx.name_lookup.get_unit_name(unit_id), awards, by_id, mapping.fix_capitals)
     return ListFormat(
@@ -239,7 +241,7 @@ class _ProposalRefiner:
 
     def _normalise_collective_row(self, texts: dict[str, str], rule: AwardRule | None, kind: str) -> None:
         texts["address"] = texts["address"] or texts.get("post", "")  # “Chức vụ, đơn vị công tác”
-        for name in ("occupation", "post", "honorific", "birth"):
+        for name in ("occupation", "post", "honorific", "birth", "staff_number"):
             texts.pop(name, None)
         is_for_people = rule and rule.id == "advanced_worker" and kind == SubjectKind.COLLECTIVE
         if is_for_people and "advanced_labour_collective" in self.awards:

@@ -16,8 +16,9 @@ from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import SAME_AS, convert_refusal_to_cell_error, find_long_or_unprintable_cells
 from api.services.imports.list_review import ListImport, ListPlan, ListSource
-from api.services.imports.namesakes import RecordMatcher, distinguish_namesakes
+from api.services.imports.namesakes import RowMatcher, label_nominees
 from api.services.imports.proposal_columns import build_proposal_spreadsheet_format
+from api.services.nominees import NomineeFinder, TypedNominee
 from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.queries.finding_text import format_finding
 from api.services.queries.open_awards import AwardOpening, list_awards_open_to_unit_kind, list_awards_proposable_today
@@ -27,6 +28,7 @@ from api.services.typed_proposals import (
     lacks_occupation,
     suggest_fix_for_all_caps_name,
 )
+from api.services.visibility import may_read_unit_data
 from suyton.adapters.spreadsheets.choice_lists import FilledList, ListEntry
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
@@ -50,6 +52,7 @@ from suyton.domain.nomination.candidature import Candidature, route_begins_in_bl
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.office_phrases import read_title_years
 from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.identity import parse_birth
 from suyton.domain.record.record import Answer
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import CommendationKind
@@ -143,6 +146,7 @@ def _build_subject_template_row(ctx: ImportContext, subject: Subject) -> dict[st
     initiatives = ctx.database.subject_records.record(subject.id).initiatives
     return {
         "subject_name": subject.name,
+        "address": subject.workplace,
         "subject_kind": ctx.get_label("subject_kind", subject.kind),
         "initiatives": "\n".join(each.name for each in initiatives if not each.used_for),
     }
@@ -167,6 +171,8 @@ class ListedProposal:
     """Eligibility as of today; None if it was already proposed."""
     findings: tuple[str, ...] = ()
     """Why it is ineligible, or why eligibility is unknown."""
+    label: str = ""
+    """The nominee's name, with what tells it from namesakes in the list; empty for the unit itself."""
 
     @property
     def content_hash(self) -> str:
@@ -192,18 +198,26 @@ def prepare_proposal_import(
     def plan(rows: Sequence[ListEntry]) -> ListPlan:
         faults = _find_count_or_achievement_errors(offer, shared, rows) if source.is_given else []
         listed: dict[str, ListedProposal] = {}
-        rows = [] if faults else list(distinguish_namesakes(rows))
-        matcher = RecordMatcher(ctx, offer.unit_id, rows, mapping.answers.get(SAME_AS, {}))
-        for row in filter(None, map(matcher.match_row_to_known_nominee, rows)):
-            found = (
-                row.faults
-                or [*find_long_or_unprintable_cells(row)]
-                or _parse_proposal_row(ctx, offer, awards, shared, row)
-            )
+        rows = [] if faults else rows
+        typed = [_find_row_errors(row) or _read_row_nominee(ctx, offer, awards, shared, row) for row in rows]
+        finder = NomineeFinder(ctx.database, ctx.name_lookup.unit_histories, ctx.actor, offer.unit_id, awards, ctx.now)
+        nominees = [nominee for nominee in typed if isinstance(nominee, TypedNominee)]
+        matcher = RowMatcher(ctx, finder, nominees, mapping.answers.get(SAME_AS, {}))
+        for row, nominee in zip(rows, typed, strict=True):
+            if isinstance(nominee, list):
+                faults += nominee
+                continue
+            if not (candidature := matcher.match_row(nominee)):
+                continue
+            found = _parse_proposal_row(ctx, offer, awards[candidature.award_id], candidature, row)
             if isinstance(found, list):
                 faults += found
             elif listed.setdefault(found.candidature.nomination_id, found) is not found:
                 faults.append(row.build_cell_error("subject_name", "fault.listed_twice"))
+        labels = label_nominees([proposal.candidature for proposal in listed.values()])
+        listed = {
+            id_: replace(proposal, label=labels[proposal.candidature.subject_id]) for id_, proposal in listed.items()
+        }
         new = {id_: proposal for id_, proposal in listed.items() if proposal.answer is not None}
         papers = _list_required_papers(offer, awards, listed.values())
         return ListPlan(
@@ -277,23 +291,21 @@ def _group_nominees_by_award_verdict(
 
 
 def _get_nominee_name(ctx: ImportContext, proposal: ListedProposal) -> str:
-    return proposal.candidature.subject_name or ctx.name_lookup.get_unit_name(proposal.candidature.unit_id)
+    return proposal.label or ctx.name_lookup.get_unit_name(proposal.candidature.unit_id)
+
+
+def _find_row_errors(row: ListEntry) -> list[CellError]:
+    needed = ("award_id", "subject_name", "subject_kind", "summary")
+    missing = (row.build_cell_error(name, "fault.missing") for name in needed if not has_visible_text(row.values[name]))
+    return list(row.faults or [*find_long_or_unprintable_cells(row)] or missing)
 
 
 def _parse_proposal_row(
-    ctx: ImportContext,
-    offer: BulkProposalOffer,
-    awards: Mapping[str, AwardRule],
-    shared: SharedAchievement,
-    row: ListEntry,
+    ctx: ImportContext, offer: BulkProposalOffer, rule: AwardRule, candidature: Candidature, row: ListEntry
 ) -> ListedProposal | list[CellError]:
-    """Read a row as one proposal, or return its errors."""
-    needed = ("award_id", "subject_name", "subject_kind", "summary")
-    if empty := [column for column in needed if not has_visible_text(row.values[column])]:
-        return [row.build_cell_error(column, "fault.missing") for column in empty]
-    rule = awards[row.values["award_id"]]
+    """Validate a row's candidature as one proposal, or return its errors."""
     try:
-        candidature = _build_candidature(ctx, offer, rule, shared, row)
+        candidature = replace(candidature, round_id=offer.find_round_id(candidature))
         errors = list(_find_candidature_cell_errors(rule, candidature, row))
         initiatives = _find_initiative_ids(ctx, candidature, row.values.get("initiatives", ""))
         if unknown := [name for name, id_ in initiatives.items() if not id_]:
@@ -306,23 +318,25 @@ def _parse_proposal_row(
         return [convert_refusal_to_cell_error(ctx, row, "subject_name", error)]
 
 
-def _build_candidature(
-    ctx: ImportContext, offer: BulkProposalOffer, rule: AwardRule, shared: SharedAchievement, row: ListEntry
-) -> Candidature:
+def _read_row_nominee(
+    ctx: ImportContext,
+    offer: BulkProposalOffer,
+    awards: Mapping[str, AwardRule],
+    shared: SharedAchievement,
+    row: ListEntry,
+) -> TypedNominee:
+    rule = awards[row.values["award_id"]]
     subject_kind = row.values["subject_kind"]
     typed = {
         **row.values,
         "ground_id": _find_ground_id(rule, subject_kind, row.values.get("ground_id", "")),
         "achievement": shared.name,
+        "birth": parse_birth(row.values.get("birth", "")),
     }
     base = Candidature(offer.unit_id, rule.id, offer.year, kind=offer.kind)
-    candidature = fill_candidature_from_form(ctx.database, base, ctx.name_lookup.get_unit_name(offer.unit_id), typed)
-    return replace(
-        candidature,
-        round_id=offer.find_round_id(candidature),
-        achieved_from=shared.first_day,
-        achieved_to=shared.last_day,
-    )
+    candidature = fill_candidature_from_form(ctx.database, base, typed)
+    dated = replace(candidature, achieved_from=shared.first_day, achieved_to=shared.last_day)
+    return TypedNominee(dated, states_workplace="address" not in row.lacking)
 
 
 def _find_candidature_cell_errors(rule: AwardRule, candidature: Candidature, row: ListEntry) -> Iterator[CellError]:
@@ -362,7 +376,8 @@ def _find_initiative_ids(ctx: ImportContext, candidature: Candidature, text: str
         return {}
     records = ctx.database.subject_records
     honoured = candidature.subject_id or candidature.unit_id
-    known = honoured in {one.id for one in records.subjects_of(candidature.unit_id)}
+    unit_id = candidature.record_unit_id
+    known = may_read_unit_data(ctx.visibility, unit_id) and honoured in {one.id for one in records.subjects_of(unit_id)}
     on_record = records.record(honoured).initiatives if known else ()
     by_name = {canonicalize_name(one.name): one.id for one in on_record}
     return {name: by_name.get(canonicalize_name(name), "") for name in text.splitlines()}

@@ -63,7 +63,7 @@ def _get_initiative_name(database: Database, facts: Mapping[str, str], visibilit
     """Return the initiative's name, or its id if the reader may not see the nominee's record."""
     code = facts["initiative"]
     nomination = database.records.get_nomination(facts["nomination"])
-    if not may_read_unit_data(visibility, nomination.unit_id):
+    if not may_read_unit_data(visibility, nomination.record_unit_id):
         return code
     record = database.subject_records.record(nomination.honoured_id)
     return next((one.name for one in record.initiatives if one.id == code), code)

@@ -24,6 +24,7 @@ from suyton.adapters.persistence.drafters import check_signer_is_not_drafter
 from suyton.adapters.persistence.erasure import FILES_TO_DESTROY, erase_dossier_personal_data
 from suyton.adapters.persistence.exemplars import sync_exemplar_with_nomination, sync_exemplars_with_decision
 from suyton.adapters.persistence.golden_book import assign_or_free_golden_numbers
+from suyton.adapters.persistence.home_unit_notices import build_home_unit_notices
 from suyton.adapters.persistence.mapping import (
     build_fact_from_row,
     build_fact_row,
@@ -34,6 +35,7 @@ from suyton.adapters.persistence.mapping import (
 from suyton.adapters.persistence.member_notices import build_council_member_notices
 from suyton.adapters.persistence.movements import complete_movement_dossier_task
 from suyton.adapters.persistence.paper_entries import check_paper_entry_step, list_decision_nominations
+from suyton.adapters.persistence.record_links import list_joined_record_ids
 from suyton.adapters.persistence.score_keeping import store_score_sheets, store_score_table
 from suyton.adapters.persistence.signer_notices import build_signer_notices
 from suyton.adapters.persistence.stalled_drafts import update_decision_tasks, update_pending_change_tasks
@@ -110,7 +112,7 @@ class SqlCaseRepository(Queries):
                 complete_movement_dossier_task(session, after)
             if NominationStage.AWARDED in {before, after.stage} or after.destroyed_at:
                 sync_exemplar_with_nomination(session, step)
-            insert_notices(session, notices)
+            insert_notices(session, (*notices, *build_home_unit_notices(before, step)))
             concern = AuditFilterKeys(after.unit_id, after.bloc_id, after.award_id)
             return writer.append_audit_entry(concern)
 
@@ -360,17 +362,20 @@ def sync_subject_with_nomination(session: Session, stored: Nomination | None, st
     case names a subject who is on record with another unit.
     """
     after, before = step.state, stored.stage if stored else None
+    is_proposal = step.entry.tag in list_audit_tags(NominationAct.PROPOSE)
     if before is None and after.subject_id:
         # From here on the person or household has a record of their own.
         _insert_subject_of_own_unit(session, appraisal.build_nomination_subject(after))
-    if after.subject_id and step.entry.tag in list_audit_tags(NominationAct.PROPOSE):
+    if after.subject_id and is_proposal and not after.home_unit_id:
         _correct_subject_kind(session, after)
-    if stored and after.subject_id and after.subject_name != stored.subject_name:
+        _complete_subject_details(session, after)
+    if stored and after.subject_id and not after.is_other_unit_itself and after.subject_name != stored.subject_name:
         _update_subject_name(session, stored, step)
     if appraisal.enters_reserving_stage(before, after.stage):
         # Lock the subject, so that two of its cases cannot check for each other concurrently.
         session.execute(select(SubjectRow.id).filter_by(id=after.honoured_id).with_for_update())
         for use in appraisal.list_reserved_achievements(after):
+            _check_unclaimed_on_joined_records(session, use, after)
             _reserve_award_ground(session, use, after.id)
     if after.stage in appraisal.RELEASING_STAGES:
         session.execute(delete(ClaimedAchievementRow).where(ClaimedAchievementRow.nomination_id == after.id))
@@ -386,7 +391,7 @@ def _insert_subject(session: Session, subject: Subject) -> None:
 
 def _update_subject_name(session: Session, before: Nomination, step: Step[Nomination]) -> None:
     row = session.get(SubjectRow, before.subject_id)
-    if row is not None and row.unit_id == before.unit_id:
+    if row is not None and row.unit_id == before.record_unit_id:
         row.name = appraisal.derive_subject_name_after_step(row.name, before, step)
 
 
@@ -401,6 +406,15 @@ def _correct_subject_kind(session: Session, proposed: Nomination) -> None:
         row.kind = proposed.subject_kind
 
 
+def _complete_subject_details(session: Session, proposed: Nomination) -> None:
+    """Add to the record what its own unit now states. Only correcting the record replaces a birth or staff number."""
+    row = session.get(SubjectRow, proposed.subject_id)
+    if row is not None and row.unit_id == proposed.unit_id != row.id:
+        row.workplace = proposed.workplace or row.workplace
+        row.birth = proposed.birth if proposed.birth.startswith(row.birth) else row.birth
+        row.staff_number = row.staff_number or proposed.staff_number
+
+
 def _insert_subject_of_own_unit(session: Session, subject: Subject) -> None:
     """Create the subject's record; raise SubjectElsewhere if another unit has it, as a nomination gives access."""
     _insert_subject(session, subject)
@@ -408,6 +422,17 @@ def _insert_subject_of_own_unit(session: Session, subject: Subject) -> None:
     is_other_unit = subject.id != subject.unit_id and session.get(UnitRow, subject.id) is not None
     if is_other_unit or (row is not None and row.unit_id != subject.unit_id):
         raise SubjectElsewhere(subject=subject.id)
+
+
+def _check_unclaimed_on_joined_records(session: Session, use: Reservation, case: Nomination) -> None:
+    """Raise AchievementRewarded if a case on another record of the same subject claims this achievement or year."""
+    if use.what == "initiative":  # claimed by its own id, whichever record has it
+        return
+    claimed = use.key.removeprefix(case.honoured_id)
+    for record_id in list_joined_record_ids(session, case.honoured_id) - {case.honoured_id}:
+        if claim := session.get(ClaimedAchievementRow, (use.what, record_id + claimed)):
+            holder = claim.nomination_id
+            raise appraisal.build_already_used_error(use, holder, _find_decision_number(session, holder))
 
 
 def _reserve_award_ground(session: Session, use: Reservation, nomination_id: str) -> None:
@@ -498,4 +523,4 @@ def _build_system_act_for_honour(step: Step[Nomination]) -> Act:
 
 
 def _build_audit_filter_keys(nomination: Nomination) -> AuditFilterKeys:
-    return AuditFilterKeys(unit_id=nomination.unit_id, award_id=nomination.award_id)
+    return AuditFilterKeys(unit_id=nomination.record_unit_id, award_id=nomination.award_id)

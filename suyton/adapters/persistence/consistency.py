@@ -16,7 +16,11 @@ from suyton.adapters.persistence.accounts import add_derived_appointments
 from suyton.adapters.persistence.decision_changes import is_change_obsolete
 from suyton.adapters.persistence.mapping import build_fact_from_row, bundle_columns, from_row
 from suyton.adapters.persistence.organisation_queries import read_provinces
-from suyton.adapters.persistence.subject_names import list_name_mismatches
+from suyton.adapters.persistence.subject_names import (
+    build_record_unit_filter,
+    list_kinds_on_record,
+    list_name_mismatches,
+)
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.ballots import RollRow
 from suyton.adapters.persistence.tables.base import get_type_adapter
@@ -302,6 +306,8 @@ def _find_nomination_violations(snapshot: Snapshot, ids: Sequence[str]) -> Itera
     yield from _find_repeated_once_only_awards(session, cases)
     for case, names in list_name_mismatches(session, cases):
         yield from records.verify_nominee_name_on_record(case, names)
+    for case, kind in list_kinds_on_record(session, cases):
+        yield from records.verify_nominee_kind_on_record(case, kind)
 
 
 def _find_repeated_once_only_awards(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
@@ -382,9 +388,11 @@ def _read_subject_cases_and_grants(
     """Yield each subject with its cases, their grants and the decisions that change those."""
     rows = session.scalars(select(SubjectRow).where(SubjectRow.id.in_(ids)).order_by(SubjectRow.id))
     subjects = [from_row(row, Subject) for row in rows]
-    of_units = NominationRow.unit_id.in_({one.unit_id for one in subjects})
+    of_units = build_record_unit_filter({one.unit_id for one in subjects})
     found = _read_case_states(session, Nomination, of_units, _SUBJECT_ID.in_(ids))
-    cases = _group_by_key(((case.subject_id, case.unit_id), case) for case in found)
+    cases = _group_by_key(
+        ((case.subject_id, case.record_unit_id), case) for case in found if not case.is_other_unit_itself
+    )
     granted = {case.decision_id for case in found if case.decision_id}
     deciding = or_(DecisionRow.id.in_(granted), DecisionRow.refers_to.in_(granted))
     by_grant = _group_by_key((one.refers_to or one.id, one) for one in _read_case_states(session, Decision, deciding))

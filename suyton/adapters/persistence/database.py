@@ -45,7 +45,7 @@ from suyton.adapters.persistence.tables.audit_log import BackupRow
 from suyton.adapters.persistence.transactions import DEFAULT_POOL_SIZE, POOL_TIMEOUT_SECONDS, Transactions, make_engine
 from suyton.adapters.persistence.transparency_log import TransparencyLog
 from suyton.adapters.persistence.units import Organisation, Units
-from suyton.ports import BallotBox, BallotKeys, CaseRegister, Certificates, RulebookArchive, SubjectRecords
+from suyton.ports import BallotBox, BallotKeys, CaseRegister, Certificates, RulebookArchive
 from suyton.ports.documents import RevocationStore
 from suyton.transparency.witnesses import LogKeys
 
@@ -78,7 +78,7 @@ class Database:
         self.consistency: ConsistencyChecks = ConsistencyChecks(transactions)
         self.data_repairs: DataRepairs = DataRepairs(transactions, self.register)
         self.registered: ProgressQueries = ProgressQueries(transactions)
-        self.subject_records: SubjectRecords = SqlSubjectRecords(transactions)
+        self.subject_records = SqlSubjectRecords(transactions)
         passwords = Passwords(hasher)
         self.accounts: Accounts = Accounts(transactions, passwords)
         self.credentials: Credentials = Credentials(transactions, passwords)

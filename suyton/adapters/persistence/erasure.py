@@ -13,6 +13,7 @@ from suyton.adapters.persistence.audit_log import (
     lock_audit_chain,
     replace_tasks,
 )
+from suyton.adapters.persistence.subject_names import build_record_unit_filter
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow
 from suyton.adapters.persistence.tables.bodies import ExemplarRow
 from suyton.adapters.persistence.tables.cases import NominationRow, StateBeforeRow
@@ -38,7 +39,7 @@ def erase_dossier_personal_data(session: Session, step: Step[Nomination]) -> Non
     audit log stay valid.
     """
     case = step.state
-    if case.subject_id and not _is_subject_record_needed(session, case):
+    if case.subject_id and not case.is_other_unit_itself and not _is_subject_record_needed(session, case):
         _delete_subject_record(session, step)
     erase_chain_data(session, case.chain)
 
@@ -86,7 +87,7 @@ def _is_subject_record_needed(session: Session, case: Nomination) -> bool:
     """Return whether another dossier, honour, later year or record needs the subject's record."""
     state = NominationRow.state
     dossier = select(NominationRow.id).where(
-        NominationRow.unit_id == case.unit_id,
+        build_record_unit_filter([case.record_unit_id]),
         NominationRow.id != case.id,
         state["subject_id"].as_string() == case.subject_id,
         state["destroyed_at"].as_string().is_(None),

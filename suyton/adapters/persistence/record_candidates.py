@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.mapping import list_columns
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.record.fact_acts import Subject
-from suyton.domain.record.identity import Identity, build_name_key, list_name_keys
+from suyton.domain.record.identity import SubjectIdentity, build_name_key, list_name_keys
 
 _IDENTITIES_PER_QUERY = 2000
 _SELECT_SUBJECTS = select(*list_columns(Subject, SubjectRow)).order_by(SubjectRow.id)
@@ -31,7 +31,7 @@ class RecordCandidates:
             if value:
                 self._ids_by_key[record.unit_id, field, value].append(record.id)
 
-    def list_for(self, identity: Identity) -> list[Subject]:
+    def list_for(self, identity: SubjectIdentity) -> list[Subject]:
         """List the candidates that `match_identity` needs: namesakes, and the records to which they were joined."""
         keys = [*(("name", key) for key in sorted(list_name_keys(identity))), ("number", identity.staff_number)]
         found: dict[str, Subject] = {}
@@ -43,7 +43,7 @@ class RecordCandidates:
         return list(found.values())
 
 
-def load_record_candidates(session: Session, identities: Collection[Identity]) -> RecordCandidates:
+def load_record_candidates(session: Session, identities: Collection[SubjectIdentity]) -> RecordCandidates:
     """Load the candidates of all identities, with a few indexed queries for each 2,000 of them."""
     candidates, remaining = RecordCandidates(), list(identities)
     for start in range(0, len(remaining), _IDENTITIES_PER_QUERY):

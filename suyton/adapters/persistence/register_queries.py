@@ -171,7 +171,7 @@ class RegisterQueries(OrganisationQueries, DecisionQueries, AuditQueries, CaseLi
         """
         row, is_person = NominationRow, case.subject_kind is SubjectKind.INDIVIDUAL
         if is_person:
-            wheres = [row.unit_id != case.unit_id]
+            wheres = [or_(row.unit_id != case.record_unit_id, row.home_unit_id != "")]
         else:
             wheres = [row.year == case.year, row.stage.not_in(RELEASING_STAGES)]
         sort_name = vietnamese_sort_key(case.honoured_name, is_person=is_person)
@@ -187,6 +187,11 @@ class RegisterQueries(OrganisationQueries, DecisionQueries, AuditQueries, CaseLi
                 if one.honoured_id not in known
                 and one.subject_kind is case.subject_kind
                 and is_same_name(one.honoured_name, case.honoured_name)
+                and (
+                    one.record_unit_id != case.record_unit_id
+                    if is_person
+                    else is_same_name(one.workplace, case.workplace)
+                )
             }
         return tuple(found.values())
 

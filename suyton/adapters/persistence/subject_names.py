@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterator
 
-from sqlalchemy import exists, select
+from sqlalchemy import ColumnElement, exists, or_, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.audit_log import EntryRow
@@ -18,7 +18,7 @@ from suyton.domain.rules.terms import SubjectKind
 
 def list_name_mismatches(session: Session, cases: Collection[Nomination]) -> Iterator[tuple[Nomination, RecordNames]]:
     """List the cases whose subject's name differs from the name on their record."""
-    named = [case for case in cases if case.subject_id and case.subject_name]
+    named = [case for case in cases if case.subject_id and case.subject_name and not case.is_other_unit_itself]
     if not named:
         return
     query = select(SubjectRow.id, SubjectRow.unit_id, SubjectRow.name).where(
@@ -26,7 +26,7 @@ def list_name_mismatches(session: Session, cases: Collection[Nomination]) -> Ite
     )
     names = {(row.id, row.unit_id): row.name for row in session.execute(query)}
     for case in named:
-        name = names.get((case.subject_id, case.unit_id))
+        name = names.get((case.subject_id, case.record_unit_id))
         if name and name != case.subject_name:
             yield case, _read_current_and_former_names(session, name, _list_same_subject_nominations(session, case))
 
@@ -51,8 +51,8 @@ def check_nominee_kind_fits_record(session: Session, draft: Nomination) -> None:
 
     A record with nothing but withdrawn nominations may change its kind, which corrects a mistake.
     """
-    is_unit = draft.subject_id == draft.unit_id
-    query = select(SubjectRow.kind).filter_by(id=draft.subject_id, unit_id=draft.unit_id)
+    is_unit = draft.subject_id == draft.record_unit_id
+    query = select(SubjectRow.kind).filter_by(id=draft.subject_id, unit_id=draft.record_unit_id)
     kind = SubjectKind.COLLECTIVE if is_unit else session.scalar(query)
     if kind is None or naming.can_subject_be_both_kinds(kind, draft.subject_kind):
         return
@@ -61,13 +61,25 @@ def check_nominee_kind_fits_record(session: Session, draft: Nomination) -> None:
         raise RecordOfAnotherKind(name=draft.subject_name, on_record=kind.value, subject=draft.subject_kind.value)
 
 
+def list_kinds_on_record(session: Session, cases: Collection[Nomination]) -> Iterator[tuple[Nomination, SubjectKind]]:
+    """List the cases whose nominee has a record, each with that record's kind."""
+    if ids := {case.subject_id for case in cases} - {""}:
+        kinds = dict(session.execute(select(SubjectRow.id, SubjectRow.kind).where(SubjectRow.id.in_(ids))).all())
+        yield from ((case, kinds[case.subject_id]) for case in cases if case.subject_id in kinds)
+
+
+def build_record_unit_filter(unit_ids: Collection[str]) -> ColumnElement[bool]:
+    """Match at least the nominations whose nominee is on record with these units, whoever proposed them."""
+    return or_(NominationRow.unit_id.in_(unit_ids), NominationRow.home_unit_id.in_(unit_ids))
+
+
 def _has_facts(session: Session, subject_id: str) -> bool:
     return bool(session.scalar(select(exists().where(FactRow.subject_id == subject_id))))
 
 
 def _list_same_subject_nominations(session: Session, case: Nomination) -> Collection[Nomination]:
     is_same = NominationRow.state["subject_id"].as_string() == case.subject_id
-    query = select(NominationRow.state).where(NominationRow.unit_id == case.unit_id, is_same)
+    query = select(NominationRow.state).where(build_record_unit_filter([case.record_unit_id]), is_same)
     return session.scalars(query).all()
 
 

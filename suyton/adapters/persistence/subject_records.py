@@ -19,6 +19,11 @@ from suyton.adapters.persistence.audit_log import (
 from suyton.adapters.persistence.mapping import build_fact_from_row, build_fact_row, from_row, to_row
 from suyton.adapters.persistence.organisation_queries import find_responsible_province
 from suyton.adapters.persistence.record_candidates import RecordCandidates, load_record_candidates
+from suyton.adapters.persistence.record_links import (
+    find_continuing_record_id,
+    list_joined_record_ids,
+    list_possible_duplicates,
+)
 from suyton.adapters.persistence.subject_names import (
     check_nominee_kind_fits_record,
     check_nominee_name_matches_record,
@@ -34,7 +39,6 @@ from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
-from suyton.domain.names import is_same_name
 from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion, build_achievement_key
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -52,7 +56,7 @@ from suyton.domain.record.fact_acts import (
     YearStanding,
     build_subject_record,
 )
-from suyton.domain.record.identity import Identity
+from suyton.domain.record.identity import SubjectIdentity, build_new_record, match_identity
 from suyton.domain.record.record import Fact, FactKind, Initiative, MemberHonours, SubjectRecord
 from suyton.domain.round.score_table import list_top_scoring_units
 from suyton.domain.rules.terms import SubjectKind
@@ -74,9 +78,13 @@ class SqlSubjectRecords(Queries):
         with self._transactions.open_read_session() as session:
             return list_unit_subjects(session, unit_id)
 
-    def load_candidates(self, identities: Collection[Identity]) -> RecordCandidates:
+    def load_candidates(self, identities: Collection[SubjectIdentity]) -> RecordCandidates:
         with self._transactions.open_read_session() as session:
             return load_record_candidates(session, identities)
+
+    def list_possible_duplicates(self, record: Subject) -> list[Subject]:
+        with self._transactions.open_read_session() as session:
+            return list_possible_duplicates(session, record)
 
     def check_name(self, draft: Nomination) -> None:
         if draft.subject_id:
@@ -165,6 +173,30 @@ class SqlSubjectRecords(Queries):
                 return receipt
             return _save_subject_step(session, linking.link_to_earlier_record(earlier, target, act), head)
 
+    def join(self, subject_id: str, duplicate_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        act = Act(key, actor, at, reason, asked=hash_user_input(duplicate_id, reason))
+        with self._transactions.open_write_session() as session:
+            ids = sorted({subject_id, duplicate_id})
+            heads = {id_: lock_audit_chain(session, f"subject:{id_}") for id_ in ids}
+            subject = read_subject(session, subject_id)
+            if receipt := find_receipt_by_key(session, subject.chain, linking.JOINED, act):
+                return receipt
+            linking.require_join_permission(subject, act)  # before the duplicate's absence can show
+            continued = session.scalars(select(SubjectRow.earlier_id).where(SubjectRow.earlier_id.in_(ids))).all()
+            step = linking.join_duplicate_record(read_subject(session, duplicate_id), subject, continued, act)
+            return _save_subject_step(session, step, heads[subject_id])
+
+    def correct_details(
+        self, subject_id: str, details: linking.RecordDetails, actor: Actor, key: str, at: datetime
+    ) -> Receipt:
+        act = Act(key, actor, at, asked=hash_user_input(details.workplace))  # a hash would reveal a date of birth
+        with self._transactions.open_write_session() as session:
+            head = lock_audit_chain(session, f"subject:{subject_id}")
+            subject = read_subject(session, subject_id)
+            if receipt := find_receipt_by_key(session, subject.chain, linking.CORRECTED, act):
+                return receipt
+            return _save_subject_step(session, linking.correct_record_details(subject, details, act), head)
+
     def part(self, subject_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
         act = Act(key, actor, at, reason, asked=hash_user_input(subject_id, reason))
         with self._transactions.open_write_session() as session:
@@ -203,12 +235,12 @@ def _save_subject_step(session: Session, step: Step[Subject], head: ChainRow) ->
 
 def _find_or_build_person_at_unit(session: Session, unit_id: str, person: Subject) -> Subject:
     """Find the unit's record of a person who transfers to it, or build a new one."""
-    unit_subject, *people = list_unit_subjects(session, unit_id)
-    for one in people:
-        if one.kind is person.kind and is_same_name(one.name, person.name):
-            return one
-    id_ = linking.build_person_subject_id(unit_id, person.name)
-    return Subject(id_, person.kind, person.name, unit_id, unit_subject.standing_body_id)
+    identity = SubjectIdentity(unit_id, person.kind, person.name, birth=person.birth)
+    candidates = load_record_candidates(session, [identity])
+    # Between several namesakes the standing body chooses afterwards, by joining.
+    if len(found := match_identity(identity, candidates.list_for(identity)).records) == 1:
+        return found[0]
+    return build_new_record(identity, read_subject(session, unit_id).standing_body_id, candidates.by_id)
 
 
 def _refresh_fact_confirmation_task(session: Session, subject: Subject) -> None:
@@ -341,10 +373,9 @@ def read_eligibility_evidence(session: Session, query: EvidenceQuestion) -> Evid
     subject = query.subject
     row = session.get(SubjectRow, subject.id)
     # A record that belongs to another unit is neither used nor revealed.
-    known = row is not None and row.unit_id == subject.unit_id
     found = (
-        read_subject_record(session, subject.id)
-        if known
+        read_subject_record(session, find_continuing_record_id(session, row))
+        if row is not None and row.unit_id == subject.unit_id
         else SubjectRecord(subject.id, subject.kind, subject.name, subject.unit_id)
     )
     return Evidence(
@@ -380,6 +411,13 @@ def _is_top_scorer_in_round(session: Session, evidence_query: EvidenceQuestion) 
 
 
 def _find_case_using_achievement(session: Session, query: EvidenceQuestion) -> str:
-    key = build_achievement_key(query.subject.id, query.achievement_id)
-    claim = session.get(ClaimedAchievementRow, ("achievement", key)) if query.achievement_id else None
-    return claim.nomination_id if claim and claim.nomination_id != query.nomination_id else ""
+    if not query.achievement_id:
+        return ""
+    keys = [
+        build_achievement_key(id_, query.achievement_id) for id_ in list_joined_record_ids(session, query.subject.id)
+    ]
+    claim = ClaimedAchievementRow
+    others = select(claim.nomination_id).where(
+        claim.what == "achievement", claim.key.in_(keys), claim.nomination_id != query.nomination_id
+    )
+    return session.scalar(others.limit(1)) or ""

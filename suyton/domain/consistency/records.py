@@ -13,8 +13,9 @@ from suyton.domain.nomination.appraisal import build_honour_from_nomination, bui
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
-from suyton.domain.record.naming import RecordNames
+from suyton.domain.record.naming import RecordNames, can_subject_be_both_kinds
 from suyton.domain.record.record import Honour
+from suyton.domain.rules.terms import SubjectKind
 
 
 def derive_expected_honour(case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool) -> RecordedFact | None:
@@ -111,6 +112,14 @@ def verify_nominee_name_on_record(case: Nomination, names: RecordNames) -> Itera
     counts = not case.is_closed or case.stage is NominationStage.AWARDED
     if counts and names.is_complete and not names.includes_similar_name(case.subject_name):
         detail = "it names another person than its record does"
+        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)
+
+
+def verify_nominee_kind_on_record(case: Nomination, kind: SubjectKind) -> Iterator[Violation]:
+    """Check that an open or awarded case does not use, say, a person's record for a collective."""
+    counts = not case.is_closed or case.stage is NominationStage.AWARDED
+    if counts and not can_subject_be_both_kinds(kind, case.subject_kind):
+        detail = f"its nominee is of the kind {case.subject_kind}, but its record of the kind {kind}"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)
 
 

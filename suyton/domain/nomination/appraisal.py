@@ -198,12 +198,16 @@ def findings_to_json(findings: Iterable[Finding]) -> str:
 
 def build_nomination_subject(nomination: Nomination) -> Subject:
     """Build the subject whose record gets the award. A name given only for printing does not rename a unit."""
+    address = "" if nomination.home_unit_id else nomination.particulars.address  # older cases have no workplace
     return Subject(
         nomination.honoured_id,
         nomination.subject_kind,
         nomination.subject_name if nomination.subject_id else nomination.unit_name,
-        nomination.unit_id,
+        nomination.record_unit_id,
         nomination.standing_body_id,
+        workplace=(nomination.workplace or address) if nomination.subject_id else "",
+        birth=nomination.birth,
+        staff_number=nomination.staff_number,
     )
 
 

@@ -40,6 +40,32 @@ class Candidature:
     achieved_to: date | None = None
     achievement_name: str = ""
     particulars: Particulars = field(default_factory=Particulars)
+    home_unit_id: str = ""
+    """The unit that keeps the nominee's record, or is the nominee; empty if it is the proposing unit."""
+    workplace: str = ""
+    """The workplace as the record has it: the printed address without the home unit's name."""
+    birth: str = ""
+    staff_number: str = ""
+
+    @property
+    def record_unit_id(self) -> str:
+        return self.home_unit_id or self.unit_id
+
+    @property
+    def is_other_unit_itself(self) -> bool:
+        return self.subject_id == self.home_unit_id != ""
+
+    @property
+    def is_within_unit(self) -> bool:
+        """Whether the nominee is a person or group in a unit, as opposed to a whole unit."""
+        is_named_at_home = bool(self.home_unit_id) and not self.is_other_unit_itself
+        return is_named_at_home or is_subject_within_unit(self.subject_kind, self.subject_id, self.record_unit_id)
+
+    @property
+    def hashed_input(self) -> dict[str, object]:
+        """The fields that a retry must repeat. The hash is kept for ever, so it omits the record's personal details."""
+        omitted = {"workplace", "birth", "staff_number", *(() if self.home_unit_id else ("home_unit_id",))}
+        return {name: value for name, value in vars(self).items() if name not in omitted}
 
     @property
     def nomination_id(self) -> str:
@@ -140,7 +166,7 @@ def fill_in_only_allowed_kinds(
 
 
 def route_begins_in_bloc(candidature: Candidature, rule: AwardRule) -> bool:
-    within = is_subject_within_unit(candidature.subject_kind, candidature.subject_id, candidature.unit_id)
+    within = candidature.is_within_unit
     return rule.route(candidature.kind, within=within)[0] is Station.BLOC
 
 
@@ -166,11 +192,13 @@ def validate_candidature_get_route(candidature: Candidature, rule: AwardRule) ->
     candidature.particulars.check(candidature.subject_kind, rule)
     if _lacks_subject_id_or_name(candidature):
         raise errors.SubjectNameless(subject=candidature.subject_id)
-    within = is_subject_within_unit(candidature.subject_kind, candidature.subject_id, candidature.unit_id)
+    within = candidature.is_within_unit
     route = rule.route(candidature.kind, within=within)
     if candidature.ground_id:
         _check_claimed_ground(candidature, rule)
     facts = {"award": rule.id, "kind": candidature.kind.value, "first": route[0].value}
+    if route[0] is Station.BLOC and candidature.home_unit_id:
+        raise errors.HomeUnitMustPropose(award=rule.id)
     if route[0] is Station.BLOC and not candidature.round_id:
         raise errors.RoundNeeded(**facts)
     if route[0] is not Station.BLOC and candidature.round_id:

@@ -49,6 +49,8 @@ TRANSIENT_FIELD = Disclosure(ReadBy.EVERYBODY, Past.FORGOTTEN, is_kept=True)
 """Fields that matter only now, such as a running time limit."""
 PERSONAL_FIELD = Disclosure(ReadBy.EVERYBODY, Past.AS_NOW, is_kept=False)
 """Fields that the unit stated about the nominee."""
+PRIVATE_FIELD = Disclosure(ReadBy.UNIT, Past.AS_NOW, is_kept=False)
+"""Personal data that only tells namesakes apart."""
 SUBMITTED_FIELD = Disclosure(ReadBy.EVERYBODY, Past.IN_BOOK, is_kept=False)
 """Fields that the unit stated about the nominee and may supplement later."""
 REVIEW_FIELD = Disclosure(ReadBy.UNIT, Past.IN_BOOK, is_kept=False)

@@ -107,7 +107,7 @@ class Subject:
     unit_id: str
     standing_body_id: str
     earlier_id: str = ""
-    """The same person's record at their previous unit. Its facts count here too."""
+    """The same subject's record at a previous unit, or a duplicate. Its facts count here too."""
     workplace: str = ""
     """Where the subject works, lives or belongs, if not directly with the unit."""
     birth: str = ""
@@ -303,7 +303,7 @@ def build_subject_record(
             content = _with_evidence_or_usage(fact, nomination_by_initiative)
             field_name = _RECORD_FIELD_BY_FACT_TYPE[type(content)]
             found[field_name] = (*found[field_name], content)
-    empty = SubjectRecord(subject.id, subject.kind, subject.name, subject.unit_id)
+    empty = SubjectRecord(subject.id, subject.kind, subject.name, subject.unit_id, workplace=subject.workplace)
     return replace(empty, known_years=frozenset(known_years), **found)  # type: ignore[arg-type]
 
 

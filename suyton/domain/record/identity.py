@@ -8,6 +8,7 @@ from enum import IntEnum, StrEnum
 from hashlib import sha256
 from itertools import count
 
+from suyton.domain.errors import BirthInvalid, ParticularUnfit
 from suyton.domain.names import canonicalize_name, is_same_name, strip_namesake_suffix
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.naming import can_subject_be_both_kinds
@@ -17,7 +18,7 @@ _YEAR = re.compile(r"\b(?:19|20)\d\d\b")
 
 
 @dataclass(frozen=True)
-class Identity:
+class SubjectIdentity:
     """What a form, a request or a row of a list says about a person, household or collective."""
 
     unit_id: str
@@ -52,7 +53,7 @@ class _Likeness(IntEnum):
     SAME_STAFF_NUMBER = 4
 
 
-def match_identity(identity: Identity, candidates: Collection[Subject]) -> RecordMatch:
+def match_identity(identity: SubjectIdentity, candidates: Collection[Subject]) -> RecordMatch:
     """Decide whether an identity means one of the candidates, a new record, or needs a person's answer.
 
     Only records of the identity's unit count. A record that was joined to another there stands for that other.
@@ -75,7 +76,7 @@ def follow_joins(record: Subject, records: Iterable[Subject]) -> Subject:
     return record
 
 
-def _compare_with_record(identity: Identity, record: Subject) -> _Likeness:
+def _compare_with_record(identity: SubjectIdentity, record: Subject) -> _Likeness:
     if not can_subject_be_both_kinds(identity.kind, record.kind):
         return _Likeness.DIFFERENT
     if identity.kind in NON_UNIT_SUBJECT_KINDS:
@@ -89,7 +90,7 @@ def _compare_with_record(identity: Identity, record: Subject) -> _Likeness:
     return _Likeness.SAME_WORKPLACE if is_same_name(identity.workplace, record.workplace) else _Likeness.DIFFERENT
 
 
-def _compare_with_person(identity: Identity, record: Subject) -> _Likeness:
+def _compare_with_person(identity: SubjectIdentity, record: Subject) -> _Likeness:
     birth = identity.birth or _read_year_in_suffix(identity.name)
     known_birth = record.birth or _read_year_in_suffix(record.name)
     births_agree = birth.startswith(known_birth) or known_birth.startswith(birth)
@@ -127,13 +128,13 @@ def build_name_key(name: str) -> str:
     return canonicalize_name(strip_namesake_suffix(name))
 
 
-def list_name_keys(identity: Identity) -> set[str]:
+def list_name_keys(identity: SubjectIdentity) -> set[str]:
     """List the name keys of the records that `match_identity` needs as candidates."""
     names = [identity.name, f"{identity.name}, {identity.workplace}"] if identity.workplace else [identity.name]
     return set(map(build_name_key, names))
 
 
-def build_new_record_id(identity: Identity, taken_ids: Container[str]) -> str:
+def build_new_record_id(identity: SubjectIdentity, taken_ids: Container[str]) -> str:
     """Derive an id for a new record, given the ids of its namesakes.
 
     The id becomes part of case ids, which stay in the audit log for ever, so it is a hash. Date of birth and staff
@@ -144,7 +145,7 @@ def build_new_record_id(identity: Identity, taken_ids: Container[str]) -> str:
     return next(id_ for text in texts if (id_ := sha256(text.encode()).hexdigest()[:12]) not in taken_ids)
 
 
-def build_new_record(identity: Identity, standing_body_id: str, taken_ids: Container[str]) -> Subject:
+def build_new_record(identity: SubjectIdentity, standing_body_id: str, taken_ids: Container[str]) -> Subject:
     return Subject(
         build_new_record_id(identity, taken_ids),
         identity.kind,
@@ -166,3 +167,34 @@ def parse_birth(text: str) -> str:
         return date(*(numbers if numbers[0] == int(year[0]) else reversed(numbers))).isoformat()
     except (TypeError, ValueError):
         return year[0]
+
+
+def read_typed_birth(text: str) -> str:
+    """Read a form's date of birth; return an unclear one as typed, for `check_personal_details` to refuse."""
+    birth = parse_birth(text)
+    return birth if "-" in birth else text.strip()
+
+
+def check_personal_details(kind: SubjectKind, birth: str, staff_number: str, today: date) -> None:
+    """Raise ParticularUnfit unless they are a person's, and BirthInvalid unless the birth is a past date or year."""
+    if (birth or staff_number) and kind is not SubjectKind.INDIVIDUAL:
+        raise ParticularUnfit(particular="birth" if birth else "staff_number")
+    if birth and (parse_birth(birth) != birth or birth > today.isoformat()):
+        raise BirthInvalid(given=birth)
+
+
+def format_birth(birth: str) -> str:
+    return "/".join(reversed(birth.split("-")))
+
+
+def describe_record(record: Subject, post: str = "") -> str:
+    """Describe a record to somebody who may read it, so that it cannot be mistaken for a namesake's."""
+    return ", ".join(
+        filter(None, (record.name, format_birth(record.birth), record.staff_number, post, record.workplace))
+    )
+
+
+def may_be_same_subject(record: Subject, other: Subject) -> bool:
+    """Return whether two records, of whichever units, may be duplicates."""
+    said = SubjectIdentity(other.unit_id, record.kind, record.name, record.workplace, record.birth, record.staff_number)
+    return record.id != other.id and _compare_with_record(said, other) is not _Likeness.DIFFERENT

@@ -1,18 +1,20 @@
-"""Linking the records of a person who moves to another unit, so that earlier facts count there.
+"""Acts on who a record is about: linking two records of one subject, parting them, and correcting details.
 
-Each unit has its own record of the people it nominated, so that no unit reads another's. The
-standing body links the new record to the previous one, and unlinks it after a mistake.
+Each unit has its own records, so that no unit reads another's. The standing body links a record to
+the one at the previous unit, or to a duplicate, and unlinks it after a mistake. No fact moves.
 """
 
-from dataclasses import replace
+from collections.abc import Collection
+from dataclasses import dataclass, replace
 from enum import StrEnum
-from hashlib import sha256
 
 from suyton.domain.authority import Role
-from suyton.domain.errors import RecordStays
-from suyton.domain.names import canonicalize_name
+from suyton.domain.calendar import HANOI
+from suyton.domain.errors import ParticularUnfit, RecordsNotJoinable, RecordStays
 from suyton.domain.procedure import Act, Procedure, Step, build_audit_entry, define_transition
 from suyton.domain.record.fact_acts import Subject, build_role_scopes
+from suyton.domain.record.identity import check_personal_details
+from suyton.domain.record.naming import can_subject_be_both_kinds
 
 
 class RecordStanding(StrEnum):
@@ -22,34 +24,37 @@ class RecordStanding(StrEnum):
 
 class RecordAct(StrEnum):
     CARRY = "carry_record"
+    JOIN = "join_records"
+    CORRECT = "correct_record_details"
     PART = "part_records"
 
 
 _S = RecordStanding
 _STANDING = (Role.STANDING_OFFICER,)
 CARRIED, PARTED = "standing:record:carried", "standing:record:parted"
+JOINED, CORRECTED = "standing:record:joined", "unit:record:corrected"
 """The audit tags of the acts."""
 
 PROCEDURE: Procedure[RecordAct, RecordStanding] = Procedure(
     "record",
     (
         define_transition(RecordAct.CARRY, {_S.ALONE}, _S.JOINED, _STANDING, CARRIED),
+        define_transition(RecordAct.JOIN, {_S.ALONE}, _S.JOINED, _STANDING, JOINED, True),
+        define_transition(RecordAct.CORRECT, set(_S), None, (Role.UNIT_OFFICER, *_STANDING), CORRECTED),
         define_transition(RecordAct.PART, {_S.JOINED}, _S.ALONE, _STANDING, PARTED, True),
     ),
 )
 
 
+@dataclass(frozen=True)
+class RecordDetails:
+    workplace: str
+    birth: str
+    staff_number: str
+
+
 def get_record_link_status(subject: Subject) -> RecordStanding:
     return RecordStanding.JOINED if subject.earlier_id else RecordStanding.ALONE
-
-
-def build_person_subject_id(unit_id: str, name: str) -> str:
-    """Return the id for a person who has no record at the unit yet.
-
-    It becomes part of case ids, which stay in the audit log for ever, so it is a hash and not the
-    name.
-    """
-    return sha256(f"{unit_id}/{canonicalize_name(name)}".encode()).hexdigest()[:12]
 
 
 def link_to_earlier_record(earlier: Subject, current: Subject, act: Act) -> Step[Subject]:
@@ -64,6 +69,44 @@ def link_to_earlier_record(earlier: Subject, current: Subject, act: Act) -> Step
     if earlier.id == earlier.unit_id or earlier.unit_id == current.unit_id:
         raise RecordStays(name=earlier.name)
     return _build_record_link_step(current, replace(current, earlier_id=earlier.id), RecordAct.CARRY, act)
+
+
+def require_join_permission(record: Subject, act: Act) -> None:
+    PROCEDURE.permit(RecordAct.JOIN, RecordStanding.ALONE, act.actor, build_role_scopes(record), act.at, act.reason)
+
+
+def join_duplicate_record(
+    duplicate: Subject, record: Subject, continued_ids: Collection[str], act: Act
+) -> Step[Subject]:
+    """Link a record to a duplicate. ``continued_ids`` are those of the two that another record already continues.
+
+    Raises:
+        NotAuthorised, ReasonMissing.
+        WrongStage: the record is already linked to another.
+        RecordsNotJoinable: the kinds differ, the duplicate is a unit's own record, or a link could form a cycle.
+    """
+    require_join_permission(duplicate, act)
+    step = _build_record_link_step(record, replace(record, earlier_id=duplicate.id), RecordAct.JOIN, act)
+    is_same_kind = can_subject_be_both_kinds(record.kind, duplicate.kind)
+    if not is_same_kind or duplicate.id in {duplicate.unit_id, record.id} or continued_ids:
+        raise RecordsNotJoinable(name=duplicate.name)
+    return step
+
+
+def correct_record_details(record: Subject, details: RecordDetails, act: Act) -> Step[Subject]:
+    """Replace a record's details. The audit log is kept for ever, so its entry has none of them.
+
+    Raises:
+        NotAuthorised, BirthInvalid.
+        ParticularUnfit: a unit has no workplace, and only a person has a date of birth or a staff number.
+    """
+    status = get_record_link_status(record)
+    permission = PROCEDURE.permit(RecordAct.CORRECT, status, act.actor, build_role_scopes(record), act.at)
+    if details.workplace and record.id == record.unit_id:
+        raise ParticularUnfit(particular="address")
+    check_personal_details(record.kind, details.birth, details.staff_number, act.at.astimezone(HANOI).date())
+    corrected = replace(record, **vars(details))
+    return Step(corrected, build_audit_entry(permission, act, record.chain, status, status, {}))
 
 
 def unlink_earlier_record(subject: Subject, act: Act) -> Step[Subject]:

@@ -146,6 +146,11 @@ class SubjectRecord:
     attestations: tuple[Attestation, ...] = ()
     shares: tuple[Share, ...] = ()
     member_honours: tuple[MemberHonours, ...] = ()
+    workplace: str = ""
+
+    @property
+    def name_with_workplace(self) -> str:
+        return f"{self.name}, {self.workplace}" if self.workplace else self.name
 
 
 @dataclass(frozen=True)

@@ -9,7 +9,7 @@ from suyton.domain.errors import NotAuthorised, RecordStays, WrongStage
 from suyton.domain.nomination.appraisal import build_evidence_query
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.record.identity import Identity
+from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Honour, Initiative, MemberHonours
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence.samples import NOW, STANDING, officer, store
@@ -100,7 +100,7 @@ def test_candidates_are_found_by_name_within_their_unit(database):
     person(database, UNIT, "thuy")
     person(database, UNIT, "hanh", subject_name="Lê Thị Hạnh")
     person(database, NEXT, "thuy-2")
-    wanted = [Identity(unit, SubjectKind.INDIVIDUAL, "vũ thị thủy") for unit in (UNIT, NEXT)]
+    wanted = [SubjectIdentity(unit, SubjectKind.INDIVIDUAL, "vũ thị thủy") for unit in (UNIT, NEXT)]
     candidates = database.subject_records.load_candidates(wanted)
     assert set(candidates.by_id) == {"thuy", "thuy-2"}
     assert [record.id for record in candidates.list_for(wanted[0])] == ["thuy"]

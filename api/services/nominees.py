@@ -1,0 +1,216 @@
+"""Finds the record that a proposal means: the same steps for a form, a request and the rows of a list."""
+
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from datetime import datetime
+from functools import cached_property
+
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.record_candidates import RecordCandidates
+from suyton.domain.authority import Actor, Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.errors import DomainError, SubjectElsewhere, Unknown
+from suyton.domain.names import KnownNames, is_same_name
+from suyton.domain.nomination import home_unit
+from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.nomination.particulars import Particulars
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.identity import (
+    MatchOutcome,
+    SubjectIdentity,
+    build_new_record,
+    build_new_record_id,
+    follow_joins,
+    match_identity,
+)
+from suyton.domain.record.naming import can_subject_be_both_kinds
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
+from suyton.domain.units.organisation import UnitHistories
+
+
+@dataclass(frozen=True)
+class TypedNominee:
+    """A candidature whose nominee is given by name and details."""
+
+    candidature: Candidature
+    states_workplace: bool
+    """Whether an empty address means the unit itself, rather than that nobody said."""
+
+    def to_identity(self) -> SubjectIdentity:
+        said = self.candidature
+        workplace = said.workplace or ("" if self.states_workplace or said.home_unit_id else None)
+        return SubjectIdentity(
+            said.record_unit_id, said.subject_kind, said.subject_name, workplace, said.birth, said.staff_number
+        )
+
+
+@dataclass(frozen=True)
+class NomineeMatch:
+    as_new: Candidature
+    """The candidature if no record in ``matches`` is meant."""
+    matches: tuple[Subject, ...] = ()
+    """The record that is meant or, if in doubt, those that may be."""
+    is_in_doubt: bool = False
+    namesakes: tuple[Subject, ...] = ()
+    """All records that the proposer may choose from."""
+
+    @property
+    def candidature(self) -> Candidature:
+        """The candidature without an answer: a doubt never merges."""
+        return self.use_record(self.matches[0]) if self.matches and not self.is_in_doubt else self.as_new
+
+    def use_record(self, record: Subject) -> Candidature:
+        chosen = replace(self.as_new, subject_id=record.id, subject_name=record.name)
+        if record.kind in NON_UNIT_SUBJECT_KINDS or chosen.home_unit_id:
+            return chosen
+        # Papers print a collective's workplace from its record; older records have it in their name.
+        particulars = replace(chosen.particulars, address=record.workplace)
+        return replace(chosen, workplace=record.workplace, particulars=particulars)
+
+    def apply_answer(self, subject_id: str) -> Candidature | None:
+        """Return the candidature for the id of a namesake or of the new record; None if a doubt stays unanswered."""
+        if chosen := next((record for record in self.namesakes if record.id == subject_id), None):
+            return self.use_record(chosen)
+        if subject_id == self.as_new.subject_id:
+            return self.as_new
+        return None if self.is_in_doubt else self.candidature
+
+
+class NomineeFinder:
+    """Finds home units and records for one proposing unit. It shows no record that the actor may not read."""
+
+    def __init__(
+        self,
+        database: Database,
+        units: UnitHistories,
+        actor: Actor,
+        unit_id: str,
+        rules: Mapping[str, AwardRule],
+        at: datetime,
+    ) -> None:
+        self._database, self.unit_id, self._rules = database, unit_id, rules
+        self._readable_unit_ids = {unit_id, *actor.scopes(Role.UNIT_OFFICER, at)}
+        self._today = at.astimezone(HANOI).date()
+        self._units = units
+        self._candidates = RecordCandidates()
+
+    @cached_property
+    def _unit_names(self) -> KnownNames:
+        records = self._database.records
+        unit_ids = records.list_administered_units(records.get_province_of_unit(self.unit_id).id)
+        units = map(self._units.get_history, (self.unit_id, *unit_ids))
+        return KnownNames(
+            {unit.unit_id: filter(None, unit.all_names) for unit in units if unit.is_active_on(self._today)}
+        )
+
+    def find_one(self, nominee: TypedNominee) -> NomineeMatch:
+        self.load_records([nominee])
+        return self.find(nominee)
+
+    def load_records(self, nominees: Iterable[TypedNominee]) -> None:
+        """Load at once the records that `find` needs for these nominees."""
+        named = (nominee for nominee in nominees if nominee.candidature.subject_name)
+        identities = {placed.to_identity() for nominee in named for placed in (nominee, self._place(nominee))}
+        self._candidates = self._database.subject_records.load_candidates(identities)
+
+    def remember(self, candidature: Candidature) -> None:
+        """Add what a row of a list says to its record in memory, so that later rows are compared with it."""
+        said = build_new_record(TypedNominee(candidature, True).to_identity(), "", ())
+        known = self._candidates.by_id.get(candidature.subject_id) or replace(said, id=candidature.subject_id)
+        birth, number = max(known.birth, said.birth, key=len), known.staff_number or said.staff_number
+        self._candidates.add(replace(known, birth=birth, staff_number=number))
+
+    def find(self, nominee: TypedNominee) -> NomineeMatch:
+        typed = nominee.candidature
+        if not typed.home_unit_id and self._is_proposer_itself(typed):
+            particulars = (
+                Particulars(state_order=typed.particulars.state_order) if typed.subject_name else typed.particulars
+            )
+            return NomineeMatch(replace(typed, subject_name="", workplace="", particulars=particulars))
+        placed = self._place(nominee)
+        if placed.candidature.is_other_unit_itself:
+            return NomineeMatch(placed.candidature)
+        at_proposer = self._match(nominee) if not typed.home_unit_id else None
+        if at_proposer and (placed == nominee or (at_proposer.matches and not at_proposer.is_in_doubt)):
+            return at_proposer
+        return self._match(placed)
+
+    def fill_from_record(self, candidature: Candidature) -> Candidature:
+        """Complete a candidature that names its record by id; raise SubjectElsewhere if the actor may not read it."""
+        if candidature.home_unit_id:
+            candidature = self._place(TypedNominee(candidature, True)).candidature
+        if candidature.is_other_unit_itself:
+            return candidature
+        if candidature.record_unit_id not in self._readable_unit_ids:
+            raise SubjectElsewhere(subject=candidature.subject_id)
+        record = self._find_record(candidature.subject_id)
+        if record is None or record.unit_id != candidature.record_unit_id:
+            return candidature
+        completed = candidature if candidature.workplace else NomineeMatch(candidature).use_record(record)
+        return replace(completed, subject_name=candidature.subject_name or record.name)
+
+    def _find_record(self, subject_id: str) -> Subject | None:
+        with suppress(Unknown):
+            return self._database.subject_records.subject(subject_id)
+        return None
+
+    def _is_proposer_itself(self, typed: Candidature) -> bool:
+        names = self._units.get_history(self.unit_id).all_names
+        return not typed.subject_name or any(is_same_name(typed.subject_name, name) for name in names)
+
+    def _place(self, nominee: TypedNominee) -> TypedNominee:
+        """Set the home unit that was given, or that name or workplace names if the award allows it."""
+        typed = nominee.candidature
+        unit_id, workplace = home_unit.find_named_unit(typed, self._unit_names)
+        is_itself = bool(home_unit.find_unit_that_is_nominee(typed, self._unit_names))
+        if typed.home_unit_id and (unit_id != typed.home_unit_id or typed.subject_id):
+            workplace = workplace if unit_id == typed.home_unit_id else typed.particulars.address
+            unit_id = typed.home_unit_id
+            is_itself = typed.subject_id == unit_id or not (typed.subject_id or typed.subject_name)
+        if unit_id in {"", self.unit_id}:
+            return nominee
+        name = self._units.get_history(unit_id).name_on(self._today)
+        placed = home_unit.place_at_home_unit(typed, unit_id, name, workplace, is_unit_itself=is_itself)
+        return replace(nominee, candidature=placed) if typed.home_unit_id or self._is_allowed(placed) else nominee
+
+    def _is_allowed(self, placed: Candidature) -> bool:
+        try:
+            home_unit.check_may_propose_for_home_unit(placed, self._rules[placed.award_id], self._units)
+        except DomainError:
+            return False
+        return True
+
+    def _match(self, nominee: TypedNominee) -> NomineeMatch:
+        identity = nominee.to_identity()
+        candidates = self._candidates.list_for(identity)
+        match = match_identity(identity, candidates)
+        if identity.unit_id not in self._readable_unit_ids:
+            return NomineeMatch(replace(nominee.candidature, subject_id=self._choose_unreadable_record(identity)))
+        as_new = replace(nominee.candidature, subject_id=build_new_record_id(identity, self._candidates.by_id))
+        if match.outcome is MatchOutcome.NEW:
+            for record in candidates:
+                is_alike = is_same_name(record.name, identity.name) and _has_workplace(record, identity)
+                if is_alike and not can_subject_be_both_kinds(record.kind, identity.kind):
+                    return NomineeMatch(as_new, (record,))  # most likely a slip in the kind, which proposing refuses
+        people = (follow_joins(record, candidates) for record in candidates if record.kind is identity.kind)
+        is_in_doubt = match.outcome is MatchOutcome.POSSIBLE_NAMESAKE
+        namesakes = people if identity.kind in NON_UNIT_SUBJECT_KINDS else match.records if is_in_doubt else ()
+        return NomineeMatch(as_new, match.records, is_in_doubt, tuple(dict.fromkeys(namesakes)))
+
+    def _choose_unreadable_record(self, identity: SubjectIdentity) -> str:
+        """Choose a record without asking, which would reveal it. In doubt a new one, which the appraiser can join."""
+        match = match_identity(identity, self._candidates.list_for(identity))
+        for record in match.records:
+            has_same_details = (record.birth, record.staff_number) == (identity.birth, identity.staff_number)
+            is_repeat = has_same_details and _has_workplace(record, identity)
+            if (match.outcome is MatchOutcome.SAME or is_repeat) and is_same_name(record.name, identity.name):
+                return record.id
+        while record_of_other := self._find_record(new_id := build_new_record_id(identity, self._candidates.by_id)):
+            self._candidates.add(record_of_other)  # renamed since its id was derived
+        return new_id
+
+
+def _has_workplace(record: Subject, identity: SubjectIdentity) -> bool:
+    return is_same_name(record.workplace, identity.workplace or "")

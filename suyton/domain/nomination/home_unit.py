@@ -1,0 +1,62 @@
+"""Proposing another unit, or somebody who belongs to one. That unit is the nominee's home unit and keeps the record."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from suyton.domain.errors import HomeUnitMustPropose
+from suyton.domain.names import KnownNames
+from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, Station
+from suyton.domain.units.organisation import UnitHistories
+from suyton.domain.units.parents import list_ancestor_ids
+
+
+def check_may_propose_for_home_unit(candidature: Candidature, rule: AwardRule, units: UnitHistories) -> None:
+    """Raise HomeUnitMustPropose if the home unit's bloc or head decides; RouteUnknown or UnitsAlone without a route.
+
+    The head of a unit also decides for the units under it.
+    """
+    if not candidature.home_unit_id:
+        return
+    route = rule.route(candidature.kind, within=candidature.is_within_unit)
+    is_above = candidature.unit_id in list_ancestor_ids(units, candidature.home_unit_id)
+    if candidature.round_id or Station.BLOC in route or (Station.UNIT_DECISION in route and not is_above):
+        raise HomeUnitMustPropose(award=rule.id)
+
+
+def find_named_unit(candidature: Candidature, unit_names: KnownNames) -> tuple[str, str]:
+    """Find the unit that the nominee's name or workplace names; return its id, or "", and the workplace within it.
+
+    “Phòng Tham mưu, Công an tỉnh” is the workplace “Phòng Tham mưu” at the unit “Công an tỉnh”.
+    """
+    address = candidature.particulars.address
+    if unit_id := find_unit_that_is_nominee(candidature, unit_names):
+        return unit_id, ""
+    for workplace, unit_name in _split_at_each_comma(address):
+        if unit_id := unit_names.find_code_by_name(unit_name):
+            return unit_id, workplace
+    return "", address
+
+
+def find_unit_that_is_nominee(candidature: Candidature, unit_names: KnownNames) -> str:
+    address = candidature.particulars.address
+    is_elsewhere = address and not unit_names.find_code_by_name(address)
+    if candidature.subject_kind in NON_UNIT_SUBJECT_KINDS or is_elsewhere:
+        return ""
+    return unit_names.find_code_by_name(candidature.subject_name)
+
+
+def _split_at_each_comma(text: str) -> Iterator[tuple[str, str]]:
+    parts = text.split(",")
+    for position in range(len(parts)):
+        yield ",".join(parts[:position]).strip(), ",".join(parts[position:])
+
+
+def place_at_home_unit(
+    candidature: Candidature, unit_id: str, unit_name: str, workplace: str, *, is_unit_itself: bool
+) -> Candidature:
+    """Return the candidature with its home unit, which papers then print in place of the proposing unit."""
+    particulars = replace(candidature.particulars, address=", ".join(filter(None, (workplace, unit_name))))
+    placed = replace(candidature, home_unit_id=unit_id, workplace=workplace, particulars=particulars)
+    return replace(placed, subject_id=unit_id, subject_name=unit_name) if is_unit_itself else placed

@@ -1,0 +1,159 @@
+"""Namesakes, nominees of another unit and duplicates, through the API and down to the stored records."""
+
+import pytest
+
+from api.schemas.examples import example_receipt
+from api.services.acts.openings import CaseOpener
+from suyton.domain.consistency.records import verify_nominee_kind_on_record
+from suyton.domain.decision.decision import build_recipients
+from suyton.domain.errors import AchievementRewarded
+from suyton.domain.nomination.appraisal import build_evidence_query
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.redaction import redact_for_other_units
+from suyton.domain.rules.terms import SubjectKind
+from tests.api.callers import code, sign_in_client
+from tests.factories.registrar import PAPER
+from tests.support.in_process import visit
+
+NAMES = (f"Mã Thị {name}" for name in ("Lan", "Mai", "Cúc", "Trúc", "Đào", "Huệ", "Sen"))
+
+
+@pytest.fixture
+def person():
+    """A name of its own for each test, because they share a database."""
+    return {"subject_kind": "individual", "subject_name": next(NAMES)}
+
+
+class Office:
+    """The clients of two units and of the standing body."""
+
+    def __init__(self, registrar, health, culture, standing):
+        self.registrar, self.database = registrar, registrar.database
+        self.health, self.culture, self.standing = health, culture, standing
+
+    async def send(self, client, deed="Cứu người", **fields):
+        body = await client.sudden_proposal("so-y-te" if client is self.health else "so-van-hoa", deed)
+        return await client.act("/nominations", body | fields)
+
+    async def propose(self, client, deed="Cứu người", **fields):
+        answer = await self.send(client, deed, **fields)
+        assert answer.status_code == 201, answer.text
+        return self.database.records.get_nomination(answer.json()["chain"].removeprefix("nomination:"))
+
+    async def confirm_rating(self, subject_id, year):
+        url = f"/subjects/{subject_id}"
+        await self.standing.do(f"{url}/facts", {"kind": "rating", "content": {"year": year, "level": "good"}}, 201)
+        fact = next(one for one in (await self.standing.read(url))["facts"] if one["year"] == year)
+        await self.standing.do(f"{url}/facts/{fact['id']}/confirm", {})
+
+    def list_judged_years(self, case):
+        return [one.year for one in self.database.subject_records.evidence(build_evidence_query(case)).record.ratings]
+
+
+@pytest.fixture
+async def office(app, populated, monkeypatch):
+    async def store_as_its_workflow_would(_opener, sent_act, _workflow, build_case):
+        draft, request = build_case().nomination, sent_act.request
+        populated.moved(draft, NominationAct.PROPOSE, populated.act(request.actor, "", PAPER))
+        return example_receipt(draft.chain, "unit:nomination:proposed", "in_appraisal")
+
+    monkeypatch.setattr(CaseOpener, "_start_case_workflow", store_as_its_workflow_would)
+    async with visit(app) as client:
+        yield Office(populated, *[await sign_in_client(client, one) for one in ("so-y-te", "so-van-hoa", "so-noi-vu")])
+
+
+async def test_a_possible_namesake_is_asked_about_or_for_an_older_client_kept_apart(office, person):
+    first = await office.propose(office.health, **person, address="Trạm Một", birth="1985")
+    assert (await office.propose(office.health, "Hai", **person)).subject_id == first.subject_id
+
+    asked = await office.send(office.health, "Ba", **person, address="Trạm Hai", ask_about_namesakes=True)
+    assert code(asked) == (409, "possible_namesake")
+    assert first.subject_id in asked.text
+    other = await office.propose(office.health, "Ba", **person, address="Trạm Hai")
+    assert other.subject_id != first.subject_id
+    assert other.subject_id in asked.text
+    assert other.name_on_paper == f"{person['subject_name']}, Trạm Hai"
+    assert code(await office.send(office.health, "Bốn", **person)) == (409, "possible_namesake")
+
+
+async def test_personal_details_are_checked_corrected_and_hidden_from_other_units(office, person):
+    assert code(await office.send(office.health, **person, birth="2999")) == (422, "birth_invalid")
+    assert code(await office.send(office.health, subject_name="Tổ Một", birth="1985")) == (422, "particular_unfit")
+    case = await office.propose(office.health, **person, birth="1985-03-08", staff_number="VC-77")
+    assert "1985" not in repr(redact_for_other_units(case)) + repr(build_recipients([case]))
+
+    url, details = f"/subjects/{case.subject_id}", {"workplace": "Trạm Một", "birth": "1958", "staff_number": ""}
+    assert (await office.culture.act(f"{url}/details", details)).status_code == 404
+    await office.health.do_twice(f"{url}/details", details)
+    assert details.items() <= (await office.health.read(url))["subject"].items()
+
+
+async def test_a_person_of_another_unit_is_proposed_on_their_own_record_which_stays_unread(office, person):
+    own = await office.propose(office.health, **person, address="Trạm Một")
+    await office.confirm_rating(own.subject_id, 2022)
+    discipline = {"kind": "discipline", "content": {"level": "warning", "since": "2023-01-01"}}
+    await office.standing.do(f"/subjects/{own.subject_id}/facts", discipline, 201)
+    for fact in (await office.standing.read(f"/subjects/{own.subject_id}"))["facts"][:1]:
+        await office.standing.do(f"/subjects/{own.subject_id}/facts/{fact['id']}/confirm", {})
+
+    case = await office.propose(office.culture, "Hội diễn", **person, address="Trạm Một, Sở Y tế")
+    assert (case.unit_id, case.home_unit_id, case.subject_id) == ("so-van-hoa", "so-y-te", own.subject_id)
+    assert office.list_judged_years(case) == [2022]
+    notices = await office.health.read_list("/notices")
+    assert [one["subject"] for one in notices if one["code"] == "proposed_by_other_unit"] == [
+        f"subject:{own.subject_id}"
+    ]
+
+    assert (await office.culture.ask(f"/subjects/{own.subject_id}")).status_code == 404
+    url = f"/nominations/{case.id}/eligibility"
+    answers = [(await client.read(url))["answer"] for client in (office.standing, office.culture)]
+    assert answers == ["not_eligible", "cannot_tell"]
+    by_id = {"subject_id": own.subject_id, "home_unit_id": "so-y-te", "subject_kind": "individual"}
+    assert code(await office.send(office.culture, "Khác", **by_id)) == (404, "unknown")
+
+
+async def test_another_unit_is_proposed_as_itself_but_not_for_what_its_bloc_or_head_decides(office):
+    case = await office.propose(office.culture, subject_name="sở y tế")
+    assert (case.honoured_id, case.name_on_paper, build_recipients([case])[0].details) == ("so-y-te", "Sở Y tế", "")
+    for award in ("provincial_emulation_flag", "advanced_labour_collective"):
+        body = {"award_id": award, "home_unit_id": "so-y-te", "dossier": await office.culture.dossier()}
+        assert code(await office.culture.act("/nominations", body)) == (422, "home_unit_must_propose")
+
+
+async def test_two_records_are_joined_and_parted(office, person):
+    kept = await office.propose(office.health, **person, address="Trạm Một")
+    duplicate = await office.propose(office.health, "Hai", **person, address="Trạm Hai")
+    group = await office.propose(office.health, subject_name="Tổ Một")
+    await office.confirm_rating(kept.subject_id, 2022)
+    await office.confirm_rating(duplicate.subject_id, 2021)
+
+    def build_joining(case, other):
+        return f"/subjects/{case.subject_id}/joining", {"earlier_id": other.subject_id, "reason": "Một người"}
+
+    assert code(await office.health.act(*build_joining(kept, duplicate))) == (403, "not_authorised")
+    await office.standing.do_twice(*build_joining(kept, duplicate))
+    for pair in ((duplicate, kept), (group, kept), (group, group)):
+        assert code(await office.standing.act(*build_joining(*pair))) == (422, "records_not_joinable")
+    assert office.list_judged_years(kept) == office.list_judged_years(duplicate) == [2022, 2021]
+    assert (await office.propose(office.health, "Ba", **person, address="Trạm Hai")).subject_id == kept.subject_id
+
+    await office.standing.do(f"/subjects/{kept.subject_id}/parting", {"reason": "Hai người"})
+    assert (office.list_judged_years(kept), office.list_judged_years(duplicate)) == ([2022], [2021])
+
+
+async def test_one_achievement_is_rewarded_once_across_joined_records(office, person):
+    kept, duplicate = [
+        await office.propose(office.health, **person, address=place) for place in ("Trạm Một", "Trạm Hai")
+    ]
+    joining = {"earlier_id": duplicate.subject_id, "reason": "Một người"}
+    await office.standing.do(f"/subjects/{kept.subject_id}/joining", joining)
+    act = office.registrar.act(office.database.accounts.get_actor("so-noi-vu"))
+    office.registrar.moved(kept, NominationAct.PASS_APPRAISAL, act)
+    with pytest.raises(AchievementRewarded):
+        office.registrar.moved(duplicate, NominationAct.PASS_APPRAISAL, act)
+
+
+async def test_a_case_on_a_record_of_another_kind_violates_an_invariant(office, person):
+    case = await office.propose(office.health, **person)
+    assert not [*verify_nominee_kind_on_record(case, SubjectKind.INDIVIDUAL)]
+    assert [*verify_nominee_kind_on_record(case, SubjectKind.COLLECTIVE)]
