@@ -25,6 +25,9 @@ nominations (default 6,000).
 
 ``python -m bench lists [COUNT]`` measures convening, drafting and issuing a list of COUNT names
 (default 400).
+
+``python -m bench history [COUNT]`` measures importing COUNT rows of earlier awards (default 100,000),
+and a tenth of them.
 """
 
 import argparse
@@ -32,7 +35,7 @@ import sys
 from collections.abc import Callable
 from dataclasses import replace
 
-from bench import against, eligibility, exports, long_lists, pages, papers, past, signing, whole
+from bench import against, eligibility, exports, history, long_lists, pages, papers, past, signing, whole
 from bench.ballots import run
 from bench.december import run as december
 from bench.measuring import at_least
@@ -49,6 +52,7 @@ OF_ANY_SIZE: dict[str, Callable[..., None]] = {
     "pages": pages.report,
     "exports": exports.report,
     "lists": long_lists.report,
+    "history": history.report,
 }
 
 

@@ -4,6 +4,7 @@ from api.pages import sittings
 from api.pages.accounts import accounts, invitations, passkeys, sign_in, single_sign_on
 from api.pages.admin import (
     certificates,
+    history_imports,
     province_papers,
     province_signing,
     provinces,
@@ -41,6 +42,7 @@ ROUTERS = (
     province_signing.router,
     province_papers.router,
     spreadsheet_import.router,
+    history_imports.router,
     movements.router,
     exemplar_work.router,
     exemplars.router,

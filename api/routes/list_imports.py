@@ -35,7 +35,7 @@ ListKind = Literal["units", "people", "proposals"]
 _SCOPE_PROBLEMS = ("not_authorised", "not_own_unit", "year_not_open")
 _READING_PROBLEMS = (*_SCOPE_PROBLEMS, "unknown", "document_missing", "store_away", "checker_busy")
 _PROGRESS = ImportProgress("4f1c0a9e", True, ["2026.so-y-te.nong-thi-hue.advanced_worker"], {}, 0)
-_PREVIEW = ListPreview(
+PREVIEW_EXAMPLE = ListPreview(
     tables=[
         TablePreview(
             table=1,
@@ -85,7 +85,7 @@ def _prepare_import(ctx: ImportContext, list_kind: ListKind, body: ListBody) -> 
 @router.post(
     "/lists/{list_kind}/preview",
     name="preview_list",
-    **build_route_openapi_args("Preview a list", _PREVIEW, *_READING_PROBLEMS),
+    **build_route_openapi_args("Preview a list", PREVIEW_EXAMPLE, *_READING_PROBLEMS),
 )
 def preview_spreadsheet_import(list_kind: ListKind, body: ListBody, ctx: Importer) -> ListPreview:
     """Show how each column and row is read, and what an import would do. This changes nothing.

@@ -53,15 +53,8 @@ class ListMappingBody(RequestBody):
         return ListMapping(tables, self.answers, self.fix_capitals)
 
 
-class ListBody(RequestBody):
-    """A list, as a stored `file` or as `pasted` cells, and how to read it."""
-
-    model_config = build_example_config(
-        "pasted",
-        "file",
-        pasted="STT\tTên đơn vị\tThuộc\n1\tSở Ngoại vụ\tUBND tỉnh",
-        mapping={"tables": [{"table": 1, "columns": {"C": "-"}}]},
-    )
+class ListSourceBody(RequestBody):
+    """The fields that every kind of list has."""
 
     file: Attachment | None = None
     pasted: Annotated[str, Field(max_length=200_000), CleanText] = Field(
@@ -71,13 +64,6 @@ class ListBody(RequestBody):
     confirms: list[Id] | None = Field(
         None, description="The preview's `confirms`. If given, the import must do just what it showed."
     )
-    unit_id: Line = Field("", description="Proposals only. By default, the caller's unit.")
-    year: Year | None = Field(None, description="Proposals only. By default, the first open year.")
-    kind: CommendationKind = Field(CommendationKind.MERIT, description="Proposals only.")
-    achievement_name: Line = Field("", description="Proposals only, shared by all rows.")
-    achieved_from: Day | None = None
-    achieved_to: Day | None = None
-    dossier: Files = Field((), description="Proposals only: the papers that serve for all rows.")
 
     @model_validator(mode="after")
     def _require_file_or_pasted_text(self) -> Self:
@@ -88,6 +74,25 @@ class ListBody(RequestBody):
     @property
     def source(self) -> ListSource:
         return ListSource(self.file, self.pasted)
+
+
+class ListBody(ListSourceBody):
+    """A list, as a stored `file` or as `pasted` cells, and how to read it."""
+
+    model_config = build_example_config(
+        "pasted",
+        "file",
+        pasted="STT\tTên đơn vị\tThuộc\n1\tSở Ngoại vụ\tUBND tỉnh",
+        mapping={"tables": [{"table": 1, "columns": {"C": "-"}}]},
+    )
+
+    unit_id: Line = Field("", description="Proposals only. By default, the caller's unit.")
+    year: Year | None = Field(None, description="Proposals only. By default, the first open year.")
+    kind: CommendationKind = Field(CommendationKind.MERIT, description="Proposals only.")
+    achievement_name: Line = Field("", description="Proposals only, shared by all rows.")
+    achieved_from: Day | None = None
+    achieved_to: Day | None = None
+    dossier: Files = Field((), description="Proposals only: the papers that serve for all rows.")
 
 
 @dataclass(frozen=True)

@@ -131,7 +131,8 @@ def compute_visibility(
 
 
 def may_read_unit_data(visibility: Visibility, unit_id: str) -> bool:
-    return visibility.everything or unit_id in visibility.unit_ids
+    # The province itself keeps the imported records that belong to no unit.
+    return unit_id in visibility.unit_ids or visibility.can_read_whole_province(unit_id)
 
 
 def may_read_round(visibility: Visibility, round_: BlocRound) -> bool:

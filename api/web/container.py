@@ -174,6 +174,7 @@ class Container:
                     portal_intake,
                 ),
                 AwardLabelRefresher(wording, database, rulebooks),
+                acts.history.starter,
                 refresher,
                 health,
             ),

@@ -85,6 +85,7 @@ _URL_PREFIX_BY_CASE_TYPE = {
     "account": "/people",
     "province": "/provinces",
     "subscription": "/subscriptions",
+    "history_import": "/history-imports",
 }
 
 _ACT_URL_PATTERNS = {

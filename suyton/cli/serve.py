@@ -9,6 +9,7 @@ import contextlib
 import signal
 from collections.abc import Callable, Coroutine, Iterator, Mapping
 from dataclasses import dataclass
+from datetime import datetime
 from functools import partial
 from pathlib import Path
 
@@ -35,10 +36,11 @@ from suyton.cli.production import build_first_run_message
 from suyton.cli.service_settings import forget_embedded_settings, share_embedded_settings
 from suyton.cli.temporal_server import TemporalServer
 from suyton.client import NoAnswer
-from suyton.demo import province, signing, subject_records
+from suyton.demo import earlier_years, province, signing, subject_records
 from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
 from suyton.demo.tour import DemoTour, Stopped, format_page_urls
+from suyton.domain.calendar import HANOI
 from suyton.process import CannotStart, StateFolder, check_port_free
 from suyton.settings import Settings, SettingsFault
 from suyton.transparency.configured import create_log_key_file, read_log_signing_key
@@ -175,16 +177,21 @@ def migrate_and_seed_database(database: Database, store: FolderStore, demo_id: s
     The ``demo_id`` demo, if any, is loaded unless the database already has another province.
     """
     database.migrate()
-    province_id = find_demo_province_id(database) or ("" if database.records.list_provinces() else demo_id)
+    is_new = not database.records.list_provinces()
+    province_id = find_demo_province_id(database) or (demo_id if is_new else "")
     if province_id:
         loaded = province.load_province_file(database, path=province.DEMO_PROVINCE_FILES[province_id])
         if province_id == "bac-kan":
             subject_records.load_demo_records(database, store, loaded)
     try:
         packs = RulePacks.load(overlay=_choose_demo_overlay(province_id))
-        return archive_rulebooks(packs, database.rulebooks)
+        rulebooks = archive_rulebooks(packs, database.rulebooks)
     except CannotStart as error:
         raise CannotStart(f"{error} Or begin a new demonstration: --var ANOTHER_FOLDER.") from error
+    if is_new and province_id == "son-ha":
+        first_open_year = rulebooks.in_force(province_id).list_open_award_years(datetime.now(HANOI).date())[0]
+        earlier_years.import_demo_history(database, store, loaded, first_open_year - 1)
+    return rulebooks
 
 
 def find_demo_province_id(database: Database) -> str:

@@ -206,6 +206,18 @@ class RulebookArchive(Protocol):
         ...
 
 
+class HistoryImports(Protocol):
+    """Advances imports of earlier awards. A batch that is not due is not run, so a call is safe to repeat."""
+
+    def import_batch(self, import_id: str, batch: int, documents: DocumentStore) -> int | None:
+        """Write a batch; return the one that is due now, or None if the import has ended or is being undone."""
+        ...
+
+    def undo_batch(self, import_id: str, batch: int) -> int | None:
+        """Undo a batch; return the one that is due now, or None if the undo has ended."""
+        ...
+
+
 class RulesInForce(Protocol):
     """The rule packs that apply to one province now, and the choice among them."""
 

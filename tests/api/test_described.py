@@ -93,6 +93,7 @@ def test_every_act_on_a_case_takes_a_key(described):
     # written twice; a password that was changed is no longer the present one. An event has its id.
     without_key = {"/session", "/tokens", "/documents", "/what-if", "/verify", "/me/password"}
     without_key |= {"/inbox", "/nominations/drafts/{paper}", "/lists/{list_kind}/preview"}
+    without_key.add("/history-imports/preview")
     for name, operation in operations(described):
         method, _, path = name.partition(" ")
         path = path.removeprefix(API)

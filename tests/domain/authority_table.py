@@ -214,6 +214,15 @@ correct_record_details | record_alone, record_joined | unit_officer standing_off
 part_records | record_joined | standing_officer | record_alone  | reason
 """
 
+HISTORY_IMPORT = """
+import_history        | history_new                         | standing_officer | history_importing |
+add_imported_facts    | history_importing                   | process          | =                 |
+finish_history_import | history_importing                   | process          | history_imported  |
+undo_history_import   | history_importing, history_imported | standing_officer | history_undoing   | reason
+remove_imported_facts | history_undoing                     | process          | =                 |
+finish_history_undo   | history_undoing                     | process          | history_undone    |
+"""
+
 FACT_YEAR = """
 close_year | year_open | standing_officer | year_closed |
 """
@@ -310,6 +319,7 @@ TABLES: dict[str, Table] = {
     "fact": read(FACT),
     "fact_year": read(FACT_YEAR),
     "record": read(RECORD),
+    "history_import": read(HISTORY_IMPORT),
     "unit": read(UNIT),
     "bloc": read(BLOC),
     "movement": read(MOVEMENT),

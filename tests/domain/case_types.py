@@ -20,8 +20,9 @@ from suyton.domain.person import PROCEDURE as OF_PEOPLE
 from suyton.domain.person import PersonAct, PersonStage
 from suyton.domain.procedure import Procedure, Scopes
 from suyton.domain.record import fact_acts as fact_keeping
-from suyton.domain.record import linking
+from suyton.domain.record import history_import, linking
 from suyton.domain.record.fact_acts import FactAct, FactStanding, YearAct, YearStanding
+from suyton.domain.record.history_import import ImportAct, ImportStage
 from suyton.domain.record.linking import RecordAct, RecordStanding
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import RoundAct, RoundStage
@@ -68,6 +69,7 @@ CASE_TYPES = {
     "fact": CaseType(fact_keeping.PROCEDURE, FactAct, FactStanding, AT_RECORD),
     "fact_year": CaseType(fact_keeping.YEAR_PROCEDURE, YearAct, YearStanding, AT_RECORD),
     "record": CaseType(linking.PROCEDURE, RecordAct, RecordStanding, AT_RECORD),
+    "history_import": CaseType(history_import.PROCEDURE, ImportAct, ImportStage, {Role.STANDING_OFFICER: cases.BODY}),
     "unit": CaseType(unit_changes.PROCEDURE, UnitAct, UnitStage, KEEPERS),
     "bloc": CaseType(blocs.PROCEDURE, BlocAct, BlocYearStage, KEEPERS),
     "exemplar": CaseType(exemplar.PROCEDURE, ExemplarAct, ExemplarStage, BODY_AND_UNIT),

@@ -77,6 +77,7 @@ PAGES = {
         "/statistics/tables/0602",
         "/units",
         "/honours",
+        "/history-imports",
         "/exemplars/new",
         f"/exemplars/{MODEL}/edit",
         "/movements/chuyen-doi-so-2026-2030",

@@ -330,7 +330,21 @@ NEEDS = {
 }
 """What a move needs besides its row's stage. Without it, it is seldom tried."""
 
+
+def _list_earlier_awards(form: Form) -> dict[str, Any]:
+    """Paste rows about the people and awards that are nominated too."""
+    rows = ["Họ và tên\tNơi công tác\tNăm\tDanh hiệu"]
+    for _ in range(3):
+        award, year = form.pick(CLAIMS)[0], form.now.year - form.pick((1, 2, 0))
+        rows.append(
+            f"{form.pick(NAMES)}\t{form.view.database.records.get_unit(form.pick(UNITS)).name}\t{year}\t{award}"
+        )
+    closed = dict.fromkeys(("complete_from", "complete_to"), form.pick((form.now.year - 2, LEFT_OUT)))
+    return dict.fromkeys(form.move.fields, LEFT_OUT) | closed | {"pasted": "\n".join(rows)}
+
+
 WHOLE_FORMS = {
+    "history_import.import_history": _list_earlier_awards,
     "nomination.propose": _propose,
     "nomination.record_recovery": _recover,
     "sitting.convene": _convene,

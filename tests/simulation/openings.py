@@ -217,6 +217,7 @@ async def administration(d: Director) -> None:
     subscription = await d.do("subscription.subscribe")
     await d.do_all(subscription, "change_key", "send_again", "end_subscription")
     await d.do_all(await d.do("movement.launch_movement"), "set_last_day", "join_movement", "report_movement")
+    await d.do("history_import.undo_history_import", await d.do("history_import.import_history"))
     unit = await d.do("unit.found_unit")
     await d.wait(1)
     await d.do("unit.dissolve", unit)

@@ -81,6 +81,7 @@ class View:
         database = self.database
         stored = {
             "movement": database.movements.list_movements,
+            "history_import": lambda: [one.case for one in database.history_imports.list_imports(PROVINCE)],
             "exemplar": database.exemplars.list_exemplars,
             "account": lambda: [one for one in database.people.list_province_staff(PROVINCE) if one.id != OUTSIDER],
             "subscription": lambda: database.subscriptions.list_for_provinces([PROVINCE]),

@@ -127,6 +127,7 @@ class World:
         """
         temporal, deadlines = self.container.client, self._clock.deadlines
         await self._relay.run_once()
+        await self._finish_history_imports()
         while True:
             async with asyncio.timeout(PATIENCE_SECONDS):
                 await self._traffic.wait_until_quiet(temporal)
@@ -138,6 +139,12 @@ class World:
             self._clock.set(max(until, datetime.now(UTC)))
             await send_signal(temporal, workflow_id, TIME_PASSED, None)
         self._clock.set(timestamp)
+
+    async def _finish_history_imports(self) -> None:
+        async with asyncio.timeout(PATIENCE_SECONDS):
+            while self.database.history_imports.list_running_imports():
+                await self.container.acts.history.starter.run_once()
+                await asyncio.sleep(0.05)
 
     def lose_ballot_keys(self) -> None:
         for key in self.container.settings.ballot_keys_dir.glob("*.key"):

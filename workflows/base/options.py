@@ -98,3 +98,6 @@ SHORT_BYTES = 2_000
 
 NOMINATIONS_PER_BATCH = 100
 """Nominations per activity result: 300 came to 385 kB, and Temporal warns at 256 kB."""
+
+HISTORY_BATCHES_PER_RUN = 100
+"""An import of earlier awards then continues as new, so that a history has about 600 events at most."""

@@ -27,7 +27,6 @@ from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
 from suyton.domain.authority import Actor, Role
 from suyton.domain.errors import DomainError
-from suyton.domain.names import slugify_name
 from suyton.domain.nomination.explanation import (
     Foresight,
     list_facts_needed_for_award,
@@ -66,6 +65,7 @@ from suyton.domain.record.record import (
     RecordedHold,
     Share,
     SubjectRecord,
+    build_initiative_id,
 )
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import CommendationKind, Ratio, SubjectKind
@@ -125,16 +125,12 @@ FACT_FORM_FIELDS: Mapping[FactKind, tuple[FactField, ...]] = {
 
 
 def build_fact_content(kind: FactKind, values: Mapping[str, str], unit_id: str) -> dict[str, Any]:
-    """Convert form values into the API's format of a fact, omitting empty fields.
-
-    An initiative's id derives from its name and unit: it counts once whoever its authors are, but
-    two units may use the same name.
-    """
+    """Convert form values into the API's format of a fact, omitting empty fields."""
     content: dict[str, Any] = {
         field.name: values[field.name] for field in FACT_FORM_FIELDS[kind] if values.get(field.name)
     }
     if kind is FactKind.INITIATIVE:
-        content["id"] = slugify_name(f"{values.get('name', '')} {unit_id}")
+        content["id"] = build_initiative_id(values.get("name", ""), unit_id)
     if kind is FactKind.SHARE and "value" in content:
         numerator, _, denominator = content["value"].partition("/")
         content["value"] = {"numerator": numerator.strip(), "denominator": denominator.strip()}
@@ -152,7 +148,7 @@ def _format_fact_fields(ctx: PageContext, kind: FactKind, content: Fact) -> Iter
         form_field = form_fields.get(field.name)
         # False is shown only for fields that the form asks about; elsewhere it is the default.
         is_empty = value is None or value == "" or value == () or (value is False and form_field is None)
-        if is_empty or field.name in {"id", "achievement_id", "year", "evidence", "nomination_id"}:
+        if is_empty or field.name in {"id", "achievement_id", "year", "evidence", "nomination_id", "imported_from"}:
             continue
         text = _format_fact_value(ctx, form_field.vocabulary if form_field else "", value)
         yield f"{ctx.get_label('fact_field', field.name)}: {text}"

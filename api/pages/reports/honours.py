@@ -49,8 +49,12 @@ def _build_awards_by_year_row(ctx: PageContext, honoured: YearsHonoured, years: 
         ctx.name_lookup.unit_names_by_id.get(subject.subject_id, subject.name_with_workplace),
         ctx.name_lookup.get_unit_name(subject.unit_id),
     )
-    by_year = (honoured.awards.get(year, ()) for year in years)
-    return (*who, *("; ".join(ctx.get_label("award", id_) for id_ in ids) for ids in by_year))
+
+    def format_award(year: int, award_id: str) -> str:
+        name, file_hash = ctx.get_label("award", award_id), honoured.imported_from.get(year, {}).get(award_id)
+        return f"{name} ({ctx.say('page.history_import.mark', hash=file_hash[:8])})" if file_hash else name
+
+    return (*who, *("; ".join(format_award(year, id_) for id_ in honoured.awards.get(year, ())) for year in years))
 
 
 def _list_awards_by_subject_and_year(ctx: PageContext, award_id: str, unit_id: str) -> list[YearsHonoured]:

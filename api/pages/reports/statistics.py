@@ -66,9 +66,19 @@ def show_statistics(ctx: SignedIn) -> Response:
         models=count_exemplars(
             ctx.container, ctx.province_id, parse_year(ctx.query_params.get("year", "")) or ctx.year, ctx.on
         ),
+        imported=_count_imported_awards(ctx, filters.year),
         reports=find_sole_readable_province(ctx) is not None,
         behind=partial(_build_nomination_list_url, ctx, stage="honoured", year=filters.year),
     )
+
+
+def _count_imported_awards(ctx: PageContext, default_year: int) -> dict[str, int]:
+    """Count the year's imported awards, unless the page has a filter that they cannot answer."""
+    params = ctx.query_params
+    if any(params[name] for name in params if name not in {"year", "unit_id"}):
+        return {}
+    year = parse_year(params.get("year", "")) or default_year
+    return ctx.container.database.history_imports.count_imported_awards(year, ctx.visibility, params.get("unit_id", ""))
 
 
 @router.get("/statistics/timeliness")

@@ -11,6 +11,7 @@ from api.services.acts.callers import DoAct
 from api.services.acts.certificates import CertificateActs
 from api.services.acts.enrichment import RequestEnricher, list_base_wages
 from api.services.acts.exemplars import ExemplarActs
+from api.services.acts.history_imports import HistoryImportActs
 from api.services.acts.movements import MovementActs
 from api.services.acts.openings import CaseOpener
 from api.services.acts.people import AccountActs
@@ -20,6 +21,7 @@ from api.services.acts.subscriptions import SubscriptionActs
 from api.services.acts.units import UnitActs
 from api.services.acts.votes import VoteActs
 from api.services.acts.workflow_cases import WORKFLOW_CASE_TYPES, WorkflowActs
+from api.services.background.history_imports import HistoryImportStarter
 from api.services.files import FileAccess
 from api.services.papers.sources import PaperSources
 from api.services.temporal.repairs import WorkflowRepairer
@@ -72,6 +74,8 @@ class Acts:
         self.assignments = AssignmentActs(database, file_access)
         self.certificates = CertificateActs(database, papers.store, binder, self.perform_act)
         self.exemplars = ExemplarActs(database, rulebooks, self.perform_act)
+        history_starter = HistoryImportStarter(database.history_imports, client)
+        self.history = HistoryImportActs(database, paperwork.store, history_starter)
         self.movements = MovementActs(database, rulebooks, file_access)
         self.province = ProvinceActs(database, rulebooks, papers, sender, wake_revocation_refresher)
         self.subscriptions = SubscriptionActs(database, rulebooks, secrets, wake_subscription_starter)

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import islice
 
 from openpyxl.utils import get_column_letter
 
@@ -23,6 +24,9 @@ MAX_TEXT_SHOWN = 160
 MAX_OPTIONS_SHOWN = 20_000
 """Limits the options of all questions together. Further questions follow in the next preview."""
 OPTIONS_PER_TEXT_ANSWER = 20
+LONG_LIST_OPTIONS_SHOWN = 3_000
+LONG_LIST_ROWS_SHOWN = 20
+"""Of a long list, this many taken rows, skipped rows, rows with errors and distinct errors are shown."""
 
 
 @dataclass(frozen=True)
@@ -76,6 +80,10 @@ class TablePreview:
     rows: list[RowPreview]
     lacks_formatting: bool = False
     """Whether only values could be read, so that hidden and struck-through rows are taken too."""
+    more_taken: int = 0
+    """How many rows of a long list are taken besides those in `rows`."""
+    more_skipped: int = 0
+    """How many rows of a long list are skipped besides those in `rows`."""
 
 
 @dataclass(frozen=True)
@@ -126,7 +134,8 @@ def build_import_preview(ctx: ImportContext, review: ListReview) -> ListPreview:
     plan, columns = review.plan, {one.id: one for one in review.request.list_format.columns}
     rows = _RowDescriber(ctx, review, columns)
     has_capitals = any(word.isupper() for entry in review.filled.rows for word in entry.original_name.split()[-1:])
-    tables = [_build_table_preview(table, rows) for table in review.filled.tables]
+    is_long = review.request.list_format.is_long
+    tables = [_build_table_preview(table, rows, is_long) for table in review.filled.tables]
     return ListPreview(
         tables=tables,
         fields=[
@@ -135,10 +144,10 @@ def build_import_preview(ctx: ImportContext, review: ListReview) -> ListPreview:
         ],
         questions=[
             *_build_similar_name_questions(ctx, review),
-            *_build_cell_value_questions(ctx, review.filled.questions, columns),
+            *_build_cell_value_questions(ctx, review.filled.questions, columns, is_long),
         ],
         has_capitals=has_capitals or not review.request.mapping.fix_capitals,
-        errors=format_grouped_cell_errors(ctx, plan.faults),
+        errors=format_grouped_cell_errors(ctx, plan.faults)[: LONG_LIST_ROWS_SHOWN if is_long else None],
         warnings=[*_warn_of_unread_names(ctx, tables, columns), *review.request.list_warnings(review.filled)],
         missing_papers=list(plan.missing_papers),
         changes=[PlannedChange(*change) for change in plan.summary],
@@ -181,18 +190,21 @@ class _RowDescriber:
             message = ctx.say(fault.sentence, **fault.facts)
             self._errors.setdefault(fault.place, []).append(message)
 
-    def describe(self, table: Table, row: SheetRow) -> RowPreview:
-        entries = self._entries.get((table.mapping.table, row.number), [])
+    def list_errors(self, table: Table, row: SheetRow) -> list[str]:
+        entries = self._entries.get((table.mapping.table, row.number), []) if self._errors else []
         cells = [cell for entry in entries for cell in entry.places.values()]
         cells += [fault.place for entry in entries for fault in entry.faults]
-        errors = (error for cell in dict.fromkeys(cells) for error in self._errors.get(cell, ()))
+        return list(dict.fromkeys(error for cell in dict.fromkeys(cells) for error in self._errors.get(cell, ())))
+
+    def describe(self, table: Table, row: SheetRow) -> RowPreview:
+        entries = self._entries.get((table.mapping.table, row.number), [])
         return RowPreview(
             number=row.number,
             text=_shorten(row.text),
             is_taken=table.should_import_row(row),
             reason=row.reason,
             entries=[self._map_fields_to_value_labels(entry) for entry in entries],
-            errors=list(dict.fromkeys(errors)),
+            errors=self.list_errors(table, row),
             original_name=_shorten(entries[0].original_name) if entries else "",
         )
 
@@ -204,8 +216,22 @@ class _RowDescriber:
         }
 
 
-def _build_table_preview(table: Table, rows: _RowDescriber) -> TablePreview:
+def _select_rows_of_long_list(table: Table, rows: _RowDescriber) -> list[SheetRow]:
+    """Select the first taken, skipped and faulty rows, and those that the user has ticked in or out."""
+    groups = (
+        (row for row in table.rows if table.should_import_row(row)),
+        (row for row in table.rows if not table.should_import_row(row)),
+        (row for row in table.rows if rows.list_errors(table, row)),
+    )
+    numbers = {*table.mapping.rows, *(row.number for group in groups for row in islice(group, LONG_LIST_ROWS_SHOWN))}
+    return [row for row in table.rows if row.number in numbers]
+
+
+def _build_table_preview(table: Table, rows: _RowDescriber, is_long: bool) -> TablePreview:
     last_row = table.mapping.last_row
+    read = table.rows if table.should_be_imported else []
+    shown = _select_rows_of_long_list(table, rows) if is_long and read else read
+    more_taken = sum(map(table.should_import_row, read)) - sum(map(table.should_import_row, shown))
     return TablePreview(
         table=table.mapping.table,
         sheet="" if WORD_TABLE_TITLE.fullmatch(table.sheet) else table.sheet,
@@ -217,8 +243,10 @@ def _build_table_preview(table: Table, rows: _RowDescriber) -> TablePreview:
         last_row=table.guessed_last_row if last_row is None else last_row,
         guessed_last_row=table.guessed_last_row,
         columns=list(_describe_columns(table)) if table.should_be_imported else [],
-        rows=[rows.describe(table, row) for row in table.rows if table.should_be_imported],
+        rows=[rows.describe(table, row) for row in shown],
         lacks_formatting=table.lacks_formatting,
+        more_taken=more_taken,
+        more_skipped=len(read) - len(shown) - more_taken,
     )
 
 
@@ -252,14 +280,18 @@ def _build_similar_name_questions(ctx: ImportContext, review: ListReview) -> Ite
 
 
 def _build_cell_value_questions(
-    ctx: ImportContext, questions: Sequence[Question], columns: Mapping[str, Column]
+    ctx: ImportContext, questions: Sequence[Question], columns: Mapping[str, Column], is_long: bool
 ) -> Iterator[QuestionPreview]:
     """Yield the preview's questions about unrecognised cell values, those without a guess first."""
     options = {name: _list_column_value_options(ctx, column) for name, column in columns.items()}
-    shown = 0
+    shown, most = 0, LONG_LIST_OPTIONS_SHOWN if is_long else MAX_OPTIONS_SHOWN
+    if is_long:
+        questions = sorted(questions, key=lambda question: (question.is_name, -question.rows))
     for question in sorted(questions, key=lambda question: bool(question.guess)):
         shown += 0 if question.answer else len(options[question.field]) or OPTIONS_PER_TEXT_ANSWER
-        if shown <= MAX_OPTIONS_SHOWN or question.answer:
+        if shown <= most or question.answer:
+            is_keepable = columns[question.field].keeps_other_texts
+            kept = [ListOption(question.text, ctx.say("list.keep_text"))] if is_keepable else []
             yield QuestionPreview(
                 field=question.field,
                 label=columns[question.field].heading,
@@ -267,7 +299,7 @@ def _build_cell_value_questions(
                 rows=question.rows,
                 guess=question.guess,
                 answer=question.answer,
-                options=options[question.field],
+                options=kept + options[question.field],
             )
 
 

@@ -23,7 +23,7 @@ _OTHER_NAMES = re.compile(
     r"\b(dai dien|truong|lanh dao|dung dau|giam doc|chu tich|phu trach|lien he|dau moi|nguoi (ky|lap)|ghi chu|que)\b"
 )
 """Headings of columns whose names are not those of the nominees."""
-_NAME_CLUES = Clues(
+NAME_CLUES = Clues(
     pattern=(
         f"{NAME_PATTERN}|ten (cua )?(tap the|ca nhan)|(nguoi|doi tuong) (duoc|de nghi)"
         "|(tap the|ca nhan) (va |hoac )?(ca nhan|tap the|duoc|de nghi)"
@@ -35,7 +35,7 @@ _NAME_CLUES = Clues(
         not _OTHER_NAMES.search(heading) and phrases.is_person_rather_than_unit(text)
     ),
 )
-_AWARD_CLUES = Clues(
+AWARD_CLUES = Clues(
     pattern="hinh thuc|danh hieu|de nghi( khen| tang| cong nhan| xet|$)|(muc|loai) khen|khen thuong$",
     read_label=phrases.get_label_if_names_award,
     split=phrases.split_awards,
@@ -44,8 +44,8 @@ _SUMMARY_CLUES = Clues(
     pattern="(tom tat |trich ngang |noi dung )?thanh tich|tom tat|ly do|noi dung|trich yeu",
     recognize=lambda text: text.count(" ") >= 3 and not phrases.is_job_title(text),
 )
-_BIRTH_CLUES = Clues(pattern="((ngay|thang|nam|va) )+sinh|sinh (ngay|nam)|(ns|ntns)$|(date|year) of birth")
-_STAFF_NUMBER_CLUES = Clues(pattern="(ma( so)?|so hieu) (can bo|cong chuc|vien chuc|nhan vien|cb|nv)|staff number")
+BIRTH_CLUES = Clues(pattern="((ngay|thang|nam|va) )+sinh|sinh (ngay|nam)|(ns|ntns)$|(date|year) of birth")
+STAFF_NUMBER_CLUES = Clues(pattern="(ma( so)?|so hieu) (can bo|cong chuc|vien chuc|nhan vien|cb|nv)|staff number")
 
 
 def list_proposal_columns(
@@ -72,7 +72,7 @@ def list_proposal_columns(
             30,
             is_needed=True,
             also_headed=(*NAME_HEADINGS, "Tập thể, cá nhân", "Tên tập thể"),
-            clues=_NAME_CLUES,
+            clues=NAME_CLUES,
         ),
         Column(
             "subject_kind",
@@ -97,7 +97,7 @@ def list_proposal_columns(
             label("award", (rule.id for rule in rules)),
             is_needed=True,
             guess=phrases.guess_award,
-            clues=_AWARD_CLUES,
+            clues=AWARD_CLUES,
             asks_if_empty=True,
         ),
         Column(
@@ -162,8 +162,8 @@ def build_proposal_spreadsheet_format(
 ) -> ListFormat:
     columns = list_proposal_columns(ctx, awards.values(), kind, *ctx.languages)
     if any(column.id == "post" for column in columns):  # these only tell namesakes apart, so the template lacks them
-        columns.append(Column("birth", ctx.say("list.birth"), clues=_BIRTH_CLUES))
-        columns.append(Column("staff_number", ctx.say("field.staff_number"), clues=_STAFF_NUMBER_CLUES))
+        columns.append(Column("birth", ctx.say("list.birth"), clues=BIRTH_CLUES))
+        columns.append(Column("staff_number", ctx.say("field.staff_number"), clues=STAFF_NUMBER_CLUES))
     by_id = {column.id: column for column in columns}
     refiner = _ProposalRefiner(ctx.name_lookup.get_unit_name(unit_id), awards, by_id, mapping.fix_capitals)
     return ListFormat(

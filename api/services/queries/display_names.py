@@ -39,7 +39,10 @@ class DisplayNames:
         return {province.id: province for province in self._records.list_provinces()}
 
     def get_unit_name(self, unit_id: str) -> str:
-        return self.unit_names_by_id.get(unit_id, unit_id)
+        """Return a unit's name, or the province's for the imported records that belong to no unit."""
+        if unit_id in self.unit_names_by_id:
+            return self.unit_names_by_id[unit_id]
+        return self.provinces_by_id[unit_id].name if unit_id in self.provinces_by_id else unit_id
 
     def get_unit_short_name(self, unit_id: str) -> str:
         """Return a unit's current short name, or its full name if it has none."""

@@ -101,6 +101,7 @@ _PHRASES = {
     "not so": "used.denied",
     "so": "used.affirmed",
     "since": "used.since",
+    "imported": "used.imported",
     "years": "used.years",
     "scores": "used.scores",
     "movement": "used.movement",

@@ -115,6 +115,30 @@ def lock_audit_chains(session: Session, chains: Sequence[str]) -> None:
     session.connection().execute(_LOCK_HEADS, {"chains": chains}).all()
 
 
+def lock_chain_heads(session: Session, chains: Sequence[str]) -> dict[str, ChainHead]:
+    """Lock or create the heads of many chains, in two statements."""
+    new_heads = [{"chain": chain, "length": 0, "hash": GENESIS_HASH} for chain in sorted(chains)]
+    insert_missing_rows(session, ChainRow, new_heads)
+    heads = session.connection().execute(_LOCK_HEADS.add_columns(_CHAINS.c.length, _CHAINS.c.hash), {"chains": chains})
+    return {head.chain: ChainHead(*head) for head in heads}
+
+
+def append_entry_to_each_chain(
+    session: Session, heads: Mapping[str, ChainHead], entries: Sequence[tuple[Entry, AuditFilterKeys]]
+) -> None:
+    """Append one entry of the process, without attachments, to each of many locked chains."""
+    if not entries:
+        return
+    hashes = compute_state_hashes(session, heads)
+    rows, moved = [], []
+    for entry, filter_keys in entries:
+        chained = _link_entry_to_chain(heads[entry.chain], replace(entry, state_sum=hashes.get(entry.chain, "")))
+        rows.append(_build_entry_columns(chained, filter_keys))
+        moved.append({"of_chain": entry.chain, "length": chained.sequence, "hash": chained.hash})
+    session.connection().execute(_INSERT_ENTRY, rows)
+    session.connection().execute(_MOVE_HEAD, moved)
+
+
 def append_audit_entry(session: Session, head: ChainRow, entry: Entry, filter_keys: AuditFilterKeys) -> Receipt:
     """Append an audit entry to a locked chain, with the hash of its subject's stored state."""
     hashes = compute_state_hashes(session, [entry.chain])

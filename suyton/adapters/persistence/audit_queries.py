@@ -46,6 +46,7 @@ from suyton.adapters.persistence.tables.audit_log import ON_BEHALF_OF_ANOTHER, C
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.adapters.persistence.tables.bodies import AssignmentRow, ExemplarRow, MovementRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
+from suyton.adapters.persistence.tables.history_imports import HistoryImportRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
 from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page
@@ -344,6 +345,7 @@ def _build_provincial_entry_filter(visibility: Visibility) -> ColumnElement[bool
     """Build the condition for the provincial-level and bloc entries of the reader's provinces."""
     return or_(
         EntryRow.bloc_id.in_(select_visible_bloc_ids(visibility)),
+        EntryRow.unit_id.in_(visibility.province_ids),
         EntryRow.chain.in_(_select_provincial_chains(visibility)),
     )
 
@@ -357,6 +359,7 @@ def _select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[st
         "movement": MovementRow,
         "exemplar": ExemplarRow,
         "subscription": SubscriptionRow,
+        "history_import": HistoryImportRow,
     }
     entry = aliased(EntryRow)
     entered = entry.noun == "account", entry.scope_id.in_(visibility.province_ids)

@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.accounts import add_derived_appointments
 from suyton.adapters.persistence.decision_changes import is_change_obsolete
+from suyton.adapters.persistence.history_batches import find_import_violations
 from suyton.adapters.persistence.mapping import build_fact_from_row, bundle_columns, from_row
 from suyton.adapters.persistence.organisation_queries import read_provinces
 from suyton.adapters.persistence.subject_names import (
@@ -104,6 +105,7 @@ class ConsistencyChecks(Queries):
             tables = {table.wages for table in read_wage_tables(session)}
             found = [*_find_self_granted_roles(session), *_find_tasks_without_holder(session, datetime.now(UTC))]
             found += _find_admins_as_substitutes(session, datetime.now(UTC))
+            found += find_import_violations(session)
         yield from found
         pages = partial(self._run_check_in_batches, settling)
         yield from pages(select(RoundRow.id), LARGE_CASE_PAGE_SIZE, _find_round_violations)

@@ -25,6 +25,7 @@ from suyton.adapters.persistence.documents import UploadRecords
 from suyton.adapters.persistence.email_store import EmailStore
 from suyton.adapters.persistence.exemplars import Exemplars
 from suyton.adapters.persistence.form_drafts import FormDrafts
+from suyton.adapters.persistence.history_imports import SqlHistoryImports
 from suyton.adapters.persistence.list_mappings import ListMappings
 from suyton.adapters.persistence.movements import Movements
 from suyton.adapters.persistence.paper_entries import PaperEntries
@@ -97,6 +98,7 @@ class Database:
         self.handed_in: UploadRecords = UploadRecords(transactions)
         self.form_drafts: FormDrafts = FormDrafts(transactions)
         self.list_mappings: ListMappings = ListMappings(transactions)
+        self.history_imports: SqlHistoryImports = SqlHistoryImports(transactions)
         self.units: Units = Units(transactions)
         self.letters: EmailStore = EmailStore(transactions)
         self.movements: Movements = Movements(transactions)

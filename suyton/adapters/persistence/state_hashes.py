@@ -24,6 +24,7 @@ from suyton.adapters.persistence.tables.bodies import (
     UnitNameRow,
 )
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
+from suyton.adapters.persistence.tables.history_imports import HistoryImportRow
 from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow
 from suyton.adapters.persistence.tables.rules import OwnRulesRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
@@ -43,6 +44,7 @@ _HASHED_COLUMNS: dict[str, dict[Column, tuple[Column, ...]]] = {
     "assignment": {AssignmentRow.id: ()},
     "movement": {MovementRow.id: (MovementRow.state,)},
     "exemplar": {ExemplarRow.id: (ExemplarRow.state,)},
+    "history_import": {HistoryImportRow.id: (HistoryImportRow.state,)},
     "certificate": {CertificateRow.fingerprint: ()},
     "subscription": {SubscriptionRow.id: (SubscriptionRow.state,)},
     "province": {OwnRulesRow.province_id: (), OwnPapersRow.province_id: (), HandoverRow.province_id: ()},

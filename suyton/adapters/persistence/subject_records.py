@@ -30,7 +30,7 @@ from suyton.adapters.persistence.subject_names import (
     find_current_nominee_names,
 )
 from suyton.adapters.persistence.tables.audit_log import ChainRow
-from suyton.adapters.persistence.tables.bodies import UnitRow
+from suyton.adapters.persistence.tables.bodies import ProvinceRow, UnitRow
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, ClosedYearRow, FactRow, SubjectRow
 from suyton.adapters.persistence.transactions import Queries
@@ -268,9 +268,14 @@ def read_subject(session: Session, subject_id: str) -> Subject:
 
 
 def list_unit_subjects(session: Session, unit_id: str) -> tuple[Subject, ...]:
-    """List the unit itself, then its people and households by name."""
+    """List the unit itself, then its people and households by name. The province has only records without a unit."""
     query = select(SubjectRow).where(SubjectRow.unit_id == unit_id, SubjectRow.id != unit_id)
-    return (read_subject(session, unit_id), *_build_sorted_subjects(session.scalars(query)))
+    own = (
+        ()
+        if session.get(ProvinceRow, unit_id) and not session.get(UnitRow, unit_id)
+        else (read_subject(session, unit_id),)
+    )
+    return (*own, *_build_sorted_subjects(session.scalars(query)))
 
 
 def _build_sorted_subjects(rows: Iterable[SubjectRow]) -> list[Subject]:
@@ -352,19 +357,18 @@ def _count_honoured_unit_members(
 ) -> dict[str, list[MemberHonours]]:
     """Count the people of each unit who hold an award of a year, by their own records."""
     units = [one.id for one in subjects if one.id == one.unit_id]
+    award = FactRow.content["award_id"].as_string().label("award")
+    groups = SubjectRow.unit_id, FactRow.year, award
     query = (
-        select(SubjectRow.unit_id, FactRow)
+        select(*groups, func.count(FactRow.subject_id.distinct()))
         .join(FactRow, FactRow.subject_id == SubjectRow.id)
         .where(SubjectRow.unit_id.in_(units), SubjectRow.kind == SubjectKind.INDIVIDUAL)
         .where(FactRow.kind == FactKind.HONOUR, FactRow.standing.in_(VALID_HONOUR_STATUSES))
         .where(*([FactRow.declared_at <= until] if until else ()))
     )
-    holders: dict[tuple[str, int, str], set[str]] = defaultdict(set)
-    for unit_id, fact in session.execute(query) if units else ():
-        holders[unit_id, fact.year, fact.content["award_id"]].add(fact.subject_id)
     counted: dict[str, list[MemberHonours]] = defaultdict(list)
-    for (unit_id, year, award_id), people in sorted(holders.items()):
-        counted[unit_id].append(MemberHonours(year, award_id, len(people)))
+    for unit_id, year, award_id, people in sorted(session.execute(query.group_by(*groups)) if units else ()):
+        counted[unit_id].append(MemberHonours(year, award_id, people))
     return counted
 
 

@@ -3,17 +3,12 @@
 from dataclasses import dataclass, field
 
 from suyton.adapters.spreadsheets.cells import Cell, DisplayedValue, FileUnusable, Merged, Row, WorksheetPage
+from suyton.adapters.spreadsheets.limits import LIMITS, ReadLimits
 
 MAX_SHEETS = 40
-MAX_ROWS = 5_000
-"""Non-empty rows, across all worksheets."""
 MAX_COLUMNS = 256
 """Non-empty columns of one worksheet."""
-MAX_CELLS = 100_000
-"""Non-empty cells, across all worksheets. A merged cell counts once in each row that it spans."""
 MAX_CELL_LENGTH = 10_000
-MAX_CHARACTERS = 5_000_000
-"""The text of all cells. A small file can use one long text in many cells."""
 _TITLE_LENGTH = 100
 """Longer titles are cut, because every cell's reference repeats the title."""
 
@@ -31,7 +26,8 @@ class _Sheet:
 class WorkbookBuilder:
     """Builds the worksheets of one file. Every method raises FileUnusable beyond a limit."""
 
-    def __init__(self, *, lacks_formatting: bool = False) -> None:
+    def __init__(self, limits: ReadLimits = LIMITS, *, lacks_formatting: bool = False) -> None:
+        self._limits = limits
         self._lacks_formatting = lacks_formatting
         self._sheets: list[_Sheet] = []
         self._rows = self._cells = self._characters = 0
@@ -52,7 +48,7 @@ class WorkbookBuilder:
         if row not in sheet.rows:
             sheet.rows[row] = {}
             self._rows += 1
-            _check_limit(self._rows, MAX_ROWS, "too_many_rows")
+            _check_limit(self._rows, self._limits.rows, "too_many_rows")
         if column not in sheet.columns:
             sheet.columns.add(column)
             _check_limit(len(sheet.columns), MAX_COLUMNS, "too_many_columns")
@@ -91,8 +87,8 @@ class WorkbookBuilder:
     def _count_against_size_limits(self, cell_count: int, text: str) -> None:
         self._cells += cell_count
         self._characters += cell_count * len(text)
-        _check_limit(self._cells, MAX_CELLS, "too_many_cells")
-        _check_limit(self._characters, MAX_CHARACTERS, "too_much_text")
+        _check_limit(self._cells, self._limits.cells, "too_many_cells")
+        _check_limit(self._characters, self._limits.characters, "too_much_text")
 
 
 def _check_limit(count: int, limit: int, error_code: str) -> None:

@@ -18,7 +18,7 @@ class FileUnusable(Exception):
         super().__init__(code)
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, slots=True)
 class Cell:
     """A non-empty spreadsheet cell, with its reference and displayed text."""
 

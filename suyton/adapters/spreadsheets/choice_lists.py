@@ -57,6 +57,8 @@ class Column:
     """Whether the user is asked for one value for all rows that have none."""
     derived_from: str = ""
     """The field from which `refine` may fill this one; errors then point at that cell."""
+    keeps_other_texts: bool = False
+    """Whether a text that is no choice, and for which `guess` finds none, becomes the value."""
 
     @cached_property
     def labels(self) -> dict[str, str]:
@@ -102,6 +104,8 @@ class ListFormat:
     """Divides the texts of a row that names several into the texts of one entry each."""
     has_doubtful_name: Callable[[Mapping[str, str], FindCode], bool] | None = None
     """Returns whether the user must confirm or retype the name in an entry's refined texts."""
+    is_long: bool = False
+    """Whether the limits for long lists apply, and the preview shows only some rows."""
 
 
 @dataclass(frozen=True)
@@ -173,7 +177,8 @@ def read_spreadsheet_list(
     mapping, saved = mapping or ListMapping(), saved or SavedMapping()
     reader = _EntryReader(list_format, mapping, saved)
     headings = list(reader.headings.values())
-    tables = find_tables(read_worksheets(content), headings, mapping.tables, saved.columns, splits_side_by_side=True)
+    pages = read_worksheets(content, is_long=list_format.is_long)
+    tables = find_tables(pages, headings, mapping.tables, saved.columns, splits_side_by_side=True)
     most = MAX_EXTRA_ENTRIES + ENTRIES_PER_ROW * sum(len(table.rows) for table in tables)
     found = (entry for table in tables if table.should_be_imported for entry in reader.read_table(table))
     entries = list(islice(found, most + 1))
@@ -190,6 +195,8 @@ class _EntryReader:
         self._columns = {column.id: column for column in list_format.columns}
         self._name = next(column.id for column in list_format.columns if column.is_needed)
         self._repeated = next((one.id for one in list_format.columns if one.clues.split), "")
+        self._normalize = cache(normalize_text_keeping_lines)
+        self._read_tick = cache(self._convert_tick)
         self._look_up = cache(self._resolve_value_or_question)
         self.headings = {column.id: self._build_heading_matcher(column) for column in list_format.columns}
         self.questions: dict[tuple[str, str], Question] = {}
@@ -214,11 +221,16 @@ class _EntryReader:
         if code := column.find_choice(text):
             return code
         guess = self._saved.answers.get(field_id, {}).get(text, "")
-        if not column.accepts_as_value(guess) and column.guess and text and UNCLEAR_MARK not in text:
-            guess = column.guess(text)
+        kept = text if column.keeps_other_texts else ""
+        is_saved = column.accepts_as_value(guess) or (guess and guess == kept)
+        if not is_saved and column.guess and text and UNCLEAR_MARK not in text:
+            guess = column.guess(text) or kept
         answer = self._mapping.answers.get(field_id, {}).get(text, "")
-        guess, answer = (value if column.accepts_as_value(value) else "" for value in (guess, answer))
+        guess, answer = (value if column.accepts_as_value(value) or value == kept else "" for value in (guess, answer))
         return Question(field_id, text, guess, answer)
+
+    def _convert_tick(self, field_id: str, column_headings: tuple[str, ...], text: str) -> str:
+        return convert_tick_to_heading_value(self.headings[field_id], column_headings, text)
 
     def _find_choice_code(self, field_id: str, text: str) -> str:
         found = self._look_up(field_id, text)
@@ -259,14 +271,14 @@ class _EntryReader:
             column, cell = self._columns[name], row.cells.get(number)
             reference = format_cell_reference(table.sheet, number, row.number)
             places.setdefault(name, reference)
-            text = normalize_text_keeping_lines(cell.text) if cell else ""
+            text = self._normalize(cell.text) if cell else ""
             if cell and cell.fault:
                 faults.append(CellError(reference, f"cell_fault.{cell.fault}", {"given": text}))
                 continue
             if column.clues.date_field in texts and is_date_or_year(text):
                 texts[column.clues.date_field] = texts[column.clues.date_field] or text
             if column.choices:
-                text = convert_tick_to_heading_value(self.headings[name], table.header.texts.get(number, ()), text)
+                text = self._read_tick(name, table.header.texts.get(number, ()), text)
             if text and column.clues.split:
                 values = [text] if column.find_choice(text) or UNCLEAR_MARK in text else column.clues.split(text)
                 repeats |= dict.fromkeys(values, reference)

@@ -50,17 +50,19 @@ def build_import_template_xlsx(
         for number, words in enumerate(column.choices, start=2):
             choices.cell(number, at).value = words
         if column.choices:
-            _add_drop_down(page, titles[1], letter, len(column.choices))
+            _add_drop_down(page, titles[1], letter, column)
     page.freeze_panes = f"B{FIRST}"
     out = BytesIO()
     workbook.save(out)
     return out.getvalue()
 
 
-def _add_drop_down(page: Worksheet, choices_sheet_title: str, column_letter: str, count: int) -> None:
+def _add_drop_down(page: Worksheet, choices_sheet_title: str, column_letter: str, column: Column) -> None:
     """Add a drop-down to a column. Other values are reported when the list is parsed."""
     quoted = choices_sheet_title.replace("'", "''")
-    listed = f"'{quoted}'!${column_letter}$2:${column_letter}${count + 1}"
-    offered = DataValidation(type="list", formula1=listed, allow_blank=True, showErrorMessage=True)
+    listed = f"'{quoted}'!${column_letter}$2:${column_letter}${len(column.choices) + 1}"
+    offered = DataValidation(
+        type="list", formula1=listed, allow_blank=True, showErrorMessage=not column.keeps_other_texts
+    )
     offered.add(f"{column_letter}{FIRST}:{column_letter}{CHOICES_REACH}")
     page.add_data_validation(offered)

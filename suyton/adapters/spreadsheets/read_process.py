@@ -1,71 +1,83 @@
 """The sandboxed process that reads a spreadsheet from standard input, and its output's format.
 
-The output is compressed JSON: the worksheets, or the reason why the file is unusable.
+The output is compressed lines of JSON: the worksheets, or the reason why the file is unusable.
 """
 
 import gc
 import json
 import sys
 import zlib
+from collections.abc import Iterator
 from dataclasses import replace
 from decimal import Decimal
+from itertools import islice
 from typing import Any
 
 from suyton.adapters.sandbox import apply_resource_limits
 from suyton.adapters.spreadsheets.builder import format_cell_reference
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_rows
+from suyton.adapters.spreadsheets.limits import get_read_limits
 
-GUESS_ENCODING = "--guess-encoding"
+GUESS_ENCODING, LONG_LIST = "--guess-encoding", "--long-list"
+_CELLS_PER_LINE = 5_000
+"""Parsing one line holds the interpreter lock, and so stops the service's event loop."""
 
 
 def main() -> None:
     options = apply_resource_limits()
     gc.disable()  # the process is short-lived, and its memory is limited
-    sys.stdout.buffer.write(read_worksheets_to_compressed_json(sys.stdin.buffer.read(), GUESS_ENCODING in options))
+    data = sys.stdin.buffer.read()
+    sys.stdout.buffer.write(read_worksheets_to_compressed_json(data, GUESS_ENCODING in options, LONG_LIST in options))
 
 
-def read_worksheets_to_compressed_json(data: bytes, guess_encoding: bool) -> bytes:
+def read_worksheets_to_compressed_json(data: bytes, guess_encoding: bool, is_long: bool = False) -> bytes:
     # Imported here, so that the service, which only decodes, loads no parser.
     from suyton.adapters.spreadsheets.formats.detection import read_worksheets_of_any_format
 
-    result: dict[str, object]
+    lines: Iterator[object]
     try:
-        pages = read_worksheets_of_any_format(data)
+        pages = read_worksheets_of_any_format(data, get_read_limits(is_long))
         if guess_encoding:
             pages = tuple(replace(page, rows=decode_legacy_rows(page.rows)) for page in pages)
-        result = {"pages": list(map(_worksheet_to_json, pages))}
+        lines = (line for page in pages for line in _worksheet_to_json_lines(page))
     except FileUnusable as error:
-        result = {"error": error.code, "facts": error.facts}
-    text = json.dumps(result, ensure_ascii=False, default=str)
+        lines = iter([{"error": error.code, "facts": error.facts}])
+    text = "\n".join(json.dumps(line, ensure_ascii=False, default=str) for line in lines)
     return zlib.compress(text.encode(errors="replace"), level=1)
 
 
 def parse_worksheets_from_output(output: bytes) -> tuple[WorksheetPage, ...]:
     """Return the worksheets in the process's output, or raise the FileUnusable that it reports."""
-    result = json.loads(zlib.decompress(output))
-    if "error" in result:
-        raise FileUnusable(result["error"], **result["facts"])
-    return tuple(map(_worksheet_from_json, result["pages"]))
+    pages: list[WorksheetPage] = []
+    for line in map(json.loads, zlib.decompress(output).splitlines()):
+        if isinstance(line, list):
+            _add_cells_from_json(pages[-1].rows, pages[-1].title, line)
+        elif "error" in line:
+            raise FileUnusable(line["error"], **line["facts"])
+        else:
+            merged, hidden_rows = tuple(map(tuple, line["merged"])), frozenset(line["hidden_rows"])
+            pages.append(WorksheetPage(**line | {"merged": merged, "hidden_rows": hidden_rows}))
+    return tuple(pages)
 
 
-def _worksheet_to_json(page: WorksheetPage) -> dict[str, object]:
-    cells = [
+def _worksheet_to_json_lines(page: WorksheetPage) -> Iterator[object]:
+    """Yield the worksheet without its cells, then the cells in portions."""
+    yield vars(page) | {"rows": {}, "hidden_rows": sorted(page.hidden_rows)}
+    cells = (
         (row, column, cell.text, cell.number, cell.fault, cell.is_struck)
         for row, filled in page.rows.items()
         for column, cell in filled.items()
-    ]
-    return vars(page) | {"rows": cells, "hidden_rows": sorted(page.hidden_rows)}
+    )
+    while portion := list(islice(cells, _CELLS_PER_LINE)):
+        yield portion
 
 
-def _worksheet_from_json(page: dict[str, Any]) -> WorksheetPage:
-    rows: dict[int, Row] = {}
-    for row, column, text, digits, fault, is_struck in page["rows"]:
+def _add_cells_from_json(rows: dict[int, Row], title: str, cells: list[Any]) -> None:
+    for row, column, text, digits, fault, is_struck in cells:
         number = None if digits is None else Decimal(digits)
-        cell = Cell(format_cell_reference(page["title"], column, row), text, number, fault, is_struck)
+        cell = Cell(format_cell_reference(title, column, row), text, number, fault, is_struck)
         rows.setdefault(row, {})[column] = cell
-    merged, hidden_rows = tuple(map(tuple, page["merged"])), frozenset(page["hidden_rows"])
-    return WorksheetPage(**page | {"rows": rows, "merged": merged, "hidden_rows": hidden_rows})
 
 
 if __name__ == "__main__":

@@ -9,39 +9,46 @@ from typing import BinaryIO
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.adapters.spreadsheets.builder import format_cell_reference
 from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
-from suyton.adapters.spreadsheets.read_process import GUESS_ENCODING, parse_worksheets_from_output
+from suyton.adapters.spreadsheets.limits import LIMITS, LONG_LIST_LIMITS, MB, get_read_limits
+from suyton.adapters.spreadsheets.read_process import GUESS_ENCODING, LONG_LIST, parse_worksheets_from_output
 from suyton.domain.errors import FileTooHard
 
-__all__ = ["MAX_FILE_BYTES", "TABLE_ENDINGS", "format_cell_reference", "read_worksheets"]
+__all__ = ["TABLE_ENDINGS", "format_cell_reference", "read_worksheets"]
 
 TABLE_ENDINGS = ".xlsx,.xlsm,.xls,.ods,.csv,.docx"
-MAX_FILE_BYTES = 5 * 1024 * 1024
-"""The size limit of the uploaded file."""
-MAX_CPU_SECONDS = 5
-"""A last resort: the limits in ``builder`` stop a large file sooner."""
-MAX_MEMORY_MB = 512
 _CACHED_FILES = 16
+_READ_PROCESS = "suyton.adapters.spreadsheets.read_process"
 
-_sandbox = SandboxedProcess(cpu_seconds=MAX_CPU_SECONDS, memory_mb=MAX_MEMORY_MB)
+_sandbox = SandboxedProcess(cpu_seconds=LIMITS.cpu_seconds, memory_mb=LIMITS.memory_mb)
+_long_list_sandbox = SandboxedProcess(
+    seconds=4 * LONG_LIST_LIMITS.cpu_seconds,
+    cpu_seconds=LONG_LIST_LIMITS.cpu_seconds,
+    memory_mb=LONG_LIST_LIMITS.memory_mb,
+)
 
 
-def read_worksheets(content: BinaryIO, *, guess_encoding: bool = True) -> tuple[WorksheetPage, ...]:
+def read_worksheets(
+    content: BinaryIO, *, guess_encoding: bool = True, is_long: bool = False
+) -> tuple[WorksheetPage, ...]:
     """Read the file's non-empty worksheets. This blocks, so do not call it on the event loop.
 
     With ``guess_encoding``, text in a legacy encoding is decoded even if it has lost its font.
+    With ``is_long``, the limits for long lists apply.
 
     Raises:
         FileUnusable: the file exceeds a limit, is encrypted, or is not a spreadsheet.
         CheckerBusy: too many files are being read.
     """
     content.seek(0)
-    data = content.read(MAX_FILE_BYTES + 1)
-    if len(data) > MAX_FILE_BYTES:
-        raise FileUnusable("too_large", most=f"{MAX_FILE_BYTES // 1024**2} MB")
+    limits = get_read_limits(is_long)
+    data = content.read(limits.file_bytes + 1)
+    if len(data) > limits.file_bytes:
+        raise FileUnusable("too_large", most=f"{limits.file_bytes // MB} MB")
+    read = _read_long_list_in_sandbox if is_long else _read_in_sandbox
     try:
-        return parse_worksheets_from_output(_read_in_sandbox(data, guess_encoding))
+        return parse_worksheets_from_output(read(data, guess_encoding))
     except FileTooHard:
-        seconds, memory = str(MAX_CPU_SECONDS), f"{MAX_MEMORY_MB} MB"
+        seconds, memory = str(limits.cpu_seconds), f"{limits.memory_mb} MB"
         raise FileUnusable("too_complex", seconds=seconds, memory=memory) from None
 
 
@@ -49,4 +56,10 @@ def read_worksheets(content: BinaryIO, *, guess_encoding: bool = True) -> tuple[
 def _read_in_sandbox(data: bytes, guess_encoding: bool) -> bytes:
     """Return the encoded result. Cached, since each correction of a preview reads the file again."""
     options = [GUESS_ENCODING] if guess_encoding else []
-    return _sandbox.run_module("suyton.adapters.spreadsheets.read_process", *options, given=data)
+    return _sandbox.run_module(_READ_PROCESS, *options, given=data)
+
+
+@lru_cache(1)
+def _read_long_list_in_sandbox(data: bytes, guess_encoding: bool) -> bytes:
+    options = [GUESS_ENCODING] if guess_encoding else []
+    return _long_list_sandbox.run_module(_READ_PROCESS, LONG_LIST, *options, given=data)

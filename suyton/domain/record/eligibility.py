@@ -219,12 +219,16 @@ def combine_answers_with_or(answers: Iterable[Answer]) -> Answer:
 
 def describe_honour(honour: Honour) -> str:
     """Format an honour as ``honour 2023: grassroots_fighter (merit)``."""
-    return f"honour {honour.year}: {honour.award_id} ({honour.kind})"
+    return f"honour {honour.year}: {honour.award_id} ({honour.kind}){_describe_import(honour)}"
 
 
 def describe_rating(rating: Rating) -> str:
     """Format a rating as ``rating 2023: excellent``."""
-    return f"rating {rating.year}: {rating.level}"
+    return f"rating {rating.year}: {rating.level}{_describe_import(rating)}"
+
+
+def _describe_import(fact: Honour | Rating | Initiative) -> str:
+    return f" [imported #{fact.imported_from[:8]}]" if fact.imported_from else ""
 
 
 def describe_discipline(discipline: Discipline) -> str:
@@ -654,7 +658,9 @@ def _judge_initiative_condition(claim_facts: ClaimFacts, condition: Condition) -
         for one in claim_facts.list_usable_initiatives()
         if one.scope in condition.any_of and one.recognised_on.year >= years.start
     ]
-    used = tuple(sorted(f"initiative {one.id}: {one.scope} {one.recognised_on}" for one in found))
+    used = tuple(
+        sorted(f"initiative {one.id}: {one.scope} {one.recognised_on}{_describe_import(one)}" for one in found)
+    )
     facts = (
         ("years", _join_years(years)),
         ("accepted", ", ".join(condition.any_of)),

@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import date
 
 from suyton.domain.record.record import Honour, SubjectRecord
@@ -16,6 +16,8 @@ class YearsHonoured:
     """Award ids by year, without cancelled ones."""
     last: int
     """The latest year of the requested award, or of any award; 0 for none."""
+    imported_from: Mapping[int, Mapping[str, str]] = field(default_factory=dict)
+    """For imported awards, the hash of their list, by year and award id."""
 
 
 def list_subjects_by_longest_wait(records: Iterable[SubjectRecord], award_id: str = "") -> list[YearsHonoured]:
@@ -43,8 +45,11 @@ def move_honours_to_successors(
 
 def _group_awards_by_year(record: SubjectRecord, award_id: str) -> YearsHonoured:
     awards: dict[int, tuple[str, ...]] = {}
+    imported: dict[int, dict[str, str]] = {}
     for one in record.honours:
         if not one.cancelled:
             awards[one.year] = (*awards.get(one.year, ()), one.award_id)
+            if one.imported_from:
+                imported.setdefault(one.year, {})[one.award_id] = one.imported_from
     matching_years = (year for year, ids in awards.items() if award_id in ("", *ids))
-    return YearsHonoured(record, awards, max(matching_years, default=0))
+    return YearsHonoured(record, awards, max(matching_years, default=0), imported)

@@ -4,12 +4,15 @@ The unit declares facts and the standing body confirms them; decisions add and c
 may still be added to a year that has not been closed.
 """
 
+import dataclasses
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 
+from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.errors import FactInvalid
+from suyton.domain.names import slugify_name
 from suyton.domain.rules.terms import CommendationKind, Ratio, SubjectKind
 
 
@@ -43,6 +46,8 @@ class Rating:
     level: RatingLevel
     evidence: str = ""
     """SHA-256 (hex) of the paper that proves it, or empty."""
+    imported_from: str = dataclasses.field(default="", metadata=HASHED_IF_SET)
+    """SHA-256 (hex) of the list of earlier awards that it was imported from, or empty."""
 
 
 @dataclass(frozen=True)
@@ -50,6 +55,7 @@ class Honour:
     """An award that the subject holds. A cancelled one stays on record but does not count."""
 
     award_id: str
+    """For an imported award that the rules do not know, its name."""
     year: int
     kind: CommendationKind = CommendationKind.MERIT
     achievement_id: str = ""
@@ -59,6 +65,10 @@ class Honour:
     cancelled: bool = False
     nomination_id: str = ""
     achievement_name: str = ""
+    decided_by: str = dataclasses.field(default="", metadata=HASHED_IF_SET)
+    """The body that decided, if it is known from outside this service."""
+    imported_from: str = dataclasses.field(default="", metadata=HASHED_IF_SET)
+    """SHA-256 (hex) of the list of earlier awards that it was imported from, or empty."""
 
 
 @dataclass(frozen=True)
@@ -73,6 +83,10 @@ class Initiative:
     decision_number: str = ""
     used_for: str = ""
     """The nomination that used it, or empty."""
+    decided_by: str = dataclasses.field(default="", metadata=HASHED_IF_SET)
+    """The body that decided, if it is known from outside this service."""
+    imported_from: str = dataclasses.field(default="", metadata=HASHED_IF_SET)
+    """SHA-256 (hex) of the list of earlier awards that it was imported from, or empty."""
 
 
 @dataclass(frozen=True)
@@ -253,6 +267,16 @@ def get_fact_year(content: Fact) -> int:
     return content.year
 
 
+def build_initiative_id(name: str, unit_id: str) -> str:
+    """Derive an initiative's id: it counts once whoever its authors are, but two units may use the same name."""
+    return slugify_name(f"{name} {unit_id}")
+
+
+def get_import_file_hash(content: Fact) -> str:
+    """Return the hash of the list that a fact was imported from, or ""."""
+    return content.imported_from if isinstance(content, Rating | Honour | Initiative) else ""
+
+
 def check_year_in_range(year: int, today: date) -> None:
     if not FIRST_YEAR <= year <= today.year:
         raise FactInvalid(field="year", given=str(year), allowed=f"{FIRST_YEAR} .. {today.year}")
@@ -275,6 +299,7 @@ _FieldError = tuple[str, str, str]
 
 def _find_fact_errors(content: Fact, today: date) -> Iterator[_FieldError]:
     """Yield each validation error as (field, given value, allowed values)."""
+    yield from _find_decision_only_field_error("imported_from", get_import_file_hash(content))
     match content:
         case Initiative():
             yield from _find_blank_field_error("id", content.id)

@@ -5,9 +5,10 @@ from io import BytesIO
 import pytest
 from openpyxl.styles import Font
 
-from suyton.adapters.spreadsheets import builder, table_finding
+from suyton.adapters.spreadsheets import builder, limits, table_finding
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.headings import Heading
+from suyton.adapters.spreadsheets.limits import LIMITS
 from suyton.adapters.spreadsheets.workbook import read_worksheets
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.spreadsheets.file_builders import build_ods, build_ods_row, build_workbook, save_workbook
@@ -21,11 +22,11 @@ MERGED = build_ods_row("x", cell=f'table:number-rows-spanned="{TRILLION}"')
 @pytest.mark.parametrize(
     ("rows", "code", "limit"),
     [
-        (build_ods_row("x", row=DOWN), "too_many_rows", builder.MAX_ROWS),
+        (build_ods_row("x", row=DOWN), "too_many_rows", LIMITS.rows),
         (build_ods_row("x", cell=ACROSS), "too_many_columns", builder.MAX_COLUMNS),
         (build_ods_row(f'x<text:s text:c="{TRILLION}"/>y'), "cell_too_long", 10_000),
-        (build_ods_row("x" * 9_000, row=DOWN), "too_much_text", builder.MAX_CHARACTERS),
-        (MERGED + build_ods_row("", row=DOWN) + MERGED, "too_many_cells", builder.MAX_CELLS),
+        (build_ods_row("x" * 9_000, row=DOWN), "too_much_text", LIMITS.characters),
+        (MERGED + build_ods_row("", row=DOWN) + MERGED, "too_many_cells", LIMITS.cells),
     ],
     ids=["rows", "columns", "spaces", "text", "merged rows"],
 )
@@ -37,7 +38,7 @@ def test_a_repetition_beyond_a_limit_is_refused(rows, code, limit):
 
 
 def test_cells_are_counted_across_rows(monkeypatch):
-    monkeypatch.setattr(builder, "MAX_CELLS", 5)
+    monkeypatch.setattr(limits, "LIMITS", limits.ReadLimits(cells=5))
     assert read_worksheets(BytesIO(b"a,b,c\nd,e"))
     with pytest.raises(FileUnusable, match="too_many_cells"):
         read_worksheets(BytesIO(b"a,b,c\nd,e,f"))

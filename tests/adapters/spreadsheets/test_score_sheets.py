@@ -13,11 +13,10 @@ from hypothesis import strategies as st
 from openpyxl import Workbook, load_workbook
 
 from suyton.adapters.spreadsheets import sheet_reading, sheet_writing
-from suyton.adapters.spreadsheets.builder import MAX_ROWS
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.formats.archive import MAX_UNPACKED_BYTES
+from suyton.adapters.spreadsheets.limits import LIMITS
 from suyton.adapters.spreadsheets.sheet_writing import SheetToFill
-from suyton.adapters.spreadsheets.workbook import MAX_FILE_BYTES, read_worksheets
+from suyton.adapters.spreadsheets.workbook import read_worksheets
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty
 from suyton.domain.round import score_table
@@ -194,12 +193,12 @@ def test_a_zip_that_is_no_workbook_is_refused():
 
 
 def test_a_file_that_is_too_long_is_refused():
-    assert faults(b"x" * (MAX_FILE_BYTES + 1)) == [("", "too_large")]
+    assert faults(b"x" * (LIMITS.file_bytes + 1)) == [("", "too_large")]
 
 
 def test_a_small_file_that_unpacks_to_a_huge_one_is_refused_unread():
-    bomb = packed(unpacked(file_of(sheet())) | {"xl/bomb.xml": b"0" * (MAX_UNPACKED_BYTES + 1)})
-    assert len(bomb) < MAX_FILE_BYTES
+    bomb = packed(unpacked(file_of(sheet())) | {"xl/bomb.xml": b"0" * (LIMITS.unpacked_bytes + 1)})
+    assert len(bomb) < LIMITS.file_bytes
     assert faults(bomb) == [("", "unpacks_too_large")]
 
 
@@ -207,7 +206,7 @@ def test_rows_past_the_last_that_is_read_are_never_left_out_in_silence():
     """Several programs write no dimension, which ECMA-376 leaves free."""
     book, out = Workbook(write_only=True), BytesIO()
     rows = book.create_sheet("Đơn vị")
-    for number in range(MAX_ROWS + 1):
+    for number in range(LIMITS.rows + 1):
         rows.append([f"Đơn vị {number}"])
     book.save(out)
     assert b"<dimension" not in unpacked(out.getvalue())["xl/worksheets/sheet1.xml"]

@@ -9,27 +9,26 @@ from xml.etree.ElementTree import Element
 from zipfile import ZipFile
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
-
-MAX_UNPACKED_BYTES = 32 * 1024 * 1024
-"""The uncompressed size without pictures. zipfile enforces each part's declared size."""
+from suyton.adapters.spreadsheets.limits import LIMITS, MB
 
 
 class Archive:
     """The parts of a zipped Office file, looked up regardless of case and slash style, as Excel does."""
 
-    def __init__(self, data: bytes) -> None:
+    def __init__(self, data: bytes, max_unpacked_bytes: int = LIMITS.unpacked_bytes) -> None:
+        self._max_unpacked_bytes = max_unpacked_bytes
         self._zip = ZipFile(BytesIO(data))
         self._parts = {_normalize_zip_member_name(part.filename): part for part in self._zip.infolist()}
         size = sum(part.file_size for name, part in self._parts.items() if "media/" not in name)
-        if size > MAX_UNPACKED_BYTES:
-            raise FileUnusable("unpacks_too_large", most=f"{MAX_UNPACKED_BYTES // 1024**2} MB")
+        if size > max_unpacked_bytes:  # zipfile enforces each part's declared size
+            raise FileUnusable("unpacks_too_large", most=f"{max_unpacked_bytes // MB} MB")
 
     def __contains__(self, name: str) -> bool:
         return _normalize_zip_member_name(name) in self._parts
 
     def read(self, name: str) -> bytes:
         with self._zip.open(self._parts[_normalize_zip_member_name(name)]) as part:
-            return part.read(MAX_UNPACKED_BYTES)
+            return part.read(self._max_unpacked_bytes)
 
     def parse_xml_part(self, name: str) -> Element:
         """Parse a whole XML part; return an empty element if it is missing."""

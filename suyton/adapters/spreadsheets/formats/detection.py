@@ -7,15 +7,16 @@ from suyton.adapters.spreadsheets.formats.docx import read_docx
 from suyton.adapters.spreadsheets.formats.ods import read_ods
 from suyton.adapters.spreadsheets.formats.separated import read_delimited_text
 from suyton.adapters.spreadsheets.formats.xlsx import read_xlsx
+from suyton.adapters.spreadsheets.limits import LIMITS, ReadLimits
 
 _OLE, _ZIP = b"\xd0\xcf\x11\xe0", b"PK\x03\x04"
 
 
-def read_worksheets_of_any_format(data: bytes) -> tuple[WorksheetPage, ...]:
+def read_worksheets_of_any_format(data: bytes, limits: ReadLimits = LIMITS) -> tuple[WorksheetPage, ...]:
     """Read the file's non-empty worksheets. Raises FileUnusable or MemoryError."""
     for read in (read_with_formatting, _read_values_only):
         try:
-            return read(data)
+            return read(data, limits)
         except (FileUnusable, MemoryError, ImportError):
             raise
         except BaseException:  # noqa: S112 (a corrupt file can cause anything, even a Rust panic)
@@ -23,16 +24,16 @@ def read_worksheets_of_any_format(data: bytes) -> tuple[WorksheetPage, ...]:
     raise FileUnusable("no_workbook")
 
 
-def read_with_formatting(data: bytes) -> tuple[WorksheetPage, ...]:
+def read_with_formatting(data: bytes, limits: ReadLimits = LIMITS) -> tuple[WorksheetPage, ...]:
     """Read a file with its format's own reader, which may raise anything if it is corrupt."""
-    book = WorkbookBuilder()
+    book = WorkbookBuilder(limits)
     if data.startswith(_OLE):
         from suyton.adapters.spreadsheets.formats.xls import read_xls  # slow to import
 
         read_xls(data, book)
     elif not data.startswith(_ZIP):
         read_delimited_text(data, book)
-    elif "content.xml" in (archive := Archive(data)):
+    elif "content.xml" in (archive := Archive(data, limits.unpacked_bytes)):
         read_ods(archive, book)
     elif "word/" in archive.find_main_part():
         read_docx(archive, book)
@@ -41,9 +42,9 @@ def read_with_formatting(data: bytes) -> tuple[WorksheetPage, ...]:
     return book.build()
 
 
-def _read_values_only(data: bytes) -> tuple[WorksheetPage, ...]:
+def _read_values_only(data: bytes, limits: ReadLimits) -> tuple[WorksheetPage, ...]:
     from suyton.adapters.spreadsheets.formats.fallback import read_with_calamine  # slow to import
 
-    book = WorkbookBuilder(lacks_formatting=True)
+    book = WorkbookBuilder(limits, lacks_formatting=True)
     read_with_calamine(data, book)
     return book.build()

@@ -1,0 +1,34 @@
+"""The activities that import earlier awards and undo such an import, one batch at a time."""
+
+from dataclasses import dataclass
+
+from temporalio import activity
+
+from suyton.ports import DocumentStore, HistoryImports
+
+
+@dataclass(frozen=True)
+class HistoryBatch:
+    """Names a batch. Its rows stay in the document store, so that no personal data enters a history."""
+
+    import_id: str
+    number: int = 0
+
+
+class HistoryImportActivities:
+    """Each activity is one transaction, and returns the number of the batch that is due, or None at the end.
+
+    Every error is retried: a missing batch file can be restored, and an import that is stuck can be undone.
+    """
+
+    def __init__(self, imports: HistoryImports, documents: DocumentStore) -> None:
+        self._imports = imports
+        self._documents = documents
+
+    @activity.defn(no_thread_cancel_exception=True)
+    def import_history_batch(self, batch: HistoryBatch) -> int | None:
+        return self._imports.import_batch(batch.import_id, batch.number, self._documents)
+
+    @activity.defn(no_thread_cancel_exception=True)
+    def undo_history_batch(self, batch: HistoryBatch) -> int | None:
+        return self._imports.undo_batch(batch.import_id, batch.number)

@@ -1,0 +1,189 @@
+"""Writes and undoes one batch of an import of earlier awards, with a fixed number of statements."""
+
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from sqlalchemy import delete, func, insert, select, update
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit_log import (
+    AuditFilterKeys,
+    ChainHead,
+    append_entry_to_each_chain,
+    insert_missing_rows,
+    lock_chain_heads,
+)
+from suyton.adapters.persistence.mapping import build_fact_from_row, dataclass_to_columns, fact_content_to_json
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow
+from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow
+from suyton.domain.consistency import remedies
+from suyton.domain.invariants import Invariant, Violation
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact
+from suyton.domain.record.history_import import (
+    ADDED_TO_RECORD,
+    REMOVED_FROM_RECORD,
+    HistoryImport,
+    ImportAct,
+    ImportStage,
+    apply_import_act,
+    build_process_act,
+)
+from suyton.domain.record.history_plan import KnownFacts, ListedFact, RecordChange
+from suyton.domain.record.record import get_fact_kind, get_fact_year
+
+_UNDONE_IMPORTS = select("history_import:" + HistoryImportRow.id).where(
+    HistoryImportRow.stage.in_([ImportStage.UNDOING, ImportStage.UNDONE])
+)
+
+
+@dataclass(frozen=True)
+class BatchCounts:
+    facts_added: int = 0
+    records_created: int = 0
+    records_removed: int = 0
+
+
+def read_facts_not_undone(session: Session, subject_ids: Collection[str]) -> dict[str, list[RecordedFact]]:
+    """Read the records' facts in any standing, except those of undone imports."""
+    query = select(FactRow).where(FactRow.subject_id.in_(subject_ids), FactRow.source.not_in(_UNDONE_IMPORTS))
+    found: defaultdict[str, list[RecordedFact]] = defaultdict(list)
+    for row in session.scalars(query):
+        found[row.subject_id].append(build_fact_from_row(row))
+    return found
+
+
+def write_batch(
+    session: Session, case: HistoryImport, batch: int, changes: Sequence[RecordChange], at: datetime
+) -> BatchCounts:
+    """Add a batch's records, facts and closed years, except what others have added since it was planned."""
+    ids = [change.subject.id for change in changes]
+    heads = lock_chain_heads(session, [change.subject.chain for change in changes])
+    stored = set(session.scalars(select(SubjectRow.id).where(SubjectRow.id.in_(ids))))
+    recorded = read_facts_not_undone(session, ids)
+    new_facts = {
+        change.subject.id: list(KnownFacts(recorded[change.subject.id]).take_new_facts(change.facts))
+        for change in changes
+    }
+    subjects = [dataclass_to_columns(one.subject, SubjectRow) for one in changes if one.subject.id not in stored]
+    facts = [
+        _build_fact_columns(case, subject_id, number, content, at)
+        for subject_id, contents in new_facts.items()
+        for number, content in enumerate(contents)
+    ]
+    years = [
+        {"subject_id": change.subject.id, "year": year, "closed_by": case.chain}
+        for change in changes
+        for year in change.closed_years
+    ]
+    created = {one.subject.id for one in changes if one.subject.id != one.subject.unit_id} - stored
+    links = [
+        {
+            "import_id": case.id,
+            "batch": batch,
+            "subject_id": id_,
+            "is_new": id_ in created,
+            "namesake_id": one.namesake_id,
+        }
+        for id_, one in zip(ids, changes, strict=True)
+    ]
+    insert_missing_rows(session, SubjectRow, subjects)
+    insert_missing_rows(session, ClosedYearRow, years)
+    for row_kind, rows in ((FactRow, facts), (ImportedRecordRow, links)):
+        if rows:
+            session.connection().execute(insert(row_kind), rows)
+    units = {change.subject.id: change.subject.unit_id for change in changes}
+    counts = {subject_id: len(contents) for subject_id, contents in new_facts.items()}
+    _log_record_changes(session, case, ImportAct.ADD_TO_RECORD, heads, units, counts, at)
+    return BatchCounts(facts_added=len(facts), records_created=len(created))
+
+
+def _build_fact_columns(
+    case: HistoryImport, subject_id: str, number: int, content: ListedFact, at: datetime
+) -> dict[str, object]:
+    kind = get_fact_kind(content)
+    return {
+        "id": f"{case.id}.{subject_id}.{number}",
+        "subject_id": subject_id,
+        "kind": kind,
+        "year": get_fact_year(content),
+        "content": fact_content_to_json(replace(content, imported_from=case.file.sha256), kind),
+        "standing": FactStanding.CONFIRMED,
+        "declared_by": case.started_by,
+        "declared_at": at,
+        "confirmed_by": case.started_by,
+        "evidence": "",
+        "source": case.chain,
+    }
+
+
+def undo_batch(session: Session, case: HistoryImport, batch: int, at: datetime) -> BatchCounts:
+    """Strike a batch's facts and reopen its years. Delete the records that nothing but undone imports needs."""
+    linked = select(ImportedRecordRow.subject_id).filter_by(import_id=case.id, batch=batch)
+    heads = lock_chain_heads(session, [f"subject:{id_}" for id_ in session.scalars(linked)])
+    records = select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(linked)).with_for_update()
+    units = dict(session.execute(records).all())
+    striking = update(FactRow).where(FactRow.subject_id.in_(units), FactRow.source == case.chain)
+    struck = session.connection().scalars(striking.values(standing=FactStanding.STRUCK).returning(FactRow.subject_id))
+    counts = Counter(struck.all())
+    session.execute(delete(ClosedYearRow).where(ClosedYearRow.subject_id.in_(units)).filter_by(closed_by=case.chain))
+    unused = _find_unused_imported_records(session, units.keys())
+    session.execute(delete(FactRow).where(FactRow.subject_id.in_(unused)))
+    session.execute(delete(SubjectRow).where(SubjectRow.id.in_(unused)))
+    _log_record_changes(session, case, ImportAct.REMOVE_FROM_RECORD, heads, units, counts, at)
+    return BatchCounts(records_removed=len(unused))
+
+
+def _find_unused_imported_records(session: Session, subject_ids: Collection[str]) -> set[str]:
+    """Find the records that an import created, and that no nomination, other act or other import has used since."""
+    link = ImportedRecordRow
+    creations = select(link.subject_id, HistoryImportRow.started_at).where(
+        link.subject_id.in_(subject_ids), link.is_new, link.import_id == HistoryImportRow.id
+    )
+    created = session.execute(creations).all()
+    if not created:
+        return set()
+    ids, since = {id_ for id_, _ in created}, min(started_at for _, started_at in created)
+    nominee = NominationRow.state["subject_id"].as_string()
+    uses = (
+        select(nominee).where(NominationRow.stage_since >= since, nominee.in_(ids)),
+        select(func.substr(EntryRow.chain, len("subject:") + 1)).where(
+            EntryRow.chain.in_([f"subject:{id_}" for id_ in ids]),
+            EntryRow.tag.not_in([ADDED_TO_RECORD, REMOVED_FROM_RECORD]),
+        ),
+        select(SubjectRow.earlier_id).where(SubjectRow.earlier_id.in_(ids)),
+        select(FactRow.subject_id).where(FactRow.subject_id.in_(ids), FactRow.standing != FactStanding.STRUCK),
+        select(ClosedYearRow.subject_id).where(ClosedYearRow.subject_id.in_(ids)),
+    )
+    return ids.difference(*(session.scalars(query) for query in uses))
+
+
+def _log_record_changes(
+    session: Session,
+    case: HistoryImport,
+    import_act: ImportAct,
+    heads: Mapping[str, ChainHead],
+    unit_by_subject: Mapping[str, str],
+    fact_counts: Mapping[str, int],
+    at: datetime,
+) -> None:
+    entry = apply_import_act(case, import_act, build_process_act(case, import_act, at)).entry
+    entries = []
+    for subject_id, unit_id in unit_by_subject.items():
+        facts = {"source": case.chain, "list_hash": case.file.sha256, "fact_count": str(fact_counts[subject_id])}
+        own = replace(entry, chain=f"subject:{subject_id}", facts=facts)
+        entries.append((own, AuditFilterKeys(unit_id=unit_id)))
+    append_entry_to_each_chain(session, heads, entries)
+
+
+def find_import_violations(session: Session) -> Iterator[Violation]:
+    """Find the undone imports that have left a fact that counts, or a closed year."""
+    undone = select("history_import:" + HistoryImportRow.id).where(HistoryImportRow.stage == ImportStage.UNDONE)
+    facts = select(FactRow.source).where(FactRow.source.in_(undone), FactRow.standing != FactStanding.STRUCK)
+    years = select(ClosedYearRow.closed_by).where(ClosedYearRow.closed_by.in_(undone))
+    for chain in sorted(session.scalars(facts.union(years))):
+        detail = "it was undone, and a record still has a fact or closed year from it"
+        yield Violation(Invariant.ONE_SOURCE, chain, detail, remedies.REVIEW)

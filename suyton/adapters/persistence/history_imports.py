@@ -1,0 +1,252 @@
+"""Imports of earlier awards: planning, starting, undoing, and advancing by one batch."""
+
+import gzip
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+from io import BytesIO
+
+from pydantic import TypeAdapter
+from sqlalchemy import func, or_, select
+from sqlalchemy.orm import Session, aliased, undefer
+
+from suyton.adapters.persistence.audit_log import (
+    NO_FILTER_KEYS,
+    append_audit_entry,
+    find_receipt_by_key,
+    lock_audit_chain,
+    record_document_uses,
+)
+from suyton.adapters.persistence.history_batches import read_facts_not_undone, undo_batch, write_batch
+from suyton.adapters.persistence.mapping import from_row
+from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.record_candidates import load_record_candidates
+from suyton.adapters.persistence.tables.audit_log import ChainRow
+from suyton.adapters.persistence.tables.bodies import ProvinceRow
+from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow
+from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow
+from suyton.adapters.persistence.transactions import Queries, require_found
+from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.authority import Actor
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import HistoryImportRunning
+from suyton.domain.procedure import Act
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
+from suyton.domain.record.history_import import (
+    RUNNING_STAGES,
+    STARTED,
+    UNDO_STARTED,
+    HistoryImport,
+    HistoryProgress,
+    ImportAct,
+    ImportStage,
+    apply_import_act,
+    build_process_act,
+)
+from suyton.domain.record.history_plan import (
+    HistoryPlan,
+    HistoryRow,
+    RecordChange,
+    match_rows_to_records,
+    plan_history_import,
+    split_into_batches,
+)
+from suyton.domain.record.record import FactKind
+from suyton.domain.units.organisation import Province
+from suyton.ports import DocumentStore
+
+_BATCH = TypeAdapter(list[RecordChange])
+_RECORDS_PER_QUERY = 2000
+
+
+@dataclass(frozen=True)
+class RecordToReview:
+    """A record that an import kept apart from a possible namesake, or for which it found no unit."""
+
+    subject: Subject
+    namesake: Subject | None
+
+
+def encode_batch(changes: list[RecordChange]) -> bytes:
+    return _BATCH.dump_json(changes, exclude_defaults=True)
+
+
+class SqlHistoryImports(Queries):
+    def plan_import(self, rows: Sequence[HistoryRow], standing_body_id: str, complete_years: range) -> HistoryPlan:
+        """Work out what the rows would add to the records. This changes nothing."""
+        with self._transactions.open_read_session() as session:
+            candidates = load_record_candidates(session, {row.identity for row in rows if not row.is_unit})
+            matches = match_rows_to_records(rows, candidates, standing_body_id)
+            stored = {one.subject.id for one in matches if not one.is_new}
+            ids = stored.union(*(one.namesake_ids for one in matches))
+            return plan_history_import(rows, matches, *_read_facts_and_closed_years(session, ids), complete_years)
+
+    def start_import(
+        self,
+        import_id: str,
+        province: Province,
+        file: DocumentReference,
+        changes: Iterable[RecordChange],
+        documents: DocumentStore,
+        act: Act,
+    ) -> Receipt:
+        """Store the changes as batches, and record the import. Raises NotAuthorised or HistoryImportRunning."""
+        batches = [
+            documents.put(BytesIO(gzip.compress(encode_batch(batch), 1, mtime=0)), "application/gzip", "batch", "batch")
+            for batch in list(split_into_batches(changes)) or [[]]
+        ]
+        hashes = tuple(batch.sha256 for batch in batches)
+        case = HistoryImport(
+            import_id, province.id, province.standing_body_id, file, hashes, act.actor.account_id, act.at
+        )
+        act = replace(act, attachments=(file,))
+        with self._transactions.open_write_session() as session:
+            session.execute(select(ProvinceRow.id).filter_by(id=province.id).with_for_update())
+            head = lock_audit_chain(session, case.chain)
+            if receipt := find_receipt_by_key(session, case.chain, STARTED, act):
+                return receipt
+            step = apply_import_act(case, ImportAct.START, act, {"list_hash": file.sha256})
+            row = HistoryImportRow
+            if session.scalar(select(row.id).where(row.province_id == province.id, row.stage.in_(RUNNING_STAGES))):
+                raise HistoryImportRunning()
+            session.add(HistoryImportRow(state=step.state))
+            record_document_uses(session, case.chain, batches)
+            return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
+
+    def find_start_receipt(self, import_id: str, act: Act) -> Receipt | None:
+        """Find the receipt of a start that is sent again. Raises IdempotencyKeyReused."""
+        with self._transactions.open_read_session() as session:
+            return find_receipt_by_key(session, f"history_import:{import_id}", STARTED, act)
+
+    def start_undo(self, import_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        """Stop an import if it still runs, and begin to take back all that it added."""
+        act = Act(key, actor, at, reason, asked=hash_user_input(reason))
+        with self._transactions.open_write_session() as session:
+            head, row = _lock_import(session, import_id)
+            if receipt := find_receipt_by_key(session, head.chain, UNDO_STARTED, act):
+                return receipt
+            step = apply_import_act(row.state, ImportAct.UNDO, act)
+            row.state, row.next_batch = step.state, 0
+            return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
+
+    def import_batch(self, import_id: str, batch: int, documents: DocumentStore) -> int | None:
+        progress = self.get_progress(import_id)
+        if (due := _find_due_batch(progress, ImportStage.IMPORTING)) != batch:
+            return due
+        with documents.open(progress.case.batches[batch]) as stored:  # before the write lock is taken
+            changes = _BATCH.validate_json(gzip.decompress(stored.read()))
+        with self._transactions.open_write_session() as session:
+            head, row = _lock_import(session, import_id)
+            if _find_due_batch(_build_progress(row), ImportStage.IMPORTING) == batch:
+                counts = write_batch(session, row.state, batch, changes, datetime.now(UTC))
+                row.facts_added += counts.facts_added
+                row.records_created += counts.records_created
+                totals = {"fact_count": str(row.facts_added), "record_count": str(row.records_created)}
+                _advance_or_finish(session, head, row, ImportAct.FINISH, totals)
+            return _find_due_batch(_build_progress(row), ImportStage.IMPORTING)
+
+    def undo_batch(self, import_id: str, batch: int) -> int | None:
+        with self._transactions.open_write_session() as session:
+            head, row = _lock_import(session, import_id)
+            if _find_due_batch(_build_progress(row), ImportStage.UNDOING) == batch:
+                row.records_removed += undo_batch(session, row.state, batch, datetime.now(UTC)).records_removed
+                totals = {"fact_count": str(row.facts_added), "record_count": str(row.records_removed)}
+                _advance_or_finish(session, head, row, ImportAct.FINISH_UNDO, totals)
+            return _find_due_batch(_build_progress(row), ImportStage.UNDOING)
+
+    def get_progress(self, import_id: str) -> HistoryProgress:
+        with self._transactions.open_read_session() as session:
+            return _build_progress(_get_import_row(session, import_id))
+
+    def list_imports(self, province_id: str) -> list[HistoryProgress]:
+        """List a province's imports, newest first."""
+        query = select(HistoryImportRow).filter_by(province_id=province_id).options(undefer(HistoryImportRow.state))
+        with self._transactions.open_read_session() as session:
+            return [_build_progress(row) for row in session.scalars(query.order_by(HistoryImportRow.started_at.desc()))]
+
+    def list_running_imports(self) -> tuple[HistoryImport, ...]:
+        return self._list_values(select(HistoryImportRow.state).where(HistoryImportRow.stage.in_(RUNNING_STAGES)))
+
+    def list_records_to_review(self, case: HistoryImport, offset: int, limit: int) -> list[RecordToReview]:
+        """List the import's possible namesakes, then its records without a unit, except those joined or moved since."""
+        link, namesake, later = ImportedRecordRow, aliased(SubjectRow), aliased(SubjectRow)
+        query = (
+            select(SubjectRow, namesake)
+            .join(link, link.subject_id == SubjectRow.id)
+            .outerjoin(namesake, namesake.id == link.namesake_id)
+            .where(link.import_id == case.id, SubjectRow.earlier_id == "")
+            .where(or_(namesake.id.is_not(None), SubjectRow.unit_id == case.province_id))
+            .where(~select(later.id).where(later.earlier_id == SubjectRow.id).exists())
+            .order_by(link.namesake_id == "", SubjectRow.workplace, SubjectRow.name, SubjectRow.id)
+        )
+        with self._transactions.open_read_session() as session:
+            return [
+                RecordToReview(from_row(own, Subject), from_row(other, Subject) if other else None)
+                for own, other in session.execute(query.offset(offset).limit(limit))
+            ]
+
+    def count_imported_awards(self, year: int, visibility: Visibility, unit_id: str = "") -> dict[str, int]:
+        """Count a year's imported awards on the records that the reader may see, by award id or name."""
+        award = FactRow.content["award_id"].as_string().label("award")
+        query = select(award, func.count()).where(
+            FactRow.year == year,
+            FactRow.kind == FactKind.HONOUR,
+            FactRow.standing == FactStanding.CONFIRMED,
+            FactRow.source.in_(select("history_import:" + HistoryImportRow.id)),
+            FactRow.subject_id == SubjectRow.id,
+            *([SubjectRow.unit_id == unit_id] if unit_id else []),
+            *([] if visibility.everything else [SubjectRow.unit_id.in_(visibility.unit_ids + visibility.province_ids)]),
+        )
+        return dict(sorted(map(tuple, self._list_rows(query.group_by(award))), key=lambda pair: (-pair[1], pair[0])))
+
+
+def _read_facts_and_closed_years(
+    session: Session, subject_ids: Iterable[str]
+) -> tuple[dict[str, list[RecordedFact]], dict[str, set[int]]]:
+    """Read each record's facts, with those of the records that it continues, and its own closed years."""
+    earlier = dict(
+        session.execute(select(SubjectRow.id, SubjectRow.earlier_id).where(SubjectRow.earlier_id != "")).all()
+    )
+    linked: dict[str, list[str]] = {}
+    for subject_id in subject_ids:
+        own = linked[subject_id] = [subject_id]
+        while own[-1] in earlier and earlier[own[-1]] not in own:
+            own.append(earlier[own[-1]])
+    ids = sorted({id_ for own in linked.values() for id_ in own})
+    facts: dict[str, list[RecordedFact]] = {}
+    closed: defaultdict[str, set[int]] = defaultdict(set)
+    for start in range(0, len(ids), _RECORDS_PER_QUERY):
+        portion = ids[start : start + _RECORDS_PER_QUERY]
+        facts |= read_facts_not_undone(session, portion)
+        years = select(ClosedYearRow.subject_id, ClosedYearRow.year).where(ClosedYearRow.subject_id.in_(portion))
+        for subject_id, year in session.execute(years):
+            closed[subject_id].add(year)
+    return {key: [fact for id_ in own for fact in facts.get(id_, ())] for key, own in linked.items()}, closed
+
+
+def _get_import_row(session: Session, import_id: str) -> HistoryImportRow:
+    row = session.get(HistoryImportRow, import_id, options=[undefer(HistoryImportRow.state)])
+    return require_found(row, "history_import", import_id)
+
+
+def _lock_import(session: Session, import_id: str) -> tuple[ChainRow, HistoryImportRow]:
+    return lock_audit_chain(session, f"history_import:{import_id}"), _get_import_row(session, import_id)
+
+
+def _build_progress(row: HistoryImportRow) -> HistoryProgress:
+    return from_row(row, HistoryProgress, case=row.state)
+
+
+def _find_due_batch(progress: HistoryProgress, stage: ImportStage) -> int | None:
+    return progress.next_batch if progress.case.stage is stage else None
+
+
+def _advance_or_finish(
+    session: Session, head: ChainRow, row: HistoryImportRow, finish: ImportAct, totals: dict[str, str]
+) -> None:
+    row.next_batch += 1
+    if row.next_batch == len(row.state.batches):
+        step = apply_import_act(row.state, finish, build_process_act(row.state, finish, datetime.now(UTC)), totals)
+        row.state = step.state
+        append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)

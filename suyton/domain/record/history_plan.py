@@ -1,0 +1,281 @@
+"""Plans an import of earlier awards: whose record each row belongs to, and which of its facts are new."""
+
+import re
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import date
+from functools import lru_cache
+from typing import Protocol
+
+from suyton.domain.errors import FactInvalid
+from suyton.domain.names import canonicalize_name, is_same_name
+from suyton.domain.office_phrases import guess_award
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
+from suyton.domain.record.identity import MatchOutcome, SubjectIdentity, build_new_record, follow_joins, match_identity
+from suyton.domain.record.record import (
+    FIRST_YEAR,
+    Fact,
+    Honour,
+    Initiative,
+    Rating,
+    get_fact_year,
+    get_import_file_hash,
+)
+from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.short_forms import canonicalize_award_name
+
+ListedFact = Honour | Rating | Initiative
+
+MAX_CLOSED_YEARS = 20
+ROWS_PER_BATCH = 1_000
+"""The database rows that one transaction writes, which bounds how long other acts wait for it."""
+_ROWS_PER_RECORD = 4
+"""A record's own row, its audit chain, its entry, and its link to the import."""
+
+
+@dataclass(frozen=True, slots=True)
+class HistoryRow:
+    """One row of a list. If it is about a unit itself, `is_unit` is set and the identity has that unit's id."""
+
+    identity: SubjectIdentity
+    facts: tuple[ListedFact, ...]
+    is_unit: bool = False
+
+
+@dataclass(frozen=True)
+class RecordChange:
+    """What an import adds to one record, which it creates if need be."""
+
+    subject: Subject
+    honours: tuple[Honour, ...] = ()
+    ratings: tuple[Rating, ...] = ()
+    initiatives: tuple[Initiative, ...] = ()
+    closed_years: tuple[int, ...] = ()
+    namesake_id: str = ""
+    """A record that may be the same person's, and from which this one is kept apart."""
+
+    @property
+    def facts(self) -> tuple[ListedFact, ...]:
+        return (*self.honours, *self.ratings, *self.initiatives)
+
+
+@dataclass
+class HistoryPlan:
+    changes: list[RecordChange] = field(default_factory=list)
+    new_record_count: int = 0
+    known_fact_count: int = 0
+    """The facts that are on record already, or repeat an earlier row."""
+    conflicts: list[int] = field(default_factory=list)
+    """The positions of the rows whose rating differs from another one of that record and year."""
+
+
+class Candidates(Protocol):
+    by_id: dict[str, Subject]
+
+    def add(self, record: Subject) -> None: ...
+
+    def list_for(self, identity: SubjectIdentity) -> list[Subject]: ...
+
+
+@dataclass(frozen=True)
+class MatchedRecord:
+    subject: Subject
+    is_new: bool = False
+    namesake_ids: tuple[str, ...] = ()
+
+
+def list_complete_years(first: int | None, last: int | None, today: date) -> range:
+    """List the past years that an import closes. Raises FactInvalid unless both ends or neither are given."""
+    if first is None and last is None:
+        return range(0)
+    if last is None or not FIRST_YEAR <= last < today.year:
+        raise FactInvalid(field="complete_to", given=str(last or ""), allowed=f"{FIRST_YEAR} .. {today.year - 1}")
+    earliest = max(FIRST_YEAR, last - MAX_CLOSED_YEARS + 1)
+    if first is None or not earliest <= first <= last:
+        raise FactInvalid(field="complete_from", given=str(first or ""), allowed=f"{earliest} .. {last}")
+    return range(first, last + 1)
+
+
+def match_rows_to_records(
+    rows: Sequence[HistoryRow], candidates: Candidates, standing_body_id: str
+) -> list[MatchedRecord]:
+    """Find or build each row's record. A possible namesake gets a record of its own."""
+    people = dict.fromkeys(row.identity for row in rows if not row.is_unit)
+    contested = _find_contested_record_ids(people, candidates)
+    # The most detailed first, so that the result does not depend on the order of the rows.
+    ordered = sorted(people, key=lambda identity: (not identity.staff_number, -len(identity.birth)))
+    matches = {one: _match_or_build_record(one, candidates, contested, standing_body_id) for one in ordered}
+
+    def build_unit_record(unit: SubjectIdentity) -> MatchedRecord:
+        return MatchedRecord(Subject(unit.unit_id, SubjectKind.COLLECTIVE, unit.name, unit.unit_id, standing_body_id))
+
+    return [build_unit_record(row.identity) if row.is_unit else matches[row.identity] for row in rows]
+
+
+def _find_contested_record_ids(identities: Iterable[SubjectIdentity], candidates: Candidates) -> set[str]:
+    """Find the records that lack the birth or staff number by which the list tells two people apart."""
+    claims: defaultdict[str, list[SubjectIdentity]] = defaultdict(list)
+    for identity in identities:
+        match = match_identity(identity, candidates.list_for(identity))
+        if match.outcome is MatchOutcome.SAME:
+            claims[match.records[0].id].append(identity)
+
+    def are_several_people(claimants: Sequence[SubjectIdentity]) -> bool:
+        longest = max((one.birth for one in claimants), key=len)
+        numbers = {one.staff_number.casefold() for one in claimants} - {""}
+        return len(numbers) > 1 or not all(longest.startswith(one.birth) for one in claimants)
+
+    return {record_id for record_id, claimants in claims.items() if are_several_people(claimants)}
+
+
+def _match_or_build_record(
+    identity: SubjectIdentity, candidates: Candidates, contested: Collection[str], standing_body_id: str
+) -> MatchedRecord:
+    records = candidates.list_for(identity)
+    match = match_identity(identity, records)
+    if match.outcome is MatchOutcome.SAME and match.records[0].id not in contested:
+        return MatchedRecord(match.records[0])
+    # An earlier import may have kept this very row apart, and must not be repeated.
+    alike = [record for record in records if _has_exactly_these_details(record, identity)]
+    if kept := next((one for one in alike if len(alike) == 1 or one.id.startswith(_KEPT_APART)), None):
+        return MatchedRecord(follow_joins(kept, records))
+    record = build_new_record(identity, standing_body_id, candidates.by_id)
+    if alike:
+        record = replace(record, id=_KEPT_APART + record.id)
+    candidates.add(record)
+    return MatchedRecord(record, True, tuple(one.id for one in match.records))
+
+
+_KEPT_APART = "listed-"
+"""Begins the id of the record for rows that fit several records equally well in every detail."""
+
+
+def _has_exactly_these_details(record: Subject, identity: SubjectIdentity) -> bool:
+    return (
+        (record.kind, record.birth, record.staff_number) == (identity.kind, identity.birth, identity.staff_number)
+        and is_same_name(record.name, identity.name)
+        and is_same_name(record.workplace, identity.workplace or "")
+    )
+
+
+class KnownFacts:
+    """The facts of one record, to which a list can add nothing twice."""
+
+    def __init__(self, recorded: Iterable[RecordedFact]) -> None:
+        """Index the facts. Pass none of an undone import, since those may be imported again."""
+        self._numbers: defaultdict[tuple[int, str], set[str]] = defaultdict(set)
+        self._levels: dict[int, str] = {}
+        for fact in recorded:
+            if fact.standing is not FactStanding.STRUCK:
+                self.add(fact.content)
+            elif get_import_file_hash(fact.content):  # the standing body found that row wrong
+                self._add_key(fact.content)
+
+    def add(self, content: Fact) -> None:
+        self._add_key(content)
+        if isinstance(content, Rating):
+            self._levels[content.year] = content.level
+
+    def _add_key(self, content: Fact) -> None:
+        if isinstance(content, ListedFact):
+            self._numbers[_build_fact_key(content)].add(_read_decision_digits(content))
+
+    def includes(self, content: ListedFact) -> bool:
+        """Return whether the fact is known. Equal awards of one year differ only if their decisions' numbers do."""
+        number, known = _read_decision_digits(content), self._numbers.get(_build_fact_key(content), set())
+        if isinstance(content, Honour) and number:  # this service knows a State order only as `state_order`
+            known = known | (self._numbers.get((content.year, _guess_award_key(content.award_id)), set()) - {""})
+        return bool(known) and (not number or "" in known or number in known)
+
+    def contradicts(self, content: ListedFact) -> bool:
+        return isinstance(content, Rating) and self._levels.get(content.year, content.level) != content.level
+
+    def take_new_facts(self, listed: Iterable[ListedFact]) -> Iterator[ListedFact]:
+        """Yield and remember the facts that are neither known nor contradicted."""
+        for content in listed:
+            if not (self.includes(content) or self.contradicts(content)):
+                self.add(content)
+                yield content
+
+
+def _build_fact_key(content: ListedFact) -> tuple[int, str]:
+    if isinstance(content, Honour):
+        return content.year, _build_award_key(content.award_id)
+    if isinstance(content, Rating):
+        return content.year, f"rating {content.level}"
+    return 0, f"initiative {canonicalize_name(content.name)}"  # it counts once, whatever its year
+
+
+@lru_cache(1024)
+def _build_award_key(award: str) -> str:
+    return f"honour {canonicalize_award_name(award)}"
+
+
+@lru_cache(1024)
+def _guess_award_key(award: str) -> str:
+    return _build_award_key(guess_award(award))
+
+
+def _read_decision_digits(content: ListedFact) -> str:
+    """Return the number in “Số 0123/QĐ-UBND”, which lists write in many ways, or ""."""
+    found = re.search(r"[1-9]\d*", content.decision_number) if isinstance(content, Honour) else None
+    return found[0] if found else ""
+
+
+def plan_history_import(
+    rows: Sequence[HistoryRow],
+    matches: Sequence[MatchedRecord],
+    recorded: Mapping[str, Sequence[RecordedFact]],
+    closed: Mapping[str, Collection[int]],
+    complete_years: range,
+) -> HistoryPlan:
+    """Plan what the rows add to their records. ``recorded`` and ``closed`` are what each record has, by its id."""
+    plan = HistoryPlan()
+    positions: defaultdict[str, list[int]] = defaultdict(list)
+    for position, match in enumerate(matches):
+        positions[match.subject.id].append(position)
+    for subject_id, own in positions.items():
+        match = max((matches[position] for position in own), key=lambda one: one.is_new)
+        # An award of this service is on record already, whichever of the namesakes it went to.
+        granted = (fact for id_ in match.namesake_ids for fact in recorded.get(id_, ()) if _is_granted_here(fact))
+        known, new = KnownFacts((*recorded.get(subject_id, ()), *granted)), list[ListedFact]()
+        for position in own:
+            facts = rows[position].facts
+            if any(known.contradicts(fact) and not known.includes(fact) for fact in facts):
+                plan.conflicts.append(position)
+            new += known.take_new_facts(facts)
+        plan.known_fact_count += sum(len(rows[position].facts) for position in own) - len(new)
+        years = tuple(year for year in complete_years if year not in closed.get(subject_id, ()))
+        if new or (years and not match.is_new):
+            plan.new_record_count += match.is_new
+            plan.changes.append(_build_record_change(match, sorted(new, key=get_fact_year), years))
+    return plan
+
+
+def _is_granted_here(fact: RecordedFact) -> bool:
+    return fact.standing in {FactStanding.DECIDED, FactStanding.ANNULLED}
+
+
+def _build_record_change(match: MatchedRecord, facts: Sequence[ListedFact], years: tuple[int, ...]) -> RecordChange:
+    return RecordChange(
+        match.subject,
+        tuple(fact for fact in facts if isinstance(fact, Honour)),
+        tuple(fact for fact in facts if isinstance(fact, Rating)),
+        tuple(fact for fact in facts if isinstance(fact, Initiative)),
+        years,
+        next(iter(match.namesake_ids), ""),
+    )
+
+
+def split_into_batches(changes: Iterable[RecordChange]) -> Iterator[list[RecordChange]]:
+    """Split the changes into batches of about `ROWS_PER_BATCH` database rows. A record is never split."""
+    batch, size = list[RecordChange](), 0
+    for change in changes:
+        batch.append(change)
+        size += _ROWS_PER_RECORD + len(change.facts) + len(change.closed_years)
+        if size >= ROWS_PER_BATCH:
+            yield batch
+            batch, size = [], 0
+    if batch:
+        yield batch

@@ -1,0 +1,29 @@
+"""Sơn Hà starts with ten imported years."""
+
+from suyton.adapters.documents.configured import build_document_store
+from suyton.cli.serve import migrate_and_seed_database
+from suyton.domain.record.prospects import list_attainable_awards
+from tests.api.callers import sign_in_client
+from tests.fixtures.service import settings_for
+from tests.support.in_process import build_app, visit
+
+
+async def test_every_unit_has_somebody_due_on_the_first_day(sqlite_database, tmp_path):
+    database, store = sqlite_database, build_document_store(settings_for(tmp_path))
+    for _ in range(2):
+        rulebooks = migrate_and_seed_database(database, store, "son-ha")
+    [imported] = database.history_imports.list_imports("son-ha")
+    today, rules = imported.case.started_at.date(), rulebooks.in_force("son-ha")
+    year, units = rules.list_open_award_years(today)[0], [unit.id for unit in database.records.list_units()]
+    records = database.subject_records.records(units, with_people=True)
+    assert {record.known_years for record in records} == {frozenset(range(year - 10, year))}
+    due = [one for one in records if list_attainable_awards(one, year, rules.select_rulebook_for_year(year), today)]
+    assert {one.unit_id for one in due if one.subject_id != one.unit_id} == set(units)
+    assert 2 * sum(one.subject_id == one.unit_id for one in due) > len(units)
+
+    async with visit(await build_app(database, tmp_path)) as client:
+        office = await sign_in_client(client, "so-noi-vu")
+        with store.open(imported.case.file.sha256) as stored:
+            file = (await office.upload("a.csv", "history_list", stored.read())).json()
+        [change] = (await office.do("/history-imports/preview", {"file": file}))["changes"]
+    assert change["label"] == f"Skip {imported.facts_added} known facts"

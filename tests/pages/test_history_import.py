@@ -1,0 +1,180 @@
+"""Earlier awards are previewed, imported, used and undone, by page and API."""
+
+from dataclasses import dataclass
+from typing import Any
+
+import pytest
+
+from suyton.adapters.spreadsheets.limits import LIMITS
+from tests.adapters.spreadsheets.file_builders import build_xlsx
+from tests.api.callers import code, sign_in_client
+from tests.factories.history_imports import finish_running_imports
+from tests.fixtures.province import settle
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import sign_in
+from tests.support.in_process import build_app, visit
+from tests.support.invariants import list_violations
+
+HEADINGS = "Họ và tên|Năm sinh|Đơn vị công tác|Năm|Danh hiệu|Số quyết định|Ngày ký|Cơ quan quyết định|Xếp loại"
+ROWS = (
+    "Bà Nông Thị Huệ|1985|Sở Y tế|2021|CSTĐ cơ sở|12/QĐ-SYT|15/01/2022|Sở Y tế|HTXSNV",
+    "NÔNG THỊ HUỆ|1985|Sở Y tế|2021-2022|Chiến sĩ thi đua cơ sở|7/QĐ-SYT||Sở Y tế|",
+    "Nông Thị Huệ||Trạm Y tế Nam Mẫu, Sở Y tế|2020|Thầy thuốc Ưu tú|||Chủ tịch nước|",
+    "Lê Văn An||UBND huyện Ba Bể cũ|2019|Bằng khen|5/QĐ-BNV||Bộ Nội vụ|",
+    "Lê Văn An||UBND huyện Ba Bể cũ|2018|Lao động tiên tiến|9/QĐ||UBND huyện Ba Bể|",
+    "Sở Y tế|||2022|Bằng khen|88/QĐ-UBND||UBND tỉnh Bắc Kạn|",
+)
+
+
+def paste(*rows, headings=HEADINGS):
+    return "\n".join((headings, *rows)).replace("|", "\t")
+
+
+@dataclass
+class Site:
+    client: Any
+    office: Any
+    database: Any
+    store: Any
+
+    async def send(self, *rows, **body):
+        """Import the rows to the end, and return the import's status."""
+        import_id = await self.office.open_case("/history-imports", {"pasted": paste(*rows), **body})
+        finish_running_imports(self.database, self.store)
+        return await self.office.read(f"/history-imports/{import_id}")
+
+    async def undo(self, status):
+        await self.office.do_twice(f"/history-imports/{status['id']}/undo", {"reason": "Gửi nhầm"})
+        finish_running_imports(self.database, self.store)
+        return await self.office.read(f"/history-imports/{status['id']}")
+
+    def find_hue(self):
+        return next(one for one in self.database.subject_records.subjects_of("so-y-te") if one.birth == "1985")
+
+    def check_log(self):
+        assert list(self.database.verifications.verify_log_and_record_heads(self.store)) == []
+        assert list_violations(self.database) == []
+
+
+@pytest.fixture
+async def site(sqlite_database, tmp_path):
+    settle(sqlite_database)
+    app = await build_app(sqlite_database, tmp_path)
+    async with visit(app) as client:
+        yield Site(client, await sign_in_client(client, "so-noi-vu"), sqlite_database, app.state.container.store)
+
+
+async def test_a_list_makes_marked_records_that_eligibility_uses(site):
+    status = await site.send(*ROWS, complete_from=2020, complete_to=2022)
+    assert (status["stage"], status["facts_added"], status["records_created"]) == ("history_imported", 7, 3)
+    hue = await site.office.read(f"/subjects/{site.find_hue().id}")
+    assert (hue["subject"]["name"], [one["year"] for one in hue["closed_years"]]) == (
+        "Nông Thị Huệ",
+        [2022, 2021, 2020],
+    )
+    assert {(one["standing"], one["content"]["imported_from"]) for one in hue["facts"]} == {
+        ("confirmed", status["file_sha256"])
+    }
+    due = await site.office.read_list("/prospects", year=2023, unit_id="so-y-te")
+    assert any(one["subject_id"] == hue["subject"]["id"] and status["file_sha256"][:8] in one["used"][0] for one in due)
+    claim = {"subject_id": hue["subject"]["id"], "award_id": "provincial_emulation_fighter", "year": 2022}
+    assert (await site.office.do("/what-if", claim))["verdict"]["answer"] == "not_eligible"
+    honoured = {one["subject_id"]: one for one in await site.office.read_list("/honours")}["so-y-te"]
+    assert honoured["imported_from"] == {"2022": {"provincial_certificate_of_merit": status["file_sha256"]}}
+    assert (await site.office.read("/statistics", year=2022))["honoured"] == []
+    awards = [(await site.office.read("/statistics/imported-awards", year=year))["awards"] for year in (2019, 2020)]
+    assert awards == [{"Bằng khen – Bộ Nội vụ": 1}, {"Thầy thuốc Ưu tú": 1}]
+    apart, unplaced = await site.office.read_list(f"/history-imports/{status['id']}/records-to-review")
+    assert (apart["subject"]["workplace"], apart["namesake"]["id"]) == ("Trạm Y tế Nam Mẫu", hue["subject"]["id"])
+    assert (unplaced["subject"]["workplace"], unplaced["subject"]["unit_id"]) == ("UBND huyện Ba Bể cũ", "bac-kan")
+    site.check_log()
+
+
+async def test_a_list_adds_nothing_twice_and_can_be_imported_again_after_its_undo(site):
+    body = {"pasted": paste(*ROWS), "complete_from": 2021, "complete_to": 2022}
+    first = {"id": (await site.office.do_twice("/history-imports", body, 201))["chain"].partition(":")[2]}
+    assert code(await site.office.act("/history-imports", body)) == (409, "history_import_running")
+    finish_running_imports(site.database, site.store)
+    hue, records = site.find_hue(), site.database.subject_records
+    struck = records.file(hue.id).facts[0]
+    await site.office.do(f"/subjects/{hue.id}/facts/{struck.id}/strike", {"reason": "Ghi nhầm"})
+    assert (await site.send(*reversed(ROWS)))["facts_added"] == 0
+    overlapping = await site.send(ROWS[0].replace("12/QĐ-SYT", "Số 012"), ROWS[0].replace("2021", "2017"))
+    assert (overlapping["facts_added"], overlapping["records_created"]) == (2, 0)
+    await site.undo(overlapping)
+
+    undone = await site.undo(first)
+    assert (undone["stage"], undone["records_removed"]) == ("history_undone", 2)
+    used = records.file(hue.id)
+    assert ({fact.standing for fact in used.facts}, used.closed_years) == ({"struck"}, ())
+    assert code(await site.office.act(f"/history-imports/{first['id']}/undo", {"reason": "x"})) == (409, "wrong_stage")
+    again = await site.send(*ROWS)
+    assert (again["facts_added"], again["records_created"]) == (7, 2)
+    site.check_log()
+
+
+async def test_only_the_standing_body_imports_and_units_read_only_their_own_records(site):
+    status = await site.send(*ROWS)
+    unit, auditor = [await sign_in_client(site.client, login) for login in ("so-y-te", "kiem-toan")]
+    for caller in (unit, auditor):
+        for path in ("/history-imports", "/history-imports/preview"):
+            assert code(await caller.act(path, {"pasted": paste(*ROWS)})) == (403, "not_authorised")
+    undo = f"/history-imports/{status['id']}/undo", {"reason": "x"}
+    assert [(await caller.act(*undo)).status_code for caller in (unit, auditor)] == [404, 403]
+    assert (await unit.ask(f"/documents/{status['file_sha256']}")).status_code == 404
+    assert await unit.read_list("/history-imports") == []
+    assert (await unit.read("/statistics/imported-awards", year=2019))["awards"] == {}
+
+
+@pytest.mark.parametrize(
+    ("row", "error"),
+    [
+        ("Hà Văn Tư||Sở Y tế|20x1|LĐTT||||", "D3: “20x1” is no year"),
+        ("Hà Văn Tư||Sở Y tế|2999|LĐTT||||", "D3: “2999” is no year"),
+        ("Hà Văn Tư||Sở Y tế|2020|LĐTT||31/02/2021||", "G3: “31/02/2021” is no past day"),
+        ("Nông Thị Huệ|1985|Sở Y tế|2021|||||Hoàn thành tốt", "I3: This year already has another rating"),
+    ],
+)
+async def test_a_wrong_cell_is_named_and_nothing_is_imported(site, row, error):
+    body = {"pasted": paste(ROWS[0], row)}
+    assert (await site.office.do("/history-imports/preview", body))["errors"][0].startswith(error)
+    assert code(await site.office.act("/history-imports", body)) == (422, "list_faulty")
+
+
+async def test_a_long_list_has_a_short_preview(site):
+    rows = [f"Hà Văn Tư|{1948 + number % 70}|LĐTT" for number in range(LIMITS.rows)]
+    body = {"pasted": paste(*rows, "Hà Văn Tư|1900|LĐTT", headings="Họ và tên|Năm|Danh hiệu")}
+    [table] = (await site.office.do("/history-imports/preview", body))["tables"]
+    assert (len(table["rows"]), table["more_taken"]) == (22, LIMITS.rows - 20)
+    assert table["rows"][-1]["errors"]
+
+
+async def test_a_workbook_is_imported_and_undone_on_the_page(site):
+    client = site.client
+    await sign_in(client, "so-noi-vu")
+    form = (await open_page(client, "/history-imports")).form("import_history")
+    assert (await client.get("/history-imports.xlsx")).status_code == 200
+    file = {"paper:history_list": ("cu.xlsx", build_xlsx(*(row.split("|") for row in (HEADINGS, *ROWS))))}
+    typed = {"review": "first", "complete_from": "2021", "complete_to": "2022"}
+    answer = await client.post(form.action, data=form.untouched | typed, files=file)
+    form = read_page(answer.text).form("import_history")
+    assert "Thêm 6 khen thưởng" in form.text
+    changed = await client.post(form.action, data=form.untouched | {"complete_from": "2020"})
+    assert changed.status_code == 422
+    first, second = [await client.post(form.action, data=form.untouched) for _ in range(2)]
+    here = first.headers["location"].partition("?")[0]
+    assert second.headers["location"].startswith(here)
+    running = await client.get(here)
+    assert ("<progress" in running.text, "refresh" in running.headers) == (True, True)
+    finish_running_imports(site.database, site.store)
+    [progress] = site.database.history_imports.list_imports("bac-kan")
+    [_, unplaced] = site.database.history_imports.list_records_to_review(progress.case, 0, 9)
+    marked = here, f"/subjects/{unplaced.subject.id}", "/prospects?unit_id=so-y-te&year=2023"
+    for path in marked:
+        assert f"đã nhập #{progress.case.file.sha256[:8]}" in (await client.get(path)).text, path
+    assert "Thầy thuốc Ưu tú" in (await client.get("/statistics?year=2020")).text
+    form = (await open_page(client, here)).form("undo_history_import")
+    assert (await client.post(form.action, data=form.untouched | {"reason": "Gửi nhầm"})).status_code == 303
+    finish_running_imports(site.database, site.store)
+    assert "Đã hoàn tác" in (await client.get(here)).text
+    assert (await client.get("/history")).status_code == 200
