@@ -1,6 +1,6 @@
 """All page routers. Their order decides which route matches."""
 
-from api.pages import sittings
+from api.pages import paper_counts, sittings
 from api.pages.accounts import accounts, invitations, passkeys, sign_in, single_sign_on
 from api.pages.admin import (
     certificates,
@@ -60,6 +60,7 @@ ROUTERS = (
     papers.uploads_router,
     papers.router,
     ballots.router,
+    paper_counts.router,
     sittings.router,
     signing_trials.router,
     signing.router,

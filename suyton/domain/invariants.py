@@ -37,7 +37,8 @@ class Invariant(StrEnum):
 _STATEMENTS = {
     Invariant.ONE_VOICE: ("A member has one voice on each item, so no count exceeds the electorate."),
     Invariant.TWO_ACCOUNTS: (
-        "No account gives itself a role, or signs or issues on paper what it drafted. No administrator is a substitute."
+        "No account gives itself a role, or signs or issues on paper what it drafted, or confirms a count that it "
+        "entered. No administrator is a substitute."
     ),
     Invariant.CONFIRM_WHAT_YOU_SAW: ("An act that names the revision it was shown is refused if that has changed."),
     Invariant.DATES_IN_ORDER: (

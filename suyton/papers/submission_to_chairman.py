@@ -6,6 +6,7 @@ Source: Law 06/2022/QH15 Art. 90.4 (the council advises), Art. 79.4 (the Chairma
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from suyton.domain.ballot.paper_count import list_confirmed_counts
 from suyton.domain.calendar import HANOI, format_official_date
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.sitting.minutes import build_sitting_minutes
@@ -46,6 +47,7 @@ def build_submission_to_chairman(
         "total": format_two_digits(len(recommended)),
         "decided_above": format_two_digits(sum(one.decided_above for one in kinds)),
         "lines": recommended,
+        "is_from_paper": bool(list_confirmed_counts(sitting.paper_counts)),
         "recipients": ["Như trên", "Thành viên Hội đồng", office.standing.filing_note],
         "signatures": [{"post": [office.standing.head.upper()], "name": office.standing.head_name}],
     }

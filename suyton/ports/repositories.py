@@ -102,6 +102,10 @@ class CaseRegister(Protocol):
         """Return the nomination as it was before its last act, or None if that act cannot be undone."""
         ...
 
+    def get_nomination_rulebook(self, nomination: Nomination) -> Rulebook:
+        """Return the archived rules of the nomination's award, or raise RulesMissing."""
+        ...
+
     def sitting_before(self, sitting: Sitting) -> Sitting | None:
         """Return the sitting as it was before its last act, or None if that act cannot be undone."""
         ...

@@ -32,6 +32,9 @@ answer_consultation | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awai
 note_silence      | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned | process | = | reason
 close_consultation | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned | standing_officer | = | reason
 waive_lateness    | in_appraisal                    | chairman vice_chairman standing_officer | = | reason
+set_day_of_receipt | in_appraisal                   | standing_officer        | =                 | reason
+annul_paper_vote  | acclaimed, not_acclaimed, in_appraisal | standing_officer | awaiting_fresh_ballot | reason
+annul_paper_vote  | not_recommended, awaiting_opinions, awaiting_decision | standing_officer | awaiting_council | reason
 invite_objections | in_appraisal, awaiting_opinions | standing_officer        | =                 |
 record_objection  | in_appraisal, awaiting_opinions | standing_officer        | =                 |
 answer_objection  | in_appraisal, awaiting_opinions | standing_officer        | =                 |
@@ -90,6 +93,9 @@ miss_quorum       | balloting  | process                              | adopted 
 miss_count        | balloting  | process                              | adopted   | reason
 take_off          | balloting  | process                              | =         | reason
 report_round      | counted    | bloc_leader bloc_deputy              | reported  |
+enter_paper_count | adopted, tied, counted, reported | bloc_leader bloc_deputy standing_officer | = |
+confirm_paper_count | adopted, tied, counted, reported | bloc_leader bloc_deputy standing_officer | balloting |
+refuse_paper_count | adopted, tied, counted, reported | bloc_leader bloc_deputy standing_officer | = | reason
 take_back_round_act | launched, scoring, adopted, balloting | bloc_leader bloc_deputy | = |
 report_round      | adopted, tied | bloc_leader bloc_deputy              | reported  | reason
 """
@@ -119,6 +125,9 @@ set_aside_item  | convened, voting | council_secretary standing_officer process 
 open_item       | voting           | council_secretary standing_officer | =         |
 close_item      | voting           | council_secretary standing_officer process | =  |
 conclude_empty  | convened         | process                            | concluded |
+enter_paper_count | convened, tied | council_secretary standing_officer | =         |
+confirm_paper_count | convened, tied | council_secretary standing_officer | voting  |
+refuse_paper_count | convened, tied | council_secretary standing_officer | =        | reason
 take_back_sitting_act | convened, voting | council_secretary standing_officer | =    |
 """
 

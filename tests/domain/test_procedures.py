@@ -45,7 +45,8 @@ BY_ROUTE: dict[StrEnum, set[StrEnum]] = {
     NominationAct.PROPOSE: {NominationStage.IN_BLOC, NominationStage.AWAITING_UNIT_DECISION},
     NominationAct.REPORT: {NominationStage.IN_APPRAISAL},
     NominationAct.PASS_APPRAISAL: {NominationStage.AWAITING_COUNCIL},
-    NominationAct.RECOMMEND: {NominationStage.AWAITING_DECISION},
+    NominationAct.RECOMMEND: {NominationStage.AWAITING_OPINIONS, NominationStage.AWAITING_DECISION},
+    NominationAct.CONCLUDE_OPINIONS: {NominationStage.AWAITING_DECISION},
     NominationAct.ANSWER_COMPLAINT: {NominationStage.AWAITING_FRESH_BALLOT},
 }
 """Where an act may lead that the case's route, or what went wrong, sends on."""
@@ -82,7 +83,9 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
     "account": {("readmit_person", "gone")},
     "record": {("part_records", "record_joined"), ("correct_record_details", "record_joined")},
     "movement": {("review_movement", "reviewed"), ("set_last_day", "reviewed")},
-    "round": {("open_ballot", "reported")},
+    "round": {
+        (act, "reported") for act in ("open_ballot", "enter_paper_count", "confirm_paper_count", "refuse_paper_count")
+    },
     "decision": {
         (act, "issued")
         for act in (
@@ -93,6 +96,7 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
     "nomination": {
         ("propose", "withdrawn"),
         ("resubmit", "refused"),
+        *(("annul_paper_vote", stage) for stage in ("not_acclaimed", "not_recommended")),
         ("correct", "awarded"),
         ("cancel_award", "awarded"),
         *(("undo_decision", "awarded"), ("undo_decision", "forwarded")),

@@ -92,6 +92,8 @@ def test_a_hold_always_blocks_what_would_award_or_propose_further(route, at, cau
 def test_every_act_that_a_hold_stops_is_refused_by_name(act):
     stage = next((before for before, (what, _) in NEXT.items() if what is act), S.IN_SIGNING)
     actor = dict(NEXT.values()).get(act, SYSTEM_ACTOR)
+    if act is NominationAct.CONCLUDE_OPINIONS:  # a station that only some rules add
+        stage, actor = S.AWAITING_OPINIONS, NEXT[S.IN_APPRAISAL][1]
     held = replace(nomination(stage), holds=(Hold("h1", HoldCause.PRESS, NOW, "a matter"),))
     with pytest.raises(CaseHeld) as refusal:
         apply_nomination_act(held, act, Act("k", actor, NOW, "a reason"))

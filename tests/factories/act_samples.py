@@ -12,7 +12,10 @@ from functools import cache
 from typing import Any
 
 from api.routes.act_endpoints import build_body_model, read_act_fields
-from suyton.domain.authority import Actor
+from suyton.domain.authority import Actor, Role
+from suyton.domain.ballot.paper_count import PaperCount, PaperVotes
+from suyton.domain.documents import DocumentReference
+from suyton.domain.endpoint import EXAMPLE_FILE
 from suyton.domain.exemplar.exemplar import ExemplarAct
 from suyton.domain.nomination import requests as on_nomination
 from suyton.domain.nomination.incidents import (
@@ -26,13 +29,14 @@ from suyton.domain.nomination.incidents import (
     Publication,
     Recovery,
 )
-from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.procedure import STAGES_AFTER_VOTE, NominationAct
 from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round
 from suyton.domain.round import sheets
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import Criterion, ScoreLine, ScoreTable
 from suyton.domain.rules.terms import Station
+from suyton.domain.sitting import requests as on_sitting
 from suyton.domain.sitting.state import SittingAct
 
 
@@ -70,6 +74,8 @@ FINAL_ACTS = {
     *(SittingAct.BREAK_TIE, SittingAct.HOLD_SECOND_BALLOT),
     # A year that has begun, what settles a tie, and a result that others have in hand.
     *(RoundAct.TAKE_BACK, RoundAct.LAUNCH, RoundAct.OPEN, RoundAct.REPORT),
+    # A second person has checked it. A wrong result is annulled on each nomination.
+    *(RoundAct.CONFIRM_PAPER_COUNT, SittingAct.CONFIRM_PAPER_COUNT),
 }
 """Acts that cannot be undone, so that the user is asked to confirm them."""
 WORKFLOW_NOUNS = ("nomination", "round", "sitting", "decision")
@@ -103,11 +109,34 @@ def _scored_by(table: ScoreTable | None) -> Sample:
 
 _NOW = datetime.now(UTC)
 _TABLE = ScoreTable((Criterion("I.1", "Nhiệm vụ", "I", Decimal(100), evidence=True),), version=1)
+_AFTER_COUNCIL = STAGES_AFTER_VOTE[Station.COUNCIL]
 _CONSULTED = Sample(
     _with(consultations=(Consultation("c1", "so-y-te", "Sở Y tế", "Thuế?", _NOW, _NOW),)),
     lambda case: {"consultation_id": case.open_consultations[0].id},
 )
 _PUBLISHED = Sample(_with(publication=Publication(10, _NOW + timedelta(days=10), (Objection("o1", "Đơn", _NOW),))))
+
+
+def _count_on_paper(case: Any) -> dict[str, Any]:
+    """Return the fields of a unanimous count."""
+    if isinstance(case, BlocRound):
+        return {"held_at": case.stage_since}
+    present = tuple(seat.account_id for seat in case.voting)
+    votes = tuple(PaperVotes(item.nomination_id, len(present)) for item in case.agenda)
+    return {"held_at": case.stage_since, "ballot_papers": len(present), "votes": votes, "present": present}
+
+
+def _with_pending_count(case: Any) -> Any:
+    scan: dict[str, Any] = dict(EXAMPLE_FILE)
+    entry: dict[str, Any] = {"ballot_papers": 0, "votes": ()} | _count_on_paper(case)
+    author: dict[str, Any] = {
+        "entered_by": "x",
+        "entered_by_name": "X",
+        "entered_at": _NOW,
+        "entered_as": Role.STANDING_OFFICER,
+    }
+    return replace(case, paper_counts=(PaperCount("b1", minutes=DocumentReference(**scan), **entry, **author),))
+
 
 SAMPLES: Mapping[type[Request[Any]], Sample] = {
     on_nomination.CloseHold: Sample(
@@ -130,6 +159,13 @@ SAMPLES: Mapping[type[Request[Any]], Sample] = {
     ),
     on_nomination.KeepDossier: Sample(values=lambda case: {"until": case.stage_since.date()}),
     on_nomination.DestroyDossier: Sample(values=lambda case: {"keep_until": date.min}),
+    on_nomination.SetDayOfReceipt: Sample(values=lambda case: {"received_on": case.stage_since.date()}),
+    on_nomination.AnnulPaperVote: Sample(
+        lambda case: replace(case, paper_vote=Station.COUNCIL if case.stage in _AFTER_COUNCIL else Station.BLOC)
+    ),
+    **dict.fromkeys((on_round.EnterPaperCount, on_sitting.EnterPaperCount), Sample(values=_count_on_paper)),
+    **dict.fromkeys((on_round.ConfirmPaperCount, on_sitting.ConfirmPaperCount), Sample(_with_pending_count)),
+    **dict.fromkeys((on_round.RefusePaperCount, on_sitting.RefusePaperCount), Sample(_with_pending_count)),
     on_round.CrossCheckScore: _scored_by(None),
     on_round.AdoptScores: _scored_by(None),
     sheets.SubmitSelfSheet: _scored_by(_TABLE),

@@ -299,6 +299,28 @@ def _spare_certificate(form: Form) -> str:
     return form.pick([form.case.id] if is_spare else [])
 
 
+def _count_on_paper(form: Form) -> dict[str, Any]:
+    """Return minutes on whoever stands for the vote that is due. By a slip, the votes do not add up."""
+    case = form.state
+    if case.chain.startswith("round:"):
+        waiting = form.view.list_states("nomination", "in_bloc", "awaiting_fresh_ballot")
+        standing, voters = [one.id for one in waiting if one.round_id == case.id], len(case.scores)
+        body = {}
+    else:
+        standing, voters = [one.nomination_id for one in case.agenda], case.members
+        body = {"present": [seat.account_id for seat in case.voting], "written_opinions": 0}
+    if case.stage == "tied":
+        standing = [line.nomination_id for line in case.tally.lines if line.result == "tie_again"]
+    noes = {one: 0 if form.chance(0.7) else voters - 1 for one in standing}
+    votes = [{"nomination_id": one, "yes": voters - no, "no": no} for one, no in noes.items()]
+    held_at = (form.now - timedelta(minutes=1)).isoformat()
+    return body | {"held_at": held_at, "ballot_papers": voters - form.chance(0.1), "votes": votes}
+
+
+def _pending_count(form: Form) -> dict[str, Any]:
+    return {"ballot_id": form.pick(one.ballot_id for one in form.state.paper_counts if not one.confirmed_by)}
+
+
 RULES = (
     ("council_ballot.quota", "1", "provincial_emulation_fighter"),
     ("council_ballot.tie", "casting", ""),
@@ -313,6 +335,7 @@ RULES = (
 
 NEEDS = {
     "nomination.record_higher_decision": lambda case: case.is_decided_above,
+    "nomination.annul_paper_vote": lambda case: case.paper_vote,
     "nomination.waive_lateness": lambda case: case.lateness,
     "nomination.record_objection": lambda case: case.publication,
     "nomination.answer_complaint": lambda case: case.open_complaint,
@@ -348,6 +371,9 @@ WHOLE_FORMS = {
     "nomination.propose": _propose,
     "nomination.record_recovery": _recover,
     "sitting.convene": _convene,
+    **dict.fromkeys(("round.enter_paper_count", "sitting.enter_paper_count"), _count_on_paper),
+    **dict.fromkeys(("round.confirm_paper_count", "sitting.confirm_paper_count"), _pending_count),
+    **dict.fromkeys(("round.refuse_paper_count", "sitting.refuse_paper_count"), _pending_count),
     "sitting.give_opinion": _vote,
     "sitting.record_opinion": _vote,
     "ballot.cast": _vote,

@@ -69,6 +69,8 @@ class Ledger:
     """Whose opinion or consent a file is, by case and hash."""
     withdrawn: set[tuple[str, str]] = field(default_factory=set)
     """Case and hash of the consents that were withdrawn."""
+    paper_counts: dict[str, dict[str, Any]] = field(default_factory=dict)
+    """By sitting: the count that was last entered from paper."""
     secrets: set[int] = field(default_factory=set)
     """The steps whose reasons no outsider may read."""
     _notes_before: dict[str, Notes] = field(default_factory=dict)
@@ -87,10 +89,8 @@ class Ledger:
             self._enter_on_decision(view.states[receipt["chain"]], move, step)
         elif case_type == "ballot":
             self._enter_paper(view.database.records.get_ballot_view(case_id).ballot, step.login)
-        elif move in {"give_opinion", "record_opinion"}:
-            self.voters[step.chain, ""].add(step.body.get("member_id", step.login))
-            if move == "give_opinion":
-                self.answered.add((step.chain, step.login))
+        elif case_type == "sitting":
+            self._enter_on_sitting(move, step)
         elif move == "record_consent":
             self.scans[step.chain, step.body["paper"]["sha256"]] = step.body["person"]
         elif move == "withdraw_consent":
@@ -112,6 +112,18 @@ class Ledger:
             self.voters[ballot.owner, item.nomination_id].add(login)
         self.answered.add((ballot.owner, login))
         self.papers[ballot.id].add(login)
+
+    def _enter_on_sitting(self, move: str, step: Step) -> None:
+        if move in {"give_opinion", "record_opinion"}:
+            self.voters[step.chain, ""].add(step.body.get("member_id", step.login))
+            if move == "give_opinion":
+                self.answered.add((step.chain, step.login))
+        elif move == "enter_paper_count":
+            self.paper_counts[step.chain] = step.body
+        elif move == "confirm_paper_count":
+            entered = self.paper_counts[step.chain]
+            for votes in entered["votes"]:
+                self.voters[step.chain, votes["nomination_id"]].update(entered["present"])
 
     def _enter_on_nomination(self, case_id: str, move: str, body: dict, stage: str) -> None:
         notes = before = self.notes[case_id]

@@ -183,6 +183,24 @@ async def own_award(d: Director) -> None:
     await d.do_all(await d.draft(first), "sign", "number", "issue")
 
 
+async def votes_on_paper(d: Director) -> None:
+    """A bloc and the council have voted on paper. Each count is refused once, and its result annulled."""
+    year = await d.do("round.open_round", year=2025)
+    for unit in UNITS:
+        await d.do("round.submit_self_score", year, by=unit)
+    await d.do("round.adopt_scores", year)
+    in_bloc = await d.propose(UNITS[0], MERIT, "merit", round_id=id_of(year))
+    at_council = await d.propose(UNITS[1], FIGHTER, "merit")
+    await d.do_all(at_council, "set_day_of_receipt", "pass_appraisal")
+    for body, case in ((year, in_bloc), (await d.convene(at_council), at_council)):
+        noun = body.partition(":")[0]
+        await d.do_all(body, "enter_paper_count", "refuse_paper_count")
+        await d.do(f"{noun}.enter_paper_count", body, by="so-noi-vu")
+        await d.attempt(f"{noun}.confirm_paper_count", body, by="so-noi-vu")
+        await d.do(f"{noun}.confirm_paper_count", body, by="so-noi-vu-2")
+        await d.do("nomination.annul_paper_vote", case)
+
+
 async def small_matters(d: Director) -> None:
     """A unit's own award, a bloc that puts nobody forward, and signing by key."""
     await d.do("nomination.record_unit_decision", await d.propose(UNITS[0], "letter_of_praise"))
@@ -233,6 +251,7 @@ OPENINGS = (
     slow_appraisal,
     opinions_after_council,
     own_award,
+    votes_on_paper,
     administration,
     small_matters,
 )

@@ -17,6 +17,7 @@ from activities.register import RegisterActivities
 from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import Tally
+from suyton.domain.ballot.paper_count import PaperCounts, find_pending_count
 from suyton.domain.decision import requests as on_decision
 from suyton.domain.decision.decision import Decision
 from suyton.domain.errors import DomainError
@@ -83,6 +84,20 @@ class Notices(ABC, Generic[CaseT]):
             role, code = declared
             scope_id = request.get_role_scopes(self._case)[role]
             yield self._build(code, role, scope_id, request.build_notice_facts(self._case))
+
+    def _build_for_paper_count(
+        self, before: PaperCounts, after: PaperCounts, request: Request[CaseT]
+    ) -> Iterator[Notice]:
+        """Ask for a count from paper to be confirmed, or tell whoever entered one that it was refused."""
+        scopes, variant = request.get_role_scopes(self._case), str(self._case.revision)
+        if entered := find_pending_count(after):
+            role = entered.choose_checker(scopes)
+            yield self._build("paper_count_entered", role, scopes[role], variant=variant)
+        elif (refused := find_pending_count(before)) and refused.entered_by != request.actor.account_id:
+            role, facts = refused.entered_as, {"reason": request.reason_given}
+            yield self._build(
+                "paper_count_refused", role, scopes[role], facts, account_id=refused.entered_by, variant=variant
+            )
 
     def _build_for_new_stage(self, before: CaseT) -> Iterable[Notice]:
         """Return the notices for the stage that the case has reached, whichever act led there."""
@@ -321,6 +336,8 @@ class RoundNotices(Notices[BlocRound]):
                 yield from self._build_for_units("scoring_opened")
             case on_round.OpenBallot() | on_round.HoldSecondBallot():
                 yield from self._build_for_units("ballot_opened")
+            case on_round.EnterPaperCount() | on_round.RefusePaperCount() as entry:
+                yield from self._build_for_paper_count(before.paper_counts, self._case.paper_counts, entry)
             case Tally(cast=cast, electorate=electorate):
                 facts = {"cast": str(cast), "electorate": str(electorate)}
                 yield self._build_for_leader("ballot_closed", facts)
@@ -453,6 +470,8 @@ class SittingNotices(Notices[Sitting]):
             case on_sitting.RecordPresence() | on_sitting.CorrectPresence() | on_sitting.HoldSecondBallot():
                 # The variant makes this a new notice if the vote is reopened after a postponement.
                 yield from self._build_opinion_requests(str(self._case.times_postponed or ""))
+            case on_sitting.EnterPaperCount() | on_sitting.RefusePaperCount() as entry:
+                yield from self._build_for_paper_count(act.before.paper_counts, self._case.paper_counts, entry)
             case on_sitting.TakeBackSittingAct():
                 yield from self._build_act_undone(act.before)
         yield from super()._build_for_act(act)

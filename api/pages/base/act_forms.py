@@ -35,6 +35,7 @@ from api.web.middleware.body_limit import Endpoint, accepts_uploads_for_acts
 from api.web.templating import build_case_url
 from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.ballot import Choice
+from suyton.domain.ballot.paper_count import PaperVotes
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import AlreadyConsulted
 from suyton.domain.exemplar.exemplar import Gain, MethodStep
@@ -394,6 +395,8 @@ _NAME_FIELDS: Mapping[type[Request[Any]], Mapping[str, bool]] = {
 
 def _parse_form_field(form: Form, name: str, hint: Any, *, is_required: bool) -> Any:
     kind = _strip_annotated_and_none(hint)
+    if kind == tuple[PaperVotes, ...]:
+        return parse_paper_votes(form)
     if not has_visible_text(form.get_text(name)) and (chosen := form.get_text(f"{name}.phrase")):
         return chosen
     if kind is str and (ticked := [one for one in form.get_all_values(name) if has_visible_text(one)]):
@@ -464,6 +467,20 @@ def parse_method_steps(form: Form, name: str) -> tuple[MethodStep, ...]:
 
 def parse_movement_honours(form: Form, name: str) -> tuple[MovementHonour, ...]:
     return tuple(MovementHonour(unit, form.require_text(f"award:{unit}")) for unit in form.get_all_values(name))
+
+
+def parse_paper_votes(form: Form) -> tuple[PaperVotes, ...]:
+    """Parse the fields `yes:<nomination>`, `no:…` and `abstain:…`; the last two may be blank."""
+
+    def parse_or_zero(name: str) -> int:
+        return form.parse_whole_number(name) if form.get_text(name) else 0
+
+    return tuple(
+        PaperVotes(
+            id_, form.parse_whole_number(f"yes:{id_}"), parse_or_zero(f"no:{id_}"), parse_or_zero(f"abstain:{id_}")
+        )
+        for id_ in form.get_fields_with_prefix("yes:")
+    )
 
 
 def parse_vote_choices(form: Form, _: str = "") -> dict[str, Choice]:

@@ -44,12 +44,16 @@ def sort_options_by_name(named: Iterable[tuple[str, str]], *, are_people: bool =
     return sorted(named, key=lambda one: vietnamese_sort_key(one[1], is_person=are_people))
 
 
-TIMESTAMP_FACTS = frozenset({"closes_at", "meets_at", "until", "scores_due_at", "valid_from", "valid_to"})
+TIMESTAMP_FACTS = frozenset(
+    {"paper_count", "closes_at", "meets_at", "until", "scores_due_at", "valid_from", "valid_to"}
+)
 
 DATE_FACTS = frozenset(
     {
         "dossiers_due_on",
         "conference_on",
+        "day_of_receipt",
+        "day_of_receipt_before",
         "effective_on",
         "begins_on",
         "ends_on",

@@ -39,6 +39,7 @@ from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.adapters.rules.retention import load_retention_periods
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role
+from suyton.domain.ballot.paper_count import PaperCount, PaperCounts, find_paper_count
 from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference
 from suyton.domain.errors import DomainError, Unknown
 from suyton.domain.nomination import requests as of_nomination
@@ -248,6 +249,7 @@ class NominationView:
             at=round_.ballot_closes_at if is_on_latest else None,
             is_open=is_open,
             ballot_id=round_.ballot_id if second_ballot is None or is_on_latest else second_ballot.first.ballot_id,
+            paper_counts=round_.paper_counts,
             counted=None if is_open else self._find_vote_totals(minutes),
         )
 
@@ -257,12 +259,15 @@ class NominationView:
             body = self._ctx.get_label("station", self.nomination.review_body)
             return BodyVote(body=body, is_secret=is_secret, is_hidden=not self.is_central)
         is_counted = sitting.stage in COUNTED_STAGES
+        revoted = {one.nomination_id for one in sitting.second.slate} if sitting.second else set()
+        is_first_count = bool(sitting.paper_counts) and self.nomination.id not in revoted
         return BodyVote(
             body=sitting.council_name,
             is_secret=is_secret,
             at=sitting.meets_at,
             is_open=sitting.stage is SittingStage.VOTING,
-            ballot_id=sitting.ballot_id,
+            ballot_id=sitting.second.first.ballot_id if is_first_count and sitting.second else sitting.ballot_id,
+            paper_counts=sitting.paper_counts,
             counted=self._find_vote_totals(build_sitting_minutes(sitting)) if is_counted else None,
         )
 
@@ -303,6 +308,11 @@ class BodyVote:
     is_hidden: bool = False
     ballot_id: str = ""
     counted: VoteTotals | None = None
+    paper_counts: PaperCounts = ()
+
+    @property
+    def paper_count(self) -> PaperCount | None:
+        return find_paper_count(self.paper_counts, self.ballot_id)
 
 
 # --- progress -------------------------------------------------------------------------------------
@@ -659,6 +669,7 @@ def _build_act_form_options(
             takes_more=["to_bring"],
         ),
         of_nomination.Refuse: FormOptions(required={"ground": True}, is_grave=True),
+        of_nomination.AnnulPaperVote: FormOptions(is_grave=True),
         of_nomination.Withdraw: FormOptions(is_grave=True),
         of_nomination.OpenHold: FormOptions({"cause": ctx.build_select_options("hold_cause", causes)}, is_grave=True),
         of_nomination.CloseHold: FormOptions({"hold_id": holds}),

@@ -39,6 +39,7 @@ from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import Ballot, BallotPaperSection, Meeting, Tally
 from suyton.domain.ballot.ballot import split_paper_by_award as paper_parts
+from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.ballot.published import Revealing
 from suyton.domain.ballot.ties import needs_second_ballot
 from suyton.domain.nomination import incidents
@@ -64,6 +65,7 @@ ROUND_PAGE_REQUESTS = tuple(
     one
     for one in of_round.REQUESTS
     if one not in {of_round.LaunchYear, of_round.OpenRound, of_round.AdoptScores, of_round.AssignChecks}
+    and one not in {of_round.EnterPaperCount, of_round.ConfirmPaperCount, of_round.RefusePaperCount}
 )
 
 
@@ -167,7 +169,7 @@ def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts
         slate=group_candidates_by_award(ctx, round_, nominations),
         first=first,
         forms=[one for one in forms if one is not first],
-        ways_on=list(_list_next_action_links(ctx, round_, acts, units)),
+        ways_on=[*_list_next_action_links(ctx, round_, acts, units), *_list_paper_count_links(ctx, round_, acts)],
         review=_build_ballot_preview(ctx, round_, acts, nominations),
         secrecy=_build_secrecy_warning(ctx, round_, acts, nominations),
         awaited=[one for case in cases for one in records.list_case_tasks(case) if one not in own_tasks],
@@ -179,7 +181,13 @@ FRESH_BALLOT_ACT = NominationAct.PLACE_ON_FRESH_BALLOT
 
 def _is_act_applicable(act: RoundAct, round_: BlocRound, awaiting_revote: Collection[Nomination]) -> bool:
     """Return whether an act that the stage allows has anything to apply to."""
-    if act is RoundAct.OPEN_BALLOT:
+    if find_pending_count(round_.paper_counts):
+        return act is RoundAct.CONFIRM_PAPER_COUNT
+    if act is RoundAct.CONFIRM_PAPER_COUNT:
+        return False
+    if act is RoundAct.ENTER_PAPER_COUNT and round_.stage is RoundStage.TIED:
+        return needs_second_ballot(round_.tally)
+    if act in {RoundAct.OPEN_BALLOT, RoundAct.ENTER_PAPER_COUNT}:
         return round_.stage is RoundStage.ADOPTED or bool(awaiting_revote)
     if act is RoundAct.REPORT and round_.stage is RoundStage.TIED:
         return round_.second is not None and bool(round_.second.void)
@@ -392,6 +400,14 @@ def _list_next_action_links(
         yield RoundLink(f"{round_url}/checks", act("assign_checks"))
     if any(can_unit_still_propose(round_, unit) and ctx.name_lookup.is_unit_active(unit) for unit in units):
         yield RoundLink(f"{round_url}/proposal", act("propose"))
+
+
+def _list_paper_count_links(ctx: PageContext, round_: BlocRound, acts: tuple[RoundAct, ...]) -> Iterator[RoundLink]:
+    url = f"/rounds/{round_.id}/paper-count"
+    if RoundAct.ENTER_PAPER_COUNT in acts:
+        yield RoundLink(url, ctx.get_label("act", RoundAct.ENTER_PAPER_COUNT))
+    if RoundAct.CONFIRM_PAPER_COUNT in acts:
+        yield RoundLink(url, ctx.say("page.paper_count.check"), True)
 
 
 def _build_secrecy_warning(

@@ -30,8 +30,15 @@ from suyton.domain.decision.requests import (
 )
 from suyton.domain.errors import NobodyAnswers
 from suyton.domain.names import is_same_name
+from suyton.domain.nomination import receipt as day_of_receipt
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.requests import Consult, DestroyDossier, RecordHigherDecision, ReturnForSupplement
+from suyton.domain.nomination.requests import (
+    Consult,
+    DestroyDossier,
+    RecordHigherDecision,
+    ReturnForSupplement,
+    SetDayOfReceipt,
+)
 from suyton.domain.request import Request
 from suyton.domain.round.requests import Register
 from suyton.domain.rules.terms import BaseWage
@@ -63,6 +70,8 @@ class RequestEnricher:
             case ReturnForSupplement(reason="", to_bring=papers) as request if papers:
                 reason = self.papers.wording.format_message("vi", "to_bring.reason", papers=", ".join(papers))
                 return replace(request, reason=reason)
+            case SetDayOfReceipt() as request if await self.sender.find_receipt_async(act) is None:
+                return await run_in_threadpool(self._add_rules_for_day_of_receipt, act, request)
             case Consult() as request:
                 receipt = await self.sender.find_receipt_async(act)
                 return await run_in_threadpool(self._resolve_consulted_agency, act, request, receipt)
@@ -103,6 +112,20 @@ class RequestEnricher:
         # Read from the letter, since the first answer overwrites the nomination's own date.
         letter = self.database.records.find_decisions_by_id([case.decision_id]).get(case.decision_id)
         return replace(request, forwarded_on=letter.dated_on if letter else None)
+
+    def _add_rules_for_day_of_receipt(self, act: SentAct, request: SetDayOfReceipt) -> SetDayOfReceipt:
+        """Add the rules of that day. Unless it crosses into another pack, the case keeps its own edition."""
+        case, now = self.sender.load_case(act), datetime.now(UTC)
+        request.require_permission(case, now)  # before revealing anything
+        day_of_receipt.check_day_of_receipt(case, request.received_on, now)
+        if case.round_id:
+            return request
+        select = self.rulebooks.in_force(case.province_id).select_rulebook_for_case
+        before = select(case.kind, case.year, (case.received_at or now).astimezone(HANOI).date())
+        rules = select(case.kind, case.year, request.received_on)
+        if rules.pack_id == before.pack_id:
+            rules = replace(self.rulebooks.of(case), chosen_because=rules.chosen_because)
+        return replace(request, rules=rules.only([case.award_id]))
 
     def _resolve_consulted_agency(self, act: SentAct, request: Consult, receipt: Receipt | None) -> Consult:
         """Resolve the agency by id or name; an unknown agency keeps the given name."""

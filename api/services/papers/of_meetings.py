@@ -9,6 +9,7 @@ from api.services.visibility import get_visible_round, get_visible_sitting
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, LineResult
+from suyton.domain.ballot.paper_count import list_confirmed_counts
 from suyton.domain.documents import DocumentKind
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.sitting.state import Sitting, SittingStage
@@ -35,8 +36,11 @@ class SittingPaper(StrEnum):
 
 
 def list_round_paper_kinds(round_: BlocRound) -> tuple[RoundPaper, ...]:
-    """List a round's papers: none before the count, and only the vote count record during a tie."""
-    if round_.tally is None or round_.stage is RoundStage.BALLOTING:
+    """List a round's papers: none before the count, and only the vote count record during a tie.
+
+    A vote on paper has its own signed minutes, so the service prints no second set.
+    """
+    if round_.tally is None or round_.stage is RoundStage.BALLOTING or list_confirmed_counts(round_.paper_counts):
         return ()
     if round_.stage is RoundStage.TIED:
         return (RoundPaper.VOTE_COUNT_RECORD,)
@@ -53,6 +57,8 @@ def list_sitting_paper_kinds(sitting: Sitting) -> tuple[SittingPaper, ...]:
         papers.insert(0, SittingPaper.COUNCIL_MINUTES)
         if any(line.result is LineResult.CARRIED for line in lines):
             papers.append(SittingPaper.SUBMISSION_TO_CHAIRMAN)
+    if list_confirmed_counts(sitting.paper_counts):  # a vote on paper has its own signed minutes
+        return tuple(one for one in papers if one is SittingPaper.SUBMISSION_TO_CHAIRMAN)
     return tuple(papers)
 
 

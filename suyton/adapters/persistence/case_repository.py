@@ -36,6 +36,7 @@ from suyton.adapters.persistence.member_notices import build_council_member_noti
 from suyton.adapters.persistence.movements import complete_movement_dossier_task
 from suyton.adapters.persistence.paper_entries import check_paper_entry_step, list_decision_nominations
 from suyton.adapters.persistence.record_links import list_joined_record_ids
+from suyton.adapters.persistence.rulebooks import read_case_rulebook
 from suyton.adapters.persistence.score_keeping import store_score_sheets, store_score_table
 from suyton.adapters.persistence.signer_notices import build_signer_notices
 from suyton.adapters.persistence.stalled_drafts import update_decision_tasks, update_pending_change_tasks
@@ -77,6 +78,7 @@ from suyton.domain.record.naming import can_subject_be_both_kinds
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreSheet
+from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting import sitting
 from suyton.domain.sitting.state import Sitting
 from suyton.ports import Notice, Placing, RecordedDecision
@@ -202,6 +204,10 @@ class SqlCaseRepository(Queries):
 
     def nomination_before(self, nomination: Nomination) -> Nomination | None:
         return self._find_state_for_undo(nomination, NominationRow)
+
+    def get_nomination_rulebook(self, nomination: Nomination) -> Rulebook:
+        with self._transactions.open_read_session() as session:
+            return read_case_rulebook(session, nomination).only([nomination.award_id])
 
     def sitting_before(self, sitting: Sitting) -> Sitting | None:
         return self._find_state_for_undo(sitting, SittingRow)

@@ -176,6 +176,7 @@ def _find_round_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[V
     tasks = _read_tasks_by_chain(snapshot.session, [one.chain for one in rounds])
     for one in rounds:
         yield from votes.verify_votes_within_electorate(one.chain, one.tally, len(one.scores))
+        yield from votes.verify_paper_counts_confirmed(one.chain, one.tally, one.paper_counts)
         awaited = bloc_round.list_open_tasks(one)
         yield from nominations.verify_stored_tasks(one.chain, awaited, tasks[one.chain])
 
@@ -191,6 +192,7 @@ def _find_sitting_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator
     voters = _group_by_key(session.execute(voted.where(RollRow.ballot_id.in_(ballots))))
     for one in found:
         yield from votes.verify_votes_within_electorate(one.chain, one.tally, one.members)
+        yield from votes.verify_paper_counts_confirmed(one.chain, one.tally, one.paper_counts)
         yield from votes.verify_no_double_votes(one, voters)
         awaited = sittings.list_open_tasks(one)
         yield from nominations.verify_stored_tasks(one.chain, awaited, tasks[one.chain])

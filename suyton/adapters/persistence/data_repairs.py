@@ -29,6 +29,7 @@ from suyton.adapters.persistence.consistency import (
 )
 from suyton.adapters.persistence.mapping import build_fact_row, dataclass_to_columns, fact_content_to_json
 from suyton.adapters.persistence.member_notices import build_council_member_notices
+from suyton.adapters.persistence.rulebooks import read_case_rulebook
 from suyton.adapters.persistence.signing import sum_prizes_of_same_day_titles
 from suyton.adapters.persistence.stalled_drafts import update_decision_tasks
 from suyton.adapters.persistence.state_hashes import compute_state_hashes
@@ -36,7 +37,6 @@ from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow
 from suyton.adapters.persistence.tables.bodies import AssignmentRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
-from suyton.adapters.persistence.tables.rules import RulebookRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import Entry
 from suyton.domain.authority import SYSTEM_ACTOR, Role
@@ -45,7 +45,7 @@ from suyton.domain.consistency import records
 from suyton.domain.consistency.decisions import list_number_repair_acts
 from suyton.domain.decision import decision as drafting
 from suyton.domain.decision.issue import deduct_other_title_prizes, get_decision_date, with_calculated_prizes
-from suyton.domain.errors import RulesMissing, Unknown
+from suyton.domain.errors import Unknown
 from suyton.domain.invariants import DECISION_REPAIRED, RECORD_REPAIRED, VIOLATION_ACCEPTED, Invariant, Violation
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination import tasks as nomination_tasks
@@ -54,7 +54,6 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import build_notification_facts
 from suyton.domain.procedure import Act, Step
 from suyton.domain.round import bloc_round
-from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting import sitting
 from suyton.domain.task import Task
 from suyton.ports import CaseRegister, Notice
@@ -117,7 +116,7 @@ class DataRepairs(Queries):
             notes = [*list_number_repair_acts(case, session.scalars(query).all())] if decision_id else []
             if not notes:
                 return
-            rulebook = _read_rulebook(session, case)
+            rulebook = read_case_rulebook(session, case)
         for note in notes:
             act = Act(f"repair:{case.revision + 1}", SYSTEM_ACTOR, at)
             step = record_act_from_other_case(case, note, act, rulebook)
@@ -174,7 +173,7 @@ def _recalculate_prizes(session: Session, head: ChainRow, row: DecisionRow, at: 
     entered = max(one.entry.at for one in read_chain_entries(session, before.chain) if one.entry.tag in dating)
     table = [tables[0], *(one for one in tables if one.known_since <= entered)][-1]
     case = session.get_one(NominationRow, before.standing[0].nomination_id).state
-    rules = _read_rulebook(session, case)
+    rules = read_case_rulebook(session, case)
     rules = replace(rules, base_wages=table.wages, prize_rounding=table.rounding)
     after = with_calculated_prizes(before, rules, end_of_day(get_decision_date(before)))
     if after.is_title:
@@ -186,13 +185,6 @@ def _recalculate_prizes(session: Session, head: ChainRow, row: DecisionRow, at: 
         facts = {"total_vnd": str(after.total_vnd), "total_vnd_before": str(before.total_vnd)}
         entry = _make_repair_entry(head, DECISION_REPAIRED, at, facts, before.stage)
         append_audit_entry(session, head, entry, AuditFilterKeys(award_id=before.award_id))
-
-
-def _read_rulebook(session: Session, case: Nomination) -> Rulebook:
-    row = session.get(RulebookRow, (case.pack_id, case.pack_sha256))
-    if row is None:
-        raise RulesMissing(date=case.pack_id)
-    return row.content
 
 
 def _derive_tasks(session: Session, case_type: str, id_: str) -> tuple[Task, ...]:

@@ -10,6 +10,8 @@ from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
 from suyton.adapters.persistence.tables.rules import CarriedRulesRow, OwnRulesRow, RulebookRow, RuleEditionRow
 from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.errors import RulesMissing
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.edition import Edition
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
@@ -66,3 +68,10 @@ class SqlRulebookArchive(Queries):
                 used = session.execute(select(row.pack_id, row.pack_sha256).distinct())
                 found |= {(edition, sha256) for edition, sha256 in used}
             return frozenset(found)
+
+
+def read_case_rulebook(session: Session, case: Nomination) -> Rulebook:
+    row = session.get(RulebookRow, (case.pack_id, case.pack_sha256))
+    if row is None:
+        raise RulesMissing(date=case.pack_id)
+    return row.content

@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterator, Mapping
 from datetime import datetime
 
 from suyton.domain.ballot.ballot import Tally
+from suyton.domain.ballot.paper_count import PaperCounts
 from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import SentNotice
 from suyton.domain.invariants import Invariant, Violation
@@ -18,6 +19,15 @@ def verify_votes_within_electorate(chain: str, tally: Tally | None, electorate: 
         if votes > electorate:
             detail = f"{line.nomination_id} has {votes} votes of {electorate} voters"
             yield Violation(Invariant.ONE_VOICE, chain, detail, remedies.REVIEW)
+
+
+def verify_paper_counts_confirmed(chain: str, tally: Tally | None, counts: PaperCounts) -> Iterator[Violation]:
+    """Check that a result from paper was confirmed by an account other than the one that entered it."""
+    counted = {line.ballot_id or tally.ballot_id for line in tally.lines} if tally else set()
+    for count in counts:
+        if count.ballot_id in counted and count.confirmed_by in {"", count.entered_by}:
+            detail = f"no second account confirmed the count {count.ballot_id}, which was entered from paper"
+            yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW)
 
 
 def verify_no_double_votes(sitting: Sitting, voters: Mapping[str, Collection[str]]) -> Iterator[Violation]:

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 
+from suyton.domain.ballot.paper_count import PAPER_COUNT_FACT
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, end_of_day
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import NominationNotReady, Unknown
@@ -25,7 +26,7 @@ from suyton.domain.nomination.opinions import advance_opinions, list_awaited_opi
 from suyton.domain.nomination.procedure import ACTS_LEAVING_AGENDA, NominationAct, NominationStage
 from suyton.domain.procedure import Act, Change, Step
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import Silence
+from suyton.domain.rules.terms import Silence, Station
 
 _A = NominationAct
 _S = NominationStage
@@ -95,7 +96,7 @@ def record_act_from_other_case(
 
 def _find_next_stage_override(case: Nomination, body_act: BodyAct) -> NominationStage | None:
     """Return the next stage if it is not the one that the procedure or the route gives."""
-    if body_act.act is _A.TAKE_OFF_SLATE and case.has_complained_rightly:
+    if body_act.act is _A.TAKE_OFF_SLATE and (case.has_complained_rightly or case.paper_vote is Station.BLOC):
         return _S.AWAITING_FRESH_BALLOT
     if body_act.act is _A.NOTE_NUMBER and case.recovery and case.recovery.is_whole:
         corrected = _recovery_with_corrected_amount(case, body_act)
@@ -140,7 +141,14 @@ def _set_fields_from_other_case_act(
             case = case.held(HoldCause(body_act.facts["cause"]), act)
         case _A.REPORT:
             case = record_dossier_arrival(case, rulebook, act.at)
-    return Change(case, facts)
+    return Change(_note_paper_vote(case, body_act), facts)
+
+
+def _note_paper_vote(case: Nomination, body_act: BodyAct) -> Nomination:
+    if body_act.act not in {_A.ACCLAIM, _A.NOT_ACCLAIM, _A.RECOMMEND, _A.NOT_RECOMMEND}:
+        return case
+    body = Station.COUNCIL if body_act.act in _SITTING_ACTS else Station.BLOC
+    return replace(case, paper_vote=body if PAPER_COUNT_FACT in body_act.facts else None)
 
 
 def _set_decision_number_and_date(case: Nomination, body_act: BodyAct, act: Act) -> Nomination:
@@ -285,9 +293,12 @@ def record_dossier_arrival(case: Nomination, rulebook: Rulebook, at: datetime) -
         return case
     rule = rulebook.award(case.award_id)
     late = None if case.has_complained_rightly else find_dossier_lateness(case, rule, at)
-    publication = Publication(rule.publication) if rule.publication and not rule.publication_after_council else None
-    arrived = replace(case, received_at=at, lateness=late, publication=publication)
+    arrived = replace(case, received_at=at, lateness=late, publication=build_appraisal_publication(rule))
     return replace(arrived, outcome=Outcome.LATE.value, reason="") if late else arrived
+
+
+def build_appraisal_publication(rule: AwardRule) -> Publication | None:
+    return Publication(rule.publication) if rule.publication and not rule.publication_after_council else None
 
 
 def find_dossier_lateness(nomination: Nomination, rule: AwardRule, received_at: datetime) -> Lateness | None:

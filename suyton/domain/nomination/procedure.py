@@ -120,6 +120,8 @@ class NominationAct(StrEnum):
     RECORD_HIGHER_DECISION = "record_higher_decision"
     RECORD_HIGHER_REFUSAL = "record_higher_refusal"
     TAKE_BACK = "take_back"
+    SET_DAY_OF_RECEIPT = "set_day_of_receipt"
+    ANNUL_PAPER_VOTE = "annul_paper_vote"
 
 
 _A = NominationAct
@@ -144,6 +146,11 @@ STANDING_BODY_STAGES = frozenset({_S.IN_APPRAISAL, _S.AWAITING_COUNCIL, _S.AWAIT
 """Stages in which the standing body has the case, and may return or refuse it."""
 CONSULTING_STAGES = frozenset({_S.IN_APPRAISAL, _S.AWAITING_OPINIONS})
 """Stages in which the standing body asks for opinions and publishes a name for objections."""
+STAGES_AFTER_VOTE = {
+    Station.BLOC: frozenset({_S.ACCLAIMED, _S.NOT_ACCLAIMED, _S.IN_APPRAISAL}),
+    Station.COUNCIL: frozenset({_S.NOT_RECOMMENDED, _S.AWAITING_OPINIONS, _S.AWAITING_DECISION}),
+}
+"""The stages in which a case rests on that body's vote, and no later body has taken it up."""
 _BY_ROUTE = None
 """The next stage is that of the route's next station; see ``get_next_route_stage``."""
 
@@ -172,6 +179,9 @@ PROCEDURE: Procedure[NominationAct, NominationStage] = Procedure(
         define_transition(_A.NOTE_SILENCE, UNDER_WAY_STAGES, None, _PROCESS, "agency:consultation:silent", True),
         define_transition(_A.CLOSE_CONSULTATION, UNDER_WAY_STAGES, None, _STANDING, "standing:consultation:closed", True, _A.TAKE_BACK),
         define_transition(_A.WAIVE_LATENESS, {_S.IN_APPRAISAL}, None, (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.STANDING_OFFICER), "standing:lateness:waived", True, _A.TAKE_BACK),
+        define_transition(_A.SET_DAY_OF_RECEIPT, {_S.IN_APPRAISAL}, None, _STANDING, "standing:receipt_day:changed", True, _A.SET_DAY_OF_RECEIPT),
+        define_transition(_A.ANNUL_PAPER_VOTE, STAGES_AFTER_VOTE[Station.BLOC], _S.AWAITING_FRESH_BALLOT, _STANDING, "bloc:paper_count:annulled", True, _A.TAKE_BACK),
+        define_transition(_A.ANNUL_PAPER_VOTE, STAGES_AFTER_VOTE[Station.COUNCIL], _S.AWAITING_COUNCIL, _STANDING, "council:paper_count:annulled", True, _A.TAKE_BACK),
         define_transition(_A.INVITE_OBJECTIONS, CONSULTING_STAGES, None, _STANDING, "standing:nomination:published", back=_A.TAKE_BACK),
         define_transition(_A.RECORD_OBJECTION, CONSULTING_STAGES, None, _STANDING, "standing:objection:recorded", back=_A.TAKE_BACK),
         define_transition(_A.ANSWER_OBJECTION, CONSULTING_STAGES, None, _STANDING, "standing:objection:answered", back=_A.TAKE_BACK),

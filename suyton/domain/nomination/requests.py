@@ -13,7 +13,7 @@ from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI, deadline_in_working_days, end_of_day
 from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
-from suyton.domain.nomination import appraisal, opinions
+from suyton.domain.nomination import appraisal, opinions, receipt
 from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.bodies import record_consultation_answer, record_dossier_arrival
 from suyton.domain.nomination.incidents import (
@@ -48,7 +48,13 @@ from suyton.domain.nomination.nomination import (
     without_personal_data,
 )
 from suyton.domain.nomination.particulars import Honorific, Particulars
-from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage, list_audit_tags
+from suyton.domain.nomination.procedure import (
+    PROCEDURE,
+    STAGES_AFTER_VOTE,
+    NominationAct,
+    NominationStage,
+    list_audit_tags,
+)
 from suyton.domain.procedure import Act, Change, Scopes, Step, may_undo_last_act, undo_last_act
 from suyton.domain.request import File, Files, LookedUp, Reason, Remark, Request, Text, find_requests
 from suyton.domain.rules.rulebook import Rulebook
@@ -472,6 +478,66 @@ class WaiveLateness(OnNomination):
     @staticmethod
     def is_called_for(case: Nomination) -> bool:
         return case.lateness is not None and not case.lateness.waived_by
+
+
+# --- what happened on paper ----------------------------------------------------------------------
+
+
+class SetDayOfReceipt(OnNomination):
+    """The standing body enters the day on which it really received the dossier, and says why.
+
+    The day decides whether the dossier is late and, outside a bloc's round, which rule pack applies.
+    """
+
+    received_on: date
+    """The day on which the complete dossier reached the standing body."""
+    reason: Reason
+    rules: Annotated[Rulebook | None, LookedUp] = None
+    """The rules for a dossier of that day; None if the case follows its round's."""
+    notice = (UNIT, "day_of_receipt_set")
+    endpoint = Endpoint("/day-of-receipt", "Enter the real day of receipt", stage="in_appraisal")
+    example = {"received_on": "2023-12-08", "reason": "Hồ sơ giấy đến trước khi dùng hệ thống, số đến 412."}
+    refusals = "day_ahead day_too_early other_rules_do_not_fit"
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        receipt.check_day_of_receipt(case, self.received_on, act.at)
+        after = receipt.with_rulebook(case, self.rules) if self.rules else case
+        after = receipt.with_day_of_receipt(after, self.received_on, self.rules or rulebook)
+        facts = {"day_of_receipt": self.received_on.isoformat()}
+        if case.received_at:
+            facts["day_of_receipt_before"] = case.received_at.astimezone(HANOI).date().isoformat()
+        if after.pack_sha256 != case.pack_sha256:
+            facts |= {"rule_pack": after.pack_id, "rule_pack_before": case.pack_id, "rules_sha256": after.pack_sha256}
+        return Change(after, facts)
+
+    def build_notice_facts(self, case: Nomination) -> Mapping[str, str]:
+        return {"day": self.received_on.isoformat(), "reason": self.reason}
+
+
+class AnnulPaperVote(OnNomination):
+    """The standing body annuls a result that was wrongly entered from paper, and confirmed.
+
+    The case goes back to its bloc or the council, where the count is entered or the vote held again.
+    """
+
+    reason: Reason
+    notice = (UNIT, "paper_vote_annulled")
+    endpoint = Endpoint("/paper-vote-annulment", "Cancel a result that was entered from paper")
+    example = {"reason": "Nhập nhầm số phiếu của dòng bên cạnh."}
+    refusals = "not_voted_on_paper"
+
+    def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+        self.require_permission(case, act.at)
+        if not self.is_called_for(case):
+            raise errors.NotVotedOnPaper()
+        return super().validate_and_apply(case, act, rulebook)
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        return Change(replace(case.settle_complaints(), sitting_id=""))
+
+    @staticmethod
+    def is_called_for(case: Nomination) -> bool:
+        return case.paper_vote is not None and case.stage in STAGES_AFTER_VOTE[case.paper_vote]
 
 
 # --- the unit's own decision, and acts after a result --------------------------------------------

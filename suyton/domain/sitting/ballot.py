@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, list_ballot_rules_by_award
+from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.rules.rulebook import BallotRule, Rulebook
 from suyton.domain.rules.terms import TieRule, VoteBy
 from suyton.domain.sitting import items as sitting_items
@@ -59,7 +60,9 @@ def build_item_ballot(sitting: Sitting, vote: ItemVote, rulebook: Rulebook) -> B
 
 
 def current_sitting_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot | None:
-    """Return the sitting's current ballot, or None between the votes on two items."""
+    """Return the sitting's current ballot, or None between the votes on two items and for a vote on paper."""
+    if find_paper_count(sitting.paper_counts, sitting.ballot_id):
+        return None
     if sitting.vote_by is VoteBy.ONE_PAPER or sitting.second is not None:
         return build_council_ballot(sitting, rulebook)
     vote = sitting_items.find_open_item_vote(sitting)

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
+from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Recusal
@@ -165,6 +166,8 @@ def _build_item_minutes(sitting: Sitting, tally: Tally, line: TallyLine) -> Line
     if sitting.second is not None and not line.ballot_id:
         given = sitting.first_opinions  # later ones are on the second ballot
     opinions = sum(line.nomination_id in opinion.choices for opinion in given)
+    if count := find_paper_count(sitting.paper_counts, line.ballot_id or tally.ballot_id):
+        return _build_vote_figures(line, tally.electorate, len(sitting.roll), count.written_opinions)
     vote = None if line.ballot_id else find_item_vote(sitting, line.nomination_id)
     issued = vote.roll if vote and vote.roll else len(sitting.roll)
     return _build_vote_figures(line, tally.electorate, issued, opinions)

@@ -10,7 +10,7 @@ from datetime import date, datetime, timedelta
 from typing import Annotated, Self
 
 from suyton.domain import errors
-from suyton.domain.ballot import ties
+from suyton.domain.ballot import paper_count, ties
 from suyton.domain.ballot.ballot import (
     REVEALS_VOTE,
     Choice,
@@ -18,6 +18,7 @@ from suyton.domain.ballot.ballot import (
     build_meeting_place_and_tellers,
     validate_ballot_paper,
 )
+from suyton.domain.ballot.paper_count import PaperCount, PaperVotes
 from suyton.domain.calendar import HANOI, check_deadline_extension, check_deadline_in_future
 from suyton.domain.decision import decision
 from suyton.domain.documents import DocumentReference
@@ -29,8 +30,8 @@ from suyton.domain.request import File, LookedUp, Reason, Remark, Request, Text,
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import StandIns, VoteBy
 from suyton.domain.sitting import items as sitting_items
+from suyton.domain.sitting import paper_vote, vote_entitlement
 from suyton.domain.sitting import people as sitting_people
-from suyton.domain.sitting import vote_entitlement
 from suyton.domain.sitting.ballot import list_opinion_items_and_rules
 from suyton.domain.sitting.sitting import compute_attendance_quorum, require_chair_seat
 from suyton.domain.sitting.state import (
@@ -168,7 +169,7 @@ class RecordPresence(OnSitting):
                "postpone_to": "2024-01-18T08:00:00+07:00",
                "place": "Hội trường Sở Giáo dục và Đào tạo",
                "tellers": ["Nguyễn Văn Đếm", "Trần Thị Ghi", "Lê Văn Xem"]}  # fmt: skip
-    refusals = """sitting_not_yet not_a_seat member_came no_candidates new_time_missing
+    refusals = """paper_count_pending sitting_not_yet not_a_seat member_came no_candidates new_time_missing
         deadline_in_past"""
 
     @property
@@ -177,6 +178,7 @@ class RecordPresence(OnSitting):
         return super().possible_audit_tags | frozenset(missed)
 
     def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        paper_count.check_no_count_pending(case.paper_counts)
         if not has_sitting_day_come(case, at):
             raise errors.SittingNotYet(meets_at=case.meets_at.isoformat())
 
@@ -419,7 +421,7 @@ class BreakTie(OnSitting):
     endpoint = Endpoint("/tie", "Break a tie at a sitting", defaults={"nomination_ids": ()})
     example = {"nomination_ids": ["2023.vhxh.ban-dan-toc.provincial_certificate_of_merit"],
                "reason": "Thành tích nổi trội hơn trong phong trào chung"}  # fmt: skip
-    refusals = "tie_break_wrong second_ballot_due not_in_the_chair"
+    refusals = "paper_count_pending tie_break_wrong second_ballot_due not_in_the_chair"
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = require_chair_seat(case, act.actor)
@@ -428,6 +430,9 @@ class BreakTie(OnSitting):
         broken = TieBreak(seat.account_id, seat.name, seat.post, self.reason, act.at)
         after = replace(case, tally=tally, tie_break=broken)
         return Change(after, {"post": seat.post, **tally.facts()})
+
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        paper_count.check_no_count_pending(case.paper_counts)
 
 
 class HoldSecondBallot(OnSitting):
@@ -444,7 +449,7 @@ class HoldSecondBallot(OnSitting):
     """Whether a void second ballot is held again. False in older workflow histories."""
     endpoint = Endpoint("/second-ballot", "Hold a second ballot at a sitting")
     example = {"closes_at": "2023-12-20T17:00:00+07:00"}
-    refusals = "not_in_the_chair no_second_ballot deadline_in_past"
+    refusals = "paper_count_pending not_in_the_chair no_second_ballot deadline_in_past"
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = require_chair_seat(case, act.actor)
@@ -462,6 +467,94 @@ class HoldSecondBallot(OnSitting):
         )
         facts = {"post": seat.post, "ballot": after.ballot_id, **second.facts(self.closes_at)}
         return Change(after, facts)
+
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        paper_count.check_no_count_pending(case.paper_counts)
+
+
+# --- a vote that was held on paper ----------------------------------------------------------------
+
+
+class EnterPaperCount(OnSitting):
+    """The office enters, from its minutes, the count of a vote that the council held on paper.
+
+    It stands for the ballot that is due: on the agenda, or a second one. It counts once another account has confirmed
+    it; until then, entering it again corrects it. It never replaces a vote that is open here.
+    """
+
+    held_at: datetime
+    """When the vote was held, which may be before the sitting was created here."""
+    ballot_papers: int
+    """The number of valid ballot papers."""
+    votes: tuple[PaperVotes, ...]
+    """The votes on every candidate."""
+    present: tuple[str, ...]
+    """The accounts of the members and stand-ins who attended."""
+    written_opinions: int = 0
+    """How many absent members answered in writing."""
+    minutes: File = None
+    """The scan of the signed minutes. A correction may leave it out."""
+    gone: Annotated[tuple[str, ...], LookedUp] = ()
+    """Nominations withdrawn since the first count."""
+    endpoint = Endpoint("/paper-counts", "Enter a council's vote that was held on paper")
+    example = {"held_at": "2024-01-15T09:00:00+07:00", "ballot_papers": 2, "present": ["uy-vien-01", "uy-vien-02"],
+               "votes": [{"nomination_id": EXAMPLE_ID, "yes": 2}],
+               "minutes": EXAMPLE_FILE | {"kind": "ballot_minutes"}}  # fmt: skip
+    refusals = f"not_a_seat member_came quorum_lost {paper_count.ENTRY_REFUSALS}"
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        paper_count.check_time_of_vote(self.held_at, case.meets_at if case.stage is SittingStage.TIED else None, act.at)
+        count = PaperCount(
+            f"{case.id}.paper{case.revision}",
+            self.held_at,
+            self.ballot_papers,
+            self.votes,
+            paper_count.choose_minutes_scan(case.paper_counts, self.minutes),
+            act.actor.account_id,
+            act.actor.name,
+            act.at,
+            self.require_permission(case, act.at).capacity.role,
+            self.present,
+            self.written_opinions,
+        )
+        voting = paper_vote.with_paper_meeting(paper_vote.with_paper_ballot(case, rulebook, act.at, self.gone), count)
+        ballot = paper_vote.build_paper_ballot(voting, count, rulebook)
+        paper_count.check_only_candidates_listed(ballot, count)
+        paper_vote.check_council_paper_count(voting, count, rulebook)
+        after = replace(case, paper_counts=(*paper_count.list_confirmed_counts(case.paper_counts), count))
+        return Change(after, count.facts() | paper_count.tally_paper_count(ballot, count).facts())
+
+
+class ConfirmPaperCount(OnSitting):
+    """A second person confirms that the pending count matches the minutes. It is checked again, and then counts."""
+
+    ballot_id: str
+    """The `ballot_id` of the pending entry in `paper_counts`."""
+    gone: Annotated[tuple[str, ...], LookedUp] = ()
+    """Nominations withdrawn since the first count."""
+    endpoint = Endpoint("/paper-counts/{ballot_id}/confirmation", "Confirm a sitting's count from paper")
+    refusals = f"own_paper_count not_a_seat quorum_lost {paper_count.ENTRY_REFUSALS}"
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        count = paper_count.confirm_count(paper_count.get_pending_count(case.paper_counts, self.ballot_id), act)
+        voting = paper_vote.with_paper_meeting(paper_vote.with_paper_ballot(case, rulebook, act.at, self.gone), count)
+        paper_vote.check_council_paper_count(voting, count, rulebook)
+        counts = (*paper_count.list_confirmed_counts(case.paper_counts), count)
+        return Change(replace(voting, paper_counts=counts), count.facts() | {"present": str(len(voting.roll))})
+
+
+class RefusePaperCount(OnSitting):
+    """Whoever may enter a count from paper discards the pending one, and says why."""
+
+    ballot_id: str
+    """The `ballot_id` of the pending entry in `paper_counts`."""
+    reason: Reason
+    endpoint = Endpoint("/paper-counts/{ballot_id}/refusal", "Refuse a sitting's count from paper")
+    example = {"reason": "Số phiếu không khớp biên bản."}
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        pending = paper_count.get_pending_count(case.paper_counts, self.ballot_id)
+        return Change(replace(case, paper_counts=paper_count.list_confirmed_counts(case.paper_counts)), pending.facts())
 
 
 # --- changes to the sitting -----------------------------------------------------------------------

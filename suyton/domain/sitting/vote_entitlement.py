@@ -8,6 +8,7 @@ the items that were closed before.
 from dataclasses import replace
 
 from suyton.domain.ballot.ballot import Candidate, Turnout, Voter
+from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Unreturned
 from suyton.domain.sitting.items import list_absent_voter_ids, list_agenda_or_revote_items
@@ -84,6 +85,8 @@ def list_items_owed_written_opinion(sitting: Sitting, seat: Seat) -> tuple[Candi
 
 
 def list_seats_owing_opinion(sitting: Sitting) -> tuple[Seat, ...]:
+    if find_paper_count(sitting.paper_counts, sitting.ballot_id):
+        return ()  # the minutes have their opinions
     if sitting.asks_absent_only or not list_closed_item_votes(sitting):
         answered = {opinion.account_id for opinion in sitting.opinions}
         return tuple(seat for seat in sitting.absent if seat.account_id not in answered)

@@ -33,6 +33,9 @@
     .enumerate()
     .map(((nth, one)) => (str(nth + 1), one.name, one.award, one.yes + "/" + one.of, one.percent + "%")),
 )
+#if facts.at("is_from_paper", default: false) {
+  para("Số phiếu được nhập theo biên bản bỏ phiếu trên giấy; hệ thống không kiểm phiếu lại được.")
+}
 #if facts.decided_above != "00" {
   para("Trong đó có " + facts.decided_above + " trường hợp thuộc thẩm quyền của cấp trên, kính trình Chủ tịch ký tờ trình.")
 }

@@ -1,0 +1,122 @@
+"""The page on which the count of a vote held on paper is entered, and confirmed by a second person."""
+
+from functools import partial
+from typing import Any
+
+from starlette.responses import Response
+
+from api.pages.base.act_forms import FileField, FormOptions, allow_uploads_for, build_act_form, submit_act_form
+from api.pages.base.context import PageContext, SignedIn
+from api.web.routing import create_page_router
+from api.web.templating import build_case_url
+from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.transactions import iterate_all_items
+from suyton.domain.ballot.ballot import Ballot, Tally
+from suyton.domain.ballot.paper_count import check_paper_count, find_pending_count, tally_paper_count
+from suyton.domain.errors import DomainError, NoCandidates, NotAuthorised, WrongStage
+from suyton.domain.round import paper_vote as bloc_vote
+from suyton.domain.round import requests as of_round
+from suyton.domain.round.ballot import build_bloc_ballot
+from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.sitting import paper_vote as council_vote
+from suyton.domain.sitting import requests as of_sitting
+from suyton.domain.sitting.ballot import build_council_ballot
+from suyton.domain.sitting.state import Sitting, SittingStage
+
+router = create_page_router("")
+
+ROUND_REQUESTS = (of_round.EnterPaperCount, of_round.ConfirmPaperCount, of_round.RefusePaperCount)
+SITTING_REQUESTS = (of_sitting.EnterPaperCount, of_sitting.ConfirmPaperCount, of_sitting.RefusePaperCount)
+
+
+@router.get("/rounds/{round_id}/paper-count")
+def show_round_paper_count(round_id: str, ctx: SignedIn) -> Response:
+    round_ = ctx.get_visible_round(round_id)
+    ballot = tally = None
+    try:
+        of_round.ConfirmPaperCount(ctx.actor, "").require_permission(round_, ctx.now)
+        rulebook, pending = ctx.container.rulebooks.of(round_), find_pending_count(round_.paper_counts)
+        list_page = partial(ctx.container.records.list_nominations, NominationFilter(round_id=round_id))
+        nominations = tuple(iterate_all_items(list_page))
+        voting = bloc_vote.with_paper_ballot(round_, nominations, rulebook, ctx.now)
+        ballot = build_bloc_ballot(voting, rulebook)
+        if pending:
+            check_paper_count(ballot, pending)
+            tally = bloc_vote.tally_bloc_paper_count(voting, pending, nominations, rulebook)
+    except DomainError as obstacle:
+        return _render_page(ctx, round_, ballot, None, obstacle)
+    return _render_page(ctx, round_, ballot, tally)
+
+
+@router.get("/sittings/{sitting_id}/paper-count")
+def show_sitting_paper_count(sitting_id: str, ctx: SignedIn) -> Response:
+    sitting = ctx.get_visible_sitting(sitting_id)
+    ballot = tally = None
+    try:
+        of_sitting.ConfirmPaperCount(ctx.actor, "").require_permission(sitting, ctx.now)
+        cases = ctx.container.records.find_nominations_by_id(one.nomination_id for one in sitting.agenda).values()
+        if not cases:
+            raise NoCandidates()
+        rulebook, gone = ctx.container.rulebooks.of(next(iter(cases))), [one.id for one in cases if one.is_closed]
+        voting = council_vote.with_paper_ballot(sitting, rulebook, ctx.now, gone)
+        ballot = build_council_ballot(voting, rulebook)
+        if pending := find_pending_count(sitting.paper_counts):
+            voting = council_vote.with_paper_meeting(voting, pending)
+            council_vote.check_council_paper_count(voting, pending, rulebook)
+            tally = tally_paper_count(council_vote.build_paper_ballot(voting, pending, rulebook), pending)
+    except DomainError as obstacle:
+        return _render_page(ctx, sitting, ballot, None, obstacle)
+    return _render_page(ctx, sitting, ballot, tally)
+
+
+def _render_page(
+    ctx: PageContext,
+    case: BlocRound | Sitting,
+    ballot: Ballot | None,
+    tally: Tally | None,
+    obstacle: DomainError | None = None,
+) -> Response:
+    """Render the pending count with the ``tally`` that it would give, and the form for the ``ballot`` that is due."""
+    pending = find_pending_count(case.paper_counts)
+    enter, confirm, refuse = SITTING_REQUESTS if isinstance(case, Sitting) else ROUND_REQUESTS
+    voters = [(one.id, one.name) for one in case.possible_voters] if isinstance(case, Sitting) else []
+    names = ("held_at", "ballot_papers", "present", "written_opinions")
+    defaults: dict[str, Any] = {"present": [id_ for id_, _ in voters], "written_opinions": 0}
+    entry = FormOptions(
+        {"present": voters},
+        {name: getattr(pending, name) for name in names} if pending else defaults,
+        papers=[FileField("ballot_minutes", not pending, pending.minutes.name if pending else "")],
+        hidden=["votes"],
+    )
+    decision = FormOptions(defaults={"ballot_id": pending.ballot_id if pending else ""}, hidden=["ballot_id"])
+    may_act = not isinstance(obstacle, NotAuthorised | WrongStage)
+    may_confirm = tally is not None and pending is not None and pending.entered_by != ctx.actor.account_id
+    return ctx.render_page(
+        "ballot/paper_count.html",
+        case_url=build_case_url(case.chain),
+        case_title=case.name if isinstance(case, Sitting) else f"{case.bloc_name}, {case.year}",
+        pending=pending if may_act else None,
+        attended=[name for id_, name in voters if pending and id_ in pending.present],
+        entered={one.nomination_id: one for one in pending.votes} if pending else {},
+        slate=ballot.slate if ballot else (),
+        tally=tally,
+        obstacle=ctx.format_domain_error(obstacle) if obstacle else "",
+        is_vote_open=case.stage in {RoundStage.BALLOTING, SittingStage.VOTING},
+        entry_form=build_act_form(ctx, enter, entry),
+        confirm_form=build_act_form(ctx, confirm, decision) if may_confirm else None,
+        refuse_form=build_act_form(ctx, refuse, decision),
+    )
+
+
+@router.post("/rounds/{round_id}/paper-count/acts/{name}")
+@allow_uploads_for(ROUND_REQUESTS)
+async def do_round_paper_count_act(round_id: str, name: str, ctx: SignedIn) -> Response:
+    redisplay = partial(show_round_paper_count, round_id, ctx)
+    return await submit_act_form(ctx, f"round:{round_id}", ROUND_REQUESTS, name, redisplay)
+
+
+@router.post("/sittings/{sitting_id}/paper-count/acts/{name}")
+@allow_uploads_for(SITTING_REQUESTS)
+async def do_sitting_paper_count_act(sitting_id: str, name: str, ctx: SignedIn) -> Response:
+    redisplay = partial(show_sitting_paper_count, sitting_id, ctx)
+    return await submit_act_form(ctx, f"sitting:{sitting_id}", SITTING_REQUESTS, name, redisplay)

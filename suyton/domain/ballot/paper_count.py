@@ -1,0 +1,214 @@
+"""The count of a vote that was held on paper, entered from its minutes and confirmed by a second person.
+
+It is tallied by the same function as a ballot box. Its papers are not here, so it cannot be recounted.
+"""
+
+from collections import Counter
+from collections.abc import Collection
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from suyton.domain import errors
+from suyton.domain.authority import Role
+from suyton.domain.ballot.ballot import (
+    Ballot,
+    BallotPaperSection,
+    Choice,
+    Ranking,
+    Tally,
+    split_paper_by_award,
+    tally_grouped_choices,
+)
+from suyton.domain.calendar import HANOI
+from suyton.domain.documents import DocumentReference
+from suyton.domain.procedure import Act, Scopes
+from suyton.domain.rules.terms import PaperForm
+from suyton.domain.task import Task
+
+PAPER_COUNT_FACT = "paper_count"
+"""Key in every audit entry that rests on a count from paper: the time of the vote."""
+
+ENTRY_REFUSALS = """paper_not_attached day_ahead day_too_early no_candidates no_second_ballot paper_foreign paper_incomplete
+    votes_listed_twice more_papers_than_voters too_few_papers votes_do_not_add_up not_a_mark too_many_marks"""
+
+
+@dataclass(frozen=True)
+class PaperVotes:
+    """The votes on one candidate as the minutes state them, written opinions included."""
+
+    nomination_id: str
+    """The candidate's nomination."""
+    yes: int
+    """Votes in favour."""
+    no: int = 0
+    """Votes against, and papers that do not mark the candidate."""
+    abstain: int = 0
+    """Abstentions."""
+
+
+@dataclass(frozen=True)
+class PaperCount:
+    """A count that was entered from the minutes of a vote on paper. It cannot be recounted."""
+
+    ballot_id: str
+    """The id under which a tally names this count. It has no ballot box."""
+    held_at: datetime
+    """When the vote was held."""
+    ballot_papers: int
+    """The number of valid ballot papers."""
+    votes: tuple[PaperVotes, ...]
+    """The votes on each candidate."""
+    minutes: DocumentReference
+    """The scan of the signed minutes."""
+    entered_by: str
+    """The account that entered the count."""
+    entered_by_name: str
+    """That person's name."""
+    entered_at: datetime
+    """When it was entered."""
+    entered_as: Role
+    """The role in which it was entered."""
+    present: tuple[str, ...] = ()
+    """At a sitting: the accounts of those who attended."""
+    written_opinions: int = 0
+    """At a sitting: how many absent members answered in writing."""
+    confirmed_by: str = ""
+    """The account that confirmed it; empty while it does not count yet."""
+    confirmed_by_name: str = ""
+    """That person's name."""
+
+    def choose_checker(self, scopes: Scopes) -> Role:
+        """Choose the role that is asked to confirm. Any other account that may enter a count can do so too."""
+        if self.entered_as is not Role.STANDING_OFFICER:
+            return Role.STANDING_OFFICER
+        return Role.BLOC_LEADER if Role.BLOC_LEADER in scopes else Role.COUNCIL_SECRETARY
+
+    def facts(self) -> dict[str, str]:
+        return {PAPER_COUNT_FACT: self.held_at.isoformat(), "ballot": self.ballot_id}
+
+
+PaperCounts = tuple[PaperCount, ...]
+"""The confirmed counts of a round or sitting, oldest first, and then at most one that is pending."""
+
+
+def find_pending_count(counts: PaperCounts) -> PaperCount | None:
+    return next((one for one in counts if not one.confirmed_by), None)
+
+
+def list_confirmed_counts(counts: PaperCounts) -> PaperCounts:
+    return tuple(one for one in counts if one.confirmed_by)
+
+
+def find_paper_count(counts: PaperCounts, ballot_id: str) -> PaperCount | None:
+    """Return the confirmed count behind a ballot id, or None if that vote was held here."""
+    return next((one for one in list_confirmed_counts(counts) if one.ballot_id == ballot_id), None)
+
+
+def build_paper_count_facts(counts: PaperCounts, ballot_id: str) -> dict[str, str]:
+    """Return the audit fact that marks a result from paper; nothing for a vote that was held here."""
+    count = find_paper_count(counts, ballot_id)
+    return {PAPER_COUNT_FACT: count.held_at.isoformat()} if count else {}
+
+
+def check_no_count_pending(counts: PaperCounts) -> None:
+    if find_pending_count(counts):
+        raise errors.PaperCountPending()
+
+
+def get_pending_count(counts: PaperCounts, ballot_id: str) -> PaperCount:
+    """Return the pending count; raise CaseChanged if it is not the one that the user has read."""
+    pending = find_pending_count(counts)
+    if pending is None or pending.ballot_id != ballot_id:
+        raise errors.CaseChanged()
+    return pending
+
+
+def choose_minutes_scan(counts: PaperCounts, scan: DocumentReference | None) -> DocumentReference:
+    """Return the new scan, or that of the pending count which is being corrected."""
+    if scan is not None:
+        return scan
+    if pending := find_pending_count(counts):
+        return pending.minutes
+    raise errors.PaperNotAttached(paper="ballot_minutes")
+
+
+def check_time_of_vote(held_at: datetime, earliest: datetime | None, now: datetime) -> None:
+    day = held_at.astimezone(HANOI).date()
+    if held_at > now:
+        raise errors.DayAhead(day=f"{held_at.astimezone(HANOI):%H:%M %d/%m/%Y}")
+    if earliest is not None and day < (first := earliest.astimezone(HANOI).date()):
+        raise errors.DayTooEarly(day=day.isoformat(), first=first.isoformat())
+
+
+def confirm_count(pending: PaperCount, act: Act) -> PaperCount:
+    if act.actor.account_id == pending.entered_by:
+        raise errors.OwnPaperCount()
+    return replace(pending, confirmed_by=act.actor.account_id, confirmed_by_name=act.actor.name)
+
+
+def list_confirmation_tasks(counts: PaperCounts, chain: str, scopes: Scopes, title: str) -> tuple[Task, ...]:
+    if (pending := find_pending_count(counts)) is None:
+        return ()
+    role = pending.choose_checker(scopes)
+    return (Task(chain, "confirm_paper_count", role, scopes[role], pending.entered_at, None, title=title),)
+
+
+def tally_paper_count(
+    ballot: Ballot, count: PaperCount, ranking: Ranking = (), withdrawn_ids: Collection[str] = ()
+) -> Tally:
+    """Tally the entered votes as if they had come out of the ballot's box."""
+    choices = {
+        one.nomination_id: [Choice.YES] * one.yes + [Choice.NO] * one.no + [Choice.ABSTAIN] * one.abstain
+        for one in count.votes
+    }
+    counted = replace(ballot, slate=tuple(one for one in ballot.slate if one.nomination_id not in withdrawn_ids))
+    return tally_grouped_choices(counted, count.ballot_papers + count.written_opinions, choices, ranking)
+
+
+def check_only_candidates_listed(ballot: Ballot, count: PaperCount) -> None:
+    listed = Counter(one.nomination_id for one in count.votes)
+    if foreign := sorted(listed.keys() - {one.nomination_id for one in ballot.slate}):
+        raise errors.PaperForeign(names=", ".join(foreign))
+    if twice := [one.unit_name for one in ballot.slate if listed[one.nomination_id] > 1]:
+        raise errors.VotesListedTwice(names=", ".join(twice))
+
+
+def check_paper_count(ballot: Ballot, count: PaperCount, *, is_item_by_item: bool = False) -> None:
+    """Raise unless valid papers of this ballot's voters, enough for its quorum, can give these figures.
+
+    Where members vote item by item, the turnout may differ between items, and each needs the quorum.
+    """
+    if not ballot.slate:
+        raise errors.NoCandidates()
+    voters = len(ballot.roll)
+    if count.ballot_papers > voters:
+        raise errors.MorePapersThanVoters(papers=count.ballot_papers, voters=voters)
+    votes = _map_votes_by_candidate(ballot, count)
+    cast = count.ballot_papers + count.written_opinions
+    totals = {name: one.yes + one.no + one.abstain for name, one in votes.items()}
+    for candidate in ballot.slate:
+        total, recused = totals[candidate.nomination_id], ballot.recused(candidate)
+        most = min(cast, ballot.electorate - recused)
+        if total > most or (total < cast - recused and not is_item_by_item):
+            raise errors.VotesDoNotAddUp(name=candidate.unit_name, total=total, papers=most)
+    for section in split_paper_by_award(ballot.slate, ballot.rules):
+        _check_marks(section, [votes[one.nomination_id] for one in section.candidates], cast)
+    lowest = min(totals[one.nomination_id] for one in ballot.slate) if is_item_by_item else cast
+    if lowest < (quorum := tally_grouped_choices(ballot, cast, dict.fromkeys(votes, ())).quorum_needed):
+        raise errors.TooFewPapers(papers=lowest, quorum=quorum)
+
+
+def _check_marks(section: BallotPaperSection, votes: list[PaperVotes], cast: int) -> None:
+    unclear = [one.unit_name for one, given in zip(section.candidates, votes, strict=True) if given.abstain]
+    if unclear and section.rule.form is PaperForm.CHOOSE:
+        raise errors.NotAMark(names=", ".join(unclear))
+    marked = sum(one.yes for one in votes)
+    if section.max_yes_votes is not None and marked > section.max_yes_votes * cast:
+        raise errors.TooManyMarks(award=section.award_id, most=str(section.max_yes_votes * cast), marked=str(marked))
+
+
+def _map_votes_by_candidate(ballot: Ballot, count: PaperCount) -> dict[str, PaperVotes]:
+    votes = {one.nomination_id: one for one in count.votes}
+    if missing := [one.unit_name for one in ballot.slate if one.nomination_id not in votes]:
+        raise errors.PaperIncomplete(missing=", ".join(missing))
+    return votes

@@ -1,0 +1,51 @@
+"""A council's vote that was held on paper: whom it is about, who voted, and its checks."""
+
+from collections.abc import Collection
+from dataclasses import replace
+from datetime import datetime
+
+from suyton.domain import errors
+from suyton.domain.ballot import ties
+from suyton.domain.ballot.ballot import Ballot
+from suyton.domain.ballot.paper_count import PaperCount, check_paper_count
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import Unreturned, VoteBy
+from suyton.domain.sitting.ballot import build_council_ballot, list_council_ballot_rules
+from suyton.domain.sitting.people import record_attendance
+from suyton.domain.sitting.sitting import compute_attendance_quorum
+from suyton.domain.sitting.state import Sitting, SittingStage
+
+
+def with_paper_ballot(sitting: Sitting, rulebook: Rulebook, now: datetime, gone: Collection[str] = ()) -> Sitting:
+    """Return the sitting with the ballot that is due: on its agenda, or on the candidates who are tied."""
+    opened = replace(sitting, opinions=(), closes_at=now, stage_since=now)
+    if sitting.stage is not SittingStage.TIED:
+        return replace(opened, tally=None, item_votes=(), meeting=None)
+    rules = {one.award_id: one.rule for one in list_council_ballot_rules(sitting, sitting.agenda, rulebook)}
+    second = ties.build_next_second_ballot(sitting.tally, sitting.agenda, rules, sitting.second, gone)
+    return replace(opened, second=second, first_opinions=(*sitting.first_opinions, *sitting.opinions))
+
+
+def with_paper_meeting(sitting: Sitting, count: PaperCount) -> Sitting:
+    """Take attendance and time from the minutes; the meeting may be older than the sitting's entry here."""
+    meets_at = sitting.meets_at if sitting.second else count.held_at
+    attended = record_attendance(sitting, tuple(dict.fromkeys(count.present)))
+    return replace(attended, ballot_id=count.ballot_id, meets_at=meets_at, closes_at=count.held_at)
+
+
+def build_paper_ballot(sitting: Sitting, count: PaperCount, rulebook: Rulebook) -> Ballot:
+    """Build the ballot, without the absent who gave no opinion if the rules leave them out of the base."""
+    ballot = build_council_ballot(sitting, rulebook)
+    if rulebook.unreturned_opinions is Unreturned.LEFT_OUT:
+        return replace(ballot, electorate=len(sitting.roll) + count.written_opinions)
+    return ballot
+
+
+def check_council_paper_count(sitting: Sitting, count: PaperCount, rulebook: Rulebook) -> None:
+    """Check attendance and figures on a sitting that has the count's ballot and meeting."""
+    if len(sitting.roll) < (needed := compute_attendance_quorum(sitting, rulebook)):
+        raise errors.QuorumLost(present=len(sitting.roll), quorum=needed)
+    if count.written_opinions > len(sitting.absent):
+        raise errors.MorePapersThanVoters(papers=count.written_opinions, voters=len(sitting.absent))
+    is_item_by_item = sitting.vote_by is VoteBy.ITEM_BY_ITEM and sitting.second is None
+    check_paper_count(build_paper_ballot(sitting, count, rulebook), count, is_item_by_item=is_item_by_item)

@@ -1,0 +1,88 @@
+"""Votes that were held on paper, and a dossier's real day of receipt."""
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+
+from suyton.domain.ballot.paper_count import PaperVotes
+from suyton.domain.errors import OwnPaperCount, PaperCountPending
+from suyton.domain.nomination.requests import AnnulPaperVote, PassAppraisal, SetDayOfReceipt
+from suyton.domain.round import requests as on_round
+from suyton.domain.rules.terms import Station
+from suyton.domain.sitting import requests as on_sitting
+from tests.support.case_driver import DOSSIER
+from tests.support.office import Office
+from tests.support.waiting import until
+from workflows.messages import RoundCase
+
+
+async def _build_bloc_count(office: Office, yes_votes: dict[str, int]) -> on_round.EnterPaperCount:
+    units = len(office.units)
+    votes = tuple(PaperVotes(name, yes, units - yes) for name, yes in yes_votes.items())
+    return on_round.EnterPaperCount(office.leader, await office.soon(hours=-1), units, votes, DOSSIER[0])
+
+
+def _build_bloc_confirmation(office: Office) -> on_round.ConfirmPaperCount:
+    return on_round.ConfirmPaperCount(office.standing, office.round.paper_counts[-1].ballot_id)
+
+
+async def bloc_voted_on_paper(office: Office) -> None:
+    """The count is refused, entered again and confirmed; after the report one result is annulled and entered anew."""
+    wins, loses = await office.bring(2, "in_bloc")
+    entry = await _build_bloc_count(office, {wins: len(office.units), loses: 1})
+    await office.act(office.round_chain, entry)
+    with pytest.raises(PaperCountPending):
+        await office.open_ballot()
+    pending = office.round.paper_counts[-1].ballot_id
+    await office.act(office.round_chain, on_round.RefusePaperCount(office.standing, pending, "Thiếu trang"))
+    assert (await office.notices(office.leader))["paper_count_refused"] == 1
+    await office.act(office.round_chain, entry)
+    assert (await office.notices(office.standing))["paper_count_entered"] == 2
+    with pytest.raises(OwnPaperCount):
+        await office.act(office.round_chain, replace(_build_bloc_confirmation(office), actor=office.leader))
+    assert office.stage(wins) == "in_bloc"
+    await office.act(office.round_chain, _build_bloc_confirmation(office))
+    await office.reaches(wins, "acclaimed")
+    await office.reaches(loses, "not_acclaimed")
+    await office.send_up(wins)
+
+    assert (await office.wake(loses, AnnulPaperVote(office.standing, "Nhập nhầm"))).stage == "awaiting_fresh_ballot"
+    entry = await _build_bloc_count(office, {loses: len(office.units)})
+    for build_request in (lambda: entry, lambda: _build_bloc_confirmation(office)):
+        await office.client.get_workflow_handle(office.round_chain).result()
+        woken = RoundCase(office.round, office.rulebook, woken=True)
+        await office.start("BlocRoundWorkflow", office.round_chain, woken, build_request())
+    await office.reaches(loses, "acclaimed")
+
+
+async def council_voted_twice_on_paper(office: Office) -> None:
+    """Two candidates tie for one place at a meeting before the sitting was convened here."""
+    office.change_ballot("council_ballot", quota=1, second_ballots=1)
+    sitting, wins, loses = await office.bring_to_council(2)
+    chain, held_at = f"sitting:{sitting}", await office.soon(days=-7)
+    present = tuple(one.account_id for one in office.members[:14])
+    for losers_votes, stage in ((15, "tied"), (14, "concluded")):
+        votes = PaperVotes(wins, 15), PaperVotes(loses, losers_votes, 15 - losers_votes)
+        await office.act(
+            chain, on_sitting.EnterPaperCount(office.secretary, held_at, 14, votes, present, 1, DOSSIER[0])
+        )
+        pending = office.sitting(sitting).paper_counts[-1].ballot_id
+        await office.act(chain, on_sitting.ConfirmPaperCount(office.standing, pending))
+        await until(lambda: office.sitting(sitting).stage, lambda now, stage=stage: now == stage)
+    await office.reaches(wins, "awaiting_decision")
+    await office.reaches(loses, "not_recommended")
+    assert office.sitting(sitting).meets_at == held_at
+    assert (await office.on(wins, AnnulPaperVote(office.standing, "Nhập nhầm"))).stage == "awaiting_council"
+    await office.put_on_agenda(wins)
+
+
+async def received_under_other_rules(office: Office) -> None:
+    """The day of receipt puts the case under a pack with another limit, which its next stage then follows."""
+    nomination = await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION)
+    limits = {"decision_limit_working_days": replace(office.rulebook.signing_limit_working_days, value=200)}
+    rules = replace(office.rulebook, pack_id="earlier", pack_sha256="0" * 64, limits=limits)
+    case = await office.on(nomination, SetDayOfReceipt(office.standing, date(2023, 12, 29), "Sổ văn bản đến", rules))
+    assert case.pack_id == "earlier"
+    await office.on(nomination, PassAppraisal(office.standing, "Đạt"))
+    assert office.case(nomination).due_at > await office.soon(days=200)
