@@ -174,12 +174,14 @@ async def opinions_after_council(d: Director) -> None:
 
 async def own_award(d: Director) -> None:
     """The province creates an award for once in a life, gives it to somebody proposed twice, and retires it."""
-    await d.do("province.set_award", advised_by="nobody", begins_in_bloc=False, award_id="")
+    await d.do("province.set_award", advised_by="council", begins_in_bloc=False, award_id="")
     person = {"subject_id": f"{UNITS[0]}-0", "subject_name": NAMES[0]}
     first, second = [await d.propose(UNITS[0], OWN_AWARD, "merit", year=year, **person) for year in (2025, 2026)]
     await d.do("nomination.pass_appraisal", first)
     await d.do("nomination.refuse", second)
     await d.set_rule("retired", "yes", OWN_AWARD)
+    await d.do("sitting.record_presence", await d.convene(first), present=MEMBERS)
+    await d.vote(MEMBERS)
     await d.do_all(await d.draft(first), "sign", "number", "issue")
 
 
