@@ -49,7 +49,9 @@ async def test_an_award_is_created_and_changed_on_the_rules_page(without_tempora
     await save_award(browser, "/rules/own-award", TYPED)
     assert "Đã có" in (await send_award_form(browser, "/rules/own-award", TYPED)).words
     await save_award(browser, f"/rules/own-award?award_id={AWARD}", {"prize_vnd": "30000000"})
-    assert NAME in (await open_page(browser, "/rules")).words
+    rules = (await open_page(browser, "/rules")).words
+    assert NAME in rules
+    assert "chỉ đối chiếu với bản trước sửa đổi" in rules
     shown = (await open_page(browser, f"/rules/2026-10/awards/{AWARD}")).words
     assert all(one in shown for one in (NAME, "30.000.000", "Chưa từng được tặng", TYPED["standards"]))
     assert NAME in (await open_as(browser, "so-y-te", "/proposals")).words
@@ -103,9 +105,11 @@ async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
         assert "20.000.000" in table
         assert "Mức lương cơ sở:" not in table
 
+        assert "#v(9)" in text_of((await office.ask(f"{draft}/drawn/certificate")).content).lower()
         issued = await office.read(draft)
+        record = "/subjects/" + (await office.read(first))["subject_id"]
         await sign_in(browser, "so-noi-vu")
-        for url in (first, draft, "/nominations", "/decisions", "/statistics", f"/verify/{issued['code']}"):
+        for url in (first, draft, "/nominations", "/decisions", "/statistics", record, f"/verify/{issued['code']}"):
             words = (await open_page(browser, url)).words
             assert NAME in words, url
-            assert AWARD not in words, url
+            assert " own_" not in words, url  # no code in place of a name

@@ -392,13 +392,19 @@ def read_eligibility_evidence(session: Session, query: EvidenceQuestion) -> Evid
 
 
 def _list_parallel_case_stages(session: Session, query: EvidenceQuestion) -> tuple[NominationStage, ...]:
-    """List the stages of the other open cases for the same award and record, or a record linked to it."""
+    """List the stages of the other open or awarded cases for the same award and record, or a linked record."""
     row = session.get(SubjectRow, query.subject.id)
     record_ids = _list_linked_record_ids(session, from_row(row, Subject)) if row else [query.subject.id]
+    later = select(SubjectRow.id).where(SubjectRow.earlier_id != "")
+    while found := session.scalars(
+        later.where(SubjectRow.earlier_id.in_(record_ids), SubjectRow.id.not_in(record_ids))
+    ).all():
+        record_ids += found
     cases = select(NominationRow.state).where(
         NominationRow.award_id == query.once_only_award_id,
         NominationRow.id != query.nomination_id,
-        ~NominationRow.is_closed,
+        ~NominationRow.is_closed | (NominationRow.stage == NominationStage.AWARDED),
+        NominationRow.state["subject_id"].as_string().in_(record_ids) | NominationRow.unit_id.in_(record_ids),
     )
     return tuple(sorted(one.stage for one in session.scalars(cases) if one.honoured_id in record_ids))
 

@@ -53,7 +53,7 @@ class Evidence:
     achievement_used_by: str = ""
     """The id of another live case that has the same achievement, or empty."""
     parallel_stages: tuple[NominationStage, ...] = ()
-    """The stages of the subject's other open cases for an award that nobody may receive twice."""
+    """The stages of the subject's other open or awarded cases for an award that nobody may receive twice."""
 
 
 @dataclass(frozen=True)
@@ -314,7 +314,7 @@ def enters_reserving_stage(before: NominationStage | None, after: NominationStag
 def build_already_used_error(reservation: Reservation, nomination_id: str, decision_number: str) -> errors.DomainError:
     by = decision_number or "–"
     if reservation.what == "award":
-        return errors.AwardHeldOnce(award=reservation.name)
+        return errors.AwardHeldOnce(award=reservation.name, nomination=nomination_id)
     if reservation.what == "initiative":
         return errors.InitiativeUsed(initiative=reservation.name, nomination=nomination_id, decision=by)
     return errors.AchievementRewarded(achievement=reservation.name, nomination=nomination_id, decision=by)

@@ -191,7 +191,7 @@ class Claim:
     open_cases: int = 0
     """The subject's other nominations for this award that have not passed appraisal yet."""
     passed_cases: int = 0
-    """Those that have passed it and are not decided yet."""
+    """Those that have passed it."""
 
 
 class Answer(StrEnum):

@@ -120,6 +120,11 @@ class Edition:
         """The number of provisions that nobody has checked against the legal text."""
         return sum(1 for one in self.provisions if not one.confirmed)
 
+    @property
+    def checked_before_amendment(self) -> int:
+        """The number of provisions that were checked only against a text that has been amended since."""
+        return sum(one.is_text_amended for one in self.provisions)
+
 
 @dataclass(frozen=True)
 class Difference:

@@ -14,6 +14,7 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.errors import (
     AchievementRewarded,
     ActedOnSince,
+    AwardHeldOnce,
     DomainError,
     InitiativeUsed,
     SubjectElsewhere,
@@ -164,6 +165,7 @@ def test_a_unit_cannot_put_forward_whom_another_unit_has_on_record(database):
 USES: dict[str, tuple[dict[str, Any], type[DomainError]]] = {
     "achievement": ({"achievement_id": "lu-2023"}, AchievementRewarded),
     "year": ({"rewards_year": True}, AchievementRewarded),
+    "award": ({"is_once_only": True}, AwardHeldOnce),
     "initiative": ({"initiatives": ("sk-1", "sk-2")}, InitiativeUsed),
 }
 each_use = pytest.mark.parametrize("use", USES)
