@@ -5,6 +5,7 @@ import sqlite3
 from collections.abc import Iterator
 
 import psycopg
+from httpx import InvalidURL
 from sqlalchemy.exc import ArgumentError, NoSuchModuleError
 from sqlalchemy.exc import TimeoutError as PoolTimeout
 from temporalio.service import RPCError
@@ -90,10 +91,10 @@ def _classify_error(error: BaseException) -> str | None:
             return "database_unavailable"
         case ArgumentError() if isinstance(error, NoSuchModuleError) or "URL" in str(error):
             return "database_url"
-        case RPCError() | TimeoutError():
+        case _ if _is_temporal_outage(error):
             return "temporal_unavailable"
-        case RuntimeError() if any(one in str(error) for one in TEMPORAL_SDK_MESSAGES):
-            return "temporal_unavailable"
+        case _ if isinstance(error, InvalidURL) or str(error).startswith("invalid target URL"):
+            return "address"
         case PayloadUnreadable():
             return "payload_unreadable"
         case UnicodeDecodeError():
@@ -101,6 +102,12 @@ def _classify_error(error: BaseException) -> str | None:
         case OSError():
             return FILE_CAUSES.get(error.errno or 0, "file_unusable")
     return None
+
+
+def _is_temporal_outage(error: BaseException) -> bool:
+    if isinstance(error, RuntimeError):
+        return any(one in str(error) for one in TEMPORAL_SDK_MESSAGES)
+    return isinstance(error, RPCError | TimeoutError)
 
 
 def _classify_postgres_error(error: psycopg.Error) -> str | None:

@@ -63,6 +63,15 @@ def test_migrate_without_its_database_says_one_sentence(url, cause, capsys):
     assert "secret" not in message
 
 
+def test_a_malformed_address_or_an_owner_on_sqlite_names_the_setting(sqlite_url, capsys):
+    environ = {"SUYTON_DATABASE_URL": sqlite_url, "SUYTON_STORE_DIR": "x", "SUYTON_CLIENT_TOKEN": "token"}
+    assert run(["check-worker"], environ | {"SUYTON_TEMPORAL_ADDRESS": "127.0.0.1 x:1"}) == 2
+    assert run(["tasks", "--at", "http://127.0.0.1:port"], environ) == 2
+    assert capsys.readouterr().err.count("An address is not valid") == 2
+    assert run(["migrate"], environ | {"SUYTON_OWNER_DATABASE_URL": sqlite_url}) == 1
+    assert "Leave SUYTON_OWNER_DATABASE_URL empty" in capsys.readouterr().err
+
+
 @pytest.mark.parametrize("command", ["add", "promote"])
 def test_a_key_file_keeps_its_owner_its_mode_and_its_link(command, tmp_path):
     file, link = tmp_path / "payload.keys", tmp_path / "link"

@@ -60,6 +60,7 @@ def test_neither_a_refused_restore_nor_a_check_changes_the_backup(home, taken, m
     before = read_files(taken)
     type_answers(monkeypatch, "n", "y")
     assert restore(home, taken) == 2
+    assert read_files(taken) == before
     assert check(home, taken.parent) == 0
     assert restore(home, taken) == 0
     assert read_files(taken) == before

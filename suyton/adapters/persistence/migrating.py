@@ -70,7 +70,8 @@ def grant_service_role(engine: Engine, role_url: str) -> None:
     with engine.begin() as connection:
         take_advisory_lock(connection, _LOCK)
         driver = connection.connection.driver_connection
-        assert isinstance(driver, psycopg.Connection)  # noqa: S101 (only PostgreSQL has roles)
+        if not isinstance(driver, psycopg.Connection):
+            raise CannotStart(cause="owner_without_roles")
         if not driver.execute("SELECT FROM pg_roles WHERE rolname = %s", [name]).fetchall():
             # Hashed here, so that the password cannot appear in the server's log.
             hashed = driver.pgconn.encrypt_password(password.encode(), name.encode(), b"scram-sha-256")
