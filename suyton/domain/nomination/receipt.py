@@ -40,7 +40,9 @@ def with_rulebook(case: Nomination, rulebook: Rulebook) -> Nomination:
     if rulebook.pack_sha256 == case.pack_sha256:
         return replace(case, pack_reason=rulebook.chosen_because)
     rule = rulebook.award(case.award_id)
-    route = rule.route(case.kind, within=is_subject_within_unit(case.subject_kind, case.subject_id, case.unit_id))
+    route = rule.route(
+        case.kind, within=is_subject_within_unit(case.subject_kind, case.subject_id, case.record_unit_id)
+    )
     if route[0] is not Station.APPRAISAL or case.subject_kind not in rule.subjects_for(case.kind):
         raise errors.OtherRulesDoNotFit(pack=rulebook.pack_id)
     is_published = case.publication is not None and (case.publication.until or case.publication.objections)

@@ -1,0 +1,26 @@
+"""The standing body enters a required opinion on the case's page, or for many cases at once."""
+
+from dataclasses import replace
+
+from suyton.domain.nomination.requests import PassAppraisal
+from suyton.domain.rules.terms import Station
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as
+
+CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
+BODY = "Ban Thường vụ Tỉnh ủy"
+
+
+async def test_the_pages_name_the_body_whose_opinion_is_awaited_and_offer_to_enter_it(populated, visitor):
+    case, office = populated.database.records.get_nomination(CASE), populated.actor("so-noi-vu")
+    rules = replace(populated.rulebook, awards=(replace(populated.rulebook.award(case.award_id), opinions=((BODY,),)),))
+    case = replace(case, route=(Station.BLOC, Station.APPRAISAL, Station.OPINIONS, Station.DECISION))
+    populated.record_and_reload(PassAppraisal(office).validate_and_apply(case, populated.act(office), rules))
+    page = await open_as(visitor, "so-noi-vu", f"/nominations/{CASE}")
+    assert BODY in page.text
+    assert "answer_consultation" in page.acts
+    assert "close_consultation" not in page.acts
+    assert "answer_consultation" in (await visitor.get("/nominations")).text
+    bulk = await open_page(visitor, "/many", {"act": "answer_consultation", "nomination_id": CASE})
+    assert BODY in bulk.text
+    assert CASE in (await visitor.get("/tasks")).text
