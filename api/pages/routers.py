@@ -19,7 +19,7 @@ from api.pages.decisions import citations, decisions, papers, signing, signing_t
 from api.pages.home import api_docs, home, live_events, personal
 from api.pages.movements import exemplar_work, exemplars, movements
 from api.pages.nominations import nomination_list, nominations, proposal_upload, proposals, prospects, subject_records
-from api.pages.reports import history, honours, recent, search, statistics, yearly_tables
+from api.pages.reports import allowances, history, honours, recent, search, statistics, yearly_tables
 from api.pages.rounds import ballots, blocs, criteria_review, rounds, score_tables, scores, sheets
 
 ROUTERS = (
@@ -57,6 +57,7 @@ ROUTERS = (
     proposals.router,
     prospects.router,
     honours.router,
+    allowances.router,
     papers.uploads_router,
     papers.router,
     ballots.router,

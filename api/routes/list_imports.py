@@ -79,7 +79,7 @@ def _prepare_import(ctx: ImportContext, list_kind: ListKind, body: ListBody) -> 
         return prepare_unit_or_staff_import(ctx, list_kind, source, mapping)
     offer = require_bulk_proposal_option(ctx, body.unit_id, str(body.year or ""), body.kind)
     shared = SharedAchievement(body.achievement_name, body.achieved_from, body.achieved_to)
-    return prepare_proposal_import(ctx, offer, shared, body.dossier, source, mapping)
+    return prepare_proposal_import(ctx, offer, shared, body.dossier, source, mapping, body.allowance_reason)
 
 
 @router.post(

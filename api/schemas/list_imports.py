@@ -92,6 +92,7 @@ class ListBody(ListSourceBody):
     achievement_name: Line = Field("", description="Proposals only, shared by all rows.")
     achieved_from: Day | None = None
     achieved_to: Day | None = None
+    allowance_reason: Text = Field("", description="Proposals only: why the list goes over an allowance.")
     dossier: Files = Field((), description="Proposals only: the papers that serve for all rows.")
 
 

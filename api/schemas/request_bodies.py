@@ -81,6 +81,7 @@ class Proposal(RequestBody):
     achieved_to: Day | None = None
     summary: Text = ""
     dossier: Files = ()
+    allowance_reason: Annotated[Text, Field(description="Why it is proposed although an allowance is used up.")] = ""
 
     model_config = build_example_config(
         award_id="provincial_emulation_flag",
@@ -89,7 +90,9 @@ class Proposal(RequestBody):
     )
 
     def to_candidature(self) -> Candidature:
-        given = self.model_dump(exclude={"summary", "dossier", "achievement", "ask_about_namesakes"})
+        given = self.model_dump(
+            exclude={"summary", "dossier", "allowance_reason", "achievement", "ask_about_namesakes"}
+        )
         particulars = Particulars(**{one.name: given.pop(one.name) for one in fields(Particulars)})
         return Candidature(**given, achievement_name=self.achievement, workplace=self.address, particulars=particulars)
 

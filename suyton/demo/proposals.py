@@ -13,6 +13,8 @@ from suyton.demo.staff import Staff
 from suyton.domain.calendar import HANOI
 from suyton.domain.names import fold_for_search
 
+ALLOWANCE_REASON = "Đơn vị chưa nhập đủ danh sách Lao động tiên tiến của năm."
+"""A season has too few advanced workers for the cap on grassroots fighters."""
 STATE_ORDER_NAME = "“Huân chương Lao động” hạng Ba"
 INITIATIVE = "initiative"
 
@@ -56,6 +58,7 @@ def submit_dossier(staff: Staff, dossier: Dossier) -> str:
         "ground_id": claim.ground_id,
         "state_order": STATE_ORDER_NAME if award["decided_by"] == "president" else "",
         "summary": dossier.deed,
+        "allowance_reason": ALLOWANCE_REASON if claim.ground_id == "recognised_initiative" else "",
         "dossier": [
             staff.upload_achievement_report(login, dossier)
             if kind == "achievement_report"

@@ -1,12 +1,25 @@
-"""Formatting of the provisions of rule packs for the command line."""
+"""Formatting of the provisions of rule packs."""
+
+from collections.abc import Mapping
 
 from suyton.domain.rules.edition import Stated
 from suyton.wording.locale_formats import Language
 from suyton.wording.wording import Wording
 
+_ALLOWANCE_CLAUSES = (
+    *("of_award", "rounding", "except_ground", "commendation"),
+    *("unit_ids", "unit_kind", "other_units", "counted_from", "if_exceeded"),
+)
+
+
+def format_provision_value(wording: Wording, language: Language, code: str, facts: Mapping[str, str]) -> str:
+    clauses = [f"allowance_clause.{term}" for term in _ALLOWANCE_CLAUSES if term in facts]
+    keys = [f"provision.{code}", *(clauses if code.startswith("allowance") else ())]
+    return "; ".join(wording.format_message(language, key, **facts) for key in keys)
+
 
 def format_provision(wording: Wording, language: Language, provision: Stated) -> str:
-    words = wording.format_message(language, f"provision.{provision.code}", **dict(provision.facts))
+    words = format_provision_value(wording, language, provision.code, dict(provision.facts))
     papers = ", ".join(wording.get_label(language, "paper", kind) for kind in provision.papers)
     name = provision.name_vi if language == "vi" else provision.name_en
     named = f"{name} ({words})" if name else words

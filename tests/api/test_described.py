@@ -92,8 +92,8 @@ def test_every_act_on_a_case_takes_a_key(described):
     # ``/what-if``, ``/verify`` and drafts are questions with a body: they write nothing that could be
     # written twice; a password that was changed is no longer the present one. An event has its id.
     without_key = {"/session", "/tokens", "/documents", "/what-if", "/verify", "/me/password"}
-    without_key |= {"/inbox", "/nominations/drafts/{paper}", "/lists/{list_kind}/preview"}
     without_key.add("/history-imports/preview")
+    without_key |= {"/inbox", "/nominations/drafts/{paper}", "/lists/{list_kind}/preview", "/allowances/preview"}
     for name, operation in operations(described):
         method, _, path = name.partition(" ")
         path = path.removeprefix(API)

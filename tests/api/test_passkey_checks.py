@@ -89,7 +89,7 @@ PLACES = {
 
 def page_of(request: type) -> str:
     name = get_request_name(request)
-    if name in {"set_rule", "take_back_rule", "set_award", "set_day", "take_back_day"}:
+    if name in {"set_rule", "take_back_rule", "set_award", "set_allowance", "set_day", "take_back_day"}:
         return f"/rules/acts/{name}"
     if name in {"use_picture", "drop_file", "fetch_revocations"}:
         return f"/provinces/bac-kan/authorities/acts/{name}"

@@ -31,6 +31,8 @@ consult           | in_appraisal, awaiting_opinions | standing_officer        | 
 answer_consultation | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned | agency_officer standing_officer | = |
 note_silence      | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned | process | = | reason
 close_consultation | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned | standing_officer | = | reason
+justify_excess    | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, in_appraisal, awaiting_council, in_council, awaiting_opinions, awaiting_decision, in_signing, returned, awarded, forwarded, in_recovery | standing_officer | = | reason
+justify_excess    | awaiting_unit_decision          | standing_officer unit_officer | = | reason
 waive_lateness    | in_appraisal                    | chairman vice_chairman standing_officer | = | reason
 set_day_of_receipt | in_appraisal                   | standing_officer        | =                 | reason
 annul_paper_vote  | acclaimed, not_acclaimed, in_appraisal | standing_officer | awaiting_fresh_ballot | reason
@@ -173,6 +175,7 @@ drop_template  | standing | administrator | =        |
 continue_numbers | standing | records_clerk administrator | = | reason
 share_register | standing | records_clerk administrator | = |
 choose_signing_mode | standing | administrator | = |
+set_allowance  | standing | administrator | =        |
 set_rule       | standing | administrator | =        |
 take_back_rule | standing | administrator | =        |
 set_award      | standing | administrator | =        |
@@ -257,6 +260,8 @@ set_last_day    | launched, reviewed | standing_officer | = |
 join_movement   | launched | unit_officer     | =        |
 report_movement | launched | unit_officer     | =        |
 review_movement | launched, reviewed | standing_officer | reviewed |
+set_movement_allowance    | launched, reviewed | standing_officer | = |
+remove_movement_allowance | launched, reviewed | standing_officer | = | reason
 """
 
 EXEMPLAR = """

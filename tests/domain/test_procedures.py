@@ -82,9 +82,12 @@ def test_every_stage_can_be_reached_from_the_first(noun):
 AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
     "account": {("readmit_person", "gone")},
     "record": {("part_records", "record_joined"), ("correct_record_details", "record_joined")},
-    "movement": {("review_movement", "reviewed"), ("set_last_day", "reviewed")},
     "round": {
         (act, "reported") for act in ("open_ballot", "enter_paper_count", "confirm_paper_count", "refuse_paper_count")
+    },
+    "movement": {
+        (act, "reviewed")
+        for act in ("review_movement", "set_last_day", "set_movement_allowance", "remove_movement_allowance")
     },
     "decision": {
         (act, "issued")
@@ -101,6 +104,7 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
         ("cancel_award", "awarded"),
         *(("undo_decision", "awarded"), ("undo_decision", "forwarded")),
         ("undo_correction", "awarded"),
+        *(("justify_excess", stage) for stage in ("awarded", "forwarded")),
         *(("note_number", stage) for stage in ("awarded", "forwarded", "award_cancelled")),
         *(
             ("complain", stage.value)

@@ -19,6 +19,7 @@ from suyton.domain.endpoint import EXAMPLE_FILE
 from suyton.domain.exemplar.exemplar import ExemplarAct
 from suyton.domain.nomination import requests as on_nomination
 from suyton.domain.nomination.incidents import (
+    AllowanceReason,
     CancellationGround,
     Complaint,
     Consultation,
@@ -147,6 +148,7 @@ SAMPLES: Mapping[type[Request[Any]], Sample] = {
     on_nomination.InviteObjections: Sample(_with(publication=Publication(10))),
     on_nomination.RecordObjection: _PUBLISHED,
     on_nomination.AnswerObjection: _PUBLISHED,
+    on_nomination.JustifyExcess: Sample(_with(allowance_reason=AllowanceReason("Lý do cũ", "Cán bộ", _NOW))),
     on_nomination.WaiveLateness: Sample(_with(lateness=Lateness(_NOW, _NOW))),
     on_nomination.RecordUnitDecision: Sample(values=lambda case: {"decided_on": case.stage_since.date()}),
     on_nomination.RecordHigherDecision: Sample(

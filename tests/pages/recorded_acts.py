@@ -36,7 +36,7 @@ class RecordedActs:
         if name in SERVICES:
             return self
 
-        async def asked(actor: Actor, key: str, *given: Any) -> Receipt:
+        async def asked(actor: Actor, key: str, *given: Any, **_options: Any) -> Receipt:
             return self._record(key, name, actor.account_id, *given)
 
         return asked

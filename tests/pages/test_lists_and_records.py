@@ -32,7 +32,7 @@ class Stored(Proposed):
         super().__init__(app)
         self._registrar = registrar
 
-    async def propose_nomination(self, actor, key, candidature, summary, dossier):
+    async def propose_nomination(self, actor, key, candidature, summary, dossier, **_options):
         draft = self.build_nomination_case(Propose(actor, summary), candidature).nomination
         act = self._registrar.act(actor, "", PAPER)
         self._registrar.moved(replace(draft, summary=summary), NominationAct.PROPOSE, act)

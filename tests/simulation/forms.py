@@ -276,6 +276,14 @@ def _set_rule(form: Form) -> dict[str, Any]:
     return {"rule": rule, "value": [value], "award_id": award, "is_checked": True}
 
 
+def _set_allowance(form: Form) -> dict[str, Any]:
+    scopes = ("unit", "movement") if form.move.noun == "movement" else ("unit", "year", "bloc")
+    per = form.pick(scopes)
+    terms = {"per": per, "number": form.pick((2, 1, 3)), "if_exceeded": form.pick(("reason", "reason", "refuse"))}
+    named = {"name": per, "award_id": form.pick(BLOC_AWARDS[::-1]), "source": "Quy chế", "is_checked": True}
+    return dict.fromkeys(form.move.fields, LEFT_OUT) | terms | named
+
+
 def _use_template(form: Form) -> dict[str, Any]:
     form.files.append(content := (BUILT_IN_TEMPLATES_DIR / "submission_letter.docx").read_bytes())
     return {"draft": "submission_letter", "template": refer_to(content, "draft_template", WORD)}
@@ -387,6 +395,8 @@ WHOLE_FORMS = {
     "province.enter_authority": _enter_authority,
     "movement.set_last_day": lambda f: {"dossiers_due_on": LEFT_OUT, "conference_on": f.day(30), "days_before": 10},
     "province.set_rule": _set_rule,
+    "province.set_allowance": _set_allowance,
+    "movement.set_movement_allowance": _set_allowance,
     "province.take_back_rule": _set_rule,
 }
 """Moves whose fields depend on one another."""
@@ -555,6 +565,7 @@ BY_NAME = {
     **dict.fromkeys(("successors", "last_day"), _left_out),
     # movements and models of good practice
     **dict.fromkeys(("movement.honours", "movement.exemplary"), lambda f: []),
+    "movement.remove_movement_allowance.name": lambda f: f.pick(f.state.allowances).id,
     "exemplar.nomination_id": lambda f: f.nomination("awarded").id,
     "exemplar.revision": lambda f: f.state.revision,
     "exemplar.until": lambda f: f.day(30),

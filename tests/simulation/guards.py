@@ -79,6 +79,14 @@ async def outsider_reads_a_refusal(d: Director) -> None:
     await d.read(OUTSIDER, f"/nominations/{id_of(case)}")
 
 
+async def two_awards_for_one_place(d: Director) -> None:
+    await d.do("province.set_allowance", per="year", number=1, if_exceeded="refuse")
+    for unit in UNITS[:2]:
+        await d.attempt("nomination.pass_appraisal", case := await d.propose(unit))
+        if d.states[case].stage == "awaiting_decision":
+            await d.draft(case)
+
+
 def _find_nothing(*_, **__) -> set:
     return set()
 
@@ -114,6 +122,9 @@ GUARDS = {
     Invariant.NO_DEAD_END: Guard("suyton.domain.nomination.tasks._list_complaint_tasks", complaint_about_a_refusal),
     Invariant.OUTCOME_ANNOUNCED: Guard(
         "suyton.adapters.persistence.member_notices._list_notice_codes_and_members", sitting_is_cancelled
+    ),
+    Invariant.WITHIN_ALLOWANCE: Guard(
+        "suyton.domain.nomination.allowance_use.check_within_allowances", two_awards_for_one_place
     ),
     Invariant.VISIBILITY: Guard(
         "api.services.visibility.may_read_unit_data", outsider_reads_a_refusal, lambda *_: True

@@ -222,6 +222,27 @@ async def small_matters(d: Director) -> None:
     await d.do_all(grant, "sign", "number", "issue", "unpublish_decision", "publish_decision")
 
 
+async def scarce_places(d: Director) -> None:
+    """A second award goes over the year's allowance, with a reason. A movement sets and removes an allowance."""
+    await d.do("province.set_allowance", per="year", number=1, if_exceeded="reason")
+    first, second = await d.appraise(UNITS[0]), await d.propose(UNITS[1])
+    await d.attempt("nomination.pass_appraisal", second)
+    await d.do_all(second, "justify_excess", "pass_appraisal")
+    await d.issue(first, second)
+    await d.do("nomination.justify_excess", await d.propose(UNITS[0], "letter_of_praise"), by=UNITS[0])
+    await d.do_all(await d.do("movement.launch_movement"), "set_movement_allowance", "remove_movement_allowance")
+
+
+async def last_place_of_the_year(d: Director) -> None:
+    """One sitting takes a place while another is convened, whose two items then tie for the last."""
+    await d.do("province.set_allowance", award_id=FIGHTER, per="year", number=2, if_exceeded="refuse")
+    first, *others = [await d.appraise(unit, FIGHTER, "merit") for unit in UNITS[:3]]
+    for sitting in (await d.convene(first), await d.convene(*others)):
+        await d.do("sitting.record_presence", sitting, present=MEMBERS)
+        await d.vote(MEMBERS)
+    await d.do("sitting.break_tie", sitting)
+
+
 async def administration(d: Director) -> None:
     """People, units and settings come and go."""
     await d.set_rule("policy.stand_ins", "allowed")
@@ -256,4 +277,6 @@ OPENINGS = (
     votes_on_paper,
     administration,
     small_matters,
+    scarce_places,
+    last_place_of_the_year,
 )

@@ -50,6 +50,8 @@ WEIGHTS = {
     "exemplar.report_uptake": 4,
     "exemplar.give_up_exemplar": 1.5,
     "province.set_rule": 1,
+    "province.set_allowance": 0.4,
+    "nomination.justify_excess": 0.8,
     "province.take_back_rule": 0.3,
     "unit.merge": 0.3,
 }

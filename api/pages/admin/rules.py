@@ -11,6 +11,7 @@ from starlette.responses import Response
 
 from api.pages.admin.own_award_form import build_own_award_form
 from api.pages.base.act_forms import FormOptions, build_act_form, get_request_class_or_404, parse_act_request
+from api.pages.base.allowance_forms import build_allowance_form
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.formatting import Options
@@ -39,6 +40,7 @@ from suyton.domain.rules.own import BASE_WAGE_RULE, BLOC_SCALE_PREFIX
 from suyton.domain.units.province_settings import (
     OWN_RULE_REQUESTS,
     OnOwnRules,
+    SetAllowance,
     SetAward,
     SetDay,
     SetRule,
@@ -137,10 +139,24 @@ def list_settable_rules(ctx: SignedIn) -> Response:
     )
 
 
+@router.get("/own/allowance")
+def show_allowance_form(ctx: SignedIn) -> Response:
+    _require_may_set_rules(ctx)
+    today = _get_current_rule_pack_edition(ctx)
+    _, rulebook = ctx.container.rulebooks.read(ctx.province_id, today.id)
+    return ctx.render_page(
+        "rules/allowance.html",
+        allowances=[one for award in rulebook.awards for one in award.list_allowances()],
+        form=build_allowance_form(ctx, SetAllowance, today.award_ids, FormOptions(is_grave=True)),
+    )
+
+
 @router.get("/own/{rule}")
 def show_rule_form(rule: str, ctx: SignedIn, award_id: str = "") -> Response:
     _require_may_set_rules(ctx)
     settable_rule, today = get_settable_rule(rule), _get_current_rule_pack_edition(ctx)
+    if settable_rule.shape is Shape.ALLOWANCE:
+        return show_allowance_form(ctx)
     by_path = _index_provisions_by_path(ctx, today)
     awards = (
         list_awards_for_rule(settable_rule, today.award_ids, by_path, today.own_award_ids)
@@ -242,6 +258,8 @@ async def submit_rule_change(name: str, ctx: SignedIn) -> Response:
             follows = ctx.say("page.own_rules.wage_follows") if is_wage else ""
             new_name = ctx.get_form_or_query_value("name_vi")
             return ctx.render_page(review.page, found=review.details, follows=follows, new_name=new_name)
+        if kind is SetAllowance:
+            return show_allowance_form(ctx)
         if kind is SetRule:
             return show_rule_form(ctx.get_form_or_query_value("rule"), ctx, ctx.get_form_or_query_value("award_id"))
         if kind is SetAward:
@@ -255,7 +273,7 @@ async def submit_rule_change(name: str, ctx: SignedIn) -> Response:
 
 def _describe_rule_request(ctx: PageContext, request: OnOwnRules) -> Sequence[tuple[str, str]]:
     match request:
-        case SetRule() | TakeBackRule():
+        case SetRule() | SetAllowance() | TakeBackRule():
             found = [(ctx.say("page.own_rules.rule"), ctx.get_rule_label(request.rule))]
             if request.award_id:
                 found.append((ctx.say("page.award"), ctx.get_label("award", request.award_id)))
@@ -274,7 +292,7 @@ def _describe_rule_request(ctx: PageContext, request: OnOwnRules) -> Sequence[tu
                     (ctx.say("page.own_rules.before"), ctx.say(names[is_worked])),
                     (ctx.say("page.own_rules.after"), ctx.say(names[request.is_worked])),
                 ]
-    if isinstance(request, SetRule | SetDay | SetAward):
+    if isinstance(request, SetRule | SetAllowance | SetDay | SetAward):
         checked = "confirmed" if request.is_checked else "unconfirmed"
         source = f"{request.source} ({ctx.get_label('provision.source', checked)})"
         found.append((ctx.get_field_label(get_request_name(type(request)), "source"), source))

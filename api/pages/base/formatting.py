@@ -13,6 +13,7 @@ from api.services.queries.display_names import DisplayNames
 from api.services.queries.finding_text import format_entry_actor, format_refusal_facts, format_what_would_change_finding
 from api.web.container import Container
 from suyton.adapters.persistence.decision_queries import DecisionLine
+from suyton.adapters.rules.describing import describe_allowance
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import IN_PLACE_OF_FACT, INPUT_HASH_FACT, Cause, Entry, SealedEntry, SignatureStatus
 from suyton.domain.authority import Actor, Appointment, Role
@@ -21,6 +22,7 @@ from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.person import Office, Person, parse_role_and_scope
+from suyton.domain.rules.allowance import Allowance
 from suyton.domain.rules.edition import Stated
 from suyton.domain.rules.own import BASE_WAGE_RULE, BLOC_SCALE_PREFIX, OwnAward
 from suyton.domain.rules.rulebook import AwardRule
@@ -35,6 +37,7 @@ from suyton.wording.locale_formats import (
     format_local_number,
     format_local_time,
 )
+from suyton.wording.provisions import format_provision_value
 
 Options = Sequence[tuple[str, str]]
 """The options of a select field, as pairs of value and label."""
@@ -253,7 +256,21 @@ class PageFormatter:
         return self.say(f"explanation.{line.code}", **dict(line.facts))
 
     def format_provision(self, provision: Stated) -> str:
-        return self.say(f"provision.{provision.code}", **dict(provision.facts))
+        return self._format_provision_facts(provision.code, dict(provision.facts))
+
+    def format_allowance(self, allowance: Allowance) -> str:
+        return self._format_provision_facts(*describe_allowance(allowance))
+
+    def _format_provision_facts(self, code: str, facts: dict[str, str]) -> str:
+        if "unit_ids" in facts:
+            facts["unit_ids"] = self.name_lookup.join_unit_names(facts["unit_ids"].split(", "))
+        if ground_id := facts.get("except_ground"):
+            facts["except_ground"] = self.map_ground_names().get(ground_id, ground_id)
+        return format_provision_value(self.container.wording, self.language, code, facts)
+
+    def map_ground_names(self) -> dict[str, str]:
+        awards = self.container.rulebooks.packs()[-1].awards
+        return {ground.id: self.get_localized_name(ground) for award in awards for ground in award.grounds}
 
     def get_rule_label(self, rule: str, *, is_short: bool = False) -> str:
         if rule.startswith(f"{BASE_WAGE_RULE}."):  # each base wage is stored under its date

@@ -43,6 +43,7 @@ _WORK_MENU_ENTRIES: tuple[tuple[str, str, str, frozenset[Role], tuple[str, ...]]
 REFERENCE_MENU = (
     MenuItem("/history", "page.history.title", "clock"),
     MenuItem("/statistics", "page.statistics.title", "chart"),
+    MenuItem("/allowances", "page.allowances.short", "alert"),
     MenuItem("/rules", "page.rulebook.title", "book"),
     MenuItem("/units", "page.units.title", "flag"),
     MenuItem("/exemplars", "page.exemplars.short", "seed"),

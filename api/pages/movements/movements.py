@@ -18,6 +18,7 @@ from api.pages.base.act_forms import (
     parse_act_request,
     submit_act_form,
 )
+from api.pages.base.allowance_forms import build_allowance_form
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.forms import AnyReceipt, Form
@@ -36,10 +37,13 @@ from suyton.domain.movement.movement import (
     JoinMovement,
     LaunchMovement,
     Movement,
+    RemoveMovementAllowance,
     ReportMovement,
     SetLastDay,
+    SetMovementAllowance,
     list_movement_awards,
 )
+from suyton.domain.rules.allowance import AllowanceScope, ShareBase
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.yearly_table import classify_movement
 
@@ -87,7 +91,11 @@ def show_movement(movement_id: str, ctx: SignedInAsOfDay) -> Response:
         "movement/page.html",
         movement=movement,
         aims=list_unit_award_targets(movement.registrations, cases),
-        forms=[*_build_join_and_report_forms(ctx, movement, awards), *_build_last_day_form(ctx, movement)],
+        forms=[
+            *_build_join_and_report_forms(ctx, movement, awards),
+            *_build_last_day_form(ctx, movement),
+            *_build_allowance_forms(ctx, movement),
+        ],
         awards=awards,
         may_review=ctx.actor_for_forms.holds(Role.STANDING_OFFICER, movement.standing_body_id, ctx.now),
     )
@@ -110,6 +118,23 @@ def _build_join_and_report_forms(ctx: PageContext, movement: Movement, awards: I
         ReportMovement: build_unit_choice(joined, "unit_id"),
     }
     return build_fillable_act_forms(ctx, [one for one in REQUESTS if one.act in acts], offers)
+
+
+def _build_allowance_forms(ctx: PageContext, movement: Movement) -> list[ActForm]:
+    if not ctx.actor_for_forms.holds(Role.STANDING_OFFICER, movement.standing_body_id, ctx.now):
+        return []
+    rulebook = ctx.rules_in_force.select_rulebook_for_case(CommendationKind.MOVEMENT, ctx.year, ctx.today)
+    awards = [one.id for one in rulebook.awards if one.ways(CommendationKind.MOVEMENT)]
+    choices = {
+        "per": ctx.build_select_options("allowance_scope", (AllowanceScope.UNIT, AllowanceScope.MOVEMENT)),
+        "share_of": ctx.build_select_options("share_base", (ShareBase.MOVEMENT_UNITS, ShareBase.MOVEMENT_PEOPLE)),
+    }
+    options = FormOptions(choices, hidden=("commendation", "of_award", "except_ground"))
+    removal = FormOptions({"name": [(one.id, f"{one.id}: {ctx.format_allowance(one)}") for one in movement.allowances]})
+    return [
+        build_allowance_form(ctx, SetMovementAllowance, awards, options),
+        *build_fillable_act_forms(ctx, [RemoveMovementAllowance], {RemoveMovementAllowance: removal}),
+    ]
 
 
 @router.get("/{movement_id}/proposal")

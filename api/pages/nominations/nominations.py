@@ -22,6 +22,7 @@ from api.pages.base.case_page import ProgressStep, StepStatus, Tab
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.rounds.scores import build_score_grid
 from api.services.papers import of_decisions, of_nominations, previews, sources
+from api.services.queries.allowances import AllowanceStatus, list_case_allowances
 from api.services.queries.explanations import (
     EligibilityShown,
     FindingShown,
@@ -43,6 +44,7 @@ from suyton.domain.ballot.paper_count import PaperCount, PaperCounts, find_paper
 from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference
 from suyton.domain.errors import DomainError, Unknown
 from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination.allowance_use import LIVE_STAGES
 from suyton.domain.nomination.appraisal import build_nomination_subject
 from suyton.domain.nomination.explanation import (
     ROUTE_COMPLETED_STAGES,
@@ -54,8 +56,8 @@ from suyton.domain.nomination.explanation import (
 )
 from suyton.domain.nomination.explanation import StationStanding as Stand
 from suyton.domain.nomination.incidents import HoldCause, Outcome
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.nomination import Nomination, build_role_scopes
+from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import describe_record
@@ -170,6 +172,20 @@ class NominationView:
             subject_records, self.nomination, self.rulebook, ctx.now, ctx.visibility
         )
         return build_eligibility_response(self.nomination, judgement, ctx.container.wording, ctx.language)
+
+    @cached_property
+    def allowances(self) -> list[AllowanceStatus]:
+        """Today's use of its allowances; nothing on a past day, or once the case has ended without an award."""
+        if self._ctx.on or self.nomination.stage not in {*LIVE_STAGES, NominationStage.IN_RECOVERY}:
+            return []
+        return list_case_allowances(self._ctx.container.database, self._ctx.visibility, self.nomination)
+
+    @property
+    def may_justify_excess(self) -> bool:
+        """Whether an allowance needs a reason that this user can give."""
+        case, ctx = self.nomination, self._ctx
+        acts = PROCEDURE.open_acts(case.stage, ctx.actor, build_role_scopes(case), ctx.now)
+        return NominationAct.JUSTIFY_EXCESS in acts and any(one.needs_reason for one in self.allowances)
 
     @cached_property
     def findings_by_answer(self) -> Mapping[Answer, list[FindingShown]]:
@@ -581,6 +597,8 @@ def _render_nomination_tab(
     offered = of_nomination.list_available_requests(nomination, ctx.actor, ctx.now)
     if of_nomination.DestroyDossier in offered and not case.is_past_retention:
         offered = tuple(one for one in offered if one is not of_nomination.DestroyDossier)
+    if case.may_justify_excess:
+        offered = tuple(dict.fromkeys((of_nomination.JustifyExcess, *offered)))
     here = [one for one in offered if one is not of_nomination.Propose]
     forms = build_fillable_act_forms(ctx, here, _build_act_form_options(ctx, case, here))
     awaited_acts = {task.act for task in case.own_tasks}

@@ -75,7 +75,9 @@ def _dry_run_posted_proposals(
 ) -> ListReview:
     dossier = tuple(paper for paper in papers if paper.kind != LIST_PAPER)
     source, mapping = read_spreadsheet_and_mapping(form, papers, LIST_PAPER)
-    request = prepare_proposal_import(ctx.import_context, offer, shared_achievement, dossier, source, mapping)
+    request = prepare_proposal_import(
+        ctx.import_context, offer, shared_achievement, dossier, source, mapping, form.get_text("allowance_reason")
+    )
     return dry_run_spreadsheet_import(ctx.import_context, request)
 
 
@@ -93,6 +95,7 @@ def _render_upload_page(ctx: PageContext, offer: BulkProposalOffer, review: List
         others=[one for one in list_bulk_proposal_options(ctx.import_context) if one.unit_id == offer.unit_id],
         list_import=review.request,
         papers=review.plan.papers,
+        needs_reason=review.plan.needs_reason,
         preview=build_import_preview(ctx.import_context, review),
         format_ranges=format_ranges,
     )

@@ -31,6 +31,7 @@ from api.services.acts.printable_text import check_printable
 from api.services.nominees import NomineeFinder, NomineeMatch, TypedNominee
 from api.services.papers.of_nominations import NominationPaper, render_paper_for_draft_nomination
 from api.services.papers.sources import Ending, Reader
+from api.services.queries.allowances import AllowanceStatus, list_draft_allowances
 from api.services.queries.explanations import EligibilityShown, build_eligibility_response, judge_eligibility_for_reader
 from api.services.queries.open_awards import (
     AwardOpening,
@@ -58,9 +59,10 @@ from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
     check_candidature_dates,
+    match_or_create_achievement_id,
     validate_candidature_get_route,
 )
-from suyton.domain.nomination.nomination import build_nomination_id, check_dossier_complete
+from suyton.domain.nomination.nomination import Nomination, build_nomination_id, check_dossier_complete
 from suyton.domain.nomination.particulars import Honorific, requires_state_order
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.record.fact_acts import Subject
@@ -132,6 +134,7 @@ class AwardRequirements:
     """The unit's achievements from earlier nominations; empty for a commendation for merit."""
     eligibility: EligibilityShown
     prize_vnd: int
+    allowances: Sequence[AllowanceStatus]
 
 
 def _gather_award_requirements(
@@ -172,6 +175,7 @@ def _gather_award_requirements(
         else ctx.container.records.list_unit_achievements(candidature.unit_id),
         build_eligibility_response(case, judgement, ctx.container.wording, ctx.language),
         _estimate_prize_vnd(ctx, rule, rulebook, candidature),
+        list_draft_allowances(ctx.container.database, _set_achievement_id(ctx, case)),
     )
 
 
@@ -190,6 +194,15 @@ def _needs_subject_name(rule: AwardRule, candidature: Candidature) -> bool:
     """
     in_bloc = rule.route(candidature.kind)[0] is Station.BLOC
     return candidature.subject_kind in NON_UNIT_SUBJECT_KINDS or (in_bloc and not candidature.round_id)
+
+
+def _set_achievement_id(ctx: PageContext, case: Nomination) -> Nomination:
+    """Identify the typed achievement as proposing would, since a movement has allowances of its own."""
+    if not case.achievement_name:
+        return case
+    typed = Candidature(case.unit_id, case.award_id, case.year, achievement_name=case.achievement_name)
+    known = ctx.container.records.list_unit_achievements(case.unit_id)
+    return replace(case, achievement_id=match_or_create_achievement_id(typed, known).achievement_id)
 
 
 def _estimate_prize_vnd(ctx: PageContext, rule: AwardRule, rulebook: Rulebook, candidature: Candidature) -> int:
@@ -396,7 +409,12 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
             ctx, form, partial(_validate_and_build_review, ctx, round_, dated, values["summary"])
         )
         return await ctx.container.acts.openings.propose_nomination(
-            ctx.actor, form.idempotency_key, dated, values["summary"], papers
+            ctx.actor,
+            form.idempotency_key,
+            dated,
+            values["summary"],
+            papers,
+            allowance_reason=form.get_text("allowance_reason"),
         )
 
     return await handle_submitted_form(

@@ -285,10 +285,11 @@ class SlateSection:
 
     lines: tuple[SlateRow, ...]
     award: AwardRule | None = None
+    members: int = 0
 
     @property
     def winner_quota(self) -> int | None:
-        return self.award.bloc_ballot.quota if self.award else None
+        return self.award.build_bloc_ballot_rule(self.members).quota if self.award else None
 
 
 def group_candidates_by_award(
@@ -320,7 +321,7 @@ def group_candidates_by_award(
 
     on_paper = group_by(filter(is_on_ballot_paper, lines), lambda one: one.nomination and one.nomination.award_id)
     awards = rulebook.awards if rulebook else ()
-    parts = [SlateSection(on_paper[award.id], award) for award in awards if award.id in on_paper]
+    parts = [SlateSection(on_paper[award.id], award, len(round_.scores)) for award in awards if award.id in on_paper]
     others = tuple(one for one in lines if not is_on_ballot_paper(one))
     return [*parts, *([SlateSection(others)] if others else [])]
 

@@ -10,7 +10,7 @@ from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
-from suyton.domain.movement.movement import LaunchMovement, Movement, OnMovement
+from suyton.domain.movement.movement import LaunchMovement, Movement, OnMovement, SetMovementAllowance
 from suyton.domain.rules.terms import CommendationKind
 from suyton.ports import Rulebooks
 
@@ -33,6 +33,10 @@ class MovementActs:
 
     def _record_act(self, movement: Movement, key: str, request: OnMovement) -> Receipt:
         _, act_id, now = get_actor_key_and_time(request.actor, key)
+        if isinstance(request, SetMovementAllowance):
+            request.require_permission(movement, now)
+            for unit_id in request.unit_ids:
+                self.database.records.get_unit(unit_id)
         rules, today = self.rulebooks.in_force(movement.province_id), now.astimezone(HANOI).date()
         rulebook = rules.select_rulebook_for_case(CommendationKind.MOVEMENT, today.year, today)
         return self.database.movements.apply_request(movement, request, act_id, now, rulebook)

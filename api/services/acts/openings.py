@@ -56,7 +56,7 @@ from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.round.plan import narrow_rulebook_for_round
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import Measure
+from suyton.domain.rules.terms import CommendationKind, Measure
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.units.blocs import list_active_members
 from suyton.domain.units.kinds import check_award_open_to_unit
@@ -154,6 +154,7 @@ class CaseOpener:
         dossier: Sequence[DocumentReference],
         *,
         unsaid: Collection[str] = (),
+        allowance_reason: str = "",
     ) -> Receipt:
         """Propose a nomination, or propose it again after a withdrawal.
 
@@ -161,7 +162,8 @@ class CaseOpener:
         DossierIncomplete, DocumentMissing, NotAMember and the errors of `validate_candidature_get_route`; UnitNeeded or
         BlocTakesNone if an omitted field cannot be inferred.
         """
-        request = Propose(actor, summary, tuple(dossier)).with_input_hash(candidature.hashed_input)
+        request = Propose(actor, summary, tuple(dossier), allowance_reason=allowance_reason)
+        request = request.with_input_hash(candidature.hashed_input)
         if unsaid and not (candidature.unit_id and (candidature.round_id or candidature.year)):
             # On a retry the defaults may give another year or round, so look for the receipt first.
             lookup = actor.account_id, build_update_id(actor.account_id, key), request.asked
@@ -190,6 +192,9 @@ class CaseOpener:
         rule = case.rulebook.award(candidature.award_id)
         check_dossier_complete(rule, request.dossier, candidature.kind, candidature.ground_id)
         self._file_access.check_may_attach(request.actor, request.dossier)
+        if rule.allowances or candidature.kind is CommendationKind.MOVEMENT:
+            act = request.to_act("", case.nomination.stage_since)
+            self._database.allowances.check_proposal(request.validate_and_apply(case.nomination, act, case.rulebook))
         return case
 
     def preview_nomination(
@@ -334,6 +339,7 @@ class CaseOpener:
             state,
             agenda=tuple(map(decision.build_ballot_candidate, nominations)),
             pack_id=rulebook.pack_id,
+            places_left=self._database.allowances.count_places_for_council(nominations),
             vote_by=sitting_items.choose_voting_form(rulebook, opening.vote_by),
         )
         _dry_run_opening_act(sent_act, state, rulebook, now)

@@ -39,6 +39,7 @@ from suyton.domain.units.province_settings import (
     HandOver,
     OnCentre,
     OnOwnRules,
+    SetAllowance,
     SetRule,
     UsePicture,
     UseTemplate,
@@ -79,6 +80,8 @@ class ProvinceActs:
             bloc_id = request.rule.removeprefix(BLOC_SCALE_PREFIX)
             if bloc_id not in self.database.records.list_administered_blocs(province_id):
                 raise Unknown(noun="bloc", id=bloc_id)
+        for unit_id in request.unit_ids if isinstance(request, SetAllowance) else ():
+            self.database.records.get_unit(unit_id)
         own_rules = request.change_rules(case.rules).state
         before = self.rulebooks.in_force(province_id).list_editions()
         after = self.rulebooks.proposed(province_id, own_rules, today).list_editions()

@@ -61,6 +61,8 @@ class ListPlan:
     papers: Sequence[str] = ()
     """The kinds of paper that must be sent with the list."""
     missing_papers: Sequence[str] = ()
+    needs_reason: bool = False
+    """Whether the list goes over an allowance that a reason can excuse."""
 
 
 @dataclass(frozen=True)

@@ -12,11 +12,13 @@ from functools import partial
 from itertools import chain
 from urllib.parse import urlencode
 
+from api.services.background.tasks import MAX_CONCURRENT_CASES
 from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import SAME_AS, convert_refusal_to_cell_error, find_long_or_unprintable_cells
 from api.services.imports.list_review import ListImport, ListPlan, ListSource
 from api.services.imports.namesakes import RowMatcher, label_nominees
+from api.services.imports.proposal_allowances import ListAllowances
 from api.services.imports.proposal_columns import build_proposal_spreadsheet_format
 from api.services.nominees import NomineeFinder, TypedNominee
 from api.services.queries.explanations import judge_eligibility_for_reader
@@ -49,6 +51,7 @@ from suyton.domain.errors import (
 from suyton.domain.names import canonicalize_name, has_visible_text
 from suyton.domain.nomination.appraisal import list_decisive_findings
 from suyton.domain.nomination.candidature import Candidature, route_begins_in_bloc
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.office_phrases import read_title_years
 from suyton.domain.record.fact_acts import Subject
@@ -173,6 +176,8 @@ class ListedProposal:
     """Why it is ineligible, or why eligibility is unknown."""
     label: str = ""
     """The nominee's name, with what tells it from namesakes in the list; empty for the unit itself."""
+    draft: Nomination | None = None
+    """The case that it would open; None if it was already proposed."""
 
     @property
     def content_hash(self) -> str:
@@ -187,6 +192,7 @@ def prepare_proposal_import(
     dossier: tuple[DocumentReference, ...],
     source: ListSource,
     mapping: ListMapping,
+    allowance_reason: str = "",
 ) -> ListImport:
     """Prepare the import of a list of proposals, each of which gets the same dossier."""
     # An award that is not on offer is read too, so that its row can be told why.
@@ -198,6 +204,7 @@ def prepare_proposal_import(
     def plan(rows: Sequence[ListEntry]) -> ListPlan:
         faults = _find_count_or_achievement_errors(offer, shared, rows) if source.is_given else []
         listed: dict[str, ListedProposal] = {}
+        rows_by_id: dict[str, ListEntry] = {}
         rows = [] if faults else rows
         typed = [_find_row_errors(row) or _read_row_nominee(ctx, offer, awards, shared, row) for row in rows]
         finder = NomineeFinder(ctx.database, ctx.name_lookup.unit_histories, ctx.actor, offer.unit_id, awards, ctx.now)
@@ -214,17 +221,23 @@ def prepare_proposal_import(
                 faults += found
             elif listed.setdefault(found.candidature.nomination_id, found) is not found:
                 faults.append(row.build_cell_error("subject_name", "fault.listed_twice"))
+            else:
+                rows_by_id[found.candidature.nomination_id] = row
         labels = label_nominees([proposal.candidature for proposal in listed.values()])
         listed = {
             id_: replace(proposal, label=labels[proposal.candidature.subject_id]) for id_, proposal in listed.items()
         }
-        new = {id_: proposal for id_, proposal in listed.items() if proposal.answer is not None}
+        places = ListAllowances.count(ctx, [one.draft for one in listed.values() if one.draft], allowance_reason)
+        for id_, refusal in places.list_refusals():
+            faults.append(convert_refusal_to_cell_error(ctx, rows_by_id[id_], "subject_name", refusal))
+        new = {id_: listed[id_] for id_ in places.sort_for_submission()}
         papers = _list_required_papers(offer, awards, listed.values())
         return ListPlan(
-            start=lambda key: _submit_proposals_in_background(ctx, offer, new, dossier, source, identify(key)),
+            start=lambda key: _submit_proposals_in_background(ctx, offer, new, dossier, source, identify(key), places),
             count_started=lambda key: _count_started_proposals(ctx, identify(key)),
             faults=faults,
-            summary=list(_group_nominees_by_award_verdict(ctx, listed.values())),
+            summary=[*_group_nominees_by_award_verdict(ctx, listed.values()), *places.summarize(ctx)],
+            needs_reason=places.needs_reason,
             hashes=[proposal.content_hash for proposal in new.values()],
             similar_names=list(matcher.questions.values()),
             papers=papers,
@@ -361,7 +374,7 @@ def _evaluate_row_eligibility(ctx: ImportContext, candidature: Candidature, summ
     verdict = judge_eligibility_for_reader(records, case.nomination, case.rulebook, ctx.now, ctx.visibility).verdict
     why = () if verdict.answer is Answer.ELIGIBLE else list_decisive_findings(verdict, verdict.answer)
     findings = (format_finding(ctx.wording, ctx.language, one.code, dict(one.facts)) for one in why)
-    return ListedProposal(candidature, summary, verdict.answer, tuple(findings))
+    return ListedProposal(candidature, summary, verdict.answer, tuple(findings), draft=case.nomination)
 
 
 def _find_ground_id(rule: AwardRule, subject: str, name: str) -> str:
@@ -404,6 +417,7 @@ async def _submit_proposals_in_background(
     dossier: tuple[DocumentReference, ...],
     source: ListSource,
     import_id: str,
+    places: ListAllowances,
 ) -> BulkAct | None:
     """Start the bulk act that submits each new proposal, unless this request has started it."""
     many = BulkAct(
@@ -426,7 +440,9 @@ async def _submit_proposals_in_background(
 
     async def propose(case_id: str, key: str) -> Receipt:
         candidature, summary = new[case_id].candidature, new[case_id].summary
-        return await ctx.acts.openings.propose_nomination(ctx.actor, key, candidature, summary, dossier)
+        return await ctx.acts.openings.propose_nomination(
+            ctx.actor, key, candidature, summary, dossier, allowance_reason=places.find_reason(case_id)
+        )
 
-    await ctx.many_acts.start_bulk_act(many, propose)
+    await ctx.many_acts.start_bulk_act(many, propose, 1 if places.must_keep_order else MAX_CONCURRENT_CASES)
     return many

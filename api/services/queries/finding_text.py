@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from suyton.domain.audit import Cause, RecordedSignature, SealedEntry, SignatureStatus
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.wording import Language, Wording
+from suyton.wording.provisions import format_provision_value
 
 _VOCABULARY_BY_FIELD = {"scope": "initiative_scope", "level": "discipline_level", "cause": "hold_cause"}
 
@@ -30,7 +31,7 @@ def format_refusal_facts(wording: Wording, language: Language, facts: Mapping[st
         formatted["changes"] = _format_changes_since_print(wording, language, facts["changes"], int(facts["count"]))
     if "provision" in facts:
         one = json.loads(facts["provision"])
-        formatted["provision"] = wording.format_message(language, f"provision.{one['code']}", **one["facts"])
+        formatted["provision"] = format_provision_value(wording, language, one["code"], one["facts"])
     return formatted
 
 

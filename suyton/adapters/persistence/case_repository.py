@@ -7,6 +7,7 @@ from sqlalchemy import bindparam, delete, insert, select, type_coerce
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence import signing
+from suyton.adapters.persistence.allowances import check_may_be_decided, check_step_within_allowances
 from suyton.adapters.persistence.audit_log import (
     NO_FILTER_KEYS,
     AuditFilterKeys,
@@ -97,6 +98,7 @@ class SqlCaseRepository(Queries):
             stored = writer.stored_state
             before = stored.stage if stored else None
             _check_undo_not_reserved(session, before, step)
+            check_step_within_allowances(session, stored, step)
             notify_author_of_undone_act(session, step, after.title)
             if stored is not None:
                 check_undo_keeps_corrections(session, stored, after)
@@ -282,6 +284,7 @@ def reserve_nominations(session: Session, case_type: str, holder_chain: str, nom
         Unknown: there is no such nomination.
         NominationNotReady: it is at another stage, or another open list has it.
         CaseHeld: it is on hold.
+        AllowanceUsedUp, AllowanceReasonNeeded: a draft would put it over an allowance.
     """
     required_stage, listed_stage, _ = LISTING_STAGES[case_type]
     if not (ids := sorted(nomination_ids)):
@@ -301,6 +304,8 @@ def reserve_nominations(session: Session, case_type: str, holder_chain: str, nom
         if nomination_id in taken:
             raise NominationNotReady(nomination=nomination_id, stage=listed_stage, wanted=required_stage)
         taken.add(nomination_id)
+    if case_type == "decision":
+        check_may_be_decided(session, cases.values())
     # Other reservers hold the same locks. Failing that, the primary key forces a retry.
     rows = [{"nomination_id": one, "noun": case_type, "holder": holder_chain} for one in ids]
     session.execute(insert(ReservationRow), rows)
@@ -311,10 +316,14 @@ def _free_number_and_reserve_again(session: Session, numbered: Decision) -> None
 
     Raises:
         AchievementRewarded, InitiativeUsed: another case took what a cancelled award had used.
+        AllowanceUsedUp, AllowanceReasonNeeded: another case took its place.
     """
     signing.release_decision_number(session, numbered)
     session.execute(delete(ReservationRow).filter_by(holder=numbered.chain))
-    for case in list_decision_nominations(session, numbered):
+    cases = list_decision_nominations(session, numbered)
+    if numbered.kind is DecisionKind.CANCEL:
+        check_may_be_decided(session, cases)
+    for case in cases:
         if numbered.kind.takes_from_lists:
             insert_if_absent(session, ReservationRow, nomination_id=case.id, noun="decision", holder=numbered.chain)
         elif numbered.kind is DecisionKind.CANCEL:

@@ -13,6 +13,7 @@ from sqlalchemy import JSON, ColumnElement, Select, and_, or_, select, type_coer
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.accounts import add_derived_appointments
+from suyton.adapters.persistence.allowances import list_unjustified_excesses
 from suyton.adapters.persistence.decision_changes import is_change_obsolete
 from suyton.adapters.persistence.history_batches import find_import_violations
 from suyton.adapters.persistence.mapping import build_fact_from_row, bundle_columns, from_row
@@ -113,6 +114,7 @@ class ConsistencyChecks(Queries):
         check_decisions = partial(_find_decision_violations, tables, DuplicateNumberFinder())
         yield from pages(select(DecisionRow.id), LARGE_CASE_PAGE_SIZE, check_decisions)
         yield from pages(select(NominationRow.id), PAGE_SIZE, _find_nomination_violations)
+        yield from pages(select(NominationRow.id), PAGE_SIZE, _find_allowance_violations)
         yield from pages(_SELECT_RENAMED_SUBJECTS, PAGE_SIZE, _find_subject_name_violations)
 
     def _run_check_in_batches(
@@ -320,6 +322,12 @@ def _find_repeated_once_only_awards(session: Session, cases: Iterable[Nomination
         awarded = _read_case_states(session, Nomination, of_awards, NominationRow.stage == NominationStage.AWARDED)
         for case in once_only:
             yield from records.verify_granted_once(case, awarded)
+
+
+def _find_allowance_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violation]:
+    for excess in list_unjustified_excesses(snapshot.session, NominationRow.id.in_(ids)):
+        detail = f"it is over the allowance {excess.use.pool.allowance.id} of {excess.use.size}, without a reason"
+        yield Violation(Invariant.WITHIN_ALLOWANCE, excess.case.chain, detail, remedies.JUSTIFY_EXCESS)
 
 
 def read_recorded_honours(session: Session, cases: Iterable[Nomination]) -> dict[str, RecordedFact]:

@@ -9,6 +9,7 @@ from sqlalchemy import Engine, QueuePool
 
 from suyton.adapters.ballot_encryption.no_keys import NoKeys
 from suyton.adapters.persistence.accounts import Accounts
+from suyton.adapters.persistence.allowances import AllowanceQueries
 from suyton.adapters.persistence.as_of import backfill_missing_history
 from suyton.adapters.persistence.audit_marks import AuditMarks
 from suyton.adapters.persistence.audit_order import AuditLogOrder
@@ -102,6 +103,7 @@ class Database:
         self.units: Units = Units(transactions)
         self.letters: EmailStore = EmailStore(transactions)
         self.movements: Movements = Movements(transactions)
+        self.allowances: AllowanceQueries = AllowanceQueries(transactions)
         self.exemplars: Exemplars = Exemplars(transactions)
         self.subscriptions: Subscriptions = Subscriptions(transactions)
         self.untold: PortalBacklog = PortalBacklog(transactions)

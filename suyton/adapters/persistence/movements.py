@@ -6,6 +6,7 @@ from datetime import date, datetime
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.allowances import save_movement_within_allowances
 from suyton.adapters.persistence.as_of import select_case_states_as_of
 from suyton.adapters.persistence.audit_log import (
     AuditFilterKeys,
@@ -104,7 +105,7 @@ class Movements(Queries):
             row = session.get(MovementRow, case.id)
             step = request.validate_and_apply(row.state if row else case, act, rulebook)
             request.check_expected_revision(head.length)
-            session.merge(MovementRow(state=step.state))
+            save_movement_within_allowances(session, step.state)
             replace_tasks(
                 session, case.chain, list_open_tasks(step.state, _list_self_nominated_unit_ids(session, case))
             )

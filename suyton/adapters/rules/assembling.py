@@ -10,6 +10,7 @@ from suyton.adapters.rules.tables import BALLOT_KEYS, CALENDAR_DAY_LIMITS, CORE_
 from suyton.adapters.rules.values import split_opinion_bodies
 from suyton.adapters.rules.working_calendar import WorkingCalendar
 from suyton.domain.authority import Role
+from suyton.domain.rules.allowance import Allowance
 from suyton.domain.rules.own import BLOC_SCALE_PREFIX
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
 from suyton.domain.rules.terms import (
@@ -113,6 +114,7 @@ def _build_award_rule(pack: Pack, award: AwardName) -> AwardRule:
         ),
         routes=tuple(_list_provision_values_of_type(pack, f"{base}route.", Route)),
         prizes=tuple(_list_provision_values_of_type(pack, f"{base}prize.", Prize)),
+        allowances=tuple(_list_provision_values_of_type(pack, f"{base}allowance.", Allowance)),
         cut_off=cast(CutOff | None, find_provision_value("cut_off")),
         unit_cut_offs=tuple(
             cast(CutOff, found) for kind in UnitKind if (found := find_provision_value(f"{UNIT_CUT_OFF}.{kind}"))

@@ -8,6 +8,7 @@ from suyton.adapters.rules.pack import AwardName, Overlay, Pack
 from suyton.adapters.rules.provision import Provision
 from suyton.adapters.rules.tables import BALLOT_KEYS, BALLOT_TABLES, CORE_LIMITS, PLAIN_KEYS
 from suyton.adapters.toml_reader import DataFileFault
+from suyton.domain.rules.allowance import Allowance
 from suyton.domain.rules.terms import (
     LAST_STATION_BY_AUTHORITY,
     Condition,
@@ -79,6 +80,8 @@ def _is_weaker_than_law(own_value: object, law: object) -> bool:
     match own_value, law:
         case bool(), bool():
             return law and not own_value
+        case Allowance(), Allowance():  # a stricter one can stand beside it, under another name
+            return own_value.get_terms() != law.get_terms()
         case Prize(), Prize():
             return own_value.multiple < law.multiple
         case Ratio(), Ratio():

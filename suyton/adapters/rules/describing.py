@@ -6,6 +6,7 @@ from suyton.adapters.rules.provision import Provision
 from suyton.adapters.rules.quotation import find_cited_instrument
 from suyton.adapters.rules.tables import CALENDAR_DAY_LIMITS
 from suyton.domain.record.record import RatingLevel
+from suyton.domain.rules.allowance import Allowance
 from suyton.domain.rules.edition import Edition, Origin, Stated
 from suyton.domain.rules.terms import BaseWage, Condition, CutOff, GeneralRule, Ground, Measure, Prize, Route
 
@@ -108,6 +109,8 @@ def _describe_prize(prize: Prize) -> tuple[str, Facts]:
 
 def _describe_simple_value(path: str, value: object) -> tuple[str, Facts]:
     head, key = path.partition(".")[0], path.rpartition(".")[2]
+    if isinstance(value, Allowance):
+        return describe_allowance(value)
     if head == "general":
         between = {"awards": ", ".join(value)} if isinstance(value, tuple) else {}
         return ("general_between" if between else "general"), between
@@ -123,6 +126,12 @@ def _describe_simple_value(path: str, value: object) -> tuple[str, Facts]:
     if isinstance(value, bool):
         return ("secret" if value else "open"), {}
     return key, {"value": ", ".join(value) if isinstance(value, tuple) else str(value)}
+
+
+def describe_allowance(allowance: Allowance) -> tuple[str, Facts]:
+    """Return an allowance's wording code and its terms, with those that it leaves to their defaults."""
+    code = "allowance_share" if allowance.share else "allowance"
+    return code, {"recipients": "all", "counted_from": allowance.milestone.value} | allowance.format_terms()
 
 
 def _list_required_papers(value: object) -> tuple[str, ...]:

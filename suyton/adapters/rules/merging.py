@@ -3,6 +3,7 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
+from suyton.adapters.rules.allowances import check_allowance_references
 from suyton.adapters.rules.pack import AwardName, Overlay, Pack
 from suyton.adapters.rules.provision import Provisions
 from suyton.adapters.toml_reader import DataFileFault
@@ -35,6 +36,8 @@ def apply_overlay(packs: tuple[Pack, ...], overlay: Overlay) -> tuple[Pack, ...]
         if award and award not in known:
             allowed = "an award of a pack: " + ", ".join(sorted(known))
             raise DataFileFault(overlay.file, path, "is about an award that no pack has", allowed)
+    paths = (*overlay.provisions, *(path for pack in packs for path in pack.provisions))
+    check_allowance_references(overlay.provisions, paths)
     return tuple(_apply_overlay_to_pack(pack, overlay) for pack in packs)
 
 

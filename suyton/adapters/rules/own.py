@@ -11,6 +11,7 @@ from itertools import chain
 from typing import Any, cast
 
 from suyton.adapters.rules import tables, values
+from suyton.adapters.rules.allowances import build_allowance_table, check_allowance_references
 from suyton.adapters.rules.assembling import find_award_provision
 from suyton.adapters.rules.checks import (
     NAMED_BY_PROVINCE,
@@ -27,9 +28,18 @@ from suyton.adapters.rules.provision import Provision
 from suyton.adapters.toml_reader import DataFileFault, Section
 from suyton.domain.audit import hash_canonical_json
 from suyton.domain.authority import Role
-from suyton.domain.errors import AwardUnknown, DomainError, RuleBelowLaw, RuleUnfounded, RuleValueWrong, Unknown
+from suyton.domain.errors import (
+    AllowanceInvalid,
+    AwardUnknown,
+    DomainError,
+    RuleBelowLaw,
+    RuleUnfounded,
+    RuleValueWrong,
+    Unknown,
+)
+from suyton.domain.rules.allowance import Allowance
 from suyton.domain.rules.edition import Origin, Stated, extract_award_id
-from suyton.domain.rules.own import BASE_WAGE_RULE, BLOC_SCALE_PREFIX, OwnRule
+from suyton.domain.rules.own import ALLOWANCE_RULE, BASE_WAGE_RULE, BLOC_SCALE_PREFIX, OwnRule
 from suyton.domain.rules.rulebook import CandidateRule
 from suyton.domain.rules.terms import (
     LAST_STATION_BY_AUTHORITY,
@@ -73,6 +83,8 @@ class Shape(StrEnum):
     """Any of its options."""
     WAY = "way"
     """A route, as a list of stations."""
+    ALLOWANCE = "allowance"
+    """An allowance's terms, each as ``term=value``."""
 
 
 @dataclass(frozen=True)
@@ -164,6 +176,8 @@ State. An overlay file may still add conditions.
 def get_settable_rule(rule: str) -> SettableRule:
     if re.fullmatch(f"{re.escape(BLOC_SCALE_PREFIX)}[^.]+", rule):
         return SettableRule(rule, Shape.COUNT)
+    if rule.startswith(f"{ALLOWANCE_RULE}."):
+        return SettableRule(rule, Shape.ALLOWANCE)
     known = SETTABLE_RULES.get(BASE_WAGE_RULE if rule.startswith(f"{BASE_WAGE_RULE}.") else rule)
     if known is None:
         raise Unknown(noun="own_rule", id=rule)
@@ -237,7 +251,8 @@ def build_rule_path(rule: str, award_id: str = "") -> str:
 def _parse_rule_value(own_rule: OwnRule, rule: str, shape: Shape, value: tuple[str, ...]) -> Provision:
     path = f"award.any.{rule}" if get_settable_rule(own_rule.rule).is_set_per_award else rule
     try:
-        table = _build_toml_table(shape, value) | {"citation": own_rule.citation.source, "confirmed": False}
+        table = build_allowance_table(value) if shape is Shape.ALLOWANCE else _build_toml_table(shape, value)
+        table |= {"citation": own_rule.citation.source, "confirmed": False}
         if path.startswith("general."):
             table["awards"] = table.pop("value")
         document: Any = [table] if shape is Shape.WAGE else table
@@ -252,6 +267,8 @@ def _parse_rule_value(own_rule: OwnRule, rule: str, shape: Shape, value: tuple[s
     term = provision.value
     if isinstance(term, Route | CutOff | Prize | BaseWage):
         term = replace(term, citation=own_rule.citation)
+    if isinstance(term, Allowance):
+        term = replace(term, award_id=own_rule.award_id)
     return replace(provision, value=term, citation=own_rule.citation, note=own_rule.note, origin=Origin.PAGE)
 
 
@@ -381,6 +398,8 @@ def _expand_rule_to_provisions(own_rule: OwnRule, pack: Pack, national_pack: Pac
     if isinstance(found.value, Prize):
         order = {path: cast(Prize, pack.provisions[path].value).order for path in paths}
         return {path: replace(found, value=replace(found.value, order=order[path])) for path in paths}
+    if isinstance(found.value, Allowance):
+        _check_own_allowance_references(dict.fromkeys(paths, found), pack)
     if known.rule == "dossier":
         known_papers = list_required_paper_kinds(
             describe_provision(path, provision) for path, provision in pack.provisions.items()
@@ -396,6 +415,13 @@ def _expand_rule_to_provisions(own_rule: OwnRule, pack: Pack, national_pack: Pac
     for path in paths:
         both |= {path: found, f"{path.rpartition('.')[0]}.{more}": given}
     return both
+
+
+def _check_own_allowance_references(provisions: Mapping[str, Provision], pack: Pack) -> None:
+    try:
+        check_allowance_references(provisions, pack.provisions)
+    except DataFileFault as error:
+        raise AllowanceInvalid(term=error.key.rpartition(".")[2]) from None
 
 
 def _check_route_and_inherit_dossier(provision: Provision, route: Route, pack: Pack, path: str) -> Provision:

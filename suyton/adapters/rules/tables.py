@@ -3,6 +3,7 @@
 from collections.abc import Callable
 
 from suyton.adapters.rules import values
+from suyton.adapters.rules.allowances import parse_allowance
 from suyton.adapters.rules.provision import Provision, check_no_unknown_keys, read_provision
 from suyton.adapters.toml_reader import Section
 from suyton.domain.authority import Role
@@ -122,6 +123,7 @@ def parse_award_provisions(award: Section) -> ProvisionsByPath:
     found |= _parse_table_entries(award, "prize", values.parse_prize, tuple(SubjectKind))
     found |= _parse_table_entries(award, "route", values.parse_route, tuple(values.ROUTES))
     found |= _parse_table_entries(award, "requirement", values.parse_eligibility_condition)
+    found |= _parse_table_entries(award, "allowance", parse_allowance)
     if award.has_key("ground"):
         grounds = award.get_table("ground")
         for ground_id in grounds.list_keys():

@@ -15,6 +15,7 @@ REVIEW_ROLE = (
     "another administrator ends the role and reads the account's acts in the audit log; then run `suyton repair accept`"
 )
 APPOINT = "an administrator gives somebody this role"
+JUSTIFY_EXCESS = "the standing body gives its reason on the case's page, or has the award cancelled"
 
 REMEDY_CODES = {
     REPAIR_DATA: "repair_data",
@@ -24,5 +25,6 @@ REMEDY_CODES = {
     REVIEW: "review",
     REVIEW_ROLE: "review_role",
     APPOINT: "appoint",
+    JUSTIFY_EXCESS: "justify_excess",
 }
 """Each remedy's translation key under ``[remedy]`` in ``suyton/wording``."""

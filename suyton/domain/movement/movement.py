@@ -15,11 +15,20 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
-from suyton.domain.errors import ExemplarUnhonoured, LastDayOutside, LastDayUnclear, NotInMovement, PeriodReversed
+from suyton.domain.errors import (
+    AllowanceInvalid,
+    ExemplarUnhonoured,
+    LastDayOutside,
+    LastDayUnclear,
+    NotInMovement,
+    PeriodReversed,
+    Unknown,
+)
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, define_transition, drop_empty_values
-from suyton.domain.request import Files, Request, Text, find_requests
+from suyton.domain.request import Files, Reason, Request, Text, find_requests
 from suyton.domain.round.plan import Registration
+from suyton.domain.rules.allowance import Allowance, AllowanceScope, AllowanceTerms, check_allowance
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.domain.task import Task
@@ -37,6 +46,8 @@ class MovementAct(StrEnum):
     JOIN = "join_movement"
     REPORT = "report_movement"
     REVIEW = "review_movement"
+    SET_ALLOWANCE = "set_movement_allowance"
+    REMOVE_ALLOWANCE = "remove_movement_allowance"
 
 
 _S = MovementStage
@@ -52,6 +63,8 @@ PROCEDURE: Procedure[MovementAct, MovementStage] = Procedure(
         define_transition(_A.JOIN, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:joined"),
         define_transition(_A.REPORT, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:reported", back=_A.REPORT),
         define_transition(_A.REVIEW, {_S.LAUNCHED, _S.REVIEWED}, _S.REVIEWED, _STANDING, "standing:movement:reviewed", back=_A.REVIEW),
+        define_transition(_A.SET_ALLOWANCE, {_S.LAUNCHED, _S.REVIEWED}, None, _STANDING, "standing:movement:allowance_set", back=_A.REMOVE_ALLOWANCE),
+        define_transition(_A.REMOVE_ALLOWANCE, {_S.LAUNCHED, _S.REVIEWED}, None, _STANDING, "standing:movement:allowance_removed", True, _A.SET_ALLOWANCE),
     ),
 )
 # fmt: on
@@ -103,6 +116,10 @@ class Movement:
     """The day of the conference that reviews it."""
     dossiers_due_on: date | None = None
     """The last day for its dossiers. Later ones need their lateness waived."""
+    allowances: tuple[Allowance, ...] = ()
+    """Its own allowances, which apply to its nominations besides those of the rules."""
+    headcounts: Mapping[str, int] = field(default_factory=dict)
+    """How many people take part, by unit id."""
 
     def check_unit_joined(self, unit_id: str) -> None:
         if unit_id not in self.registrations:
@@ -195,10 +212,12 @@ class JoinMovement(OnMovement):
     unit_id: str
     award_ids: tuple[str, ...]
     targets: Text
+    headcount: int | None = None
+    """How many of its people take part, for an allowance that is a share of them. Left out: unchanged."""
     endpoint = Endpoint("/registrations", "Join a movement")
     example = {"unit_id": "ban-dan-toc", "award_ids": ["provincial_certificate_of_merit"],
                "targets": "100% hồ sơ trực tuyến."}  # fmt: skip
-    refusals = "award_unknown"
+    refusals = "award_unknown allowance_below_use"
 
     def get_role_scopes(self, case: Movement) -> Scopes:
         return {Role.UNIT_OFFICER: self.unit_id}
@@ -207,7 +226,11 @@ class JoinMovement(OnMovement):
         awards = tuple(rulebook.award(one).id for one in dict.fromkeys(self.award_ids))
         registered = {self.unit_id: Registration(awards, self.targets, act.at)}
         after = replace(case, registrations={**case.registrations, **registered})
-        return Change(after, {"unit": self.unit_id, "aims": ", ".join(awards)})
+        facts = {"unit": self.unit_id, "aims": ", ".join(awards)}
+        if self.headcount is None:
+            return Change(after, facts)
+        headcounts = {**case.headcounts, self.unit_id: self.headcount}
+        return Change(replace(after, headcounts=headcounts), facts | {"headcount": str(self.headcount)})
 
 
 class SetLastDay(OnMovement):
@@ -272,6 +295,55 @@ class ReviewMovement(OnMovement):
         after = replace(case, review=self.findings, honours=honours, exemplary=self.exemplary)
         facts = {"honours": ", ".join(named), "exemplary": ", ".join(self.exemplary)}
         return Change(after, drop_empty_values(facts))
+
+
+class SetMovementAllowance(AllowanceTerms, OnMovement):
+    """The standing body limits an award in the movement, per `unit` or for the whole `movement`.
+
+    It replaces the allowance of the same name, and also applies to nominations in progress.
+    """
+
+    name: str
+    """Tells the movement's allowances apart."""
+    award_id: str
+    """The award that is limited."""
+    endpoint = Endpoint("/allowances", "Set an allowance of a movement")
+    example = {"name": "Mỗi xã", "award_id": "provincial_certificate_of_merit", "per": "unit",
+               "unit_kind": "commune", "number": 2, "if_exceeded": "refuse"}  # fmt: skip
+    refusals = "allowance_invalid allowance_below_use award_unknown"
+
+    def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
+        if self.per not in {AllowanceScope.UNIT, AllowanceScope.MOVEMENT}:
+            raise AllowanceInvalid(term="per")
+        award = rulebook.award(self.award_id)
+        if self.of_award:
+            rulebook.award(self.of_award)
+        if self.except_ground not in {"", *(one.id for one in award.grounds)}:
+            raise AllowanceInvalid(term="except_ground")
+        terms = self.get_terms() | {"commendation": CommendationKind.MOVEMENT}
+        new = Allowance(id=slugify_name(self.name), award_id=award.id, source=case.name, **terms)
+        check_allowance(new)
+        allowances = {one.id: one for one in (*case.allowances, new)}
+        facts = {"allowance": new.id, "award": award.id, "own_value": ", ".join(self.list_term_texts())}
+        return Change(replace(case, allowances=tuple(allowances.values())), facts)
+
+
+class RemoveMovementAllowance(OnMovement):
+    """The standing body removes an allowance of the movement."""
+
+    name: str
+    """The allowance's name or id."""
+    reason: Reason
+    endpoint = Endpoint("/allowances/end", "Remove an allowance of a movement")
+    example = {"name": "Mỗi xã", "reason": "Kế hoạch đã được sửa đổi."}
+    refusals = "allowance_below_use"
+
+    def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
+        allowance_id = slugify_name(self.name)
+        remaining = tuple(one for one in case.allowances if one.id != allowance_id)
+        if remaining == case.allowances:
+            raise Unknown(noun="allowance", id=self.name)
+        return Change(replace(case, allowances=remaining), {"allowance": allowance_id})
 
 
 REQUESTS = find_requests(globals(), OnMovement, exclude=LaunchMovement)

@@ -65,6 +65,7 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) 
         consultations=tuple(_rewind_consultation(one, at) for one in case.consultations if one.asked_at <= at),
         publication=_rewind_public_objection_period(published, earlier_tags, at) if published and is_received else None,
         recovery=case.recovery if case.stage in CANCELLED_STAGES else None,
+        allowance_reason=case.allowance_reason if case.allowance_reason and case.allowance_reason.at <= at else None,
         kept_until=date.fromisoformat(retention.facts["until"]) if retention else None,
     )
     return then.with_complaints(_rewind_complaint(one, at) for one in case.complaints if one.at <= at)

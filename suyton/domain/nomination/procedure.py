@@ -89,6 +89,7 @@ class NominationAct(StrEnum):
     NOTE_SILENCE = "note_silence"
     CLOSE_CONSULTATION = "close_consultation"
     WAIVE_LATENESS = "waive_lateness"
+    JUSTIFY_EXCESS = "justify_excess"
     PLACE_ON_AGENDA = "place_on_agenda"
     TAKE_OFF_AGENDA = "take_off_agenda"
     RECOMMEND = "recommend"
@@ -182,6 +183,8 @@ PROCEDURE: Procedure[NominationAct, NominationStage] = Procedure(
         define_transition(_A.SET_DAY_OF_RECEIPT, {_S.IN_APPRAISAL}, None, _STANDING, "standing:receipt_day:changed", True, _A.SET_DAY_OF_RECEIPT),
         define_transition(_A.ANNUL_PAPER_VOTE, STAGES_AFTER_VOTE[Station.BLOC], _S.AWAITING_FRESH_BALLOT, _STANDING, "bloc:paper_count:annulled", True, _A.TAKE_BACK),
         define_transition(_A.ANNUL_PAPER_VOTE, STAGES_AFTER_VOTE[Station.COUNCIL], _S.AWAITING_COUNCIL, _STANDING, "council:paper_count:annulled", True, _A.TAKE_BACK),
+        define_transition(_A.JUSTIFY_EXCESS, UNDER_WAY_STAGES | {_S.AWARDED, _S.FORWARDED, _S.IN_RECOVERY}, None, _STANDING, "standing:excess:justified", True, _A.TAKE_BACK),
+        define_transition(_A.JUSTIFY_EXCESS, {_S.AWAITING_UNIT_DECISION}, None, _UNIT, "unit:excess:justified", True, _A.TAKE_BACK),
         define_transition(_A.INVITE_OBJECTIONS, CONSULTING_STAGES, None, _STANDING, "standing:nomination:published", back=_A.TAKE_BACK),
         define_transition(_A.RECORD_OBJECTION, CONSULTING_STAGES, None, _STANDING, "standing:objection:recorded", back=_A.TAKE_BACK),
         define_transition(_A.ANSWER_OBJECTION, CONSULTING_STAGES, None, _STANDING, "standing:objection:answered", back=_A.TAKE_BACK),

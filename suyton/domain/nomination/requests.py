@@ -5,7 +5,7 @@ the case with its stage and clock already updated, and applies the other changes
 """
 
 from collections.abc import Mapping
-from dataclasses import replace
+from dataclasses import field, replace
 from datetime import date, datetime, time
 from typing import Annotated
 
@@ -18,6 +18,7 @@ from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.bodies import record_consultation_answer, record_dossier_arrival
 from suyton.domain.nomination.incidents import (
     AgencyAnswer,
+    AllowanceReason,
     Complaint,
     Consultation,
     HoldCause,
@@ -55,7 +56,7 @@ from suyton.domain.nomination.procedure import (
     NominationStage,
     list_audit_tags,
 )
-from suyton.domain.procedure import Act, Change, Scopes, Step, may_undo_last_act, undo_last_act
+from suyton.domain.procedure import Act, Change, Scopes, Step, drop_empty_values, may_undo_last_act, undo_last_act
 from suyton.domain.request import File, Files, LookedUp, Reason, Remark, Request, Text, find_requests
 from suyton.domain.rules.rulebook import Rulebook
 
@@ -112,12 +113,17 @@ class Propose(OnNomination):
 
     summary: Text = ""
     dossier: Files = ()
+    allowance_reason: Text = field(default="", kw_only=True)
+    """Why it is proposed although an allowance is used up."""
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         check_dossier_complete(rulebook.award(case.award_id), self.dossier, case.kind, case.ground_id)
         if case.stage is NominationStage.IN_APPRAISAL:
             case = record_dossier_arrival(case, rulebook, act.at)
-        return Change(replace(case, summary=self.summary), {"rules_sha256": case.pack_sha256})
+        text = self.allowance_reason.strip()
+        reason = AllowanceReason(text, act.actor.name, act.at) if text else None
+        facts = drop_empty_values({"allowance_reason": text}) | {"rules_sha256": case.pack_sha256}
+        return Change(replace(case, summary=self.summary, allowance_reason=reason), facts)
 
     def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
         try:
@@ -145,7 +151,7 @@ class PassAppraisal(OnNomination):
     example = {"remark": "Hồ sơ đủ điều kiện trình Hội đồng.", "papers": []}
     refusals = """case_held consultation_open late_unwaived achievement_rewarded initiative_used award_held_once
         not_eligible eligibility_unproven pass_unexplained publication_needed publication_runs
-        objection_open"""
+        objection_open allowance_used_up allowance_reason_needed"""
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         late = case.lateness
@@ -184,7 +190,7 @@ class Resubmit(OnNomination):
     """Details printed besides the name. Empty ones stay unchanged."""
     endpoint = Endpoint("/resubmission", "Send the updated dossier", stage="in_bloc")
     example = {"summary": "", "dossier": [EXAMPLE_FILE], "remark": "Đã bổ sung số liệu"}
-    refusals = "nothing_changed"
+    refusals = "nothing_changed allowance_used_up"
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         """Raise NothingChanged or DossierIncomplete unless it has a remark, or a change and all requested papers."""
@@ -540,6 +546,27 @@ class AnnulPaperVote(OnNomination):
         return case.paper_vote is not None and case.stage in STAGES_AFTER_VOTE[case.paper_vote]
 
 
+class JustifyExcess(OnNomination):
+    """The standing body, or a unit that decides for itself, says why the case may go over an allowance.
+
+    It replaces an earlier reason. No reason helps against an allowance that refuses.
+    """
+
+    reason: Reason
+    endpoint = Endpoint("/allowance-reason", "Give the reason for going over an allowance", stage="in_appraisal")
+    example = {"reason": "Khối bỏ phiếu lại sau khiếu nại; hai đơn vị cùng dẫn đầu."}
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        is_from_standing_body = act.actor.holds(STANDING_BODY, case.standing_body_id, act.at)
+        reason = AllowanceReason(self.reason, act.actor.name, act.at, is_from_standing_body)
+        return Change(replace(case, allowance_reason=reason))
+
+    @staticmethod
+    def is_called_for(case: Nomination) -> bool:
+        """Return whether there is a reason to replace. Only other cases show whether a first one is needed."""
+        return case.allowance_reason is not None and not case.is_closed
+
+
 # --- the unit's own decision, and acts after a result --------------------------------------------
 
 
@@ -577,7 +604,7 @@ class RecordUnitDecision(OnNomination):
     example = {"number": "12/QĐ-SYT", "decided_on": "2023-12-29", "paper": EXAMPLE_FILE,
                "remark": ""}  # fmt: skip
     refusals = """reason_missing day_ahead day_before_award_year day_before_achievement case_held
-        achievement_rewarded initiative_used award_held_once"""
+        achievement_rewarded initiative_used award_held_once allowance_used_up allowance_reason_needed"""
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         _check_date_not_in_future(self.decided_on, at)
@@ -677,6 +704,7 @@ class AnswerComplaint(OnNomination):
     notice = (UNIT, "complaint_answered")
     endpoint = Endpoint("/complaint/answer", "Answer a complaint", stage="refused")
     example = {"upheld": False, "reason": "Kết quả kiểm phiếu đã được đối chiếu lại."}
+    refusals = "allowance_used_up"
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         if not may_answer_complaint(case, self.actor, at):
@@ -840,7 +868,7 @@ class TakeBack(OnNomination):
     """The case as it was before that act."""
     endpoint = Endpoint("/taking-back", "Undo the last step", stage="in_appraisal")
     example = {"remark": "Bấm nhầm hồ sơ."}
-    refusals = "acted_on_since"
+    refusals = "acted_on_since allowance_used_up allowance_reason_needed"
 
     def get_role_scopes(self, case: Nomination) -> Scopes:
         last = {case.last_act.role: case.last_act.scope_id} if case.last_act else {}

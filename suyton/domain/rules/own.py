@@ -92,6 +92,8 @@ BLOC_SCALE_PREFIX = "bloc_score_maximum."
 
 BASE_WAGE_RULE = "money.base_wage"
 """A base wage is stored under its start date, so that a new one does not replace the previous."""
+ALLOWANCE_RULE = "allowance"
+"""An award can have many allowances, each stored as ``allowance.<id>``."""
 
 
 def move_wage_date_to_path(rule: str, value: tuple[str, ...]) -> tuple[str, tuple[str, ...]]:

@@ -11,6 +11,7 @@ from enum import StrEnum
 
 from suyton.domain.authority import Role
 from suyton.domain.errors import AwardRetired, AwardUnknown, RouteUnknown, UnitsAlone
+from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone
 
 # These types are defined in terms.py and re-exported here.
 from suyton.domain.rules.terms import (
@@ -79,6 +80,10 @@ class BallotRule:
             return self.choose_at_most
         return self.quota if self.caps_yes or self.form is PaperForm.CHOOSE else None
 
+    def limit_quota(self, places: int | None) -> "BallotRule":
+        """Return the rule with a quota of at most ``places``; None limits nothing."""
+        return replace(self, quota=min((one for one in (self.quota, places) if one is not None), default=None))
+
 
 class CandidateRule(StrEnum):
     """Who may be on the bloc's ballot for an award."""
@@ -135,6 +140,36 @@ class AwardRule:
     """The bodies whose written opinions are needed after the council, in order; one group is asked at a time."""
     publication_after_council: int | None = None
     """Working days for which a name is published after those opinions. It replaces ``publication``."""
+    allowances: tuple[Allowance, ...] = ()
+
+    def list_allowances(self) -> tuple[Allowance, ...]:
+        """List its allowances, and its ballots' quotas as allowances, which only a later act can exceed."""
+        ballots = {AllowanceScope.BLOC: self.bloc_ballot, AllowanceScope.SITTING: self.council_ballot}
+        quotas = (
+            Allowance(
+                id=f"{per}_quota",
+                award_id=self.id,
+                source=rule.citation.source,
+                per=per,
+                number=rule.quota,
+                if_exceeded=IfExceeded.REASON,
+            )
+            for per, rule in ballots.items()
+            if rule.quota is not None
+        )
+        return (*self.allowances, *quotas)
+
+    def build_bloc_ballot_rule(self, members: int) -> BallotRule:
+        """Return the ballot rule for a bloc of this size, whose refusing allowances lower its quota."""
+        sizes = (
+            one.compute_size(members)
+            for one in self.allowances
+            if one.per is AllowanceScope.BLOC
+            and one.is_quota_at(Milestone.ENDORSEMENT)
+            and one.counts(CommendationKind.MERIT, SubjectKind.COLLECTIVE, one.except_ground)
+            and not one.of_award
+        )
+        return self.bloc_ballot.limit_quota(min(sizes, default=None))
 
     def route(self, kind: CommendationKind, *, within: bool = False) -> tuple[Station, ...]:
         """Return the stations for a kind of commendation.

@@ -5,7 +5,7 @@ from dataclasses import replace
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, list_ballot_rules_by_award
 from suyton.domain.ballot.paper_count import find_paper_count
-from suyton.domain.rules.rulebook import BallotRule, Rulebook
+from suyton.domain.rules.rulebook import AwardRule, BallotRule, Rulebook
 from suyton.domain.rules.terms import TieRule, VoteBy
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting import vote_entitlement
@@ -13,10 +13,14 @@ from suyton.domain.sitting.state import ItemVote, Sitting
 from suyton.domain.units.organisation import Seat
 
 
+def build_council_ballot_rule(sitting: Sitting, award: AwardRule) -> BallotRule:
+    return award.council_ballot.limit_quota(sitting.places_left.get(award.id))
+
+
 def list_council_ballot_rules(
     sitting: Sitting, slate: tuple[Candidate, ...], rulebook: Rulebook
 ) -> tuple[AwardBallotRule, ...]:
-    found = list_ballot_rules_by_award(slate, rulebook, lambda award: award.council_ballot)
+    found = list_ballot_rules_by_award(slate, rulebook, lambda award: build_council_ballot_rule(sitting, award))
     if not sitting.chairing:
         # Without a chair, nobody could give the casting vote.
         found = tuple(replace(award_rule, rule=_without_casting_vote(award_rule.rule)) for award_rule in found)

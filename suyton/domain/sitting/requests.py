@@ -32,7 +32,7 @@ from suyton.domain.rules.terms import StandIns, VoteBy
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting import paper_vote, vote_entitlement
 from suyton.domain.sitting import people as sitting_people
-from suyton.domain.sitting.ballot import list_opinion_items_and_rules
+from suyton.domain.sitting.ballot import build_council_ballot_rule, list_opinion_items_and_rules
 from suyton.domain.sitting.sitting import compute_attendance_quorum, require_chair_seat
 from suyton.domain.sitting.state import (
     PROCEDURE,
@@ -164,6 +164,8 @@ class RecordPresence(OnSitting):
     place: str = ""
     tellers: tuple[str, ...] = ()
     """The counting team: its head, then its secretary, then its members."""
+    places_left: Annotated[Mapping[str, int] | None, LookedUp] = None
+    """See ``Sitting.places_left``. None in older workflow histories."""
     endpoint = Endpoint("/presence", "Record who is present")
     example = {"present": ["uy-vien-01", "uy-vien-02"], "closes_at": "2024-01-15T11:00:00+07:00",
                "postpone_to": "2024-01-18T08:00:00+07:00",
@@ -209,6 +211,7 @@ class RecordPresence(OnSitting):
             ballot_id=ballot_id,
             opinions=(),
             tally=None,
+            places_left=self.places_left or {},
         )
         facts |= {"ballot": ballot_id} if ballot_id else {}
         facts |= sitting_people.build_guest_and_stand_in_facts(after)
@@ -425,7 +428,7 @@ class BreakTie(OnSitting):
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = require_chair_seat(case, act.actor)
-        rules = {rule.id: rule.council_ballot for rule in rulebook.awards}
+        rules = {rule.id: build_council_ballot_rule(case, rule) for rule in rulebook.awards}
         tally = ties.apply_chairs_tie_choice(case.tally, self.nomination_ids, rules, self.gone)
         broken = TieBreak(seat.account_id, seat.name, seat.post, self.reason, act.at)
         after = replace(case, tally=tally, tie_break=broken)
@@ -453,7 +456,7 @@ class HoldSecondBallot(OnSitting):
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = require_chair_seat(case, act.actor)
-        rules = {rule.id: rule.council_ballot for rule in rulebook.awards}
+        rules = {rule.id: build_council_ballot_rule(case, rule) for rule in rulebook.awards}
         second = ties.build_next_second_ballot(case.tally, case.agenda, rules, case.second, self.gone)
         check_deadline_in_future(self.closes_at, act.at)
         second = replace(second, holds_again=self.holds_again)

@@ -23,7 +23,16 @@ from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, define_transition, drop_empty_values
 from suyton.domain.request import File, LookedUp, Reason, Remark, Request, find_requests
-from suyton.domain.rules.own import AwardAdviser, OwnAward, OwnDay, OwnRule, OwnRules, move_wage_date_to_path
+from suyton.domain.rules.allowance import Allowance, AllowanceTerms, check_allowance
+from suyton.domain.rules.own import (
+    ALLOWANCE_RULE,
+    AwardAdviser,
+    OwnAward,
+    OwnDay,
+    OwnRule,
+    OwnRules,
+    move_wage_date_to_path,
+)
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import AwardCategory, Citation
 from suyton.domain.units.document_settings import OwnBasis, OwnOffice, OwnPapers, PrintShift, signature_picture_path
@@ -47,6 +56,7 @@ class CentreAct(StrEnum):
     SET_RULE = "set_rule"
     TAKE_BACK_RULE = "take_back_rule"
     SET_AWARD = "set_award"
+    SET_ALLOWANCE = "set_allowance"
     SET_DAY = "set_day"
     TAKE_BACK_DAY = "take_back_day"
     DEMAND_KEYS = "demand_keys"
@@ -79,6 +89,7 @@ PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
         define_transition(_A.SET_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:set"),
         define_transition(_A.TAKE_BACK_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:taken_back"),
         define_transition(_A.SET_AWARD, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:award:set"),
+        define_transition(_A.SET_ALLOWANCE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:allowance:set"),
         define_transition(_A.SET_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:set"),
         define_transition(_A.TAKE_BACK_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:taken_back"),
         define_transition(_A.DEMAND_KEYS, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:keys:demanded"),
@@ -545,6 +556,37 @@ class SetRule(OnOwnRules):
             own_rules.with_override(self.own),
             facts | _build_legal_source_facts(self.source, is_checked=self.is_checked),
         )
+
+
+class SetAllowance(AllowanceTerms, OnOwnRules):
+    """Limit how many of an award a unit, bloc, movement, sitting or year may have.
+
+    It replaces the award's allowance of the same name. To remove it, take back the rule `allowance.<id>`.
+    """
+
+    name: str
+    """Tells the award's allowances apart."""
+    award_id: str
+    """The award that is limited."""
+    source: str
+    """The regulation and article that set it."""
+    is_checked: bool
+    """Whether somebody checked the allowance against its source."""
+    endpoint = Endpoint("/allowances", "Set a provincial allowance")
+    example = {"name": "Mỗi năm", "award_id": "provincial_emulation_fighter", "per": "year", "number": 10,
+               "if_exceeded": "refuse", "source": "Quyết định 12/2026/QĐ-UBND Điều 3", "is_checked": True}  # fmt: skip
+    refusals = "allowance_invalid rule_value_wrong rule_below_law award_unknown already_so"
+
+    @property
+    def rule(self) -> str:
+        return f"{ALLOWANCE_RULE}.{slugify_name(self.name)}"
+
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+        check_allowance(
+            Allowance(id=slugify_name(self.name), award_id=self.award_id, source=self.source, **self.get_terms())
+        )
+        as_rule = SetRule(self.actor, self.rule, self.list_term_texts(), self.source, self.is_checked, self.award_id)
+        return as_rule.change_rules(own_rules)
 
 
 class TakeBackRule(OnOwnRules):

@@ -1,0 +1,30 @@
+"""The form that sets an allowance, on the rules page and on a movement's."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+from typing import Any
+
+from api.pages.base.act_forms import ActForm, FormOptions, build_act_form
+from api.pages.base.context import PageContext
+from suyton.domain.request import Request
+
+_FIRST_FIELDS = ("name", "award_id", "per", "recipients", "number", "share", "share_of", "rounding")
+
+
+def build_allowance_form(
+    ctx: PageContext,
+    request_class: type[Request[Any]],
+    award_ids: Iterable[str],
+    options: FormOptions = FormOptions(),
+) -> ActForm:
+    awards = ctx.build_select_options("award", award_ids)
+    choices = {
+        "award_id": awards,
+        "of_award": [("", ""), *awards],
+        "except_ground": [("", ""), *ctx.map_ground_names().items()],
+        "unit_ids": ctx.name_lookup.list_unit_options(ctx.name_lookup.list_active_units(ctx.province_id)),
+    }
+    complete = replace(options, options={**choices, **options.options}, defaults={"other_units": "no"})
+    form = build_act_form(ctx, request_class, complete)
+    order = {name: number for number, name in enumerate(_FIRST_FIELDS)}
+    return replace(form, fields=tuple(sorted(form.fields, key=lambda one: order.get(one.name, len(order)))))

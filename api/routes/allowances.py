@@ -1,0 +1,70 @@
+"""How much of their allowances nominations use."""
+
+from typing import Annotated
+
+from fastapi import Query
+
+from api.routes.query_params import CallerVisibility
+from api.schemas import examples
+from api.schemas.request_bodies import Proposal
+from api.schemas.responses import Listed
+from api.services.queries import allowances
+from api.services.queries.allowances import AllowanceStatus, CaseOverAllowance
+from api.services.visibility import get_unredacted_nomination
+from api.web.auth.identity import SignedIn
+from api.web.container import AppContainer
+from api.web.openapi import build_list_route_openapi_args
+from api.web.routing import create_json_router
+from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded
+
+router = create_json_router(tags=["nominations"])
+
+_CASE = examples.NOMINATION
+_ALLOWANCE = Allowance(
+    id="bloc_quota",
+    award_id=_CASE.award_id,
+    source="Quy chế của khối",
+    per=AllowanceScope.BLOC,
+    number=1,
+    if_exceeded=IfExceeded.REASON,
+)
+_STATUS = AllowanceStatus(_ALLOWANCE, 1, 2, holds_place=True, is_over=True, needs_reason=True, is_refused=False)
+_OVER = CaseOverAllowance(_CASE.id, _CASE.title, _CASE.unit_id, _CASE.stage, _STATUS, None)
+
+
+@router.get(
+    "/nominations/{nomination_id}/allowances",
+    **build_list_route_openapi_args("A nomination's allowances", _STATUS, "unknown"),
+)
+def list_nomination_allowances(
+    nomination_id: str, visibility: CallerVisibility, container: AppContainer
+) -> Listed[AllowanceStatus]:
+    """List the allowances that apply to a nomination, and their use. For its unit and the central offices."""
+    case = get_unredacted_nomination(container.records, visibility, nomination_id)
+    return Listed(items=allowances.list_case_allowances(container.database, visibility, case))
+
+
+@router.post(
+    "/allowances/preview",
+    **build_list_route_openapi_args(
+        "The allowances of a nomination before it is sent",
+        _STATUS,
+        *("not_authorised", "already_proposed", "award_unknown", "route_unknown", "unit_needed", "unknown"),
+    ),
+)
+def preview_allowances(wanted: Proposal, caller: SignedIn, container: AppContainer) -> Listed[AllowanceStatus]:
+    """List the allowances that a proposal would use. This changes nothing, and the dossier is optional."""
+    draft = container.acts.openings.preview_nomination(
+        caller.actor, wanted.to_candidature(), wanted.summary, unsaid=wanted.list_omitted_fields()
+    )
+    return Listed(items=allowances.list_draft_allowances(container.database, draft))
+
+
+@router.get("/allowances/exceeded", **build_list_route_openapi_args("Nominations over an allowance", _OVER))
+def list_cases_over_allowance(
+    year: Annotated[int, Query(ge=1, le=9000, description="The emulation year.")],
+    visibility: CallerVisibility,
+    container: AppContainer,
+) -> Listed[CaseOverAllowance]:
+    """List the nominations that are over an allowance, with the reason if one was given. A unit sees its own."""
+    return Listed(items=allowances.list_cases_over_allowance(container.database, visibility, year))

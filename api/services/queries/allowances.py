@@ -1,0 +1,95 @@
+"""The use of allowances as a reader may see it: counts, never the other cases."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from api.services.visibility import may_read_unit_data, redact_nomination
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.domain.nomination.allowance_use import AllowanceUse, is_excess_justified, is_excess_refused
+from suyton.domain.nomination.incidents import AllowanceReason
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.rules.allowance import Allowance, AllowanceScope
+
+
+@dataclass(frozen=True)
+class AllowanceStatus:
+    """One allowance that applies to a nomination, and how much of it is used."""
+
+    allowance: Allowance
+    """The rule."""
+    size: int
+    """The number of places."""
+    used: int
+    """The number of nominations that hold a place; more than `size` if the allowance is exceeded."""
+    holds_place: bool
+    """Whether `used` includes this nomination."""
+    is_over: bool
+    """Whether the nomination is over the allowance, or would be if it took a place now."""
+    needs_reason: bool
+    """Whether it is over, and can go on once a reason is given."""
+    is_refused: bool
+    """Whether it is over, and can go on only if a place becomes free."""
+
+    @classmethod
+    def from_use(cls, use: AllowanceUse, case: Nomination) -> "AllowanceStatus":
+        rule, is_over = use.pool.allowance, use.lacks_place_for(case.id)
+        is_refused = is_over and is_excess_refused(rule, case)
+        needs_reason = is_over and not is_refused and not is_excess_justified(rule, case)
+        return cls(rule, use.size, use.used, case.id in use.holder_ids, is_over, needs_reason, is_refused)
+
+
+@dataclass(frozen=True)
+class CaseOverAllowance:
+    """A nomination that is over an allowance."""
+
+    nomination_id: str
+    """The nomination."""
+    title: str
+    """Its nominee."""
+    unit_id: str
+    """The proposing unit."""
+    stage: NominationStage
+    """Its stage."""
+    status: AllowanceStatus
+    """The allowance and its use."""
+    reason: AllowanceReason | None
+    """The recorded reason; null if none was given."""
+
+
+def list_case_allowances(database: Database, visibility: Visibility, case: Nomination) -> list[AllowanceStatus]:
+    """List a case's allowances for its unit and the central offices. Only the latter see a sitting's count."""
+    if not may_read_unit_data(visibility, case.unit_id):
+        return []
+    is_central = visibility.can_read_whole_province(case.province_id)
+    return [
+        AllowanceStatus.from_use(use, case)
+        for use in database.allowances.list_uses([case])[case.id]
+        if is_central or use.pool.allowance.per is not AllowanceScope.SITTING
+    ]
+
+
+def list_uses_if_proposed(database: Database, drafts: Sequence[Nomination]) -> dict[str, list[AllowanceUse]]:
+    """Map each unsent nomination's id to its allowances' use, once all are proposed in this order."""
+    proposed = [replace(one, stage=NominationStage.IN_BLOC) for one in drafts]
+    return database.allowances.list_uses(proposed, are_pending=True)
+
+
+def list_draft_allowances(database: Database, draft: Nomination) -> list[AllowanceStatus]:
+    """List the allowances of an unsent nomination, which is not counted as used."""
+    found = (AllowanceStatus.from_use(use, draft) for use in list_uses_if_proposed(database, [draft])[draft.id])
+    return [replace(one, used=one.used - one.holds_place, holds_place=False) for one in found]
+
+
+def list_cases_over_allowance(database: Database, visibility: Visibility, year: int) -> list[CaseOverAllowance]:
+    """List a year's cases that are over an allowance, with their reasons, for the units that the reader may read."""
+    found = []
+    for excess in database.allowances.list_cases_over_allowance(year):
+        if may_read_unit_data(visibility, excess.case.unit_id):
+            case = redact_nomination(visibility, excess.case)
+            status = AllowanceStatus.from_use(excess.use, case)
+            found.append(
+                CaseOverAllowance(case.id, case.title, case.unit_id, case.stage, status, case.allowance_reason)
+            )
+    return sorted(found, key=lambda one: (one.unit_id, one.status.allowance.award_id, one.title))

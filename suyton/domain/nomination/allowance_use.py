@@ -1,0 +1,191 @@
+"""Derive from the cases how much of an allowance is used, and check that a case fits.
+
+Cases hold places in the order in which they took them, and those beyond the allowance's size are over it. A user's act
+that would take a place of a full, refusing allowance is refused. A vote's result cannot be refused, so an excess is
+also checked when a case passes appraisal, and before it is decided.
+"""
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass
+
+from suyton.domain.errors import AllowanceReasonNeeded, AllowanceUsedUp
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.procedure import Step
+from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone
+from suyton.domain.rules.terms import CommendationKind, SubjectKind
+
+_S = NominationStage
+
+DECIDED_STAGES = frozenset({_S.IN_SIGNING, _S.AWARDED, _S.FORWARDED, _S.NOT_GRANTED})
+"""Stages after the last check. A nomination that the province has forwarded keeps its place, whatever the answer."""
+_RECOMMENDED = DECIDED_STAGES | {_S.AWAITING_OPINIONS, _S.AWAITING_DECISION}
+_APPRAISED = _RECOMMENDED | {_S.AWAITING_COUNCIL, _S.IN_COUNCIL}
+_ENDORSED = _APPRAISED | {_S.ACCLAIMED, _S.IN_APPRAISAL, _S.RETURNED}
+LIVE_STAGES = _ENDORSED | {_S.IN_BLOC, _S.IN_BALLOT, _S.AWAITING_FRESH_BALLOT, _S.AWAITING_UNIT_DECISION}
+HOLDING_STAGES = {
+    Milestone.PROPOSAL: LIVE_STAGES,
+    Milestone.ENDORSEMENT: _ENDORSED,
+    Milestone.APPRAISAL: _APPRAISED,
+    Milestone.RECOMMENDATION: _RECOMMENDED,
+}
+"""The stages at which a case holds a place, by the step at which it takes one."""
+
+
+@dataclass(frozen=True)
+class PlaceClaim:
+    """The fields of a nomination that decide which places it holds."""
+
+    id: str
+    province_id: str
+    pack_id: str
+    pack_sha256: str
+    award_id: str
+    year: int
+    kind: CommendationKind
+    achievement_id: str
+    unit_id: str
+    round_id: str
+    sitting_id: str
+    subject_id: str
+    subject_kind: SubjectKind
+    ground_id: str
+    stage: NominationStage
+    returned_from: NominationStage | None
+
+    @classmethod
+    def from_nomination(cls, case: Nomination) -> "PlaceClaim":
+        return cls(**{name: getattr(case, name) for name in cls.__dataclass_fields__})
+
+    @property
+    def movement_id(self) -> str:
+        return self.achievement_id if self.kind is CommendationKind.MOVEMENT else ""
+
+    def has_reached(self, milestone: Milestone) -> bool:
+        stage = self.returned_from if self.stage is _S.RETURNED and self.returned_from else self.stage
+        return stage in HOLDING_STAGES[milestone]
+
+
+@dataclass(frozen=True)
+class Pool:
+    """The cases that share an allowance's places. An empty field does not narrow them."""
+
+    allowance: Allowance
+    province_id: str
+    year: int = 0
+    movement_id: str = ""
+    unit_id: str = ""
+    round_id: str = ""
+    sitting_id: str = ""
+
+    def includes(self, claim: PlaceClaim) -> bool:
+        """Return whether the case is in the pool's scope, for whichever award."""
+        names = ("province_id", "year", "movement_id", "unit_id", "round_id", "sitting_id")
+        return all(getattr(self, name) in {"", 0, getattr(claim, name)} for name in names)
+
+    def is_held_by(self, claim: PlaceClaim) -> bool:
+        rule = self.allowance
+        is_counted = claim.award_id == rule.award_id and rule.counts(claim.kind, claim.subject_kind, claim.ground_id)
+        return is_counted and self.includes(claim) and claim.has_reached(rule.milestone)
+
+
+def find_pool(allowance: Allowance, claim: PlaceClaim) -> Pool | None:
+    """Return the pool in which the case needs a place, or None if the allowance does not apply to it."""
+    if not allowance.counts(claim.kind, claim.subject_kind, claim.ground_id):
+        return None
+    province, unit = claim.province_id, claim.unit_id if allowance.per is AllowanceScope.UNIT else ""
+    if allowance.is_within_movement:
+        return Pool(allowance, province, movement_id=claim.movement_id, unit_id=unit) if claim.movement_id else None
+    if allowance.per is AllowanceScope.BLOC:
+        return Pool(allowance, province, round_id=claim.round_id) if claim.round_id else None
+    if allowance.per is AllowanceScope.SITTING:
+        return Pool(allowance, province, sitting_id=claim.sitting_id) if claim.sitting_id else None
+    return Pool(allowance, province, claim.year, unit_id=unit)
+
+
+def count_award_nominees(allowance: Allowance, claims: Collection[PlaceClaim], *, at_most: bool = False) -> int:
+    """Count the base of a share of ``award_nominees``; with ``at_most``, the largest that it can ever have been."""
+    live = [one for one in claims if at_most or one.has_reached(Milestone.PROPOSAL)]
+    ground = "" if at_most else allowance.except_ground
+    excepted = (one for one in live if ground and (one.award_id, one.ground_id) == (allowance.award_id, ground))
+    return len({one.subject_id or one.unit_id for one in live} - {one.subject_id or one.unit_id for one in excepted})
+
+
+@dataclass(frozen=True)
+class AllowanceUse:
+    pool: Pool
+    size: int
+    holder_ids: tuple[str, ...]
+    """The cases that hold a place. If there are too many, in the order in which they took it."""
+
+    @property
+    def used(self) -> int:
+        return len(self.holder_ids)
+
+    @property
+    def excess_ids(self) -> tuple[str, ...]:
+        return self.holder_ids[self.size :]
+
+    def lacks_place_for(self, nomination_id: str) -> bool:
+        """Return whether the case is over the allowance, or would be if it took a place now."""
+        return nomination_id in self.excess_ids if nomination_id in self.holder_ids else self.used >= self.size
+
+
+def is_excess_refused(allowance: Allowance, case: Nomination) -> bool:
+    """Return whether no reason can excuse the case. One can after a complaint about its bloc's vote was upheld."""
+    has_fresh_ballot = any(one.upheld and one.about == _S.NOT_ACCLAIMED for one in case.complaints)
+    return allowance.if_exceeded is IfExceeded.REFUSE and not (
+        allowance.per is AllowanceScope.BLOC and has_fresh_ballot
+    )
+
+
+def is_excess_justified(allowance: Allowance, case: Nomination) -> bool:
+    """Return whether the case may be over the allowance. Its unit's reason serves only for places that it takes."""
+    reason = case.allowance_reason
+    if reason is None or is_excess_refused(allowance, case):
+        return False
+    return reason.is_from_standing_body or allowance.milestone is Milestone.PROPOSAL
+
+
+def check_within_allowances(case: Nomination, uses: Iterable[AllowanceUse]) -> None:
+    """Raise AllowanceUsedUp or AllowanceReasonNeeded if the case lacks a place and has no reason that serves."""
+    unjustified = [
+        one for one in uses if one.lacks_place_for(case.id) and not is_excess_justified(one.pool.allowance, case)
+    ]
+    for use in sorted(unjustified, key=lambda one: not is_excess_refused(one.pool.allowance, case)):
+        rule = use.pool.allowance
+        others = use.used - (case.id in use.holder_ids)
+        name, per, source = case.honoured_name, rule.per.value, rule.source
+        if is_excess_refused(rule, case):
+            raise AllowanceUsedUp(name=name, used=others, size=use.size, per=per, source=source)
+        raise AllowanceReasonNeeded(
+            name=name, used=others, size=use.size, per=per, source=source, milestone=rule.milestone.value
+        )
+
+
+_PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
+_APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
+
+
+def list_pools_to_check(before: Nomination | None, step: Step[Nomination], pools: Sequence[Pool]) -> Iterator[Pool]:
+    """Yield the pools in which the case needs a place, or a reason, for a user's step to be accepted."""
+    after = step.state
+    was, now = PlaceClaim.from_nomination(before) if before else None, PlaceClaim.from_nomination(after)
+    was_cleared = before is not None and before.stage in DECIDED_STAGES
+    loses_reason = before is not None and before.allowance_reason is not None and after.allowance_reason is None
+    checks_all = step.entry.tag in _APPRAISAL_TAGS or (
+        after.stage in DECIDED_STAGES and (loses_reason or not was_cleared)
+    )
+    for pool in (one for one in pools if one.is_held_by(now)):
+        takes_place = was is None or not pool.is_held_by(was)
+        is_proposed = step.entry.tag in _PROPOSAL_TAGS and pool.allowance.milestone is Milestone.PROPOSAL
+        if checks_all or is_proposed or (takes_place and is_excess_refused(pool.allowance, after)):
+            yield pool
+
+
+@dataclass(frozen=True)
+class Excess:
+    """A case that is over an allowance. Its ``allowance_reason`` says why, once somebody has given one."""
+
+    case: Nomination
+    use: AllowanceUse

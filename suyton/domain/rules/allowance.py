@@ -1,0 +1,222 @@
+"""An allowance: the most awards of one kind that a unit, bloc, movement, sitting or year may have.
+
+``suyton.domain.nomination.allowance_use`` counts the cases that use it.
+"""
+
+import re
+from collections.abc import Collection
+from dataclasses import dataclass, fields
+from enum import StrEnum
+from fractions import Fraction
+from math import ceil, floor
+from typing import Any
+
+from suyton.domain.errors import AllowanceInvalid
+from suyton.domain.rules.terms import CommendationKind, SubjectKind, UnitKind
+
+
+class AllowanceScope(StrEnum):
+    """Who shares an allowance's places."""
+
+    YEAR = "year"
+    """The whole province, in one emulation year."""
+    UNIT = "unit"
+    """One proposing unit, in one year or, for movements, in one movement."""
+    BLOC = "bloc"
+    MOVEMENT = "movement"
+    SITTING = "sitting"
+
+
+class ShareBase(StrEnum):
+    """What an allowance is a share of."""
+
+    BLOC_MEMBERS = "bloc_members"
+    MOVEMENT_UNITS = "movement_units"
+    MOVEMENT_PEOPLE = "movement_people"
+    """The sum of the headcounts with which units joined the movement."""
+    AWARD_NOMINEES = "award_nominees"
+    """Those in the same scope who have a live case for this award or for ``of_award``."""
+
+
+class Rounding(StrEnum):
+    DOWN = "down"
+    NEAREST = "nearest"
+    """A half is rounded up."""
+    UP = "up"
+
+
+class RecipientGroup(StrEnum):
+    """The recipients that an allowance counts."""
+
+    ALL = "all"
+    COLLECTIVES = "collectives"
+    """Enterprises included."""
+    INDIVIDUALS = "individuals"
+    HOUSEHOLDS = "households"
+
+
+_GROUP_BY_SUBJECT_KIND = {
+    SubjectKind.COLLECTIVE: RecipientGroup.COLLECTIVES,
+    SubjectKind.ENTERPRISE: RecipientGroup.COLLECTIVES,
+    SubjectKind.INDIVIDUAL: RecipientGroup.INDIVIDUALS,
+    SubjectKind.HOUSEHOLD: RecipientGroup.HOUSEHOLDS,
+}
+
+
+class Milestone(StrEnum):
+    """The step at which a case takes a place, in the order of a route."""
+
+    PROPOSAL = "proposal"
+    ENDORSEMENT = "endorsement"
+    APPRAISAL = "appraisal"
+    RECOMMENDATION = "recommendation"
+    """The council has recommended the case or, if none is on its route, it has passed appraisal."""
+
+
+_DEFAULT_MILESTONES = {
+    AllowanceScope.UNIT: Milestone.PROPOSAL,
+    AllowanceScope.BLOC: Milestone.ENDORSEMENT,
+    AllowanceScope.MOVEMENT: Milestone.APPRAISAL,
+    AllowanceScope.YEAR: Milestone.RECOMMENDATION,
+    AllowanceScope.SITTING: Milestone.RECOMMENDATION,
+}
+
+
+class IfExceeded(StrEnum):
+    REFUSE = "refuse"
+    REASON = "reason"
+
+
+@dataclass(frozen=True, kw_only=True)
+class AllowanceTerms:
+    """What a rule file, the rules page or a movement says of an allowance."""
+
+    per: AllowanceScope
+    """Who shares the places."""
+    if_exceeded: IfExceeded
+    """Whether going over is refused or needs a reason."""
+    recipients: RecipientGroup | None = None
+    """The recipients that are counted. Left out: all."""
+    number: int | None = None
+    """The number of places. Give this or `share`."""
+    share: str = ""
+    """The places as a share, such as `10%` or `1/3`."""
+    share_of: ShareBase | None = None
+    """What `share` is a share of."""
+    rounding: Rounding | None = None
+    """How a share is rounded. Left out: down."""
+    counted_from: Milestone | None = None
+    """The step at which a case takes its place. Left out: the usual one for `per`."""
+    unit_ids: tuple[str, ...] = ()
+    """Only for each of these units."""
+    unit_kind: UnitKind | None = None
+    """Only for each unit of this kind that no other allowance names."""
+    other_units: bool = False
+    """Only for each unit that no other allowance names by id or kind."""
+    commendation: CommendationKind | None = None
+    """Only for this kind of commendation."""
+    of_award: str = ""
+    """The award whose nominees are the base of a share of `award_nominees`."""
+    except_ground: str = ""
+    """Nominees on this ground take no place, and are taken out of a base of `award_nominees`."""
+
+    def get_terms(self) -> dict[str, Any]:
+        return {one.name: getattr(self, one.name) for one in fields(AllowanceTerms)}
+
+    def format_terms(self) -> dict[str, str]:
+        """Return the terms that are set, as text."""
+        given = {name: value for name, value in self.get_terms().items() if value or (name, value) == ("number", 0)}
+        return {name: ", ".join(value) if isinstance(value, tuple) else str(value) for name, value in given.items()}
+
+    def list_term_texts(self) -> tuple[str, ...]:
+        return tuple(f"{name}={value}" for name, value in self.format_terms().items())
+
+
+@dataclass(frozen=True, kw_only=True)
+class Allowance(AllowanceTerms):
+    """An allowance for one award. A case must fit all that apply to it."""
+
+    id: str
+    """Its name among the allowances of its award or movement."""
+    award_id: str
+    """The award that it limits."""
+    source: str
+    """The regulation, or the name of the movement, that sets it."""
+
+    @property
+    def milestone(self) -> Milestone:
+        return self.counted_from or _DEFAULT_MILESTONES[self.per]
+
+    @property
+    def is_within_movement(self) -> bool:
+        """Whether its places are counted for each movement, instead of each year."""
+        is_for_movements = self.commendation is CommendationKind.MOVEMENT
+        return self.per is AllowanceScope.MOVEMENT or (self.per is AllowanceScope.UNIT and is_for_movements)
+
+    def is_quota_at(self, milestone: Milestone) -> bool:
+        """Return whether the vote at this step may put forward no more cases than it has places."""
+        is_shared = self.per is not AllowanceScope.UNIT
+        return is_shared and self.if_exceeded is IfExceeded.REFUSE and self.milestone is milestone
+
+    def counts(self, kind: CommendationKind, subject_kind: SubjectKind, ground_id: str) -> bool:
+        """Return whether such a case needs a place. One that names no ground is not excepted."""
+        return (
+            self.commendation in {None, kind}
+            and self.recipients in {None, RecipientGroup.ALL, _GROUP_BY_SUBJECT_KIND[subject_kind]}
+            and not (self.except_ground and ground_id == self.except_ground)
+        )
+
+    def compute_size(self, base: int) -> int:
+        """Return the number of places; ``base`` is the count that a share refers to."""
+        if self.number is not None:
+            return self.number
+        exact = (parse_share(self.share) or Fraction(0)) * base
+        if self.rounding is Rounding.UP:
+            return ceil(exact)
+        return floor(exact + Fraction(1, 2) if self.rounding is Rounding.NEAREST else exact)
+
+
+def parse_share(text: str) -> Fraction | None:
+    """Parse ``10%``, ``2,5%`` or ``1/3``; return None unless it is a share above 0 and at most 1."""
+    if percent := re.fullmatch(r"(\d{1,3}(?:[.,]\d{1,2})?) ?%", text, re.ASCII):
+        share = Fraction(percent[1].replace(",", ".")) / 100
+    elif re.fullmatch(r"\d{1,4}/[1-9]\d{0,3}", text, re.ASCII):
+        share = Fraction(text)
+    else:
+        return None
+    return share if 0 < share <= 1 else None
+
+
+_SCOPE_BY_BASE = {
+    ShareBase.BLOC_MEMBERS: AllowanceScope.BLOC,
+    ShareBase.MOVEMENT_UNITS: AllowanceScope.MOVEMENT,
+    ShareBase.MOVEMENT_PEOPLE: AllowanceScope.MOVEMENT,
+}
+
+
+def check_allowance(allowance: Allowance) -> None:
+    """Raise AllowanceInvalid, naming the first term that is missing or contradicts another."""
+    base, per = allowance.share_of, allowance.per
+    unit_filters = sum(map(bool, (allowance.unit_ids, allowance.unit_kind, allowance.other_units)))
+    is_valid = {
+        "name": re.fullmatch(r"[a-z0-9][a-z0-9_-]{0,79}", allowance.id) is not None,
+        "number": (allowance.number is None) == bool(allowance.share) and (allowance.number or 0) >= 0,
+        "share": not allowance.share or parse_share(allowance.share) is not None,
+        "share_of": bool(base) == bool(allowance.share) and (base is None or _SCOPE_BY_BASE.get(base, per) is per),
+        "of_award": (base is ShareBase.AWARD_NOMINEES) == (allowance.of_award not in {"", allowance.award_id}),
+        "unit_ids": unit_filters <= (per is AllowanceScope.UNIT),
+        "counted_from": per is not AllowanceScope.SITTING or allowance.milestone is Milestone.RECOMMENDATION,
+    }
+    for term, holds in is_valid.items():
+        if not holds:
+            raise AllowanceInvalid(term=term)
+
+
+def select_allowances_for_unit(
+    allowances: Collection[Allowance], unit_id: str, unit_kind: UnitKind | None
+) -> tuple[Allowance, ...]:
+    """Keep the allowances for all units, and those that name this unit most closely: by id, by kind or as other."""
+    by_id = [one for one in allowances if unit_id in one.unit_ids]
+    by_kind = [one for one in allowances if one.unit_kind and one.unit_kind is unit_kind]
+    closest = by_id or by_kind or [one for one in allowances if one.other_units]
+    return tuple(one for one in allowances if one in closest or not (one.unit_ids or one.unit_kind or one.other_units))

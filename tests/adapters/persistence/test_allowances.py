@@ -1,0 +1,249 @@
+"""Allowances are counted from the stored cases, and checked in the transaction of every act that takes a place."""
+
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from datetime import UTC, date, datetime
+from threading import Barrier
+
+import pytest
+
+from suyton.adapters.rules import RulePacks
+from suyton.domain.errors import AllowanceBelowUse, AllowanceReasonNeeded, AllowanceUsedUp
+from suyton.domain.invariants import Invariant
+from suyton.domain.movement.movement import JoinMovement, LaunchMovement, SetMovementAllowance
+from suyton.domain.nomination import allowance_use
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.requests import (
+    AnswerComplaint,
+    Complain,
+    JustifyExcess,
+    Propose,
+    RecordUnitDecision,
+    Refuse,
+    TakeBack,
+    Withdraw,
+)
+from suyton.domain.rules.allowance import AllowanceScope, IfExceeded, RecipientGroup, ShareBase
+from suyton.domain.rules.own import OwnRules
+from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.units.province_settings import SetAllowance
+from tests.factories.blanks import blank_nomination, pack_of
+from tests.factories.registrar import PAPER, Registrar
+
+A = NominationAct
+MERIT, FLAG = "provincial_certificate_of_merit", "provincial_emulation_flag"
+FIGHTER, GRASSROOTS, WORKER = "provincial_emulation_fighter", "grassroots_emulation_fighter", "advanced_worker"
+UNIT, OTHER = "so-y-te", "ban-dan-toc"
+PER_UNIT = {"per": AllowanceScope.UNIT, "if_exceeded": IfExceeded.REFUSE}
+YEAR = 2026
+
+
+class Office(Registrar):
+    def use_rules(self, award_id="", **terms):
+        own = OwnRules()
+        if terms:
+            request = SetAllowance(self.actor("quan-tri"), "a", award_id, "Quy chế", True, **terms)
+            own = request.change_rules(own).state
+        self.rulebook = RulePacks.load().apply_province_rules(own).select_rulebook_for_year(YEAR)
+        self.database.rulebooks.save_rulebooks([self.rulebook], self.now)
+
+    def build_proposal(self, name, award_id=FIGHTER, unit_id=UNIT, reason="", **fields):
+        kind, rule = fields.get("kind", CommendationKind.MERIT), self.rulebook.award(award_id)
+        person = {"subject_id": name, "subject_name": name, "subject_kind": SubjectKind.INDIVIDUAL}
+        known = {"id": f"{award_id}.{name}", "route": rule.route(kind, within=True), "round_id": "", "bloc_id": ""}
+        draft = blank_nomination(
+            f"{YEAR}.", unit_id, award_id, self.now, **person | known | pack_of(self.rulebook) | fields
+        )
+        draft = self.database.register.nomination(draft.id) or draft
+        dossier = tuple(replace(PAPER, kind=one) for one in rule.papers(kind, draft.ground_id))
+        request = Propose(self.actor(unit_id), "Thành tích", dossier, allowance_reason=reason)
+        return request.validate_and_apply(draft, self.act(request.actor), self.rulebook)
+
+    def propose(self, *args, **fields) -> Nomination:
+        return self.record_and_reload(self.build_proposal(*args, **fields))
+
+    def by_office(self, case, request_class, *args):
+        return self.done(case, request_class(self.actor("so-noi-vu"), *args))
+
+    def by_unit(self, case, request_class, *args):
+        return self.done(case, request_class(self.actor(case.unit_id), *args))
+
+    def undo(self, case):
+        return self.by_office(case, TakeBack, "", self.database.register.nomination_before(case))
+
+    def recommend(self, case, sitting_id):
+        return self.process(self.appraise(case), A.PLACE_ON_AGENDA, A.RECOMMEND, sitting_id=sitting_id)
+
+    def count_use(self, case):
+        return [(one.used, one.size) for one in self.database.allowances.list_uses([case])[case.id]]
+
+    def list_excesses(self):
+        found = self.database.allowances.list_cases_over_allowance(YEAR)
+        return [(one.case.id, one.case.allowance_reason and one.case.allowance_reason.text) for one in found]
+
+    def list_violations(self):
+        found = self.database.consistency.find_violations()
+        return [one.subject for one in found if one.invariant is Invariant.WITHIN_ALLOWANCE]
+
+
+@pytest.fixture
+def office(sqlite_database):
+    return Office.begin(sqlite_database)
+
+
+def test_an_ended_case_frees_its_place_and_cannot_come_back_to_a_full_allowance(office):
+    office.use_rules(FIGHTER, number=1, **PER_UNIT)
+    first = office.propose("an")
+    with pytest.raises(AllowanceUsedUp, match="used: 1, size: 1"):
+        office.propose("binh", reason="No reason helps")
+    office.propose("of-another-unit", unit_id=OTHER)
+    office.propose("of-another-year", year=YEAR - 1)
+
+    office.by_unit(first, Withdraw, "Rút")
+    second = office.propose("binh")
+    with pytest.raises(AllowanceUsedUp):
+        office.propose("an")
+
+    refused = office.by_office(second, Refuse, "Chưa đạt")
+    third = office.propose("chi")
+    with pytest.raises(AllowanceUsedUp):
+        office.undo(refused)
+    contested = office.by_unit(refused, Complain, "Khiếu nại")
+    with pytest.raises(AllowanceUsedUp):
+        office.by_office(contested, AnswerComplaint, True, "Đúng")
+    office.by_unit(third, Withdraw, "Rút")
+    assert office.count_use(office.by_office(contested, AnswerComplaint, True, "Đúng")) == [(1, 1)]
+
+
+def test_of_two_proposals_at_once_only_one_takes_the_last_place(database):
+    office = Office.begin(database)
+    office.use_rules(FIGHTER, number=1, **PER_UNIT)
+    steps, start = [office.build_proposal(f"nguoi-{number}") for number in range(4)], Barrier(4)
+
+    def record(step):
+        start.wait()
+        try:
+            return bool(database.register.record_nomination(step))
+        except AllowanceUsedUp:
+            return False
+
+    with ThreadPoolExecutor(4) as pool:
+        assert sum(pool.map(record, steps)) == 1
+
+
+def test_a_years_allowance_holds_across_sittings(office):
+    office.use_rules(FIGHTER, number=2, per=AllowanceScope.YEAR, if_exceeded=IfExceeded.REFUSE)
+    first, second, third = map(office.propose, ("c", "b", "a"))
+    first = office.recommend(first, "s1")
+    assert office.database.allowances.count_places_for_council([second, third]) == {FIGHTER: 1}
+
+    # Two sittings that vote at the same time each fill the last place.
+    second, third = office.recommend(second, "s2"), office.recommend(third, "s3")
+    assert office.list_excesses() == [(third.id, None)]
+    with pytest.raises(AllowanceUsedUp):
+        office.decision("d1", (first, office.by_office(third, JustifyExcess, "No reason helps")))
+    office.by_office(second, Refuse, "Hết suất")
+    office.decision("d2", (first, third))
+
+
+def test_a_second_flag_after_a_fresh_ballot_is_over_the_allowance_until_the_office_says_why(office):
+    office.use_rules()
+    round_ = office.round("vhxh", 2023, "truong-khoi")
+    loser, winner = (
+        office.process(office.proposed(round_, unit_id, FLAG), A.PLACE_ON_SLATE) for unit_id in (OTHER, UNIT)
+    )
+    winner = office.process(winner, A.ACCLAIM, A.REPORT)
+    loser = office.by_unit(office.process(loser, A.NOT_ACCLAIM), Complain, "Kiểm phiếu sai")
+    loser = office.by_office(loser, AnswerComplaint, True, "Đúng")
+    loser = office.process(loser, A.PLACE_ON_FRESH_BALLOT, A.ACCLAIM, A.REPORT)
+
+    assert office.count_use(loser) == [(2, 1)]
+    with pytest.raises(AllowanceReasonNeeded):
+        office.appraise(loser)
+    office.appraise(winner)
+    office.appraise(office.by_office(loser, JustifyExcess, "Bỏ phiếu lại"))
+    (excess,) = office.database.allowances.list_cases_over_allowance(2023)
+    assert (excess.case.id, excess.case.allowance_reason.text) == (loser.id, "Bỏ phiếu lại")
+
+
+def test_the_decrees_cap_is_a_tenth_of_the_advanced_workers_without_those_rated_excellent(office):
+    office.use_rules()
+    for number in range(10):
+        office.propose(f"nguoi-{number}", WORKER)
+    on_initiative = {"award_id": GRASSROOTS, "ground_id": "recognised_initiative"}
+    first = office.propose("nguoi-0", **on_initiative)
+    assert office.count_use(first) == [(1, 1)]
+    with pytest.raises(AllowanceReasonNeeded):
+        office.propose("nguoi-1", GRASSROOTS)
+    second = office.propose("nguoi-1", reason="Sáng kiến cấp tỉnh", **on_initiative)
+    assert office.list_excesses() == [(second.id, "Sáng kiến cấp tỉnh")]
+
+    assert office.count_use(office.propose("nguoi-2", GRASSROOTS, ground_id="excellent_year")) == []
+    assert office.count_use(first) == [(2, 0)]
+    decision = "1/QĐ", date(YEAR, 12, 1)
+    with pytest.raises(AllowanceReasonNeeded):
+        office.by_unit(first, RecordUnitDecision, *decision)
+    office.by_unit(office.by_unit(first, JustifyExcess, "Đã họp xét"), RecordUnitDecision, *decision)
+    assert office.list_violations() == []
+
+
+def test_a_units_reason_does_not_stand_for_the_offices(office):
+    office.use_rules(MERIT, number=0, per=AllowanceScope.YEAR, if_exceeded=IfExceeded.REASON)
+    case = office.propose("an", MERIT, reason="Của đơn vị", kind=CommendationKind.SUDDEN, achievement_id="x")
+    with pytest.raises(AllowanceReasonNeeded):
+        office.appraise(case)
+    office.appraise(office.by_office(case, JustifyExcess, "Của cơ quan thường trực"))
+
+
+def test_an_award_over_its_allowance_is_a_violation_until_a_reason_is_given_for_good(office, monkeypatch):
+    office.use_rules(WORKER, number=0, **PER_UNIT | {"if_exceeded": IfExceeded.REASON})
+    with monkeypatch.context() as unguarded:
+        unguarded.setattr(allowance_use, "check_within_allowances", lambda *_: None)
+        case = office.by_unit(office.propose("an", WORKER), RecordUnitDecision, "1/QĐ", date(YEAR, 12, 1))
+    assert office.list_violations() == [case.chain]
+    justified = office.by_office(case, JustifyExcess, "Đã rà soát")
+    assert office.list_violations() == []
+    with pytest.raises(AllowanceReasonNeeded):
+        office.undo(justified)
+
+
+def test_a_movement_limits_each_unit_by_kind_of_recipient_and_all_by_a_share_of_its_people(office):
+    office.use_rules()
+    standing, now = office.actor("so-noi-vu"), datetime.now(UTC)
+    launch = LaunchMovement(standing, "Bầu cử", date(YEAR, 1, 1), date(YEAR, 3, 31), "Kế hoạch")
+    movement = launch.build_new_movement("bac-kan", "so-noi-vu", now)
+
+    def apply(request):
+        office.database.movements.apply_request(movement, request, office.act(standing).key, now, office.rulebook)
+
+    def propose(name, unit_id=UNIT, **fields):
+        return office.propose(
+            name, MERIT, unit_id, kind=CommendationKind.MOVEMENT, achievement_id=movement.id, **fields
+        )
+
+    apply(launch)
+    people = {"recipients": RecipientGroup.INDIVIDUALS, "if_exceeded": IfExceeded.REFUSE}
+    apply(SetMovementAllowance(standing, "Y tế", MERIT, per=AllowanceScope.UNIT, unit_ids=(UNIT,), number=2, **people))
+    apply(SetMovementAllowance(standing, "Khác", MERIT, other_units=True, number=1, **PER_UNIT))
+    share = {"share": "5%", "share_of": ShareBase.MOVEMENT_PEOPLE}
+    apply(SetMovementAllowance(standing, "Cá nhân", MERIT, per=AllowanceScope.MOVEMENT, **share, **people))
+    apply(JoinMovement(office.actor(UNIT), UNIT, (), "Chỉ tiêu", 39))
+
+    first, second = propose("an"), propose("binh", year=YEAR - 1)
+    with pytest.raises(AllowanceUsedUp):
+        propose("chi")
+    propose("khoa", subject_kind=SubjectKind.COLLECTIVE)
+    propose("dung", OTHER)
+    with pytest.raises(AllowanceUsedUp):
+        propose("phong", OTHER, subject_kind=SubjectKind.COLLECTIVE)
+
+    first = office.appraise(first)
+    with pytest.raises(AllowanceUsedUp, match="per: movement"):
+        office.appraise(second)
+    apply(JoinMovement(office.actor(OTHER), OTHER, (), "Chỉ tiêu", 1))
+    office.appraise(second)
+
+    office.process(first, A.PLACE_ON_AGENDA, A.RECOMMEND, A.PLACE_ON_DECISION, sitting_id="s1", decision_id="d1")
+    with pytest.raises(AllowanceBelowUse):
+        apply(JoinMovement(office.actor(UNIT), UNIT, (), "Chỉ tiêu", 3))
