@@ -75,6 +75,13 @@ def test_the_form_of_the_paper_and_recusals_limit_the_figures():
     check_paper_count(recusing, replace(COUNT, votes=(PaperVotes(ITEM, 14),)))
 
 
+def test_a_place_that_an_allowance_lost_before_the_confirmation_is_not_given():
+    used_up = {CONVENED.agenda[0].award_id: 0}
+    confirmed = done(ENTERED, ConfirmPaperCount(OFFICE, COUNT.ballot_id, places_left=used_up)).state
+    tally = tally_paper_count(paper_vote.build_paper_ballot(confirmed, COUNT, rulebook()), COUNT)
+    assert tally.line(ITEM).result == "over_quota"
+
+
 def test_a_correction_keeps_the_scan_and_must_be_read_before_it_is_confirmed():
     corrected = done(ENTERED, replace(ENTRY, votes=(PaperVotes(ITEM, 15),), minutes=None)).state
     assert [one.minutes for one in corrected.paper_counts] == [ENTRY.minutes]

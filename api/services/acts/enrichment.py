@@ -43,7 +43,7 @@ from suyton.domain.request import Request
 from suyton.domain.round.requests import Register
 from suyton.domain.rules.terms import BaseWage
 from suyton.domain.sitting import people as sitting_people
-from suyton.domain.sitting.requests import AddItems, RecordPresence, RecordStandIn
+from suyton.domain.sitting.requests import AddItems, ConfirmPaperCount, EnterPaperCount, RecordPresence, RecordStandIn
 from suyton.domain.units.kinds import check_award_open_to_unit
 from suyton.ports import Rulebooks
 
@@ -78,7 +78,7 @@ class RequestEnricher:
             case Register() as request:
                 if await self.sender.find_receipt_async(act) is None:
                     await run_in_threadpool(self._check_awards_open_to_unit, act, request)
-            case RecordStandIn() | RecordPresence() as request:
+            case RecordStandIn() | RecordPresence() | EnterPaperCount() | ConfirmPaperCount() as request:
                 return await run_in_threadpool(self._enrich_sitting_request, act, request)
             case AddItems() as request:
                 await run_in_threadpool(self._check_nominations_in_province, act, request)
@@ -149,7 +149,9 @@ class RequestEnricher:
         for award_id in request.award_ids:
             check_award_open_to_unit(rulebook.award(award_id), unit, name)
 
-    def _enrich_sitting_request(self, act: SentAct, request: RecordStandIn | RecordPresence) -> Request[Any]:
+    def _enrich_sitting_request(
+        self, act: SentAct, request: RecordStandIn | RecordPresence | EnterPaperCount | ConfirmPaperCount
+    ) -> Request[Any]:
         if isinstance(request, RecordStandIn):
             return self._add_stand_in_name(act, request)
         agenda = self.database.records.find_nominations_by_id(

@@ -1,6 +1,6 @@
 """A council's vote that was held on paper: whom it is about, who voted, and its checks."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import datetime
 
@@ -14,6 +14,13 @@ from suyton.domain.sitting.ballot import build_council_ballot, list_council_ball
 from suyton.domain.sitting.people import record_attendance
 from suyton.domain.sitting.sitting import compute_attendance_quorum
 from suyton.domain.sitting.state import Sitting, SittingStage
+
+
+def with_places_left(sitting: Sitting, places_left: Mapping[str, int] | None) -> Sitting:
+    """Take over what the allowances have left now. A second ballot keeps the places of the first."""
+    if places_left is None or sitting.stage is SittingStage.TIED:
+        return sitting
+    return replace(sitting, places_left=places_left)
 
 
 def with_paper_ballot(sitting: Sitting, rulebook: Rulebook, now: datetime, gone: Collection[str] = ()) -> Sitting:

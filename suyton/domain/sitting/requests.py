@@ -499,6 +499,8 @@ class EnterPaperCount(OnSitting):
     """The scan of the signed minutes. A correction may leave it out."""
     gone: Annotated[tuple[str, ...], LookedUp] = ()
     """Nominations withdrawn since the first count."""
+    places_left: Annotated[Mapping[str, int] | None, LookedUp] = None
+    """See ``Sitting.places_left``."""
     endpoint = Endpoint("/paper-counts", "Enter a council's vote that was held on paper")
     example = {"held_at": "2024-01-15T09:00:00+07:00", "ballot_papers": 2, "present": ["uy-vien-01", "uy-vien-02"],
                "votes": [{"nomination_id": EXAMPLE_ID, "yes": 2}],
@@ -520,6 +522,7 @@ class EnterPaperCount(OnSitting):
             self.present,
             self.written_opinions,
         )
+        case = paper_vote.with_places_left(case, self.places_left)
         voting = paper_vote.with_paper_meeting(paper_vote.with_paper_ballot(case, rulebook, act.at, self.gone), count)
         ballot = paper_vote.build_paper_ballot(voting, count, rulebook)
         paper_count.check_only_candidates_listed(ballot, count)
@@ -535,11 +538,14 @@ class ConfirmPaperCount(OnSitting):
     """The `ballot_id` of the pending entry in `paper_counts`."""
     gone: Annotated[tuple[str, ...], LookedUp] = ()
     """Nominations withdrawn since the first count."""
+    places_left: Annotated[Mapping[str, int] | None, LookedUp] = None
+    """See ``Sitting.places_left``."""
     endpoint = Endpoint("/paper-counts/{ballot_id}/confirmation", "Confirm a sitting's count from paper")
     refusals = f"own_paper_count not_a_seat quorum_lost {paper_count.ENTRY_REFUSALS}"
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         count = paper_count.confirm_count(paper_count.get_pending_count(case.paper_counts, self.ballot_id), act)
+        case = paper_vote.with_places_left(case, self.places_left)
         voting = paper_vote.with_paper_meeting(paper_vote.with_paper_ballot(case, rulebook, act.at, self.gone), count)
         paper_vote.check_council_paper_count(voting, count, rulebook)
         counts = (*paper_count.list_confirmed_counts(case.paper_counts), count)
