@@ -152,6 +152,8 @@ async def test_a_long_list_has_a_short_preview(site):
 async def test_a_workbook_is_imported_and_undone_on_the_page(site):
     client = site.client
     await sign_in(client, "so-noi-vu")
+    for path in ("/honours", "/prospects"):
+        assert 'href="/history-imports"' in (await client.get(path)).text
     form = (await open_page(client, "/history-imports")).form("import_history")
     assert (await client.get("/history-imports.xlsx")).status_code == 200
     file = {"paper:history_list": ("cu.xlsx", build_xlsx(*(row.split("|") for row in (HEADINGS, *ROWS))))}

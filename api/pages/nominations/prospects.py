@@ -13,6 +13,8 @@ from api.services.queries.finding_text import format_what_would_change_finding, 
 from api.services.queries.honours import list_nominable_records
 from api.services.visibility import select_units_to_search
 from api.web.routing import create_page_router
+from suyton.domain.authority import Role
+from suyton.domain.record.eligibility import mark_each_import_once
 from suyton.domain.record.prospects import Prospect, list_attainable_awards
 from suyton.domain.record.record import SubjectRecord
 from suyton.domain.rules.rulebook import AwardRule
@@ -50,6 +52,7 @@ def show_attainable_awards(ctx: SignedIn, year: int = 0, unit_id: str = "", awar
         awards=dict.fromkeys(one.award_id for one in found),
         years=(*ctx.open_award_years, ctx.open_award_years[-1] + 1),
         year=year,
+        may_import=bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now)),
         unit_id=unit_id,
         units=()
         if with_people
@@ -65,7 +68,10 @@ def _list_attainable_award_rows(ctx: PageContext, year: int, records: tuple[Subj
             yield DueAward(
                 record,
                 one.award_id,
-                tuple(translate_fact_used_by_rule(wording, language, fact.partition(" ")[2]) for fact in one.used),
+                tuple(
+                    translate_fact_used_by_rule(wording, language, fact.partition(" ")[2])
+                    for fact in mark_each_import_once(one.used)
+                ),
                 tuple(format_what_would_change_finding(wording, language, name) for name in one.lacking),
                 _build_what_if_url(year, record, one),
                 _find_open_proposal_form_url(open_now, year, record, rulebook.award(one.award_id)),

@@ -9,6 +9,7 @@ from api.pages.base.exports import FileKind, export_rows_as_file
 from api.services.queries.honours import list_subjects_with_awards
 from api.web.routing import create_page_router
 from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.domain.authority import Role
 from suyton.domain.record.honoured import YearsHonoured
 
 router = create_page_router("/honours")
@@ -30,6 +31,7 @@ def list_honours_by_year(ctx: SignedIn, award_id: str = "", since: int = 0, unit
         others=[one for one in found if one.subject.subject_id not in lacking],
         years=years,
         since=since,
+        may_import=bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now)),
         award_id=award_id,
         unit_id=unit_id,
     )

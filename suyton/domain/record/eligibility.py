@@ -6,6 +6,7 @@ Pure: equal records, claims and rulebooks give equal verdicts, whatever the orde
 from collections.abc import Callable, Iterable, Iterator
 from datetime import date
 from functools import partial
+from itertools import groupby
 from typing import NamedTuple, Protocol, TypeVar
 
 from suyton.domain.record.record import (
@@ -227,8 +228,20 @@ def describe_rating(rating: Rating) -> str:
     return f"rating {rating.year}: {rating.level}{_describe_import(rating)}"
 
 
+_IMPORT_MARK = " [imported #"
+
+
+def mark_each_import_once(used: Iterable[str]) -> list[str]:
+    """Keep the import's mark only on the last of consecutive facts from one list, where many are shown in a line."""
+    shortened = []
+    for _, group in groupby(used, lambda fact: fact.partition(_IMPORT_MARK)[2]):
+        *others, last = group
+        shortened += [*(fact.partition(_IMPORT_MARK)[0] for fact in others), last]
+    return shortened
+
+
 def _describe_import(fact: Honour | Rating | Initiative) -> str:
-    return f" [imported #{fact.imported_from[:8]}]" if fact.imported_from else ""
+    return f"{_IMPORT_MARK}{fact.imported_from[:8]}]" if fact.imported_from else ""
 
 
 def describe_discipline(discipline: Discipline) -> str:

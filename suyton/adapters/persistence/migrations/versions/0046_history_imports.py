@@ -10,6 +10,7 @@ branch_labels = None
 depends_on = None
 
 VALUE = sa.JSON().with_variant(JSONB(), "postgresql")
+MOMENT = sa.DateTime(timezone=True).with_variant(sa.String(32), "sqlite")
 
 
 def upgrade() -> None:
@@ -18,8 +19,8 @@ def upgrade() -> None:
         "history_imports",
         sa.Column("id", sa.Text(), primary_key=True),
         sa.Column("province_id", sa.Text(), nullable=False),
-        sa.Column("stage", sa.Text(), nullable=False),
-        sa.Column("started_at", sa.DateTime(timezone=True), nullable=False),
+        sa.Column("stage", sa.String(40), nullable=False),
+        sa.Column("started_at", MOMENT, nullable=False),
         sa.Column("state", VALUE, nullable=False),
         *(sa.Column(name, sa.Integer(), nullable=False) for name in counters),
     )
