@@ -51,7 +51,7 @@ class Director:
     def fill_in(self, name: str, chain: str = "", *, by: str = "", **given: Any) -> Step:
         """Fill in a form. One on a case with a workflow names its revision, as a page does."""
         move, view, now = MOVES[name], self._run.view, self._run.now
-        cases = view.list_cases(chain.partition(":")[0]) if chain else []
+        cases = view.list_cases(chain.partition(":")[0].replace("subject", "record")) if chain else []
         case: Case | None = next((one for one in cases if one.chain == chain), None)
         rows = [row.transition for row in move.rows]
         row = next((one for one in rows if case and case.stage in one.at), rows and rows[0])

@@ -203,6 +203,20 @@ async def votes_on_paper(d: Director) -> None:
         await d.do("nomination.annul_paper_vote", case)
 
 
+async def who_is_meant(d: Director) -> None:
+    """A parent nominates a person of the unit under it, whose duplicate record is joined and parted."""
+    parent, child = UNITS[:2]
+    await d.do("unit.set_parent", f"unit:{child}", parent_id=parent)
+    kept, duplicate = f"{child}-0", f"{child}-duplicate"
+    case = await d.propose(parent, unit_id=parent, home_unit_id=child, subject_id=kept, subject_name=NAMES[0])
+    await d.do("unit.set_parent", f"unit:{child}", parent_id="")
+    await d.propose(child, subject_id=duplicate, subject_name=NAMES[0], achievement="Hiến máu")
+    await d.do("record.join", f"subject:{kept}", earlier_id=duplicate)
+    await d.do("record.correct_details", f"subject:{kept}")
+    await d.do_all(await d.draft(await d.do("nomination.pass_appraisal", case)), "sign", "number", "issue")
+    await d.do("record.part", f"subject:{kept}")
+
+
 async def small_matters(d: Director) -> None:
     """A unit's own award, a bloc that puts nobody forward, and signing by key."""
     await d.do("nomination.record_unit_decision", await d.propose(UNITS[0], "letter_of_praise"))
@@ -275,6 +289,7 @@ OPENINGS = (
     opinions_after_council,
     own_award,
     votes_on_paper,
+    who_is_meant,
     administration,
     small_matters,
     scarce_places,

@@ -95,6 +95,25 @@ def test_an_award_leaves_one_honour_however_often_it_is_written(database):
     assert (entry.entry.tag, entry.entry.role) == ("decision:honour:granted", "process")
 
 
+@pytest.mark.parametrize(("subject_id", "name"), [("so-y-te", "Sở Y tế"), ("khoa-duoc", "Khoa Dược")])
+def test_an_award_that_another_unit_proposed_is_on_the_home_units_record(database, subject_id, name):
+    for id_, unit_name in ((UNIT, "Ban Dân tộc"), ("so-y-te", "Sở Y tế")):
+        database.organisation.save_unit(Unit(id_, unit_name))
+    nominee = {"home_unit_id": "so-y-te", "subject_id": subject_id, "subject_name": name, "achievement_id": "lu"}
+    case = let_pass(database, in_appraisal(database, "first", **nominee))
+    own = nominee | {"home_unit_id": ""}
+    with pytest.raises(AchievementRewarded):
+        let_pass(database, store(database, NominationStage.IN_APPRAISAL, "so-y-te", id="own", **own))
+
+    step = awarded(store(database, NominationStage.IN_SIGNING, **nominee | {"achievement_id": "bao"}))
+    database.register.record_nomination(step)
+    records = database.subject_records.records([UNIT, case.home_unit_id], with_people=True)
+    assert [(one.unit_id, one.subject_id) for one in records if one.honours] == [("so-y-te", subject_id)]
+    database.register.record_nomination(cancelled(step.state))
+    codes = {one.code for one in database.records.list_notices(samples.officer("so-y-te"), NOW).items}
+    assert {"awarded_through_other_unit", "award_through_other_unit_ended"} <= codes
+
+
 def test_a_units_own_decision_leaves_an_honour_of_the_day_it_says(database):
     case = store(database, NominationStage.AWAITING_UNIT_DECISION)
     own = RecordUnitDecision(samples.officer(UNIT), "12/QĐ-BDT", date(2023, 10, 30))
