@@ -20,6 +20,7 @@ def to_application_error(error: DomainError) -> ApplicationError:
         str(error),
         error.facts,
         error.revision,
+        *([error.lists] if error.lists else []),
         type=error.code,
         non_retryable=True,
         category=ApplicationErrorCategory.BENIGN,
@@ -29,9 +30,10 @@ def to_application_error(error: DomainError) -> ApplicationError:
 def find_refusal_in_causes(failure: BaseException | None) -> DomainError | None:
     while failure is not None:
         if isinstance(failure, ApplicationError) and failure.type in ALL_ERRORS:
-            facts, *judged = failure.details or ({},)
+            facts, *others = failure.details or ({},)
             refusal = ALL_ERRORS[failure.type](**facts)
-            refusal.revision = judged[0] if judged else None
+            refusal.revision = others[0] if others else None
+            refusal.lists = others[1] if others[1:] else {}
             return refusal
         failure = failure.__cause__
     return None

@@ -1,7 +1,9 @@
 """Error handlers: an RFC 9457 problem document for API clients, an HTML page for users."""
 
+import json
 import logging
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import asdict
 from datetime import UTC, datetime
 from http import HTTPStatus
 from typing import Any
@@ -21,7 +23,9 @@ from api.pages.base.error_page import render_error_page
 from api.pages.base.forms import to_safe_local_path
 from api.services.queries.case_names import replace_ids_with_names
 from api.services.queries.finding_text import format_refusal_facts
+from api.services.queries.next_steps import find_missing_steps
 from api.services.visibility import redact_refusal
+from api.web.act_links import ActLinks, NextAct
 from api.web.auth.identity import get_request_language
 from api.web.container import READ_METHODS, get_app_container
 from api.web.files import MISSING_FIELD_MESSAGE
@@ -29,13 +33,20 @@ from api.web.middleware.body_limit import BodyRefused
 from api.web.middleware.request_metrics import note_error_code_for_request_log
 from api.web.middleware.security_headers import SecurityHeadersMiddleware
 from api.web.openapi import PROBLEM_MEDIA_TYPE, build_problem_document
+from api.web.routing import API_PREFIX
 from suyton.adapters.monitoring.logs import request_id
-from suyton.domain.errors import DomainError, TemplateFailed, WordTemplateFaulty, WordTemplateUnfit
+from suyton.domain.errors import DomainError, StepMissing, TemplateFailed, WordTemplateFaulty, WordTemplateUnfit
 
 JSON_PATH_PREFIXES = ("/api/", "/health/", "/codec/")
 
 UNPARSED_BODY_MESSAGES = ("JSON decode error", "Input should be a valid dictionary")
 """FastAPI's messages for a body that is not JSON or lacks the JSON content type."""
+
+LIST_FACTS = frozenset(
+    {"agencies", "allowed", "awards", "kinds", "known", "missing", "names", "packs", "roles", "subjects", "units"}
+)
+JSON_LIST_FACTS = frozenset({"findings", "cells", "changes"})
+STEPS_IN_MESSAGE = 3
 
 log = logging.getLogger("suyton.api")
 
@@ -46,7 +57,8 @@ def install_exception_handlers(app: FastAPI) -> None:
     @app.exception_handler(DomainError)
     async def refusal(request: Request, error: DomainError) -> Response:
         error = await _mask_refusal_of_hidden_case(request, error)
-        return await build_error_response(request, error.code, error.facts, error.concerns)
+        error, next_steps = await _find_missing_steps(request, error)
+        return await build_error_response(request, error.code, error.facts, error.concerns, error.lists, next_steps)
 
     @app.exception_handler(ApiFault)
     async def fault(request: Request, error: ApiFault) -> Response:
@@ -103,6 +115,24 @@ async def _mask_refusal_of_hidden_case(request: Request, error: DomainError) -> 
     return await run_in_threadpool(redact_refusal, database, actor, named, error)
 
 
+async def _find_missing_steps(request: Request, error: DomainError) -> tuple[DomainError, tuple[NextAct, ...]]:
+    """Return the refusal of an API client's act, and the steps that must come before the act."""
+    actor, path = getattr(request.state, "actor", None), request.url.path
+    if actor is None or request.method in READ_METHODS or not path.startswith(API_PREFIX):
+        return error, ()
+    # The act's case is in the URL, or for a proposal in the body; an opening act has only its type.
+    case_type = path.removeprefix(API_PREFIX).split("/")[1].removesuffix("s")
+    chain = f"{case_type}:{request.path_params.get(f'{case_type}_id', '')}"
+    if chain == "nomination:" and (round_id := dict(await _list_body_string_fields(request)).get("round_id")):
+        chain = f"round:{round_id}"
+
+    def find() -> tuple[DomainError, tuple[NextAct, ...]]:
+        found, steps = find_missing_steps(get_app_container(request).database, actor, error, chain, datetime.now(UTC))
+        return found, tuple(one for one in ActLinks(request).list_acts(steps) if one.href != path)
+
+    return await run_in_threadpool(find)
+
+
 async def _list_body_string_fields(request: Request) -> list[tuple[str, str]]:
     try:
         if request.headers.get("content-type", "").startswith("application/json"):
@@ -125,7 +155,12 @@ def _list_json_strings(value: Any, name: str = "") -> Iterator[tuple[str, str]]:
 
 
 async def build_error_response(
-    request: Request, code: str, facts: Facts, related_fields: Collection[str] = ()
+    request: Request,
+    code: str,
+    facts: Facts,
+    related_fields: Collection[str] = (),
+    lists: Mapping[str, list[str]] | None = None,
+    next_steps: Sequence[NextAct] = (),
 ) -> Response:
     """Build the error response in the caller's language, as JSON or HTML depending on the path."""
     note_error_code_for_request_log(request, code)
@@ -148,13 +183,37 @@ async def build_error_response(
         return page
     if code in {WordTemplateFaulty.code, WordTemplateUnfit.code}:
         code = TemplateFailed.code  # API clients know one code; only the messages differ
+    sentence = _append_api_advice(request, code, sentence, next_steps)
     document = build_problem_document(code, status, title, sentence, facts, related_fields)
+    document["lists"] = _split_list_facts(facts) | dict(lists or {})
+    document["next_steps"] = [asdict(step) for step in next_steps]
     headers: Facts = {"Content-Language": language}
     if wait:
         headers["Retry-After"] = wait
     if status == HTTPStatus.UNAUTHORIZED:
         headers["WWW-Authenticate"] = "Bearer"
     return JSONResponse(document, status, headers, PROBLEM_MEDIA_TYPE)
+
+
+def _append_api_advice(request: Request, code: str, sentence: str, steps: Sequence[NextAct]) -> str:
+    """Add to a refusal's message what only an API client needs: fields to send, and the first steps with their URLs."""
+    wording, language = get_app_container(request).wording, get_request_language(request)
+    sentences = [sentence]
+    if wording.has_message(language, hint := f"request.hint.{code}"):
+        sentences.append(wording.format_message(language, hint))
+    for step in steps[:STEPS_IN_MESSAGE]:
+        call = f" ({step.method} {step.href})" if step.href else ""
+        if code == StepMissing.code and step is steps[0]:  # its message names the step and the role
+            sentences = [f"{sentence.removesuffix('.')}{call}."]
+        else:
+            sentences.append(wording.format_message(language, "request.next_step", call=call, **vars(step)))
+    return " ".join(sentences)
+
+
+def _split_list_facts(facts: Facts) -> dict[str, list[Any]]:
+    """Return the facts that are lists of codes, or JSON arrays, as lists."""
+    codes = {name: text.split(", ") if text else [] for name, text in facts.items() if name in LIST_FACTS}
+    return codes | {name: json.loads(text) for name, text in facts.items() if name in JSON_LIST_FACTS}
 
 
 def _format_error_message(request: Request, key: str, facts: Facts) -> str:

@@ -117,8 +117,7 @@ def add_case_creation_route(
         values = read_act_fields(kind, inputs)
         request = kind(**values) if issubclass(kind, Opening) else kind(caller.actor, **values)
         receipt = await service(container.acts)(caller.actor, key, request)
-        case_id = quote(receipt.chain.partition(":")[2])
-        response.headers["Location"] = router.prefix + location.format(case_id)
+        response.headers["Location"] = router.prefix + location.format(quote(receipt.id))
         return receipt
 
     _set_handler_signature(handle, kind, kind.endpoint.path, schema_name)

@@ -7,12 +7,14 @@ from fastapi import Depends, Request, Response
 from pydantic import AwareDatetime
 from starlette.concurrency import run_in_threadpool
 
+from api.routes.next_acts import add_links_to_tasks
 from api.routes.query_params import CallerVisibility, RequestedPage
 from api.schemas import examples
 from api.schemas.people import Me, ProgramJoining, ProgramSignIn, SessionOpened, SignIn, TokenIssued, TokenWanted
 from api.schemas.responses import Listed, TaskShown
 from api.services.queries.explanations import DeadlineSources
 from api.services.queries.recent_acts import RecentAct, list_recent_acts
+from api.web.act_links import Links
 from api.web.auth.identity import SignedIn, authenticate_with_password, end_browser_session, start_session
 from api.web.container import AppContainer, Container, get_app_container
 from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
@@ -141,11 +143,11 @@ work_router = create_json_router(tags=["work"])
 
 
 @work_router.get("/tasks", name="tasks", **build_list_route_openapi_args("My tasks", examples.TASK))
-def list_own_tasks(caller: SignedIn, container: AppContainer) -> Listed[TaskShown]:
+def list_own_tasks(caller: SignedIn, container: AppContainer, links: Links) -> Listed[TaskShown]:
     """List the caller's tasks with their legal clauses, soonest due first; those awaiting an opinion last."""
     found = {one.task: one.agencies for one in container.records.list_todos(caller.actor, caller.at)}
     dues = DeadlineSources(container.records, container.rulebooks)
-    return Listed(items=TaskShown.from_tasks(found, dues, caller.at))
+    return Listed(items=add_links_to_tasks(links, TaskShown.from_tasks(found, dues, caller.at)))
 
 
 @work_router.get(

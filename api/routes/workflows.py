@@ -1,9 +1,10 @@
 """Routes that show the status of a case's Temporal workflow."""
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Annotated
+from urllib.parse import quote
 
 from fastapi import Path
 from starlette.concurrency import run_in_threadpool
@@ -17,7 +18,9 @@ from api.services.visibility import (
     get_visible_decision,
     get_visible_round,
     get_visible_sitting,
+    may_read_temporal_histories,
 )
+from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
 from api.web.openapi import build_route_openapi_args
 from api.web.routing import create_json_router
@@ -43,6 +46,8 @@ class WorkflowShown:
     started_at: datetime | None = None
     status: CaseStatus | None = None
     """The result of the workflow's ``status`` query."""
+    temporal_url: str | None = None
+    """The workflow's page in Temporal's Web UI, if there is one; only for auditors, who can decrypt it."""
 
 
 async def describe_case_workflow(client: Client, chain: str) -> WorkflowShown:
@@ -81,11 +86,19 @@ def _add_workflow_status_route(
     case_type: str, find_case: Callable[[RegisterQueries, Visibility, str], StoredCase]
 ) -> None:
     async def get_workflow_status(
-        case_id: Annotated[str, Path(alias=f"{case_type}_id")], visibility: CallerVisibility, container: AppContainer
+        case_id: Annotated[str, Path(alias=f"{case_type}_id")],
+        caller: SignedIn,
+        visibility: CallerVisibility,
+        container: AppContainer,
     ) -> WorkflowShown:
         """Get the workflow's own view: its stage, deadline, pending tasks and last act."""
         case = await run_in_threadpool(find_case, container.records, visibility, case_id)
-        return await describe_case_workflow(container.client, case.chain)
+        workflow = await describe_case_workflow(container.client, case.chain)
+        page, namespace = container.settings.temporal_ui_url, container.client.namespace
+        is_auditor = await run_in_threadpool(may_read_temporal_histories, container.records, caller.actor, caller.at)
+        if page and is_auditor:
+            return replace(workflow, temporal_url=f"{page}/namespaces/{namespace}/workflows/{quote(case.chain, '')}")
+        return workflow
 
     documented = build_route_openapi_args(f"How the workflow of a {case_type} runs", _EXAMPLE, "unknown", "engine_away")
     path = f"/{case_type}s/{{{case_type}_id}}/workflow"

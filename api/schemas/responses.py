@@ -152,6 +152,10 @@ class TaskShown(Task):
     late: bool = False
     awaits: tuple[str, ...] = ()
     """Units whose opinion is needed before the task can be done."""
+    method: str | None = None
+    """The HTTP method of the request that does the task; null if there is none, as for a signature by hand."""
+    href: str | None = None
+    """The path to send that request to, from the root of the service."""
 
     @classmethod
     def from_tasks(

@@ -26,13 +26,32 @@ PROBLEM_SCHEMA = {
         "status": {"type": "integer", "description": "The HTTP status."},
         "detail": {"type": "string", "description": "What stands in the way and what to do."},
         "code": {"type": "string", "enum": sorted({*REFUSAL_STATUSES, *API_ERROR_STATUSES})},
-        "facts": {"type": "object", "additionalProperties": {"type": "string"}},
+        "facts": {
+            "type": "object",
+            "additionalProperties": {"type": "string"},
+            "description": "The values in `detail`, by name, as text.",
+        },
+        "lists": {
+            "type": "object",
+            "additionalProperties": {"type": "array", "items": {}},
+            "description": "Those of the `facts` that are lists, as arrays.",
+        },
+        "next_steps": {
+            "type": "array",
+            "items": {"$ref": "#/components/schemas/NextAct"},
+            "description": "If the act came too early: the steps that the case waits for, and who does each.",
+        },
         "concerns": {
             "type": "array",
             "items": {"type": "string"},
             "description": "Fields that it may be about, as requests call them.",
         },
     },
+}
+
+TRANSLATED_REASON_SCHEMA = {
+    "type": "string",
+    "description": "The entry's `reason` in the caller's language, if the service wrote it in another.",
 }
 
 KEY, KEY_LENGTH = "Idempotency-Key", 200
@@ -47,6 +66,7 @@ WORKFLOW_ACT_PROBLEMS = (
     "token_reads_only",
     "key_needed",
     "wrong_stage",
+    "step_missing",
     "unsettled",
     "stale_revision",
     "case_full",
@@ -133,6 +153,8 @@ def build_problem_document(
         "code": code,
         "facts": facts,
         "concerns": list(concerns),
+        "lists": {},
+        "next_steps": [],
     }
 
 
@@ -181,6 +203,7 @@ def customise_openapi_document(app: FastAPI) -> None:
         restore_published_schema_names(document)
         schemas = document.setdefault("components", {}).setdefault("schemas", {})
         schemas["Problem"] = PROBLEM_SCHEMA
+        schemas["SealedEntry"]["properties"]["translated_reason"] = TRANSLATED_REASON_SCHEMA
         deduplicate_schema_titles(schemas)
         document["webhooks"] = {
             kind: _build_webhook_openapi_entry(kind) for kinds in EVENT_TYPES.values() for kind in kinds

@@ -4,12 +4,12 @@ FastAPI rebuilds an included router's routes at the first request. These routes 
 application adds them directly.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Coroutine
 from functools import cached_property, wraps
 from inspect import isasyncgenfunction, iscoroutinefunction, isgeneratorfunction
 from typing import Any
 
-from fastapi import APIRouter
+from fastapi import APIRouter, Request, Response
 from fastapi.params import Depends
 from fastapi.routing import APIRoute
 from starlette.concurrency import run_in_threadpool
@@ -18,6 +18,7 @@ from starlette.types import Scope
 
 from api.web.container import READ_SNAPSHOT, end_read_snapshot
 from api.web.openapi import build_operation_id
+from api.web.translated_reasons import translate_response
 from api.web.unknown_params import KNOWN_PARAMS_ONLY
 
 API_PREFIX = "/api/v1"
@@ -34,6 +35,16 @@ class QuickRoute(APIRoute):
     @cached_property
     def _fixed_path_prefix(self) -> str:
         return self.path.partition("{")[0]
+
+    def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
+        respond = super().get_route_handler()
+
+        async def respond_in_callers_language(request: Request) -> Response:
+            response = await respond(request)
+            translate_response(request, response)
+            return response
+
+        return respond_in_callers_language if self.path.startswith(API_PREFIX) else respond
 
     def matches(self, scope: Scope) -> tuple[Match, Scope]:
         return super().matches(scope) if self._fixed_path_prefix in scope["path"] else (Match.NONE, {})

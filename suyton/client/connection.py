@@ -15,12 +15,14 @@ Json = dict[str, Any]
 
 
 class Refused(Exception):
-    """The service refused a request: `code` and `facts` are for code, `sentence` for people."""
+    """The service refused a request: `code`, `facts`, `lists` and `next_steps` are for code, `sentence` for people."""
 
     def __init__(self, path: str, status: int, problem: Json) -> None:
         self.status = status
         self.code = str(problem.get("code", "no_problem_document"))
         self.facts: Json = problem.get("facts", {})
+        self.lists: Json = problem.get("lists", {})
+        self.next_steps: list[Json] = problem.get("next_steps", [])
         self.sentence = str(problem.get("detail", ""))
         super().__init__(f"{path}: {status} {self.code}: {self.sentence}")
 

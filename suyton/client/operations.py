@@ -1,5 +1,6 @@
 """The API client. Its methods are generated from the OpenAPI description, so it never lags behind."""
 
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from datetime import date
 from functools import cached_property
@@ -8,7 +9,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any, Self
 from urllib.parse import quote
-from uuid import uuid4
+from uuid import NAMESPACE_URL, uuid4, uuid5
 
 import httpx
 
@@ -29,20 +30,38 @@ class Suyton(ServiceConnection):
     """
 
     def __init__(
-        self, address: str, token: str, *, language: str = "vi", transport: httpx.BaseTransport | None = None
+        self,
+        address: str,
+        token: str,
+        *,
+        language: str = "vi",
+        transport: httpx.BaseTransport | None = None,
+        job: str = "",
     ) -> None:
-        """Connect with an API token; `language` (`vi` or `en`) is the language of the messages."""
+        """Connect with an API token; `language` (`vi` or `en`) is the language of the messages.
+
+        With `job`, idempotency keys are derived from that name instead of being random. A script that is run again
+        under the same name then gets the receipts of the acts that are done, and goes on from there.
+        """
         super().__init__(address, transport=transport)
         bearer = {"Authorization": f"Bearer {token}", "Accept-Language": language}
         self._http.headers.update(bearer)
+        self._job, self._acts_sent = job, Counter[str]()
 
     @classmethod
-    def by_password(cls, address: str, login: str, password: str, *, days: int = 1, language: str = "vi") -> Self:
+    def by_password(
+        cls, address: str, login: str, password: str, *, days: int = 1, language: str = "vi", job: str = ""
+    ) -> Self:
         """Sign in with a password and return a client whose token expires after `days`; raise `Refused`."""
         body = {"login": login, "password": password, "name": "suyton.client", "days": days}
         with ServiceConnection(address) as connection:
             token = connection.send("POST", "/tokens", json=body)["token"]
-        return cls(address, token, language=language)
+        return cls(address, token, language=language, job=job)
+
+    def make_key(self, path: str) -> str:
+        """Return the idempotency key for the next act sent to `path`. It never depends on a secret in the body."""
+        self._acts_sent[path] += 1
+        return str(uuid5(NAMESPACE_URL, f"{self._job} {path} {self._acts_sent[path]}") if self._job else uuid4())
 
     @cached_property
     def groups(self) -> Mapping[str, SimpleNamespace]:
@@ -89,7 +108,7 @@ def _build_operation_function(
         query = {name: _to_json_value(client, values.pop(name)) for name in in_query if name in values}
         content: Json = {"params": query}
         if KEY in parameters:
-            content["headers"] = {KEY: values.pop("key", None) or str(uuid4())}
+            content["headers"] = {KEY: values.pop("key", None) or client.make_key(url_path)}
         if kind == FORM:
             file: Path = values.pop("file")
             content |= {"files": {"file": (file.name, file.read_bytes())}, "data": values}
@@ -137,7 +156,9 @@ def _extract_case_id(id_or_receipt: Any) -> str:
 
 
 def _to_json_value(client: Suyton, value: Any) -> Any:
-    """Convert dates to ISO text; upload paths and replace them with their references."""
+    """Convert dates to ISO text and receipts to ids; upload paths and replace them with their references."""
+    if isinstance(value, dict) and {"chain", "sequence", "hash"} <= value.keys():
+        return _extract_case_id(value)
     if isinstance(value, date):
         return value.isoformat()
     if isinstance(value, Path):

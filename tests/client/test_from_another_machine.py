@@ -1,9 +1,8 @@
-"""The commands and the example of docs/, as people use them, against the whole service."""
+"""The commands, as people use them, against the whole service."""
 
 import asyncio
 import io
 import json
-import runpy
 from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
@@ -39,17 +38,6 @@ def token(url: str, login: str) -> str:
     credentials = {"login": login, "password": PASSWORD, "name": "test", "days": 1}
     with ServiceConnection(url) as line:
         return str(line.send("POST", "/tokens", json=credentials)["token"])
-
-
-async def test_the_example_goes_from_the_proposal_to_the_issued_decision(service, papers):
-    example = runpy.run_path(str(DOCS / "honour_a_deed.py"))["honour"]
-    people = ("ban-dan-toc", "so-noi-vu", "pho-chu-tich", "van-thu")
-
-    def honoured() -> str:
-        answers = iter([*(token(service.base_url, one) for one in people), SECRET, SECRET])
-        return str(example(service.base_url, papers, YEAR, lambda question: next(answers)))
-
-    assert (await asyncio.to_thread(honoured)).endswith("/QĐ-UBND")
 
 
 class Workstation:

@@ -1,12 +1,17 @@
 """The story played for real, what its verdict notices, and what the second round leaves waiting."""
 
 import asyncio
+import json
 import re
+import sys
 from collections.abc import AsyncIterator
 from dataclasses import dataclass, replace
+from datetime import datetime
 from typing import Any
 
+import httpx
 import pytest
+from fastapi import FastAPI
 
 from suyton.adapters.persistence.database import Database
 from suyton.client import Json
@@ -20,9 +25,15 @@ from suyton.demo.story import STORY_FILES, play_story_and_print_result
 from suyton.demo.story_file import Story, read_story
 from suyton.demo.tour import DemoTour, Stopped
 from suyton.demo.verdict import list_story_differences
+from suyton.domain.calendar import HANOI
+from tests.api.callers import MERIT, in_days
+from tests.demo.api_route import Users, find_route_name, run_from_root
 from tests.fixtures.province import PASSWORD
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
+from tests.support.documented import blocks
+from tests.support.not_run import needs_curl
+from tests.support.plain_papers import SECRET
 
 pytestmark = pytest.mark.timeout(300)
 
@@ -34,6 +45,7 @@ class Played:
     base_url: str
     database: Database
     lines: list[str]
+    app: FastAPI
 
 
 @pytest.fixture(scope="module")
@@ -42,7 +54,7 @@ async def played(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Play
     lines: list[str] = []
     async with running_dev_server() as temporal, running(temporal.client, tmp_path_factory.mktemp("story")) as service:
         assert await asyncio.to_thread(_led_through, service.base_url, lines), "\n".join(lines)
-        yield Played(service.base_url, service.database, lines)
+        yield Played(service.base_url, service.database, lines, service.app)
 
 
 PAGES = {"product": "http://suyton.test", "api": "http://suyton.test/api", "temporal": "http://t"}
@@ -224,6 +236,108 @@ async def test_opening_the_second_round_again_does_nothing(played):
     await asyncio.to_thread(play_again)
     assert played.database.records.list_chain_entries("round:2024.vhxh") == before
     assert not [line for line in lines if "✓" in line]
+
+
+# --- by API, as the README says ---
+
+
+@pytest.fixture
+async def users(played: Played) -> AsyncIterator[Users]:
+    async with httpx.AsyncClient(base_url=played.base_url, timeout=90) as client:
+        yield Users(client)
+
+
+async def test_every_link_of_a_task_or_a_case_is_a_route(played, users):
+    routes = set()
+    for login in ("so-van-hoa", "pho-khoi", "so-noi-vu", "thu-ky", "uy-vien-01", "uy-vien-15", "pho-chu-tich"):
+        user = await users.get(login)
+        tasks = await user.read_list("/tasks")
+        offered = []
+        for case_type, _, case_id in {task["subject"].partition(":") for task in tasks}:
+            if case_type in {"nomination", "round", "sitting", "decision"}:
+                offered += (await user.read(f"/{case_type}s/{case_id}"))["next_acts"]
+        routes |= {find_route_name(played.app, link) for link in (*tasks, *offered)}
+    assert routes >= {"resubmit", "submit_self_sheet", "adopt_sheets", "confirm", "cast", "give_opinion", "sign"}
+
+
+async def test_the_first_example_takes_the_whole_route_and_can_be_run_again(played, monkeypatch):
+    monkeypatch.setitem(vars(played.app.state.container.settings), "temporal_ui_url", "http://temporal.test")
+    first = await run_from_root(sys.executable, "docs/whole_route.py", played.base_url)
+    for tag in ("bloc:nomination:acclaimed", "council:nomination:recommended", "decision:nomination:awarded"):
+        assert tag in first
+    assert "http://temporal.test/namespaces/default/workflows/nomination%3A" in first
+    assert await run_from_root(sys.executable, "docs/whole_route.py", played.base_url) == first
+
+
+@needs_curl
+async def test_the_shell_lines_of_the_readme_work_as_written(played):
+    lines = blocks("README.md", "A first API call")["sh"].replace("http://127.0.0.1:8080", played.base_url)
+    lines = lines.replace("$(date +%Y)", "2025")  # this year's round is the next test's
+    refusal, receipt, tasks = map(json.loads, (await run_from_root("sh", "-ec", lines)).splitlines())
+    assert (refusal["status"], refusal["next_steps"][0]["act"]) == (409, "rotate_bloc")
+    assert receipt["id"] == "kinh-te"
+    assert all(task["href"] for task in tasks["items"])
+
+
+async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_next(users):
+    year, leader, office = datetime.now(HANOI).year, "so-tai-chinh", "so-noi-vu"
+    round_, early, follow = f"/rounds/{year}.kinh-te", users.send_too_early, users.follow
+    units = (leader, "so-xay-dung", "so-nong-nghiep", "so-cong-thuong")
+    yes, closing = {"choices": {}, "rest": "yes"}, {"closes_at": in_days(1)}
+    proposal = {"award_id": MERIT, "dossier": await (await users.get(leader)).dossier()}
+    opening = {"bloc_id": "kinh-te", "year": year, "scores_due_at": in_days(1)}
+
+    await early(leader, "/rounds", opening, "rotate_bloc", "standing_officer")
+    path = await early(leader, "/nominations", proposal, "rotate_bloc", "standing_officer")
+    await (await users.get(office)).do(path, {"leader_unit_id": leader, "deputy_unit_id": units[1]})
+    await early(leader, "/nominations", proposal | {"round_id": f"{year}.kinh-te"}, "open_round", "bloc_leader")
+    path = await early(leader, f"{round_}/ballot", closing, "open_round", "bloc_leader")
+    outsider = await (await users.get("so-y-te")).act(f"{round_}/ballot", closing)
+    assert (outsider.status_code, outsider.json()["next_steps"]) == (404, [])
+    assert (await (await users.get(leader)).do(path, opening, 201))["id"] == f"{year}.kinh-te"
+
+    finals = [{"unit_id": one, "score": 90} for one in units]
+    await early(leader, f"{round_}/adoption", {"finals": []}, "submit_self_score", "unit_officer")
+    await early(leader, f"{round_}/adoption", {"finals": finals}, "submit_self_score", "unit_officer", 422)
+    for score in finals:
+        await follow(score["unit_id"], round_, "submit_self_score", score)
+    await early(leader, f"{round_}/ballot", closing, "adopt_scores", "bloc_leader")
+    await follow(units[1], round_, "adopt_scores", {"finals": finals})  # the deputy
+    await early(leader, f"{round_}/ballot", closing, "propose", "unit_officer")
+    case_id = (await follow(leader, round_, "propose", proposal, 201))["id"]
+    case = f"/nominations/{case_id}"
+    await early(leader, f"/ballots/{year}.kinh-te.b1/papers", yes, "open_ballot", "bloc_leader")
+    await early(leader, f"{round_}/report", {}, "open_ballot", "bloc_leader", 422)
+    await follow(leader, case, "open_ballot", closing)
+    await users.wait_for_ballot(leader, f"/ballots/{year}.kinh-te.b1")
+    await early(office, f"{case}/appraisal", {}, "cast", "unit_officer")
+    for unit in units:
+        await follow(unit, round_, "cast", yes)
+    await users.do_when_counted(leader, f"{round_}/report", {})
+
+    convening = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(0.01), "nomination_ids": [case_id]}
+    draft = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": "pho-chu-tich", "nomination_ids": [case_id]}
+    await early(office, "/sittings", convening, "pass_appraisal", "standing_officer")
+    await follow(office, case, "pass_appraisal", {"remark": "Đã đối chiếu."})
+    await early(office, "/decisions", draft, "place_on_agenda", "standing_officer")
+    sitting_id = (await follow(office, case, "place_on_agenda", convening, 201))["id"]
+    sitting, members = f"/sittings/{sitting_id}", [f"uy-vien-{nth:02}" for nth in range(1, 16)]
+    await early(members[0], f"/ballots/{sitting_id}.b1/papers", yes, "record_presence", "council_secretary")
+    await follow("thu-ky", sitting, "record_presence", closing | {"present": members})
+    await users.wait_for_ballot(office, f"/ballots/{sitting_id}.b1")
+    for member in members:
+        await follow(member, sitting, "cast", yes)
+    decision = f"/decisions/{(await users.do_when_counted(office, '/decisions', draft))['id']}"
+    await early("van-thu", f"{decision}/issue", {"secret": SECRET}, "sign", "vice_chairman")
+    assert (await (await users.get("chu-tich")).read(decision))["next_acts"] == []
+    await follow("pho-chu-tich", decision, "sign", {"secret": SECRET})
+    assert (await follow("van-thu", decision, "issue", {"secret": SECRET}))["stage"] == "issued"
+
+    for path, first_tag in ((round_, "round:opened"), (sitting, "sitting:convened"), (decision, "decision:drafted")):
+        history = await (await users.get("kiem-toan")).read_list(f"{path}/history")
+        assert history[0]["entry"]["tag"].endswith(first_tag)
+    for path in (round_, sitting):
+        assert (await (await users.get("so-y-te")).ask(f"{path}/history")).status_code == 404
 
 
 async def test_every_chain_holds_afterwards(played):

@@ -24,7 +24,7 @@ from api.web.exemplars import get_visible_exemplar, keep_visible_adoptions, list
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.domain.authority import Role
-from suyton.domain.errors import ConsentWithdrawn
+from suyton.domain.errors import ConsentWithdrawn, ListFact
 from suyton.domain.exemplar import requests as of_exemplar
 from suyton.domain.exemplar.exemplar import PROCEDURE, Exemplar, ExemplarAct, ExemplarStage, UptakeStanding
 from suyton.domain.exemplar.public_view import build_public_exemplar
@@ -109,7 +109,7 @@ def _build_author_forms(ctx: PageContext, exemplar: Exemplar, acts: tuple[Exempl
     consenting = [(one.name, one.name) for one in exemplar.people if one.consents]
     lacking = [(name, name) for name in exemplar.names_without_consent]
     withdrawn = [(name, name) for name in exemplar.withdrawn if exemplar.is_public]
-    warning = ConsentWithdrawn(names="; ".join(exemplar.withdrawn))
+    warning = ConsentWithdrawn(names=ListFact(exemplar.withdrawn, "; "))
     offers: FormOptionsByRequest = {
         of_exemplar.PublishExemplar: FormOptions(
             defaults={"revision": exemplar.revision},

@@ -20,7 +20,7 @@ from api.services.visibility import load_colleague_as_actor
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Actor
+from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import decision
 from suyton.domain.decision.citing import sync_change_with_grant
@@ -28,7 +28,7 @@ from suyton.domain.decision.decision import Decision, build_recipients
 from suyton.domain.decision.issue import LOOKUP_CODE_ALPHABET, LOOKUP_CODE_LENGTH
 from suyton.domain.decision.requests import NamedCases, check_draft_nominations
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import DomainError, NoCandidates, RoundExists, Unknown, WrongStage
+from suyton.domain.errors import DomainError, NoCandidates, RoundExists, StepMissing, Unknown, WrongStage
 from suyton.domain.nomination.candidature import (
     Candidature,
     check_candidature_dates,
@@ -58,7 +58,7 @@ from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import CommendationKind, Measure
 from suyton.domain.sitting import items as sitting_items
-from suyton.domain.units.blocs import list_active_members
+from suyton.domain.units.blocs import BlocAct, list_active_members
 from suyton.domain.units.kinds import check_award_open_to_unit
 from suyton.domain.units.organisation import Province, UnitHistories
 from suyton.papers.merits import format_merit_citation
@@ -293,7 +293,10 @@ class CaseOpener:
         bloc_id, year, now = opening.bloc_id, opening.year, datetime.now(UTC)
         bloc = self._records.get_bloc(bloc_id)
         province = self._records.get_province(bloc.province_id)
-        members = self._records.get_bloc_year(bloc_id, year)
+        try:
+            members = self._records.get_bloc_year(bloc_id, year)
+        except Unknown:
+            raise StepMissing(act=BlocAct.ROTATE, role=Role.STANDING_OFFICER, round=sent_act.case_id) from None
         today = now.astimezone(HANOI).date()
         rulebook = self._rulebooks.in_force(province.id).select_rulebook_for_year(year)
         units = self._records.get_unit_histories()

@@ -12,7 +12,7 @@ from suyton.domain.errors import BlocTakesNone, PossibleNamesake, UnitNeeded
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination.candidature import Candidature, fill_in_only_allowed_kinds, route_begins_in_bloc
 from suyton.domain.record.identity import describe_record
-from suyton.domain.round.bloc_round import STAGES_TAKING_NOMINATIONS
+from suyton.domain.round.bloc_round import STAGES_TAKING_NOMINATIONS, build_round_id
 from suyton.ports import Rulebooks
 
 
@@ -47,7 +47,14 @@ def fill_proposal_defaults(
     for one in records.list_open_rounds(records.list_round_ids_of_units_or_blocs([candidature.unit_id])):
         if one.stage in STAGES_TAKING_NOMINATIONS and candidature.year in {0, one.year}:
             return replace(candidature, round_id=one.id, year=one.year)
-    raise BlocTakesNone(unit=unit_name, award=candidature.award_id)
+    raise BlocTakesNone(unit=unit_name, award=candidature.award_id, **_name_round(database, candidature.unit_id, year))
+
+
+def _name_round(database: Database, unit_id: str, year: int) -> dict[str, str]:
+    """Return the fact ``round``: the year's round, open or not, of the bloc that the unit was last a member of."""
+    years = (one for one in database.units.list_bloc_years() if one.year <= year and unit_id in one.member_unit_ids)
+    latest = next(years, None)
+    return {"round": build_round_id(latest.bloc_id, year)} if latest else {}
 
 
 def _fill_nominee(finder: NomineeFinder, candidature: Candidature, omitted: Collection[str]) -> Candidature:

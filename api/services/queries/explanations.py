@@ -46,17 +46,17 @@ def list_nomination_and_parent_tasks(
     """List the visible tasks of a nomination and of its round, sitting or decision."""
     found = records.list_case_tasks(nomination.chain)
     if nomination.stage in IN_ROUND_STAGES:
-        return (*found, *_list_tasks_and_pending_votes(records, records.get_round(nomination.round_id)))
+        return (*found, *list_tasks_and_pending_votes(records, records.get_round(nomination.round_id)))
     # Only the province's centre may see which council votes or signatures are pending.
     is_central = visibility.can_read_whole_province(nomination.province_id)
     if is_central and nomination.stage is NominationStage.IN_COUNCIL:
-        return (*found, *_list_tasks_and_pending_votes(records, records.get_sitting(nomination.sitting_id)))
+        return (*found, *list_tasks_and_pending_votes(records, records.get_sitting(nomination.sitting_id)))
     if is_central and nomination.stage is NominationStage.IN_SIGNING:
         return (*found, *records.list_case_tasks(f"decision:{nomination.decision_id}"))
     return found
 
 
-def _list_tasks_and_pending_votes(records: RegisterQueries, body: BlocRound | Sitting) -> tuple[Task, ...]:
+def list_tasks_and_pending_votes(records: RegisterQueries, body: BlocRound | Sitting) -> tuple[Task, ...]:
     voters = records.list_case_tasks(f"ballot:{body.ballot_id}") if body.ballot_id else ()
     return (*records.list_case_tasks(body.chain), *voters)
 

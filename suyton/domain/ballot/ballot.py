@@ -417,16 +417,16 @@ def validate_ballot_paper(
     """
     foreign = sorted(set(choices) - {candidate.nomination_id for candidate in slate})
     if foreign:
-        raise errors.PaperForeign(names=", ".join(foreign))
+        raise errors.PaperForeign(names=errors.ListFact(foreign))
     answered = [one.unit_name for one in slate if one.nomination_id in {*recused_ids} & {*choices}]
     if answered:
-        raise errors.OwnLine(names=", ".join(answered))
+        raise errors.OwnLine(names=errors.ListFact(answered))
     slate = [one for one in slate if one.nomination_id not in recused_ids]
     completed: dict[str, Choice] = dict(choices)
     sections = split_paper_by_award(slate, rules)
     blank = [one for part in sections for one in part.candidates if part.is_choice_missing(one, choices)]
     if blank and default_choice is None:
-        raise errors.PaperIncomplete(missing=", ".join(one.unit_name for one in blank))
+        raise errors.PaperIncomplete(missing=errors.ListFact(one.unit_name for one in blank))
     completed |= {one.nomination_id: default_choice for one in blank if default_choice is not None}
     for part in sections:
         if part.rule.form is PaperForm.CHOOSE:
@@ -441,5 +441,5 @@ def _fill_unmarked_with_no(section: BallotPaperSection, choices: Choices) -> dic
     marks = {one.nomination_id: choices.get(one.nomination_id, Choice.NO) for one in section.candidates}
     unclear = [one.unit_name for one in section.candidates if marks[one.nomination_id] is Choice.ABSTAIN]
     if unclear:
-        raise errors.NotAMark(names=", ".join(unclear))
+        raise errors.NotAMark(names=errors.ListFact(unclear))
     return marks

@@ -115,7 +115,7 @@ class CorrectExemplar(WriteExemplar):
 
 def _check_all_shown_people_consent(case: Exemplar) -> None:
     if case.names_without_consent:
-        raise errors.ConsentMissing(names="; ".join(case.names_without_consent))
+        raise errors.ConsentMissing(names=errors.ListFact(case.names_without_consent, "; "))
 
 
 class PublishExemplar(OnExemplar):
@@ -136,7 +136,7 @@ class PublishExemplar(OnExemplar):
         if self.revision != case.revision:
             raise errors.ExemplarChanged()
         if case.withdrawn and not self.remark.strip():
-            raise errors.ConsentWithdrawn(names="; ".join(case.withdrawn))
+            raise errors.ConsentWithdrawn(names=errors.ListFact(case.withdrawn, "; "))
         return Change(replace(case, published_on=case.published_on or _to_local_date(act.at)))
 
 

@@ -113,7 +113,7 @@ def match_or_create_achievement_id(candidature: Candidature, known: Iterable[Ach
     elif code and code not in by_id:
         if not by_id:
             raise errors.NoAchievementYet(achievement=code)
-        names = "; ".join(one.display_name for one in by_id.values())
+        names = errors.ListFact((one.display_name for one in by_id.values()), "; ")
         raise errors.AchievementUnknown(achievement=code, known=names)
     deed = by_id.get(code, Achievement(code, name))
     return replace(

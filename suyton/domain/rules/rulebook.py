@@ -10,7 +10,7 @@ from datetime import date
 from enum import StrEnum
 
 from suyton.domain.authority import Role
-from suyton.domain.errors import AwardRetired, AwardUnknown, RouteUnknown, UnitsAlone
+from suyton.domain.errors import AwardRetired, AwardUnknown, ListFact, RouteUnknown, UnitsAlone
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone
 
 # These types are defined in terms.py and re-exported here.
@@ -185,7 +185,7 @@ class AwardRule:
             raise AwardRetired(award=self.id)
         routes = self.ways(kind)
         if not routes:
-            given = ", ".join(one.value for one in CommendationKind if self.ways(one))
+            given = ListFact(one.value for one in CommendationKind if self.ways(one))
             raise RouteUnknown(award=self.id, kind=kind.value, given=given)
         found = routes.get(within, routes[False])
         if within and found[0] is Station.BLOC:

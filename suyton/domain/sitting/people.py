@@ -5,7 +5,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain.authority import Actor, Role
-from suyton.domain.errors import MemberCame, NotASeat, StandInNotAppointed
+from suyton.domain.errors import ListFact, MemberCame, NotASeat, StandInNotAppointed
 from suyton.domain.sitting.state import Sitting
 
 
@@ -25,7 +25,7 @@ def record_attendance(sitting: Sitting, present_ids: Collection[str]) -> Sitting
     seats = {seat.account_id: seat for seat in sitting.seats}
     unknown = set(present_ids) - set(seats) - {one.account_id for one in sitting.stand_ins}
     if unknown:
-        raise NotASeat(names=", ".join(sorted(unknown)))
+        raise NotASeat(names=ListFact(sorted(unknown)))
     for one in sitting.stand_ins:
         if {one.account_id, one.member_id} <= set(present_ids):
             raise MemberCame(member=seats[one.member_id].name, name=one.name)

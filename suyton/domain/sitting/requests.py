@@ -129,7 +129,7 @@ def _postpone_sitting(sitting: Sitting, meets_at: datetime, act: Act) -> Change[
 def _get_voting_seat(sitting: Sitting, account_id: str, name: str) -> Seat:
     seat = sitting.seat_of(account_id)
     if seat is None or not seat.votes:
-        raise errors.NotASeat(names=name)
+        raise errors.NotASeat(names=errors.ListFact([name]))
     return seat
 
 
@@ -629,7 +629,7 @@ class RecordDiffering(OnSitting):
         names = {voter.id: voter.name for voter in case.roll}
         names |= {seat.account_id: seat.name for seat in case.voting}
         if who not in names:
-            raise errors.NotASeat(names=act.actor.name)
+            raise errors.NotASeat(names=errors.ListFact([act.actor.name]))
         if not self.text.strip():
             raise errors.TextMissing()
         if self.nomination_id:

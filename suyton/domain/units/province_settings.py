@@ -347,7 +347,7 @@ class DemandKeys(OnCentre):
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         roles = tuple(one for one in PASSKEY_ROLES if one in self.keyed_roles)
         if unknown := set(self.keyed_roles) - set(roles):
-            raise errors.OfficeUnknown(office=", ".join(sorted(unknown)))
+            raise errors.OfficeUnknown(office=errors.ListFact(sorted(unknown)))
         province = replace(case.province, keyed_roles=roles)
         return Change(replace(case, province=province), {"keyed_roles": ", ".join(roles)})
 

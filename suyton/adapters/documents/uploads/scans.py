@@ -10,7 +10,7 @@ from suyton.adapters.documents.uploads.kinds import detect_file_kind
 from suyton.adapters.documents.uploads.preview_process import MAX_PAGES
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import MEDIA_TYPES, DocumentReference, make_safe_file_name
-from suyton.domain.errors import NotAScan, ScanInParts
+from suyton.domain.errors import ListFact, NotAScan, ScanInParts
 from suyton.ports import DocumentStore
 
 PHOTO_KINDS = frozenset({"jpg", "png"})
@@ -76,5 +76,5 @@ class ScanReader:
     def _run_scan_process(self, files: Sequence[DocumentReference], *arguments: str, stdin: bytes) -> bytes:
         output = self._process.run_module(_PROCESS, *arguments, given=stdin)
         if not output:
-            raise NotAScan(name=", ".join(file.name for file in files))
+            raise NotAScan(name=ListFact(file.name for file in files))
         return output

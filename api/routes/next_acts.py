@@ -1,0 +1,81 @@
+"""Adds to cases and tasks the requests that the caller can send next."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field, replace
+from typing import Annotated, TypeVar
+
+from fastapi import Depends
+
+from api.routes.query_params import AsOf, CallerVisibility
+from api.schemas.fields import build_from_attributes
+from api.schemas.responses import TaskShown
+from api.services.queries.next_steps import NextStep, list_steps_of_caller
+from api.web.act_links import ActLinks, Links, NextAct
+from api.web.auth.identity import SignedIn
+from api.web.container import AppContainer
+from suyton.adapters.persistence.register_queries import StoredCase
+from suyton.domain.decision.decision import Decision
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.sitting.state import Sitting
+
+
+@dataclass(frozen=True)
+class WithNextActs:
+    next_acts: tuple[NextAct, ...] = field(default=(), kw_only=True)
+    """What the caller can do now, beginning with what the case waits for. Empty for a past day."""
+
+
+@dataclass(frozen=True)
+class NominationWithActs(WithNextActs, Nomination):
+    """A nomination, with what the caller can do next."""
+
+
+@dataclass(frozen=True)
+class RoundWithActs(WithNextActs, BlocRound):
+    """A bloc's round, with what the caller can do next."""
+
+
+@dataclass(frozen=True)
+class SittingWithActs(WithNextActs, Sitting):
+    """A sitting, with what the caller can do next."""
+
+
+@dataclass(frozen=True)
+class DecisionWithActs(WithNextActs, Decision):
+    """A decision, with what the caller can do next."""
+
+
+CaseT = TypeVar("CaseT", bound=WithNextActs)
+
+
+@dataclass(frozen=True)
+class CaseResponses:
+    """Builds the response for one case that the caller may read."""
+
+    caller: SignedIn
+    container: AppContainer
+    visibility: CallerVisibility
+    links: Links
+    on: AsOf
+
+    def add_next_acts(self, response_class: type[CaseT], case: StoredCase) -> CaseT:
+        caller, steps = self.caller, []
+        if self.on is None and not caller.reads_only:
+            steps = list_steps_of_caller(self.container.records, self.visibility, case, caller.actor, caller.at)
+        return build_from_attributes(response_class, case, next_acts=self.links.list_acts(steps))
+
+
+async def _get_case_responses(
+    caller: SignedIn, container: AppContainer, visibility: CallerVisibility, links: Links, on: AsOf
+) -> CaseResponses:
+    # Async, so that FastAPI does not run it in the thread pool.
+    return CaseResponses(caller, container, visibility, links, on)
+
+
+Responses = Annotated[CaseResponses, Depends(_get_case_responses)]
+
+
+def add_links_to_tasks(links: ActLinks, tasks: Iterable[TaskShown]) -> list[TaskShown]:
+    hrefs = ((task, next(links.list_hrefs(NextStep.from_task(task)), None)) for task in tasks)
+    return [replace(task, method=href and "POST", href=href) for task, href in hrefs]

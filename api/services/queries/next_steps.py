@@ -1,0 +1,204 @@
+"""Finds the steps that a case waits for: those that a caller can take, and those that a refused act needs first."""
+
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import datetime
+
+from api.services.queries.explanations import list_nomination_and_parent_tasks, list_tasks_and_pending_votes
+from api.services.visibility import compute_visibility, get_visible_nomination, may_read_case
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
+from suyton.domain import errors
+from suyton.domain.authority import Actor, Role
+from suyton.domain.decision.decision import Decision, DecisionAct
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.requests import list_available_requests
+from suyton.domain.record.fact_acts import FactAct
+from suyton.domain.round import bloc_round
+from suyton.domain.round.bloc_round import BlocRound, RoundAct, RoundStage
+from suyton.domain.rules.terms import VoteBy
+from suyton.domain.sitting import items, state
+from suyton.domain.sitting.state import Sitting, SittingAct, SittingStage
+from suyton.domain.task import Task
+from suyton.domain.units.blocs import BlocAct
+
+
+@dataclass(frozen=True)
+class NextStep:
+    """An act on the case ``chain``. ``role`` is who does it; None if it is open to the caller but not awaited."""
+
+    chain: str
+    act: str
+    role: Role | None = None
+    scope_id: str = ""
+
+    @classmethod
+    def from_task(cls, task: Task) -> "NextStep":
+        return cls(task.subject, task.act, task.role, task.scope_id)
+
+
+# --- what a caller can do ---
+
+
+def list_steps_of_caller(
+    records: RegisterQueries, visibility: Visibility, case: StoredCase, actor: Actor, at: datetime
+) -> list[NextStep]:
+    """List the awaited steps that the actor may take, and then the other acts that are open to them."""
+    tasks = _list_awaited_tasks(records, visibility, case)
+    steps = [NextStep.from_task(task) for task in tasks if _may_do_task(case, task, actor, at)]
+    if isinstance(case, Nomination):
+        steps += [NextStep(case.chain, one.act) for one in list_available_requests(case, actor, at)]
+    elif isinstance(case, BlocRound) and case.stage in bloc_round.STAGES_TAKING_NOMINATIONS:
+        is_member = any(actor.holds(Role.UNIT_OFFICER, line.unit_id, at) for line in case.scores)
+        steps += [NextStep(case.chain, NominationAct.PROPOSE)] if is_member else []
+    return steps
+
+
+def _list_awaited_tasks(records: RegisterQueries, visibility: Visibility, case: StoredCase) -> tuple[Task, ...]:
+    if isinstance(case, Nomination):
+        tasks = list_nomination_and_parent_tasks(records, case, visibility)
+        sees_sitting = case.stage is NominationStage.IN_COUNCIL and visibility.can_read_whole_province(case.province_id)
+        return (*tasks, *_list_item_tasks(records.get_sitting(case.sitting_id))) if sees_sitting else tasks
+    if isinstance(case, Decision):
+        return records.list_case_tasks(case.chain) if visibility.can_read_whole_province(case.province_id) else ()
+    return (*list_tasks_and_pending_votes(records, case), *_list_item_tasks(case))
+
+
+def _list_item_tasks(case: BlocRound | Sitting) -> Iterator[Task]:
+    """Yield the secretary's step in a vote item by item, which is on no task list because it is done in the room."""
+    if isinstance(case, Sitting) and case.stage is SittingStage.VOTING and case.vote_by is VoteBy.ITEM_BY_ITEM:
+        act = SittingAct.CLOSE_ITEM if items.find_open_item_vote(case) else SittingAct.OPEN_ITEM
+        yield Task(case.chain, act, Role.COUNCIL_SECRETARY, case.council_id, case.stage_since)
+
+
+def _may_do_task(case: StoredCase, task: Task, actor: Actor, at: datetime) -> bool:
+    """Return whether the task is the actor's, or one that their office may do too, as a deputy does a leader's."""
+    if task.account_id:
+        return task.account_id == actor.account_id
+    if actor.holds(task.role, task.scope_id, at):
+        return True
+    if isinstance(case, BlocRound) and task.role is Role.BLOC_LEADER:
+        return task.act in bloc_round.PROCEDURE.open_acts(case.stage, actor, bloc_round.build_role_scopes(case), at)
+    if isinstance(case, Sitting):
+        return task.act in state.PROCEDURE.open_acts(case.stage, actor, state.build_role_scopes(case), at)
+    return False
+
+
+# --- what a refused act needs first ---
+
+_WAITS_FOR_TASKS = (
+    *(errors.WrongStage, errors.NominationNotReady, errors.BlocTakesNone, errors.ScoreMissing),
+    *(errors.SecondBallotDue, errors.CaseHeld, errors.ConsultationOpen),
+)
+"""The refusals whose missing steps are the open tasks of the case."""
+
+_STEP_BY_REFUSAL: Mapping[type[errors.DomainError], tuple[str, Role]] = {
+    errors.PlanNeeded: (RoundAct.LAUNCH, Role.BLOC_LEADER),
+    errors.LateUnwaived: (NominationAct.WAIVE_LATENESS, Role.STANDING_OFFICER),
+    errors.ObjectionOpen: (NominationAct.ANSWER_OBJECTION, Role.STANDING_OFFICER),
+    errors.PublicationNeeded: (NominationAct.INVITE_OBJECTIONS, Role.STANDING_OFFICER),
+    errors.EligibilityUnproven: (FactAct.DECLARE, Role.UNIT_OFFICER),
+    errors.NoSeats: ("seat_council", Role.ADMINISTRATOR),
+    errors.NoLiveAssignment: ("assign", Role.CHAIRMAN),
+    errors.DocumentNotPrepared: (DecisionAct.PREPARE, Role.STANDING_OFFICER),
+}
+_DURING_VOTE = {RoundStage.BALLOTING, SittingStage.VOTING, NominationStage.IN_BALLOT, NominationStage.IN_COUNCIL}
+_BEFORE_VOTE = {RoundStage.LAUNCHED, RoundStage.SCORING, RoundStage.ADOPTED, SittingStage.CONVENED}
+
+
+def find_missing_steps(
+    database: Database, actor: Actor, error: errors.DomainError, chain: str, at: datetime
+) -> tuple[errors.DomainError, list[NextStep]]:
+    """Return an act's refusal and the steps that must come first. ``chain`` is the case that the act names, or "".
+
+    A refusal that would hide a missing step, such as Unknown for a round that is not open yet, becomes StepMissing.
+    One that only waits for a count becomes Unsettled, which clients retry. The steps are only those that the actor may see.
+    """
+    facts = error.facts
+    if isinstance(error, errors.StepMissing):
+        return error, [NextStep(f"round:{facts['round']}", facts["act"], Role(facts["role"]))]
+    if type(error) in _STEP_BY_REFUSAL:
+        return error, [NextStep(chain, *_STEP_BY_REFUSAL[type(error)])]
+    if not (
+        _asks_why_step_is_skipped(error) or isinstance(error, (*_WAITS_FOR_TASKS, errors.Unknown, errors.NoCandidates))
+    ):
+        return error, []
+    visibility = compute_visibility(database.records, actor, at)
+    if isinstance(error, errors.Unknown | errors.NoCandidates):
+        steps = _list_steps_behind_other_refusal(database, visibility, error, chain)
+        return (errors.StepMissing(act=steps[0].act, role=steps[0].role or "") if steps else error), steps
+    chain = next((f"{noun}:{facts[noun]}" for noun in ("nomination", "round") if noun in facts), chain)
+    steps = _list_awaited_steps(database, visibility, chain)
+    if facts.get("stage") in _DURING_VOTE and _is_vote_over(database, visibility, chain, facts["stage"], steps):
+        return errors.Unsettled(), []
+    return error, steps
+
+
+def _asks_why_step_is_skipped(error: errors.DomainError) -> bool:
+    """Return whether the act needs a reason only because it skips a step: the bloc's ballot, or a self-score."""
+    if isinstance(error, errors.ReasonMissing):
+        return error.facts.get("act") == RoundAct.REPORT
+    return isinstance(error, errors.DifferenceUnexplained) and error.facts["before"] == str(None)
+
+
+def _is_vote_over(database: Database, visibility: Visibility, chain: str, stage: str, steps: list[NextStep]) -> bool:
+    """Return whether a case that was refused at this stage of voting waits only for the count, or has it by now."""
+    with suppress(errors.Unknown):
+        if chain.startswith(("nomination:", "round:", "sitting:")) and may_read_case(database, visibility, chain):
+            case = database.records.get_case(chain)
+            sees_votes = isinstance(case, BlocRound) or visibility.can_read_whole_province(case.province_id)
+            return sees_votes and (not steps or case.stage != stage)
+    return False
+
+
+def _list_steps_behind_other_refusal(
+    database: Database, visibility: Visibility, error: errors.DomainError, chain: str
+) -> list[NextStep]:
+    if isinstance(error, errors.NoCandidates):
+        return [NextStep(chain, NominationAct.PROPOSE, Role.UNIT_OFFICER)] if chain.startswith("round:") else []
+    noun, missing_id = error.facts["noun"], error.facts["id"]
+    if noun == "round":
+        return _list_steps_to_open_round(database.records, visibility, missing_id)
+    if noun == "ballot":
+        for owner in (f"{owner_type}:{missing_id.rpartition('.')[0]}" for owner_type in ("round", "sitting")):
+            with suppress(errors.Unknown):
+                if database.records.get_case(owner).stage in _BEFORE_VOTE:
+                    return _list_awaited_steps(database, visibility, owner)
+    return []
+
+
+def _list_awaited_steps(database: Database, visibility: Visibility, chain: str) -> list[NextStep]:
+    case_type, _, case_id = chain.partition(":")
+    records = database.records
+    if case_type not in {"nomination", "round", "sitting", "decision"}:
+        return []
+    try:
+        if not may_read_case(database, visibility, chain):
+            return []
+    except errors.Unknown:
+        return _list_steps_to_open_round(records, visibility, case_id) if case_type == "round" else []
+    case = (
+        get_visible_nomination(records, visibility, case_id) if case_type == "nomination" else records.get_case(chain)
+    )
+    return [NextStep.from_task(task) for task in _list_awaited_tasks(records, visibility, case)]
+
+
+def _list_steps_to_open_round(records: RegisterQueries, visibility: Visibility, round_id: str) -> list[NextStep]:
+    """List the step towards a round that does not exist yet; none if its bloc is not the reader's."""
+    try:
+        year, bloc_id = bloc_round.split_round_id(round_id)
+        bloc = records.get_bloc(bloc_id)
+    except (ValueError, errors.Unknown):
+        return []
+    years = {bloc_round.build_round_id(bloc_id, one.year) for one in records.list_bloc_years(bloc_id)}
+    # Whether the round of a known year exists is only for its members to know.
+    own_round_ids = {round_id} if round_id in years else years
+    is_concerned = visibility.can_read_whole_province(bloc.province_id) or own_round_ids & {*visibility.round_ids}
+    if not is_concerned or round_id != bloc_round.build_round_id(bloc_id, year):
+        return []
+    if round_id in years:
+        return [NextStep(f"round:{round_id}", RoundAct.OPEN, Role.BLOC_LEADER)]
+    return [NextStep(f"round:{round_id}", BlocAct.ROTATE, Role.STANDING_OFFICER)]

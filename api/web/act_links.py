@@ -1,0 +1,138 @@
+"""Finds the method and URL of an act among the application's routes, so that no API client has to guess them."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cache, lru_cache
+from itertools import product
+from typing import Annotated, Any
+from urllib.parse import quote
+
+from fastapi import Depends, FastAPI, Request
+from fastapi.routing import APIRoute
+
+from api.services.queries.next_steps import NextStep
+from api.web.auth.identity import get_request_language
+from api.web.container import get_app_container
+from api.web.routing import API_PREFIX
+from suyton.domain.authority import Role
+from suyton.domain.errors import Unknown
+from suyton.domain.exemplar.exemplar import UptakeStanding
+from suyton.domain.record.fact_acts import FactStanding
+from suyton.domain.request import get_request_name
+from suyton.domain.round.bloc_round import split_round_id
+from suyton.domain.round.sheets import SHEET_REQUESTS
+from suyton.domain.sitting.items import list_items_not_put_to_vote
+
+_ROUTES_OF_OTHER_NAME: Mapping[tuple[str, str], tuple[str, str]] = {
+    ("nomination", "place_on_fresh_ballot"): ("rounds", "open_ballot"),
+    ("nomination", "place_on_agenda"): ("sittings", "convene"),
+    ("nomination", "place_on_decision"): ("decisions", "draft"),
+    ("nomination", "correct"): ("decisions", "correct"),
+    ("nomination", "declare_fact"): ("subjects", "declare"),
+    ("round", "propose"): ("nominations", "propose"),
+    ("round", "rotate_bloc"): ("blocs", "rotate"),
+    ("subject", "confirm_fact"): ("subjects", "confirm"),
+    ("sitting", "seat_council"): ("provinces", "seat_council"),
+    ("decision", "assign"): ("assignments", "assign"),
+}
+"""The collection and name of a route, by case type and act. Any other act's route has the act's name."""
+
+_SHEET_ROUTE_NAMES = {one.act.value: get_request_name(one) for one in SHEET_REQUESTS}
+"""The routes that replace those for a total score once a bloc has a score table."""
+
+
+@dataclass(frozen=True)
+class NextAct:
+    """An act and the request that does it."""
+
+    act: str
+    title: str
+    """The act's name, in the caller's language."""
+    role: Role | None
+    """The role that the case waits for; null if the act is possible but not awaited."""
+    method: str | None
+    """The HTTP method; null if the act cannot be sent, like a signature by hand."""
+    href: str | None
+    """The path to send the request to, from the root of the service."""
+
+
+@lru_cache(maxsize=1)
+def _index_act_routes(app: FastAPI) -> Mapping[tuple[str, str], APIRoute]:
+    routes = (one for one in app.routes if isinstance(one, APIRoute) and one.include_in_schema)
+    return {
+        (one.path.removeprefix(API_PREFIX).split("/")[1], one.name): one for one in routes if one.methods == {"POST"}
+    }
+
+
+class ActLinks:
+    """Builds the links of one response. It loads a case only if the URL depends on it, and only once."""
+
+    def __init__(self, request: Request) -> None:
+        container = get_app_container(request)
+        self._routes = _index_act_routes(request.app)
+        self._database, self._wording = container.database, container.wording
+        self._language = get_request_language(request)
+        self._load_case: Any = cache(container.records.get_case)
+
+    def list_acts(self, steps: Iterable[NextStep]) -> tuple[NextAct, ...]:
+        """List the steps in order, each request once. A step that has several, one per open hold, has them all."""
+        acts: dict[tuple[str, str | None], NextAct] = {}
+        for step in steps:
+            title = self._wording.get_label(self._language, "act", step.act)
+            hrefs: list[str | None] = [*self.list_hrefs(step)]
+            for href in hrefs or ([None] if step.role else []):
+                acts.setdefault((step.act, href), NextAct(str(step.act), title, step.role, href and "POST", href))
+        return tuple(acts.values())
+
+    def list_hrefs(self, step: NextStep) -> Iterator[str]:
+        with suppress(Unknown):  # the URL depends on a case that does not exist yet
+            if route := self._find_route(step):
+                names = list(route.param_convertors)
+                for values in product(*(self._list_path_values(step, name) for name in names)):
+                    yield route.path.format_map({n: quote(str(v), "") for n, v in zip(names, values, strict=True)})
+
+    def _find_route(self, step: NextStep) -> APIRoute | None:
+        case_type, name = step.chain.partition(":")[0], str(step.act)
+        if case_type == "round" and name in _SHEET_ROUTE_NAMES and self._load_case(step.chain).table:
+            name = _SHEET_ROUTE_NAMES[name]
+        return self._routes.get(_ROUTES_OF_OTHER_NAME.get((case_type, name), (f"{case_type}s", name)))
+
+    def _list_path_values(self, step: NextStep, name: str) -> list[Any]:
+        case_type, _, case_id = step.chain.partition(":")
+        if name == f"{case_type}_id":
+            return [case_id]
+        if case_type == "round":
+            return [dict(zip(("year", "bloc_id"), split_round_id(case_id), strict=True))[name]]
+        if name == "fact_id":
+            facts = self._database.subject_records.file(case_id).facts
+            return [one.id for one in facts if one.standing is FactStanding.DECLARED]
+        return self._list_ids_in_case(self._load_case(step.chain), step, name)
+
+    @staticmethod
+    def _list_ids_in_case(case: Any, step: NextStep, name: str) -> list[str]:
+        match name:
+            case "hold_id":
+                return [one.id for one in case.open_holds]
+            case "consultation_id":
+                is_agency = step.role is Role.AGENCY_OFFICER
+                return [one.id for one in case.open_consultations if not is_agency or one.agency_id == step.scope_id]
+            case "objection_id":
+                return [one.id for one in case.publication.open_objections]
+            case "nomination_id":
+                return [one.nomination_id for one in list_items_not_put_to_vote(case)]
+            case "unit_id" if step.role is Role.UNIT_OFFICER:
+                return [step.scope_id]
+            case "unit_id":
+                return list(case.list_units_with_status(UptakeStanding.REPORTED))
+            case "subject_id":
+                return [case.honoured_id]
+        return [getattr(case, name)]
+
+
+async def _get_act_links(request: Request) -> ActLinks:
+    # Async, so that FastAPI does not run it in the thread pool.
+    return ActLinks(request)
+
+
+Links = Annotated[ActLinks, Depends(_get_act_links)]

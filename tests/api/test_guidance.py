@@ -1,0 +1,67 @@
+"""What the API adds for its clients: links to acts, lists as arrays, and reasons in their language."""
+
+import pickle
+from types import SimpleNamespace
+
+import pytest
+
+from activities.failures import find_refusal_in_causes, to_application_error
+from api.routes import ROUTES
+from api.services.queries.next_steps import NextStep
+from api.web.act_links import ActLinks
+from api.web.translated_reasons import translate_reasons
+from suyton.domain.authority import Role
+from suyton.domain.errors import ListFact, ScoreMissing
+from suyton.domain.nomination.incidents import UNCOUNTED
+from suyton.domain.nomination.requests import REQUESTS
+from suyton.wording import Wording
+from tests.api.callers import API, in_days
+from tests.demo.api_route import find_route_name
+
+CULTURE = "Sở Văn hóa, Thể thao và Du lịch"
+WITHOUT_OWN_ROUTE = ("place_on_fresh_ballot", "place_on_agenda", "place_on_decision", "correct", "declare_fact")
+
+
+@pytest.mark.parametrize("act", [*(one.act for one in REQUESTS), *WITHOUT_OWN_ROUTE])
+def test_every_act_on_a_nomination_has_a_link_to_a_route(act):
+    one = SimpleNamespace(id="x/1", agency_id="so-y-te")
+    case = SimpleNamespace(
+        open_holds=[one],
+        open_consultations=[one],
+        publication=SimpleNamespace(open_objections=[one]),
+        **dict.fromkeys(("round_id", "decision_id", "honoured_id"), "other"),
+    )
+    container = SimpleNamespace(database=None, wording=None, records=SimpleNamespace(get_case=lambda chain: case))
+    app = type("App", (), {"routes": ROUTES, "state": SimpleNamespace(container=container)})
+    links = ActLinks(SimpleNamespace(app=app, cookies={}, headers={}))
+    (href,) = links.list_hrefs(NextStep("nomination:n", act, Role.STANDING_OFFICER))
+    assert find_route_name(app, {"method": "POST", "href": href}) == act or act in WITHOUT_OWN_ROUTE
+
+
+async def test_a_problem_has_its_lists_as_arrays(unit):
+    opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(5)}
+    problem = (await unit.act("/rounds", opening)).json()
+    assert problem["facts"]["roles"] == "bloc_deputy, bloc_leader"
+    assert problem["lists"] == {"roles": ["bloc_deputy", "bloc_leader"]}
+
+
+def test_a_name_with_a_comma_stays_one_item_on_its_way_from_the_workflow():
+    refusal = ScoreMissing(units=ListFact([CULTURE, "Sở Y tế"]))
+    for arrived in (find_refusal_in_causes(to_application_error(refusal)), pickle.loads(pickle.dumps(refusal))):
+        assert arrived.lists == {"units": [CULTURE, "Sở Y tế"]}
+        assert arrived.facts == {"units": f"{CULTURE}, Sở Y tế"}
+
+
+@pytest.mark.parametrize(("language", "beginning"), [("vi", "Thành tích năm 2023"), ("en", "Achievements of 2023")])
+async def test_a_reason_follows_the_callers_language(unit, language, beginning):
+    answer = await unit.client.get(f"{API}/awards?year=2023", headers=unit.headers | {"Accept-Language": language})
+    assert answer.json()["chosen_because"].startswith(beginning)
+
+
+def test_a_hashed_entry_and_what_a_person_wrote_are_not_translated():
+    content = [{"hash": "", "entry": {"reason": UNCOUNTED}}, {"reason": "Thiếu chữ ký"}, {"reason": UNCOUNTED}]
+    translate_reasons(Wording.load(), "en", content)
+    hashed, typed, written = content
+    assert hashed["entry"]["reason"] == UNCOUNTED
+    assert hashed["translated_reason"] == written["reason"] != UNCOUNTED
+    assert typed["reason"] == "Thiếu chữ ký"

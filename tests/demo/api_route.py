@@ -1,0 +1,71 @@
+"""Helpers for the tests that take a nomination through the demonstration by API."""
+
+import asyncio
+import os
+import subprocess
+
+from starlette.routing import Match
+
+from tests.api.callers import API, code, sign_in_client
+from tests.support.documented import ROOT
+
+
+async def run_from_root(*command):
+    """Run a command as the README's reader does, and return its output."""
+    environment = os.environ | {"PYTHONPATH": str(ROOT)}
+    done = await asyncio.to_thread(
+        subprocess.run, command, cwd=ROOT, env=environment, capture_output=True, text=True, timeout=200
+    )
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+def find_route_name(app, link):
+    """Return the name of the documented route that a link's method and href lead to."""
+    scope = {"type": "http", "method": link["method"], "path": link["href"], "headers": []}
+    return next(one.name for one in app.routes if one.matches(scope)[0] is Match.FULL and one.include_in_schema)
+
+
+async def _retry_while_unavailable(send):
+    """Repeat a request as a client does, only after 503, and return the body of its success."""
+    while (answer := await send()).status_code == 503:  # noqa: ASYNC110
+        await asyncio.sleep(0.1)
+    assert answer.is_success, answer.text
+    return answer.json()
+
+
+class Users:
+    """The demonstration's users, each signed in on first use."""
+
+    def __init__(self, client):
+        self._client, self._signed_in = client, {}
+
+    async def get(self, login):
+        if login not in self._signed_in:
+            self._signed_in[login] = await sign_in_client(self._client, login)
+        return self._signed_in[login]
+
+    async def send_too_early(self, login, path, body, act, role, status=409):
+        """Send an act whose refusal must name this step first; return the step's path."""
+        answer = await (await self.get(login)).act(path, body)
+        problem = answer.json()
+        assert code(answer)[0] == status, problem
+        step = problem["next_steps"][0]
+        assert (step["act"], step["role"], step["method"]) == (act, role, "POST"), problem
+        assert step["title"] in problem["detail"]
+        assert step["href"] in problem["detail"]
+        return step["href"].removeprefix(API)
+
+    async def wait_for_ballot(self, login, path):
+        user = await self.get(login)
+        await _retry_while_unavailable(lambda: user.ask(path))
+
+    async def do_when_counted(self, login, path, body):
+        user = await self.get(login)
+        return await _retry_while_unavailable(lambda: user.act(path, body))
+
+    async def follow(self, login, case, act, body, status=200):
+        """Do an act through the link that the case offers this user, and return the receipt."""
+        user = await self.get(login)
+        (href,) = [one["href"] for one in (await user.read(case))["next_acts"] if one["act"] == act]
+        return await user.do(href.removeprefix(API), body, status)
