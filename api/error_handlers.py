@@ -25,7 +25,7 @@ from api.services.queries.case_names import replace_ids_with_names
 from api.services.queries.finding_text import format_refusal_facts
 from api.services.queries.next_steps import find_missing_steps
 from api.services.visibility import redact_refusal
-from api.web.act_links import ActLinks, NextAct
+from api.web.act_links import ActLink, ActLinks
 from api.web.auth.identity import get_request_language
 from api.web.container import READ_METHODS, get_app_container
 from api.web.files import MISSING_FIELD_MESSAGE
@@ -115,7 +115,7 @@ async def _mask_refusal_of_hidden_case(request: Request, error: DomainError) -> 
     return await run_in_threadpool(redact_refusal, database, actor, named, error)
 
 
-async def _find_missing_steps(request: Request, error: DomainError) -> tuple[DomainError, tuple[NextAct, ...]]:
+async def _find_missing_steps(request: Request, error: DomainError) -> tuple[DomainError, tuple[ActLink, ...]]:
     """Return the refusal of an API client's act, and the steps that must come before the act."""
     actor, path = getattr(request.state, "actor", None), request.url.path
     if actor is None or request.method in READ_METHODS or not path.startswith(API_PREFIX):
@@ -126,7 +126,7 @@ async def _find_missing_steps(request: Request, error: DomainError) -> tuple[Dom
     if chain == "nomination:" and (round_id := dict(await _list_body_string_fields(request)).get("round_id")):
         chain = f"round:{round_id}"
 
-    def find() -> tuple[DomainError, tuple[NextAct, ...]]:
+    def find() -> tuple[DomainError, tuple[ActLink, ...]]:
         found, steps = find_missing_steps(get_app_container(request).database, actor, error, chain, datetime.now(UTC))
         return found, tuple(one for one in ActLinks(request).list_acts(steps) if one.href != path)
 
@@ -160,7 +160,7 @@ async def build_error_response(
     facts: Facts,
     related_fields: Collection[str] = (),
     lists: Mapping[str, list[str]] | None = None,
-    next_steps: Sequence[NextAct] = (),
+    next_steps: Sequence[ActLink] = (),
 ) -> Response:
     """Build the error response in the caller's language, as JSON or HTML depending on the path."""
     note_error_code_for_request_log(request, code)
@@ -195,7 +195,7 @@ async def build_error_response(
     return JSONResponse(document, status, headers, PROBLEM_MEDIA_TYPE)
 
 
-def _append_api_advice(request: Request, code: str, sentence: str, steps: Sequence[NextAct]) -> str:
+def _append_api_advice(request: Request, code: str, sentence: str, steps: Sequence[ActLink]) -> str:
     """Add to a refusal's message what only an API client needs: fields to send, and the first steps with their URLs."""
     wording, language = get_app_container(request).wording, get_request_language(request)
     sentences = [sentence]

@@ -38,6 +38,7 @@ from api.schemas.fields import (
 from api.services.acts.dispatcher import Acts
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
+from api.web.field_descriptions import SOURCE_CLASSES
 from api.web.openapi import build_workflow_act_openapi_args
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
@@ -55,8 +56,7 @@ ExpectedRevision = Annotated[
     Query(
         ge=0,
         le=2**31,
-        description="Refuse the act unless the case is still at this revision, which is the "
-        "`sequence` of its last receipt or history entry.",
+        description="Refuse the act unless this is still the case's `revision`.",
     ),
 ]
 OpenCase = Callable[[Actor, str, Any], Awaitable[Receipt]]
@@ -170,7 +170,9 @@ def build_body_model(act_class: ActClass, schema_name: str = "") -> type[BaseMod
     name = schema_name or _get_request_class(act_class).procedure.noun.capitalize() + act_class.__name__
     definitions = _build_model_fields(act_class, hints, act_class.endpoint.defaults)
     config = build_example_config(**act_class.example)
-    return create_model(name, __config__=config, __doc__=act_class.__doc__, **definitions)
+    model: type[BaseModel] = create_model(name, __config__=config, __doc__=act_class.__doc__, **definitions)
+    SOURCE_CLASSES[model] = act_class
+    return model
 
 
 def _build_model_fields(kind: type, hints: Mapping[str, Any], defaults: Mapping[str, object]) -> dict[str, Any]:
@@ -232,12 +234,8 @@ def _build_nested_model(kind: type, name: str) -> type[BaseModel]:
     """Build the model of a nested dataclass, such as a line of a score sheet."""
     definitions = _build_model_fields(kind, get_type_hints(kind, include_extras=True), {})
     model = create_model(name, __base__=RequestBody, __doc__=kind.__doc__, **definitions)
-    _DOMAIN_CLASSES[model] = kind
+    SOURCE_CLASSES[model] = kind
     return model
-
-
-_DOMAIN_CLASSES: dict[type[BaseModel], type] = {}
-"""The domain class of each nested body model."""
 
 
 def read_act_fields(act_class: ActClass, inputs: Mapping[str, Any]) -> dict[str, Any]:
@@ -249,7 +247,7 @@ def read_act_fields(act_class: ActClass, inputs: Mapping[str, Any]) -> dict[str,
 
 def _convert_body_to_domain_value(value: Any) -> Any:
     if isinstance(value, BaseModel):
-        return _DOMAIN_CLASSES[type(value)](**{name: _convert_body_to_domain_value(one) for name, one in value})
+        return SOURCE_CLASSES[type(value)](**{name: _convert_body_to_domain_value(one) for name, one in value})
     if isinstance(value, tuple):
         return tuple(map(_convert_body_to_domain_value, value))
     if isinstance(value, dict):

@@ -10,7 +10,7 @@ from api.routes.query_params import AsOf, CallerVisibility
 from api.schemas.fields import build_from_attributes
 from api.schemas.responses import TaskShown
 from api.services.queries.next_steps import NextStep, list_steps_of_caller
-from api.web.act_links import ActLinks, Links, NextAct
+from api.web.act_links import ActLink, ActLinks, Links
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
 from suyton.adapters.persistence.register_queries import StoredCase
@@ -22,7 +22,7 @@ from suyton.domain.sitting.state import Sitting
 
 @dataclass(frozen=True)
 class WithNextActs:
-    next_acts: tuple[NextAct, ...] = field(default=(), kw_only=True)
+    next_acts: tuple[ActLink, ...] = field(default=(), kw_only=True)
     """What the caller can do now, beginning with what the case waits for. Empty for a past day."""
 
 

@@ -20,7 +20,7 @@ from api.schemas.fields import (
     build_example_config,
 )
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID
+from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, example_file
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
@@ -86,7 +86,11 @@ class Proposal(RequestBody):
     model_config = build_example_config(
         award_id="provincial_emulation_flag",
         summary="Hoàn thành vượt các chỉ tiêu thi đua năm 2023.",
-        dossier=[EXAMPLE_FILE],
+        dossier=[
+            example_file("submission_letter", "to-trinh.pdf"),
+            EXAMPLE_FILE,
+            example_file("selection_minutes", "bien-ban.pdf"),
+        ],
     )
 
     def to_candidature(self) -> Candidature:
@@ -126,7 +130,9 @@ class PaperDecision(RequestBody):
     scan: Attachment | None = None
     photos: Annotated[Files, Field(description="One photo per page, in place of `scan`.")] = ()
 
-    model_config = build_example_config(number="15/QĐ-UBND", decided_on="2024-01-02", scan=EXAMPLE_FILE)
+    model_config = build_example_config(
+        number="15/QĐ-UBND", decided_on="2024-01-02", scan=example_file("assignment_scan", "phan-cong.pdf")
+    )
 
 
 class NewAssignment(RequestBody):
@@ -186,7 +192,9 @@ class Signature(RequestBody):
     secret: SecretStr | None = None
     document: Attachment | None = None
 
-    model_config = build_example_config("document", "secret", document=EXAMPLE_FILE)
+    model_config = build_example_config(
+        "document", "secret", document=example_file("signed_paper", "quyet-dinh-da-ky.pdf")
+    )
 
     @property
     def plain_secret(self) -> str:
@@ -204,4 +212,6 @@ class Sealing(Signature):
 
     publish: bool = False
 
-    model_config = build_example_config("document", "secret", document=EXAMPLE_FILE, publish=True)
+    model_config = build_example_config(
+        "document", "secret", document=example_file("sealed_paper", "quyet-dinh-da-dong-dau.pdf"), publish=True
+    )

@@ -43,7 +43,7 @@ _SHEET_ROUTE_NAMES = {one.act.value: get_request_name(one) for one in SHEET_REQU
 
 
 @dataclass(frozen=True)
-class NextAct:
+class ActLink:
     """An act and the request that does it."""
 
     act: str
@@ -75,14 +75,14 @@ class ActLinks:
         self._language = get_request_language(request)
         self._load_case: Any = cache(container.records.get_case)
 
-    def list_acts(self, steps: Iterable[NextStep]) -> tuple[NextAct, ...]:
+    def list_acts(self, steps: Iterable[NextStep]) -> tuple[ActLink, ...]:
         """List the steps in order, each request once. A step that has several, one per open hold, has them all."""
-        acts: dict[tuple[str, str | None], NextAct] = {}
+        acts: dict[tuple[str, str | None], ActLink] = {}
         for step in steps:
             title = self._wording.get_label(self._language, "act", step.act)
             hrefs: list[str | None] = [*self.list_hrefs(step)]
             for href in hrefs or ([None] if step.role else []):
-                acts.setdefault((step.act, href), NextAct(str(step.act), title, step.role, href and "POST", href))
+                acts.setdefault((step.act, href), ActLink(str(step.act), title, step.role, href and "POST", href))
         return tuple(acts.values())
 
     def list_hrefs(self, step: NextStep) -> Iterator[str]:

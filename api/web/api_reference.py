@@ -7,6 +7,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from suyton.domain.authority import Role
+
 Json = Mapping[str, Any]
 
 GROUPS: Mapping[str, Sequence[str]] = {
@@ -47,6 +49,30 @@ GROUPS: Mapping[str, Sequence[str]] = {
     "set_up": ("people", "organisation", "units", "lists", "movements", "rules", "documents"),
 }
 """The reference's sections. An item is an operation id, or a tag for its remaining operations."""
+
+WHOLE_ROUTE: Sequence[tuple[str, Role | None]] = (
+    ("sign_in-issue_token", None),
+    ("work-tasks", None),
+    ("units-rotate", Role.STANDING_OFFICER),
+    ("rounds-open_round", Role.BLOC_LEADER),
+    ("documents-store", Role.UNIT_OFFICER),
+    ("nominations-propose", Role.UNIT_OFFICER),
+    ("rounds-submit_self_score", Role.UNIT_OFFICER),
+    ("rounds-adopt_scores", Role.BLOC_LEADER),
+    ("rounds-open_ballot", Role.BLOC_LEADER),
+    ("ballots-cast", Role.UNIT_OFFICER),
+    ("rounds-report_round", Role.BLOC_LEADER),
+    ("nominations-pass_appraisal", Role.STANDING_OFFICER),
+    ("sittings-convene", Role.COUNCIL_SECRETARY),
+    ("sittings-record_presence", Role.COUNCIL_SECRETARY),
+    ("ballots-cast", Role.COUNCIL_MEMBER),
+    ("decisions-draft", Role.STANDING_OFFICER),
+    ("decisions-sign", Role.VICE_CHAIRMAN),
+    ("decisions-issue", Role.RECORDS_CLERK),
+    ("nominations-get", None),
+    ("nominations-history", None),
+)
+"""The operations that take a nomination from its proposal to its award, in order, and who calls each; None is anyone."""
 
 _GROUP_OF = {name: group for group, names in GROUPS.items() for name in names}
 
@@ -99,10 +125,11 @@ def list_api_operations(document: Json, group: str = "") -> Iterator[DescribedOp
     for path, methods in document["paths"].items():
         for method, spec in methods.items():
             if group in {"", get_operation_group(spec["operationId"])}:
-                yield _parse_operation(method.upper(), path, spec, document["components"]["schemas"])
+                yield _parse_operation(method.upper(), path, spec, document["components"])
 
 
-def _parse_operation(method: str, path: str, spec: Json, schemas: Json) -> DescribedOperation:
+def _parse_operation(method: str, path: str, spec: Json, components: Json) -> DescribedOperation:
+    schemas = components["schemas"]
     kind, body = _get_request_body_schema(spec, schemas)
     parameters = [one for one in spec.get("parameters", ()) if one["in"] in {"path", "query"}]
     fields = [
@@ -124,7 +151,7 @@ def _parse_operation(method: str, path: str, spec: Json, schemas: Json) -> Descr
         tuple(fields),
         _build_curl_command(method, path, spec, kind, example),
         _format_example_response(spec),
-        tuple(sorted(_list_problem_codes(spec))),
+        tuple(sorted(_list_problem_codes(spec, components["responses"]))),
     )
 
 
@@ -182,6 +209,8 @@ def _format_example_response(spec: Json) -> str:
     return ""
 
 
-def _list_problem_codes(spec: Json) -> Iterator[str]:
+def _list_problem_codes(spec: Json, shared_responses: Json) -> Iterator[str]:
     for response in spec["responses"].values():
-        yield from response.get("content", {}).get("application/problem+json", {}).get("examples", ())
+        if "$ref" in response:
+            shared = shared_responses[response["$ref"].rpartition("/")[2]]
+            yield from re.findall(r"`(\w+)`", shared["description"])

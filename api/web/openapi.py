@@ -1,9 +1,11 @@
 """OpenAPI helpers: each operation documents an example response and its problems."""
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable
+from http import HTTPStatus
 from typing import Any
+from zlib import crc32
 
 from fastapi import FastAPI, Response
 from fastapi.routing import APIRoute
@@ -11,7 +13,7 @@ from pydantic import TypeAdapter
 
 from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES
 from api.web.api_reference import GROUPS, get_operation_group
-from suyton.domain.errors import ALL_ERRORS
+from api.web.field_descriptions import describe_fields
 from suyton.domain.event import EVENT_TYPES, build_event_schema
 from suyton.wording import Wording
 
@@ -25,7 +27,11 @@ PROBLEM_SCHEMA = {
         "title": {"type": "string", "description": "The kind of problem, in the caller's language."},
         "status": {"type": "integer", "description": "The HTTP status."},
         "detail": {"type": "string", "description": "What stands in the way and what to do."},
-        "code": {"type": "string", "enum": sorted({*REFUSAL_STATUSES, *API_ERROR_STATUSES})},
+        "code": {
+            "type": "string",
+            "enum": sorted({*REFUSAL_STATUSES, *API_ERROR_STATUSES}),
+            "description": "Names the problem; it is stable, so programs can rely on it.",
+        },
         "facts": {
             "type": "object",
             "additionalProperties": {"type": "string"},
@@ -38,7 +44,7 @@ PROBLEM_SCHEMA = {
         },
         "next_steps": {
             "type": "array",
-            "items": {"$ref": "#/components/schemas/NextAct"},
+            "items": {"$ref": "#/components/schemas/ActLink"},
             "description": "If the act came too early: the steps that the case waits for, and who does each.",
         },
         "concerns": {
@@ -77,6 +83,23 @@ WORKFLOW_ACT_PROBLEMS = (
 
 UPLOAD_PROBLEMS = ("request_refused", "request_too_large", "request_too_slow", "charset_refused")
 
+_COMMON_PROBLEMS = {
+    *ANY_REQUEST_PROBLEMS,
+    *WORKFLOW_ACT_PROBLEMS,
+    "not_signed_in",
+    "token_narrow",
+    "request_too_large",
+    "case_changed",
+}
+_CASES_WITH_ACTS = {
+    "NominationWithActs": "Nomination",
+    "RoundWithActs": "BlocRound",
+    "SittingWithActs": "Sitting",
+    "DecisionWithActs": "Decision",
+}
+_STATUSES = REFUSAL_STATUSES | API_ERROR_STATUSES
+_PROBLEM_REFERENCE = {"$ref": "#/components/schemas/Problem"}
+
 _wording = Wording.load()
 _ANYTHING: TypeAdapter[Any] = TypeAdapter(Any)
 
@@ -87,7 +110,7 @@ def build_route_openapi_args(
     """Return route decorator arguments: summary, example result and problems. ``public`` means no sign-in."""
     signed_in = () if public else ("not_signed_in", "token_narrow")
     responses = build_problem_responses(*codes, *signed_in, *ANY_REQUEST_PROBLEMS)
-    responses[status] = {"description": summary}
+    responses[status] = {"description": HTTPStatus(status).phrase}
     if example is not None:
         example = _ANYTHING.dump_python(example, mode="json")
         responses[status]["content"] = {"application/json": {"example": example}}
@@ -124,21 +147,11 @@ def build_operation_id(route: APIRoute) -> str:
 
 
 def build_problem_responses(*codes: str) -> dict[int | str, dict[str, Any]]:
+    """Group error codes by status; `_share_problem_responses` makes responses of them."""
     responses: dict[int | str, dict[str, Any]] = {}
-    for code in sorted(codes):
-        status = REFUSAL_STATUSES.get(code) or API_ERROR_STATUSES[code]
-        title = _wording.format_message("en", f"problem_title.{status}")
-        sentence = _wording.format_message("en", f"{'error' if code in REFUSAL_STATUSES else 'problem'}.{code}")
-        concerns = ALL_ERRORS[code].concerns if code in ALL_ERRORS else ()
-        example = build_problem_document(code, status, title, sentence, {}, concerns)
-        found = responses.setdefault(status, {"description": title, "content": _build_empty_problem_content()})
-        found["content"][PROBLEM_MEDIA_TYPE]["examples"][code] = {"value": example}
+    for code in codes:
+        responses.setdefault(_STATUSES[code], {"description": "", "x-codes": []})["x-codes"].append(code)
     return responses
-
-
-def _build_empty_problem_content() -> dict[str, Any]:
-    schema = {"$ref": "#/components/schemas/Problem"}
-    return {PROBLEM_MEDIA_TYPE: {"schema": schema, "examples": {}}}
 
 
 def build_problem_document(
@@ -174,7 +187,7 @@ def restore_published_schema_names(document: dict[str, Any]) -> None:
     schemas = document["components"]["schemas"]
     moved = {}
     for current, (published, title) in PUBLISHED_AS.items():
-        if current in schemas:  # FastAPI caches the document, so it may be renamed already
+        if current in schemas:
             schemas[published] = schemas.pop(current) | {"title": title}
             moved[f"#/components/schemas/{current}"] = f"#/components/schemas/{published}"
     parts: list[Any] = [document] if moved else []
@@ -199,15 +212,16 @@ def customise_openapi_document(app: FastAPI) -> None:
     generate: Callable[[], dict[str, Any]] = app.openapi
 
     def build_document() -> dict[str, Any]:
+        if app.openapi_schema:  # FastAPI keeps the document, with the changes below
+            return app.openapi_schema
         document = generate()
+        describe_fields(document, app.routes)
         restore_published_schema_names(document)
         schemas = document.setdefault("components", {}).setdefault("schemas", {})
         schemas["Problem"] = PROBLEM_SCHEMA
         schemas["SealedEntry"]["properties"]["translated_reason"] = TRANSLATED_REASON_SCHEMA
         deduplicate_schema_titles(schemas)
-        document["webhooks"] = {
-            kind: _build_webhook_openapi_entry(kind) for kinds in EVENT_TYPES.values() for kind in kinds
-        }
+        _add_webhooks(document)
         document["tags"] = [{"name": _wording.format_message("en", f"manual.{one}")} for one in GROUPS]
         document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
         for path in document["paths"].values():
@@ -217,16 +231,71 @@ def customise_openapi_document(app: FastAPI) -> None:
                 _mark_idempotency_key_required(spec)
                 _add_size_and_cursor_error_docs(spec)
                 spec["tags"] = [_wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
+        _share_problem_responses(document)
+        _extend_case_schemas(schemas)
+        _drop_generated_titles(document)
         return document
 
     app.openapi = build_document  # type: ignore[method-assign]
 
 
-def _build_webhook_openapi_entry(event_type: str) -> dict[str, Any]:
-    body = {"required": True, "content": {"application/json": {"schema": build_event_schema(event_type)}}}
-    responses = {"2XX": {"description": "It was taken."}, "410": {"description": "Send no more."}}
-    summary = _wording.get_label("en", "tag", event_type)
-    return {"post": {"summary": summary, "requestBody": body, "responses": responses}}
+def _share_problem_responses(document: dict[str, Any]) -> None:
+    """Move each distinct error response to the components, where it stands once.
+
+    An operation lists the statuses of its own problems. Those of every act or read are its ``default`` response.
+    """
+    shared = document["components"].setdefault("responses", {})
+    for spec in (one for path in document["paths"].values() for one in path.values()):
+        codes_by_status: defaultdict[str, set[str]] = defaultdict(set)
+        for status in [status for status, response in spec["responses"].items() if "x-codes" in response]:
+            codes = {*spec["responses"].pop(status)["x-codes"]}
+            codes_by_status["default" if codes <= _COMMON_PROBLEMS else status] |= codes
+        for status, codes in sorted(codes_by_status.items()):
+            listed = ", ".join(f"`{code}`" for code in sorted(codes))
+            name = (
+                f"{status}-{crc32(listed.encode()):08x}"  # by content, so that it does not depend on other operations
+            )
+            shared[name] = {"description": listed, "content": {PROBLEM_MEDIA_TYPE: {"schema": _PROBLEM_REFERENCE}}}
+            spec["responses"][status] = {"$ref": f"#/components/responses/{name}"}
+
+
+def _extend_case_schemas(schemas: dict[str, Any]) -> None:
+    """Make the schema of a case with its next acts refer to the case's, instead of repeating its fields."""
+    for name, base in _CASES_WITH_ACTS.items():
+        own = {"type": "object", "properties": {"next_acts": schemas[name]["properties"]["next_acts"]}}
+        schemas[name] = {
+            "description": schemas[name]["description"],
+            "allOf": [{"$ref": f"#/components/schemas/{base}"}, own],
+        }
+
+
+def _drop_generated_titles(document: dict[str, Any]) -> None:
+    """Drop the titles that only repeat a name. Client generators name classes after those of inline objects."""
+    schemas = document["components"]["schemas"].values()
+    parameters = (
+        one for path in document["paths"].values() for spec in path.values() for one in spec.get("parameters", ())
+    )
+    for field in (
+        *(one for s in schemas for one in s.get("properties", {}).values()),
+        *(one["schema"] for one in parameters),
+    ):
+        if not re.search("'(object|enum|const)'", str(field)):
+            field.pop("title", None)
+    for name, schema in document["components"]["schemas"].items():
+        if schema.get("title") == name:
+            del schema["title"]
+
+
+def _add_webhooks(document: dict[str, Any]) -> None:
+    """Add a webhook for each type of event. All have the same request, which stands once."""
+    kinds = [kind for of_case_type in EVENT_TYPES.values() for kind in of_case_type]
+    body = {"required": True, "content": {"application/json": {"schema": build_event_schema(*kinds)}}}
+    responses = {"2XX": {"description": "The event was accepted."}, "410": {"description": "Send no more."}}
+    document["components"]["pathItems"] = {"Event": {"post": {"requestBody": body, "responses": responses}}}
+    document["webhooks"] = {
+        kind: {"$ref": "#/components/pathItems/Event", "summary": _wording.get_label("en", "tag", kind)}
+        for kind in kinds
+    }
 
 
 def _restore_nulls_in_examples(spec: dict[str, Any]) -> None:
@@ -250,7 +319,7 @@ def _mark_idempotency_key_required(spec: dict[str, Any]) -> None:
     """Mark the header as required in the document only, so that `require_idempotency_key` raises our own error."""
     for one in spec.get("parameters", ()):
         if one["name"] == KEY:
-            one |= {"required": True, "schema": KEY_SCHEMA}
+            one |= {"required": True, "schema": KEY_SCHEMA, "description": "New for each act; the same on a retry."}
 
 
 def _add_size_and_cursor_error_docs(spec: dict[str, Any]) -> None:
@@ -258,8 +327,8 @@ def _add_size_and_cursor_error_docs(spec: dict[str, Any]) -> None:
     codes = ["request_too_large"] if "requestBody" in spec else []
     codes += ["cursor_invalid" for one in spec.get("parameters", ()) if one["name"] == "cursor"]
     for status, response in build_problem_responses(*codes).items():
-        known = spec["responses"].setdefault(str(status), response)["content"]
-        known[PROBLEM_MEDIA_TYPE]["examples"] |= response["content"][PROBLEM_MEDIA_TYPE]["examples"]
+        known = spec["responses"].setdefault(str(status), {"x-codes": []})
+        known["x-codes"] = [*known["x-codes"], *response["x-codes"]]
 
 
 _examples: dict[tuple[str, str], Any] = {}

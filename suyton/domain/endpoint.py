@@ -15,6 +15,10 @@ EXAMPLE_FILE = {
 }
 
 
+def example_file(kind: str, name: str, media_type: str = "application/pdf") -> dict[str, object]:
+    return EXAMPLE_FILE | {"kind": kind, "name": name, "media_type": media_type}
+
+
 @dataclass(frozen=True)
 class Endpoint:
     path: str

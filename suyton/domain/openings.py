@@ -14,7 +14,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import CorrectedDetails, Decision, DecisionKind, DecisionStage
 from suyton.domain.decision.requests import Draft
-from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, Endpoint, HasEndpoint
+from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, HasEndpoint, example_file
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.request import Files, LookedUp, Reason, Request, Text, Year
 from suyton.domain.round.requests import LaunchYear, OpenRound
@@ -63,7 +63,7 @@ class YearWithPlan(Opening):
     first_act = LaunchYear
     endpoint = Endpoint("/launches", "Launch a bloc's year with its plan")
     example = {"bloc_id": "vhxh", "year": 2024, "plan": "Đẩy mạnh chuyển đổi số.",
-               "papers": [EXAMPLE_FILE]}  # fmt: skip
+               "papers": [example_file("year_plan", "ke-hoach.pdf")]}  # fmt: skip
     refusals = "round_exists rules_missing"
 
     @property

@@ -46,7 +46,7 @@ class Placing:
 class Notice:
     """A notification for the holders of `role` at `scope_id`, or for one account.
 
-    `code` names a message in `suyton/wording`, which `facts` fill in. It is stored once per `key`.
+    `code` names a message, which `facts` fill in. It is stored once per `key`.
     """
 
     key: str

@@ -17,6 +17,7 @@ from suyton.adapters.persistence.database import Database
 from tests.api.callers import API, FLAG, ApiClient, Json, fresh_key, sign_in_client
 from tests.factories.databases import LOG_KEYS, QUICK_HASHER
 from tests.fixtures.service import NO_SERVER, Service, application
+from tests.support.openapi import list_problem_codes
 from tests.support.plain_papers import pdf
 from workflows.connection import connect
 
@@ -51,8 +52,12 @@ class Operation:
     method: str
     path: str
     told: Json
-    schemas: Json
+    document: Json
     ids: Json
+
+    @property
+    def schemas(self) -> Json:
+        return self.document["components"]["schemas"]
 
     @property
     def name(self) -> str:
@@ -102,13 +107,17 @@ class Operation:
 
     def check(self, answer: httpx.Response) -> None:
         """Assert that the status, and the problem or the content, are as described."""
-        described = self.told["responses"].get(str(answer.status_code))
-        assert described, f"{self.name}: {answer.status_code} {answer.text[:200]}"
         kind = answer.headers.get("content-type", "").partition(";")[0]
-        content = described.get("content", {})
         if kind == "application/problem+json":
             problem = answer.json()["code"]
-            assert problem in content[kind]["examples"], f"{self.name}: {problem}"
+            assert problem in list_problem_codes(self.document, self.told, answer.status_code), (
+                f"{self.name}: {problem}"
+            )
+            content = {kind: {"schema": {"$ref": "#/components/schemas/Problem"}}}
+        else:
+            described = self.told["responses"].get(str(answer.status_code))
+            assert described, f"{self.name}: {answer.status_code} {answer.text[:200]}"
+            content = described.get("content", {})
         if kind.endswith("json") and answer.content:
             schema = content[kind]["schema"] | {"components": {"schemas": self.schemas}}
             errors = jsonschema.Draft202012Validator(schema).iter_errors(answer.json())
@@ -167,7 +176,7 @@ async def operations(caller: ApiClient, played: Service) -> list[Operation]:
         "b": case.pack_id,
     }
     found = [
-        Operation(method, path, spec, document["components"]["schemas"], ids)
+        Operation(method, path, spec, document, ids)
         for path, methods in document["paths"].items()
         for method, spec in methods.items()
         if path != FOR_EVER

@@ -1,16 +1,21 @@
 """The description of the API is complete: examples, problems, sign-in."""
 
+import ast
+import re
 from collections.abc import Iterator
 
 import jsonschema
 import pytest
 
 from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES
+from api.web.field_descriptions import load_description_tables
 from suyton.adapters.persistence.database import Database
 from suyton.domain.event import EVENT_TYPES
 from tests.api.callers import API, Json
+from tests.architecture.source import PRODUCT, sources
 from tests.fixtures.service import settings_for
 from tests.support.in_process import build_app, visit
+from tests.support.openapi import list_problem_codes
 
 METHODS = ("get", "post", "delete", "put", "patch")
 
@@ -79,11 +84,7 @@ def test_every_operation_has_a_summary_an_example_and_its_problems(described):
             one = (schema.get("anyOf") or schema.get("oneOf") or [schema])[0]
             body = described["components"]["schemas"][one["$ref"].rsplit("/", 1)[1]]
             assert "examples" in body, name
-        problems = [
-            code
-            for answer in operation["responses"].values()
-            for code in answer.get("content", {}).get("application/problem+json", {}).get("examples", {})
-        ]
+        problems = list_problem_codes(described, operation)
         assert problems, name
         assert set(problems) <= {*REFUSAL_STATUSES, *API_ERROR_STATUSES}, name
 
@@ -114,7 +115,7 @@ def test_every_example_fits_its_own_schema(described):
 
 
 def test_every_problem_is_documented_somewhere(described):
-    text = str(described)
+    documented = {code for _, one in operations(described) for code in list_problem_codes(described, one)}
     everywhere = {"internal_error", "not_found", "method_not_allowed"}
     at_the_count = {"ballot_key_missing", "paper_unreadable", "too_many_votes"}  # met by no caller
     by_command = {"certificate_taken", "certificate_unreadable"}  # no caller binds certificates
@@ -123,7 +124,7 @@ def test_every_problem_is_documented_somewhere(described):
     as_template_failed = {"word_template_faulty", "word_template_unfit"}
     exempt = everywhere | at_the_count | by_command | by_page | at_the_portal | as_template_failed
     expected = {*REFUSAL_STATUSES, *API_ERROR_STATUSES} - exempt
-    assert {code for code in expected if f"problem:{code}'" not in text} == set()
+    assert expected - documented == set()
 
 
 def test_every_event_is_described_and_the_example_is_one(described):
@@ -131,5 +132,43 @@ def test_every_event_is_described_and_the_example_is_one(described):
     assert described["webhooks"].keys() == kinds
     feed_response = success(described["paths"][f"{API}/events"]["get"])
     (event,) = feed_response["content"]["application/json"]["example"]["items"]
-    body = described["webhooks"][event["type"]]["post"]["requestBody"]["content"]
+    shared = described["webhooks"][event["type"]]["$ref"].rpartition("/")[2]
+    body = described["components"]["pathItems"][shared]["post"]["requestBody"]["content"]
     jsonschema.validate(event, body["application/json"]["schema"])
+
+
+def list_fields(document):
+    schemas = document["components"]["schemas"]
+    return [(schema, name, one) for schema in schemas for name, one in schemas[schema].get("properties", {}).items()]
+
+
+def test_nine_in_ten_fields_have_a_description(described):
+    fields = list_fields(described)
+    lacking = [f"{schema}.{name}" for schema, name, one in fields if not one.get("description")]
+    assert len(lacking) <= len(fields) / 10, f"give these an attribute docstring: {lacking}"
+
+
+def test_no_description_repeats_the_name_or_is_meant_for_maintainers(described):
+    for schema, name, one in list_fields(described):
+        assert one.get("description", "").lower().strip(".").removeprefix("the ") != name.replace("_", " "), schema
+    internal = re.compile(r"\bhandler\b|workflow histor|suyton/\w|:(meth|class|func):|\bRaises\b|\bNone\b")
+    parts = (*described["components"]["schemas"].values(), *(one for *_, one in list_fields(described)))
+    texts = (one.get("description", "") for one in (*parts, *dict(operations(described)).values()))
+    assert [text for text in texts if internal.search(text)] == []
+
+
+def test_every_table_of_descriptions_is_named_after_a_schema_or_a_class(described):
+    classes = {node.name for one in sources(*PRODUCT) for node in one.walk() if isinstance(node, ast.ClassDef)}
+    titles = {one.get("title", name) for name, one in described["components"]["schemas"].items()}
+    assert load_description_tables().keys() - classes - titles == {"any", "path", "query", "header"}
+
+
+def test_error_responses_stand_once(described):
+    for name, operation in operations(described):
+        assert "problem+json" not in str(operation["responses"]), name
+
+
+def test_every_example_of_a_body_fits_its_schema(described):
+    for name, schema in described["components"]["schemas"].items():
+        validator = jsonschema.Draft202012Validator(schema | {"components": described["components"]})
+        assert [error.message for one in schema.get("examples", ()) for error in validator.iter_errors(one)] == [], name

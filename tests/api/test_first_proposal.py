@@ -34,7 +34,7 @@ async def test_routes_that_require_a_token_explain_how_to_get_one(without_tempor
         ({}, "request_invalid", "award_id"),
         ({"award_id": "nobel"}, "award_unknown", LABOUR),
         ({"award_id": LABOUR}, "dossier_incomplete", "Submission letter"),
-        ({"award_id": LABOUR, "round_id": "2023.vhxh"}, "unknown", "2023.vhxh"),
+        ({"award_id": LABOUR, "round_id": "2023.vhxh"}, "step_missing", "/api/v1/rounds"),
         ({"award_id": MERIT}, "bloc_takes_none", "Sở Y tế"),
         ({"award_id": MERIT, "kind": "sudden"}, "achievement_nameless", "name of the exceptional"),
         ({"award_id": MERIT, "subject_kind": "individual"}, "subject_nameless", "name is missing"),

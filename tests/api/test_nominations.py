@@ -134,7 +134,8 @@ async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(client):
     ("login", "changed", "expected"),
     [
         ("so-van-hoa", {"unit_id": "so-giao-duc"}, (403, "not_authorised")),
-        ("so-van-hoa", {"round_id": "1999.vhxh"}, (404, "unknown")),
+        ("so-van-hoa", {"round_id": "1999.vhxh"}, (409, "step_missing")),
+        ("so-van-hoa", {"round_id": "2024.none"}, (404, "unknown")),
         ("so-van-hoa", {"award_id": "nobel"}, (422, "award_unknown")),
         ("so-van-hoa", {"dossier": []}, (422, "dossier_incomplete")),
         ("so-tai-chinh", {"unit_id": "so-tai-chinh"}, (404, "unknown")),

@@ -97,6 +97,8 @@ def _resolved(schema: Json, document: Json) -> Json:
     while True:
         if "$ref" in schema:
             schema = document["components"]["schemas"][schema["$ref"].rpartition("/")[2]]
+        elif "properties" not in schema and "allOf" in schema:
+            schema = schema["allOf"][0]  # the others only add fields
         elif "properties" not in schema and "anyOf" in schema:
             schema = next(one for one in schema["anyOf"] if one.get("type") != "null")
         else:

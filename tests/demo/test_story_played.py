@@ -257,7 +257,7 @@ async def test_every_link_of_a_task_or_a_case_is_a_route(played, users):
             if case_type in {"nomination", "round", "sitting", "decision"}:
                 offered += (await user.read(f"/{case_type}s/{case_id}"))["next_acts"]
         routes |= {find_route_name(played.app, link) for link in (*tasks, *offered)}
-    assert routes >= {"resubmit", "submit_self_sheet", "adopt_sheets", "confirm", "cast", "give_opinion", "sign"}
+    assert routes >= {"resubmit", "submit_self_sheet", "adopt_sheets", "cast", "give_opinion", "sign"}
 
 
 async def test_the_first_example_takes_the_whole_route_and_can_be_run_again(played, monkeypatch):

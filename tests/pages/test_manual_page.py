@@ -2,7 +2,7 @@
 
 import pytest
 
-from api.web.api_reference import GROUPS
+from api.web.api_reference import GROUPS, WHOLE_ROUTE
 from tests.api.callers import API
 from tests.pages.page_reading import read_page
 
@@ -39,3 +39,9 @@ async def test_an_operation_shows_what_it_needs_and_how_a_shell_calls_it(without
     assert "award_id string Required" in page.words
     assert """curl -H "$me" -H 'Idempotency-Key: 1' $api/nominations""" in page.text
     assert (await without_temporal.get(f"{API}/docs/none")).status_code == 404
+
+
+async def test_the_reference_opens_with_the_whole_route_in_order(without_temporal):
+    page = read_page((await without_temporal.get(f"{API}/docs")).text)
+    links = [one.partition("#")[2] for one in page.links if one.startswith(f"{API}/docs/")]
+    assert links[: len(WHOLE_ROUTE)] == [name for name, _ in WHOLE_ROUTE]

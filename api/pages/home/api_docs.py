@@ -10,6 +10,7 @@ from starlette.responses import Response
 from api.pages.base.context import AnyContext, PageContext
 from api.web.api_reference import (
     GROUPS,
+    WHOLE_ROUTE,
     DescribedOperation,
     get_operation_group,
     get_position_in_group,
@@ -24,8 +25,10 @@ router = create_page_router("/api/v1/docs")
 def show_api_overview(ctx: AnyContext, q: str = "") -> Response:
     all_operations = list(list_api_operations(ctx.request.app.openapi()))
     words, group_sizes = q.split(), Counter(get_operation_group(one.id) for one in all_operations)
+    by_id = {one.id: one for one in all_operations}
     return ctx.render_page(
         "manual/overview.html",
+        route=[(get_operation_group(name), by_id[name], role) for name, role in WHOLE_ROUTE],
         groups=[(group, group_sizes[group]) for group in GROUPS],
         found=[
             (get_operation_group(one.id), one)

@@ -5,7 +5,11 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 
-from api.services.queries.explanations import list_nomination_and_parent_tasks, list_tasks_and_pending_votes
+from api.services.queries.explanations import (
+    IN_ROUND_STAGES,
+    list_nomination_and_parent_tasks,
+    list_tasks_and_pending_votes,
+)
 from api.services.visibility import compute_visibility, get_visible_nomination, may_read_case
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import Visibility
@@ -16,9 +20,11 @@ from suyton.domain.decision.decision import Decision, DecisionAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import list_available_requests
+from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.record.fact_acts import FactAct
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound, RoundAct, RoundStage
+from suyton.domain.round.scores import NO_SCORE
 from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting import items, state
 from suyton.domain.sitting.state import Sitting, SittingAct, SittingStage
@@ -59,6 +65,8 @@ def list_steps_of_caller(
 
 def _list_awaited_tasks(records: RegisterQueries, visibility: Visibility, case: StoredCase) -> tuple[Task, ...]:
     if isinstance(case, Nomination):
+        if case.stage not in {*IN_ROUND_STAGES, NominationStage.IN_COUNCIL, NominationStage.IN_SIGNING}:
+            return list_open_tasks(case)  # on no list, so its state says it all, without a query
         tasks = list_nomination_and_parent_tasks(records, case, visibility)
         sees_sitting = case.stage is NominationStage.IN_COUNCIL and visibility.can_read_whole_province(case.province_id)
         return (*tasks, *_list_item_tasks(records.get_sitting(case.sitting_id))) if sees_sitting else tasks
@@ -141,7 +149,7 @@ def _asks_why_step_is_skipped(error: errors.DomainError) -> bool:
     """Return whether the act needs a reason only because it skips a step: the bloc's ballot, or a self-score."""
     if isinstance(error, errors.ReasonMissing):
         return error.facts.get("act") == RoundAct.REPORT
-    return isinstance(error, errors.DifferenceUnexplained) and error.facts["before"] == str(None)
+    return isinstance(error, errors.DifferenceUnexplained) and error.facts["before"] == NO_SCORE
 
 
 def _is_vote_over(database: Database, visibility: Visibility, chain: str, stage: str, steps: list[NextStep]) -> bool:

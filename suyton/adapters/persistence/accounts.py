@@ -56,7 +56,7 @@ from suyton.domain.units.province_settings import sync_council_members
 
 @dataclass(frozen=True)
 class Account:
-    """A user who can sign in. The argon2id password hash is stored separately."""
+    """A user who can sign in."""
 
     id: str
     login: str

@@ -39,7 +39,7 @@ from suyton.domain.decision.issue import (
     with_signing_capacity,
 )
 from suyton.domain.documents import DocumentReference
-from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, Endpoint
+from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, example_file
 from suyton.domain.nomination.limits import artefact_exchange_deadline, issue_deadline, signing_deadline
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Change, Scopes, Step, build_case_step
@@ -188,7 +188,7 @@ class HandInSigned(Sign):
     """
 
     endpoint = Endpoint("/signed-file", "Hand in what the signer has signed elsewhere")
-    example = {"document": EXAMPLE_FILE | {"kind": "signed_paper"}}
+    example = {"document": example_file("signed_paper", "quyet-dinh-da-ky.pdf")}
     refusals = """not_signed document_altered signature_covers signature_locks weak_digest
         wrong_certificate certificate_expired certificate_revoked certificate_untrusted
         signs_on_paper drafter_cannot_sign not_the_signer no_live_assignment prize_uncertain
@@ -361,7 +361,7 @@ class IssueOnPaper(OnPaper):
     print_version: int | None = field(default=None, kw_only=True)
     endpoint = Endpoint("/paper-original", "Issue a decision signed by hand")
     example = {"number": 3128, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
-               "scan": EXAMPLE_FILE | {"kind": "paper_original"}, "publish": True,
+               "scan": example_file("paper_original", "quyet-dinh.pdf"), "publish": True,
                "print_version": 1}  # fmt: skip
     refusals = """signs_digitally dossier_incomplete already_cancelled draft_changed print_unknown
         authority_ended_before_print drafter_cannot_issue"""
@@ -391,7 +391,7 @@ class CorrectEntry(OnPaper):
     """The base wages known now; empty in older workflow histories, where a new date changed no prize."""
     endpoint = Endpoint("/paper-original/correction", "Correct what was entered of a decision on paper")
     example = {"number": 3129, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
-               "scan": EXAMPLE_FILE | {"kind": "paper_original"}, "reason": "Gõ nhầm số."}  # fmt: skip
+               "scan": example_file("paper_original", "quyet-dinh.pdf"), "reason": "Gõ nhầm số."}  # fmt: skip
     refusals = "not_on_paper day_after_change day_after_answer"
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:

@@ -7,7 +7,7 @@ from datetime import date, datetime
 from suyton.domain import errors
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, end_of_day
-from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, Endpoint
+from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, example_file
 from suyton.domain.exemplar.exemplar import (
     PROCEDURE,
     Exemplar,
@@ -74,7 +74,7 @@ class WriteExemplar(OnExemplar):
                "gains": [{"what": "Thời gian chờ", "before": "15", "after": "4",
                "measure": "ngày"}], "steps": [{"what": "Xin lịch chợ của các xã", "days": 7}],
                "needs": "Hai cán bộ, một gian hàng", "contact": "Văn phòng Ban Dân tộc",
-               "people": ["Triệu Thị Mai"], "papers": [EXAMPLE_FILE]}  # fmt: skip
+               "people": ["Triệu Thị Mai"], "papers": [example_file("other", "cach-lam.pdf")]}  # fmt: skip
     refusals = "method_incomplete consent_paper_shown"
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
@@ -186,7 +186,7 @@ class RecordConsent(OnExemplar):
     person: str
     paper: File = None
     endpoint = Endpoint("/consents", "Record a person's consent", stage="to_publish")
-    example = {"person": "Triệu Thị Mai", "paper": EXAMPLE_FILE | {"kind": "consent"}}
+    example = {"person": "Triệu Thị Mai", "paper": example_file("consent", "van-ban-dong-y.pdf")}
     refusals = "dossier_incomplete consent_paper_withdrawn"
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
@@ -254,7 +254,7 @@ class ReportUptake(OnUptake):
     proof: File = None
     remark: Remark = ""
     endpoint = Endpoint("/uptakes/{unit_id}/result", "Report a result with a model")
-    example = {"reached": "6", "proof": EXAMPLE_FILE | {"kind": "uptake_proof"}, "remark": ""}
+    example = {"reached": "6", "proof": example_file("uptake_proof", "minh-chung.pdf"), "remark": ""}
     refusals = "dossier_incomplete uptake_confirmed"
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:

@@ -14,7 +14,7 @@ from functools import partial
 from suyton.domain.authority import Role
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
 from suyton.domain.documents import DocumentReference
-from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
+from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.errors import (
     AllowanceInvalid,
     ExemplarUnhonoured,
@@ -162,7 +162,7 @@ class LaunchMovement(OnMovement):
     endpoint = Endpoint("", "Launch a movement")
     example = {"name": "Chuyển đổi số 2026-2030", "begins_on": "2026-02-01",
                "ends_on": "2030-12-31", "plan": "Mọi thủ tục hành chính được làm trực tuyến.",
-               "papers": [EXAMPLE_FILE]}  # fmt: skip
+               "papers": [example_file("year_plan", "ke-hoach.pdf")]}  # fmt: skip
     refusals = "period_reversed"
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:

@@ -12,7 +12,7 @@ from typing import Annotated
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI, deadline_in_working_days, end_of_day
-from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
+from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint, example_file
 from suyton.domain.nomination import appraisal, opinions, receipt
 from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.bodies import record_consultation_answer, record_dossier_arrival
@@ -601,7 +601,7 @@ class RecordUnitDecision(OnNomination):
     paper: File = None
     """The signed decision."""
     endpoint = Endpoint("/unit-decision", "Record the unit's own decision")
-    example = {"number": "12/QĐ-SYT", "decided_on": "2023-12-29", "paper": EXAMPLE_FILE,
+    example = {"number": "12/QĐ-SYT", "decided_on": "2023-12-29", "paper": example_file("award_decision", "qd.pdf"),
                "remark": ""}  # fmt: skip
     refusals = """reason_missing day_ahead day_before_award_year day_before_achievement case_held
         achievement_rewarded initiative_used award_held_once allowance_used_up allowance_reason_needed"""
@@ -630,7 +630,7 @@ class RecordHigherDecision(OnNomination):
     """The date of the letter that forwarded the nomination to the higher level."""
     endpoint = Endpoint("/higher-decision", "Record what a higher level has decided")
     example = {"granted": True, "number": "1234/QĐ-TTg", "decided_on": "2024-03-15",
-               "paper": EXAMPLE_FILE, "remark": ""}  # fmt: skip
+               "paper": example_file("higher_decision", "quyet-dinh.pdf"), "remark": ""}  # fmt: skip
     refusals = """reason_missing day_ahead day_before_forwarding day_before_award_year
         day_before_achievement"""
 

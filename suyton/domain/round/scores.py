@@ -28,6 +28,9 @@ from suyton.domain.round.score_table import (
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import EqualScores
 
+NO_SCORE = "–"
+"""Stands in a refusal for a score that was never given."""
+
 TOTAL_CRITERION_CODE = ""
 """The code of the only criterion when a unit gets just a total score."""
 
@@ -126,7 +129,7 @@ def build_total_only_sheet(unit_id: str, score: Decimal, reason: str = "") -> Fi
 
 def _check_score_change_has_reason(unit: ScoreLine, before: Decimal | None, after: Decimal, reason: str) -> None:
     if before != after and not reason.strip():
-        was = "–" if before is None else str(before)
+        was = NO_SCORE if before is None else str(before)
         raise errors.DifferenceUnexplained(unit=unit.unit_name, before=was, after=str(after))
 
 

@@ -63,9 +63,9 @@ class BallotRule:
     tie: TieRule = TieRule.RANKING
     form: PaperForm = PaperForm.EACH
     choose_at_most: int | None = None
-    """On a ``CHOOSE`` paper, the most candidates that may be marked; None means the quota."""
+    """On a ``choose`` paper, the most candidates that may be marked; None means the quota."""
     caps_yes: bool = False
-    """Whether an ``EACH`` paper may say yes to no more candidates than the quota."""
+    """Whether an ``each`` paper may say yes to no more candidates than the quota."""
 
     second_ballots: int = 0
     """How often those tied at the last place may be voted on again before ``tie`` settles it."""

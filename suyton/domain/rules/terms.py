@@ -20,7 +20,7 @@ class Citation:
 
 @dataclass(frozen=True)
 class Ratio:
-    """An exact share, such as 4/5. Never a float: a vote is counted in whole numbers."""
+    """An exact share, such as 4/5. Votes are counted in whole numbers."""
 
     numerator: int
     denominator: int

@@ -22,7 +22,7 @@ from suyton.domain.ballot.paper_count import PaperCount, PaperVotes
 from suyton.domain.calendar import HANOI, check_deadline_extension, check_deadline_in_future
 from suyton.domain.decision import decision
 from suyton.domain.documents import DocumentReference
-from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, Endpoint
+from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, example_file
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Change, Scopes, Step, build_case_step, undo_last_act
@@ -343,7 +343,7 @@ class RecordOpinion(OnSitting):
     """The answer on each item that ``choices`` leaves out."""
     endpoint = Endpoint("/paper-opinions", "Record a written opinion that came on paper")
     example = {"member_id": "uy-vien-14", "choices": {}, "rest": "yes",
-               "paper": EXAMPLE_FILE | {"kind": "written_opinion"}}  # fmt: skip
+               "paper": example_file("written_opinion", "phieu-y-kien.pdf")}  # fmt: skip
     refusals = """not_a_seat not_absent already_voted ballot_closed paper_incomplete paper_foreign
         not_a_mark too_many_marks scan_missing scan_of_another_member"""
 
@@ -504,7 +504,7 @@ class EnterPaperCount(OnSitting):
     endpoint = Endpoint("/paper-counts", "Enter a council's vote that was held on paper")
     example = {"held_at": "2024-01-15T09:00:00+07:00", "ballot_papers": 2, "present": ["uy-vien-01", "uy-vien-02"],
                "votes": [{"nomination_id": EXAMPLE_ID, "yes": 2}],
-               "minutes": EXAMPLE_FILE | {"kind": "ballot_minutes"}}  # fmt: skip
+               "minutes": example_file("ballot_minutes", "bien-ban-kiem-phieu.pdf")}  # fmt: skip
     refusals = f"not_a_seat member_came quorum_lost {paper_count.ENTRY_REFUSALS}"
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
@@ -582,7 +582,7 @@ class RecordStandIn(OnSitting):
     endpoint = Endpoint("/stand-ins", "Record a stand-in")
     example = {"member_id": "uy-vien-09", "account_id": "pho-giam-doc-so-y-te",
                "number": "12/GUQ-SYT", "dated_on": "2024-01-12",
-               "paper": EXAMPLE_FILE | {"kind": "stand_in_appointment"}}  # fmt: skip
+               "paper": example_file("stand_in_appointment", "giay-cu.pdf")}  # fmt: skip
     refusals = """stand_ins_not_allowed own_substitute not_a_seat stand_in_has_seat
         stand_in_incomplete stand_in_not_appointed"""
 

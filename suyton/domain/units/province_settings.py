@@ -19,7 +19,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import format_decision_number
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.documents import MEDIA_TYPES, DraftPaper
-from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
+from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, define_transition, drop_empty_values
 from suyton.domain.request import File, LookedUp, Reason, Remark, Request, find_requests
@@ -265,7 +265,12 @@ class UseTemplate(OnCentre):
     draft: DraftPaper
     template: File
     endpoint = Endpoint("/templates", "Use a provincial Word template")
-    example = {"draft": "submission_letter", "template": EXAMPLE_FILE}
+    example = {
+        "draft": "submission_letter",
+        "template": example_file(
+            "draft_template", "to-trinh.docx", "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
+        ),
+    }
     refusals = "template_failed file_too_hard dossier_incomplete"
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
@@ -403,7 +408,7 @@ class UsePicture(OnCentre):
     """An account, or ``seal:`` and the province."""
     picture: File
     endpoint = Endpoint("/pictures", "Choose the picture of a signature or the seal")
-    example = {"holder": "pho-chu-tich", "picture": EXAMPLE_FILE | {"media_type": "image/png"}}
+    example = {"holder": "pho-chu-tich", "picture": example_file("signature_picture", "chu-ky.png", "image/png")}
     refusals = "dossier_incomplete file_kind_refused picture_damaged picture_too_large unknown"
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
