@@ -18,7 +18,15 @@ from api.pages.base import bulk_acts
 from api.pages.decisions import citations, decisions, papers, signing, signing_trials
 from api.pages.home import api_docs, home, live_events, personal
 from api.pages.movements import exemplar_work, exemplars, movements
-from api.pages.nominations import nomination_list, nominations, proposal_upload, proposals, prospects, subject_records
+from api.pages.nominations import (
+    casework,
+    nomination_list,
+    nominations,
+    proposal_upload,
+    proposals,
+    prospects,
+    subject_records,
+)
 from api.pages.reports import allowances, history, honours, recent, search, statistics, yearly_tables
 from api.pages.rounds import ballots, blocs, criteria_review, rounds, score_tables, scores, sheets
 
@@ -37,6 +45,7 @@ ROUTERS = (
     live_events.router,
     subject_records.what_if_router,
     nominations.router,
+    casework.router,
     blocs.router,
     provinces.router,
     province_signing.router,

@@ -177,6 +177,24 @@ class AssignmentRevocation(Explained):
     ] = False
 
 
+class OfficerRelease(RequestBody):
+    """Whose dossier becomes unassigned."""
+
+    instead_of: Annotated[
+        Id | None, Field(description="The account of the colleague who has the dossier now, if one does.")
+    ] = None
+
+    model_config = build_example_config(instead_of="so-noi-vu")
+
+
+class OfficerAssignment(OfficerRelease):
+    """Who is to work on a dossier. An empty object takes an unassigned dossier."""
+
+    officer_id: Annotated[Id | None, Field(description="The new officer's account; by default the caller's.")] = None
+
+    model_config = build_example_config(officer_id="so-noi-vu")
+
+
 class Vote(RequestBody):
     """A ballot paper: one choice for each nomination on it. ``rest`` answers those left out."""
 

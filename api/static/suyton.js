@@ -3,6 +3,9 @@
 import "./drafts.js";
 import "./live.js";
 
+// Tells the server that back.js will run, so that no page needs to be stored (api/pages/base/back_button.py).
+document.cookie = "suyton_scripted=1; path=/; samesite=lax";
+
 const list = document.querySelector("#keys");
 const find = document.querySelector(".find input");
 

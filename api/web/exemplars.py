@@ -14,6 +14,7 @@ from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.transactions import require_found
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import MEDIA_TYPES, DocumentReference, make_safe_download_name
+from suyton.domain.errors import Unknown
 from suyton.domain.exemplar.exemplar import Exemplar, ExemplarCounts, ExemplarStage, count_exemplars_in_year
 from suyton.domain.exemplar.public_view import ShownExemplar, build_public_exemplar
 
@@ -23,8 +24,16 @@ PUBLIC = Visibility(everything=False)
 def get_visible_exemplar(container: Container, exemplar_id: str, visibility: Visibility = PUBLIC) -> Exemplar:
     """Load an exemplar; raise Unknown unless it is published or the reader may read its unit's data."""
     exemplar = container.records.get_exemplar(exemplar_id)
-    check_visible(exemplar.is_public or may_read_unit_data(visibility, exemplar.unit_id), "exemplar", exemplar_id)
+    if not may_read_unit_data(visibility, exemplar.unit_id):
+        check_exemplar_public(exemplar, visibility)
     return exemplar
+
+
+def check_exemplar_public(exemplar: Exemplar, visibility: Visibility) -> None:
+    """Raise Unknown unless the exemplar is published. Those who know of it through an adoption are told why."""
+    if not exemplar.is_public and any(may_read_unit_data(visibility, unit) for unit in exemplar.uptakes):
+        raise Unknown(noun="exemplar", id=exemplar.id, variant="no_longer_public")
+    check_visible(exemplar.is_public, "exemplar", exemplar.id)
 
 
 def list_exemplars_of_visible_units(container: Container, visibility: Visibility) -> list[Exemplar]:

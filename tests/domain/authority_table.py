@@ -166,6 +166,11 @@ enter_assignment  | new   | records_clerk standing_officer | given |
 end_entered_assignment | given | records_clerk standing_officer | revoked | reason
 """
 
+CASEWORK = """
+assign_officer  | unassigned, assigned | standing_officer | assigned   |
+release_officer | assigned            | standing_officer | unassigned |
+"""
+
 PROVINCE = """
 found_province | new      | administrator | standing |
 seat_council   | standing | administrator | =        |
@@ -328,6 +333,7 @@ TABLES: dict[str, Table] = {
     "round": read(ROUND),
     "sitting": read(SITTING),
     "decision": read(DECISION),
+    "casework": read(CASEWORK),
     "assignment": read(ASSIGNMENT),
     "certificate": read(CERTIFICATE),
     "fact": read(FACT),

@@ -13,7 +13,7 @@ from suyton.domain.exemplar import exemplar
 from suyton.domain.exemplar.exemplar import ExemplarAct, ExemplarStage
 from suyton.domain.movement import movement
 from suyton.domain.movement.movement import MovementAct, MovementStage
-from suyton.domain.nomination import nomination
+from suyton.domain.nomination import casework, nomination
 from suyton.domain.nomination import procedure as nomination_procedure
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.person import PROCEDURE as OF_PEOPLE
@@ -72,6 +72,7 @@ CASE_TYPES = {
     "history_import": CaseType(history_import.PROCEDURE, ImportAct, ImportStage, {Role.STANDING_OFFICER: cases.BODY}),
     "unit": CaseType(unit_changes.PROCEDURE, UnitAct, UnitStage, KEEPERS),
     "bloc": CaseType(blocs.PROCEDURE, BlocAct, BlocYearStage, KEEPERS),
+    "casework": CaseType(casework.PROCEDURE, casework.CaseworkAct, casework.CaseworkStage, BODY_AND_UNIT),
     "exemplar": CaseType(exemplar.PROCEDURE, ExemplarAct, ExemplarStage, BODY_AND_UNIT),
     "movement": CaseType(movement.PROCEDURE, MovementAct, MovementStage, BODY_AND_UNIT),
 }

@@ -5,8 +5,12 @@ from datetime import datetime
 import pytest
 
 from api.services.acts.openings import CaseOpener
+from api.services.queries.briefings import load_briefings
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, NominationFilter
 from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import build_recipients
 from tests.api.callers import code, sign_in_client
+from tests.factories.blanks import blank_decision
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as
 from tests.pages.test_pages_render import check
@@ -32,7 +36,7 @@ async def submit(visitor, form, **typed):
     return await visitor.post(form.action, data=form.untouched | typed)
 
 
-async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(visitor):
+async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(visitor, populated):
     form = (await open_as(visitor, "quan-tri", "/rules/own/allowance")).form("set_allowance")
     typed = {"name": "Mỗi sở", "award_id": MERIT, "per": "unit", "if_exceeded": "reason", "is_checked": "yes"}
     typed |= {"source": "Quy chế 12", "unit_ids": UNIT, "recipients": "individuals", "review": "first"}
@@ -52,6 +56,11 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
     assert "Kim Văn Hai is over the allowance: 1 of 1 used" in str(preview)
     assert "2 of 1 used" in str(preview["changes"])
     await officer.do("/lists/proposals", body | {"allowance_reason": "Chống dịch"})
+
+    cases = populated.database.records.list_nominations(NominationFilter(text="kim van")).items
+    draft = blank_decision("d-9", MERIT, "Tặng Bằng khen", populated.now, recipients=build_recipients(cases))
+    first, second = load_briefings(populated.database, None, EVERYTHING, [draft])["d-9"].unusual_first
+    assert ([(one.kind, one.text) for one in first.unusual], second.unusual) == ([("over_allowance", "Chống dịch")], ())
 
     third = {"award_id": MERIT, "year": YEAR, "subject_kind": "individual", "subject_name": "Kim Văn Ba"}
     (status,) = (await officer.do("/allowances/preview", third))["items"]

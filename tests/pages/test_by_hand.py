@@ -133,7 +133,9 @@ async def convene(browser: Browser, site: str) -> str:
         form = secretary.page.locator("form#record_presence")
         await form.locator("summary").first.click()
         team = {"place": "Phòng họp số 1", "tellers": "Lê Văn Xem"}
-        await secretary.send(form, {"absent": " ".join(ABSENT)} | team)
+        for absent in ABSENT:
+            await form.locator(f'[value="{absent}"]').uncheck()
+        await secretary.send(form, team)
         await secretary.sees("Đang bỏ phiếu", "Chưa gửi ý kiến")
         await secretary.open(f"{url}/people")
         await secretary.sees("Phòng họp số 1", "Lê Văn Xem")

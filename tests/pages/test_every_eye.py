@@ -63,6 +63,7 @@ PAGES = {
     "so-noi-vu": (
         "/tasks",
         "/nominations",
+        "/nominations?officer=unassigned",
         "/search?q=dan+toc",
         IN_APPRAISAL,
         f"{IN_APPRAISAL}/eligibility",

@@ -102,6 +102,16 @@ async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(visito
     assert (await visitor.get(PUBLIC)).status_code == 404, "she can withdraw again"
 
 
+async def test_a_unit_that_applies_a_model_is_told_when_it_is_hidden(visitor, unit):
+    await unit.do(f"{HERE}/consents/end", {"person": "Hà Thị Na"})
+    assert "không còn" in (await open_as(visitor, AWAITED, "/notices")).words
+    for url in (HERE, f"{HERE}/uptake"):
+        answer = await visitor.get(url)
+        assert (answer.status_code, "không còn được công khai" in answer.text) == (404, True)
+    await open_as(visitor, "so-y-te", "/notices")
+    assert "không còn được công khai" not in (await visitor.get(HERE)).text
+
+
 async def test_a_consent_paper_is_not_published_and_not_reused_after_a_withdrawal(office, unit):
     withdrawal, paper = {"person": "Hà Thị Na"}, await unit.hand_in("consent")
     await unit.do(f"{HERE}/consents/end", withdrawal)

@@ -162,9 +162,9 @@ async def test_attendance_with_two_absent_is_recorded_in_4_clicks(browser, site)
         mouse = Mouse(secretary)
         await mouse.click(secretary.page.locator(f'main a[href*="{sitting}#"]'))
         for absent in ("uy-vien-07", "uy-vien-11"):
-            await mouse.tick(secretary.page.locator(f'[name="absent"][value="{absent}"]'))
+            await mouse.tick(secretary.page.locator(f'[name="present"][value="{absent}"]'))
         await mouse.button("Ghi thành viên có mặt và mở bỏ phiếu")
-        await secretary.sees("Đang bỏ phiếu", "Có mặt cả 15, trừ 2")
+        await secretary.sees("Đang bỏ phiếu", "Có mặt 13/15")
     assert mouse.clicks == 4
 
 

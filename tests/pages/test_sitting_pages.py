@@ -16,9 +16,14 @@ WAITING = "2023.vhxh.so-lao-dong.provincial_certificate_of_merit"
 """Awaits the council, on no list yet."""
 
 
-async def test_everyone_is_present_but_those_ticked(clerk, recorded, populated):
+TICKED = {"present": [f"uy-vien-{number:02}" for number in range(1, 14)]}
+FORM_OF_RELEASE = {"present": [], "seat": [*TICKED["present"], "uy-vien-14"], "absent": ["uy-vien-14"]}
+
+
+@pytest.mark.parametrize("ticks", [TICKED, FORM_OF_RELEASE])
+async def test_those_ticked_are_present(clerk, recorded, populated, ticks):
     form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("record_presence")
-    typed = {"absent": ["uy-vien-14", "uy-vien-15"], "closes_at": SOON, "postpone_to": SOON}
+    typed = ticks | {"closes_at": SOON, "postpone_to": SOON}
     typed |= {"guests": "Bà Khách, Báo tỉnh", "place": "Phòng họp số 1", "tellers": "Lê Văn Xem"}
     answer = await clerk.post(form.action, data=form.fields | typed)
     assert answer.status_code == 303, answer.text
@@ -37,7 +42,7 @@ async def test_everyone_is_present_but_those_ticked(clerk, recorded, populated):
 async def test_nothing_needs_to_be_typed_where_all_are_present(clerk, recorded):
     """The form comes filled in, so that it is sent as it is."""
     form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("record_presence")
-    given = {name: value for name, value in form.fields.items() if name != "absent"}
+    given = form.untouched
     assert (await clerk.post(form.action, data=given)).status_code == 303
     _, request = recorded.last
     assert len(request.present) == 15

@@ -505,6 +505,8 @@ BY_NAME = {
     "ends_on": lambda f: f.day(f.pick((1, 30))),
     "signer_id": lambda f: f.pick(("chu-tich", "chu-tich", "pho-chu-tich")),
     # nominations
+    "officer_id": lambda f: f.pick(("so-noi-vu", "so-noi-vu", "so-noi-vu", "van-thu")),
+    "instead_of": lambda f: "so-noi-vu",
     "hold_id": lambda f: f.pick(f.state.open_holds).id,
     "conclusion": lambda f: "no_fault" if f.chance(0.8) else "fault",
     "agency_id": lambda f: "so-xay-dung",

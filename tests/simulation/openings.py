@@ -153,6 +153,8 @@ async def slow_appraisal(d: Director) -> None:
     await d.do("nomination.answer_consultation", late, by="so-noi-vu")
     await d.do_all(late, "open_hold", "close_hold", "return_for_supplement", "resubmit")
     await d.do_all(late, "refuse", "take_back")
+    casework = await d.do("casework.assign_officer", late.replace("nomination:", "casework:"), officer_id="so-noi-vu")
+    await d.do("casework.release_officer", casework)
 
 
 async def opinions_after_council(d: Director) -> None:

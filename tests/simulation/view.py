@@ -1,6 +1,7 @@
 """What the database holds after the last step."""
 
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from typing import Any
 
 from sqlalchemy import select
@@ -97,6 +98,10 @@ class View:
             return [Case(f"{case_type}:{one}", "") for one in stageless[case_type]()]
         if case_type in {"fact", "fact_year", "record"}:
             return [Case(f"subject:{one.id}", "", one) for one in self.list_subjects()]
+        if case_type == "casework":
+            cases = self.list_states("nomination")
+            taken = database.casework.find_officers([one.id for one in cases], datetime.now(UTC))
+            return [Case(f"casework:{one.id}", "assigned" if one.id in taken else "unassigned", one) for one in cases]
         if case_type == "certificate":
             bound = database.certificates.all_bound(PROVINCE)
             return [Case(f"{case_type}:{one.certificate.fingerprint}", "", one) for one in bound]

@@ -56,7 +56,7 @@ def list_signers_and_seal_holder(ctx: PageContext, province_id: str) -> dict[str
         {Role.CHAIRMAN, Role.VICE_CHAIRMAN}, province_id, ctx.now
     )
     seal = {seal_holder_id(province_id): ctx.say("page.certificates.seal")}
-    return {account.id: account.name for account, _ in signers} | seal
+    return {account.id: ctx.name_lookup.names_by_account_id[account.id] for account, _ in signers} | seal
 
 
 def _has_certificate_not_expiring_soon(ctx: PageContext, holder: str, bound: Sequence[BoundCertificate]) -> bool:

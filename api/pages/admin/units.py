@@ -80,7 +80,7 @@ def _list_drafts_awaiting_signer(ctx: PageContext, signer_id: str) -> list[str]:
 def _list_vice_chairman_options(ctx: PageContext, province_ids: tuple[str, ...]) -> Options:
     holders = ctx.container.database.accounts.list_role_holders
     return [
-        (f"{province_id}/{account.id}", account.name)
+        (f"{province_id}/{account.id}", ctx.name_lookup.names_by_account_id[account.id])
         for province_id in province_ids
         if not ctx.name_lookup.provinces_by_id[province_id].merged_into
         for account, _ in holders({Role.VICE_CHAIRMAN}, province_id, ctx.now)

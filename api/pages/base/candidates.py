@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from decimal import Decimal
 from itertools import groupby
 
@@ -31,6 +31,8 @@ class CandidateProfile:
     bloc_yes: int = 0
     bloc_of: int = 0
     """How many in the bloc were entitled to vote on it; 0 if the bloc has not voted."""
+    distinction: str = ""
+    """What follows the name, such as `` (1985)``, if a namesake has the same details."""
 
 
 def load_candidate_profiles(records: RegisterQueries, candidates: Iterable[Candidate]) -> dict[str, CandidateProfile]:
@@ -41,7 +43,10 @@ def load_candidate_profiles(records: RegisterQueries, candidates: Iterable[Candi
 
 def build_candidate_profiles(records: RegisterQueries, cases: Collection[Nomination]) -> dict[str, CandidateProfile]:
     rounds = records.find_rounds_by_id({one.round_id for one in cases})
-    return {one.id: _build_candidate_profile(one, rounds.get(one.round_id)) for one in cases}
+    profiles = {one.id: _build_candidate_profile(one, rounds.get(one.round_id)) for one in cases}
+    lines = {id_: f"{one.name}, {one.details}" for id_, one in profiles.items()}
+    labels = records.label_nominees(lines)
+    return {id_: replace(one, distinction=labels[id_].removeprefix(lines[id_])) for id_, one in profiles.items()}
 
 
 def _format_nominee_and_affiliation(case: Nomination, bloc_name: str) -> tuple[str, str]:

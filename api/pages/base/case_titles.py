@@ -33,13 +33,14 @@ class CaseTitles:
     def __init__(self, formatter: PageFormatter, visibility: Visibility, chains: Iterable[str]) -> None:
         self._words = formatter
         self._visibility = visibility
-        every = set(chains)
+        every = set(map(_get_titled_chain, chains))
         self._found = formatter.container.records.find_case_titles_and_facts(
             {*every, *map(_get_ballot_owner_chain, every)}, visibility
         )
 
     def format_case_title(self, chain: str) -> str:
         """Return the case's title, or else the name of its type."""
+        chain = _get_titled_chain(chain)
         case_type, _, subject = chain.partition(":")
         say, names = self._words.say, self._words.name_lookup
         facts = self._found[chain].facts if chain in self._found else {}
@@ -75,6 +76,12 @@ class CaseTitles:
             for one in database.exemplars.list_exemplars()
             if one.title and (one.is_public or may_read_unit_data(self._visibility, one.unit_id))
         }
+
+
+def _get_titled_chain(chain: str) -> str:
+    """Return the nomination's chain for its casework, which has no title of its own."""
+    case_type, _, subject = chain.partition(":")
+    return f"nomination:{subject}" if case_type == "casework" else chain
 
 
 def _get_ballot_owner_chain(chain: str) -> str:

@@ -20,6 +20,7 @@ from starlette.datastructures import FormData, QueryParams
 from starlette.responses import HTMLResponse, RedirectResponse, Response
 
 from api.errors import RETRY_AFTER_SECONDS
+from api.pages.base.back_button import allow_going_back
 from api.pages.base.case_page import QueuePosition, find_queue_position
 from api.pages.base.case_titles import CaseTitles, find_case_chain_in_audit_fact
 from api.pages.base.formatting import PageFormatter
@@ -235,6 +236,13 @@ class PageContext(PageFormatter):
     def sidebar_data(self) -> Sidebar:
         return self.container.database.personal.read_bookmarks_and_unseen_count(self.actor, self.now)
 
+    def find_officer_names(self, nomination_ids: Iterable[str]) -> dict[str, str]:
+        """Map the assigned ones of these nominations to their officers' names, for the central offices and today."""
+        if self.on or not self.visibility.is_provincial_staff:
+            return {}
+        found = self.container.database.casework.find_officers(list(nomination_ids), self.now)
+        return {id_: self.name_lookup.names_by_account_id[one.account_id] for id_, one in found.items()}
+
     def parse_nomination_filter(self, params: QueryParams) -> NominationFilter:
         return parse_nomination_filter(params, self.visibility, self.actor, self.now, self.name_lookup)
 
@@ -398,6 +406,10 @@ class PageContext(PageFormatter):
         response = HTMLResponse(body, 200 if refusal is None else refusal.status)
         if response.status_code == HTTPStatus.SERVICE_UNAVAILABLE:
             response.headers["Retry-After"] = str(RETRY_AFTER_SECONDS)
+        # Other answers to a signed-in user's POST show a new token, password or invitation.
+        is_confidential = self.refusal.form.has_vote if self.refusal else self.is_signed_in
+        if not is_confidential:
+            allow_going_back(self.request, response)
         if refresh:
             response.headers["Refresh"] = str(refresh)
         if receipt_cookie and self.request.headers.get("sec-fetch-dest", "document") == "document":

@@ -7,6 +7,7 @@ from urllib.parse import unquote
 from fastapi import Request
 from starlette.responses import Response
 
+from api.pages.base.back_button import allow_going_back
 from api.pages.base.context import PageContext, build_page_context
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.web.auth.identity import get_request_language
@@ -29,6 +30,7 @@ def render_error_page(request: Request, status: int, title: str, sentence: str, 
             "error.html", title=title, sentence=sentence, status=status, meant=suggest_pages_after_404(ctx, status)
         )
     response.status_code = status
+    allow_going_back(request, response)
     return response
 
 

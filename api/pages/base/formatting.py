@@ -1,6 +1,7 @@
 """Localisation for pages: messages, labels, numbers and times in the user's language."""
 
 import re
+from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
@@ -419,9 +420,18 @@ class PageFormatter:
         where = self.name_lookup.get_role_scope_name(appointment.role, appointment.scope_id)
         return f"{self.get_label('role', appointment.role)}, {where}"
 
+    def format_recipient_counts(self, decision: Decision) -> str:
+        """Format the counts by kind of subject, as in “36 tập thể, 2 cá nhân”."""
+        counted = Counter(one.subject_kind for one in decision.standing)
+        return ", ".join(self.say(f"recipient_count.{kind}", count=count) for kind, count in counted.items())
+
+    def list_account_options(self, account_ids: Iterable[str]) -> Options:
+        names = self.name_lookup.names_by_account_id
+        return sort_options_by_name([(one, names[one]) for one in account_ids], are_people=True)
+
     def format_name_with_roles(self, person: Person) -> str:
         offices = map(self.format_role_and_scope, person.list_unexpired_appointments(self.now))
-        return ", ".join(dict.fromkeys((person.name, *offices)))
+        return ", ".join(dict.fromkeys((self.name_lookup.names_by_account_id[person.id], *offices)))
 
     def format_appointment_period(self, appointment: Appointment) -> str:
         first = self.format_day(self.to_hanoi_date(appointment.valid_from))

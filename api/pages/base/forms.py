@@ -166,9 +166,12 @@ class Form:
                 yield name, _replace_unprintable_chars(value)
 
     @property
+    def has_vote(self) -> bool:
+        return self.act_name in VOTE_REVEALING_ACTS or any(name.startswith(CHOICE_FIELD_PREFIX) for name in self.fields)
+
+    @property
     def has_secret_or_vote(self) -> bool:
-        secret_fields = (name in SECRET_FIELDS or name.startswith(CHOICE_FIELD_PREFIX) for name in self.fields)
-        return self.act_name in VOTE_REVEALING_ACTS or any(secret_fields)
+        return self.has_vote or any(name in SECRET_FIELDS for name in self.fields)
 
     def get_fields_with_prefix(self, prefix: str) -> dict[str, str]:
         """Return the values of the fields with this prefix, keyed by the rest of their names."""

@@ -10,11 +10,18 @@ from starlette.datastructures import QueryParams
 from api.pages.base.forms import find_choice, parse_year
 from api.schemas.fields import MAX_NOMINATIONS_PER_CASE, MAX_SEARCH_LENGTH
 from api.services.queries.display_names import DisplayNames
-from suyton.adapters.persistence.nomination_queries import CaseListRow, CaseOrder, NominationFilter, Visibility
+from suyton.adapters.persistence.nomination_queries import (
+    CaseListRow,
+    CaseOrder,
+    NominationFilter,
+    Visibility,
+    build_officer_filter,
+)
 from suyton.adapters.persistence.transactions import Page
 from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI, end_of_day, has_day_ended
+from suyton.domain.nomination.casework import OfficerFilter
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
@@ -46,6 +53,7 @@ def parse_nomination_filter(
     on = parse_past_day(params.get("on", ""), now)
     as_of = end_of_day(on) if on else now
     counted = parse_yearly_table_cell_code(params.get("counted", ""))
+    whose = None if on else find_choice(OfficerFilter, params.get("officer"))
     return NominationFilter(
         bloc_id=params.get("bloc_id", ""),
         unit_id=params.get("unit_id", ""),
@@ -63,6 +71,7 @@ def parse_nomination_filter(
         late=min(as_of, due_before or as_of) if only == "late" else due_before,
         due_from=due_from,
         awaits=(actor, now) if only == "mine" and not on else None,
+        officer=build_officer_filter(whose, actor, now, visibility),
         visible_to=visibility,
         units=names.unit_histories,
         on=on,

@@ -61,6 +61,7 @@ from api.services.papers.of_decisions import (
 )
 from api.services.papers.previews import build_inline_preview, build_paper_preview
 from api.services.papers.sources import Reader
+from api.services.queries.briefings import load_briefings
 from api.services.queries.history_search import matches_search_query
 from api.services.queries.retention import find_handover_status
 from api.services.visibility import may_read_unit_data
@@ -352,6 +353,7 @@ def show_draft_form(
         awards=awards,
         chosen=chosen,
         nominations=nominations,
+        titles=ctx.container.records.label_nominees({one.id: one.title for one in nominations}),
         signers=_list_ready_and_barred_signers(ctx, provinces, nominations[0].id) if nominations else None,
     )
 
@@ -397,7 +399,7 @@ def _list_ready_and_barred_signers(
     database, ready, barred = ctx.container.database, [], []
     for province in provinces:
         for account, role in database.accounts.list_role_holders(offices, province.id, ctx.now):
-            label = f"{account.name}, {ctx.get_label('role', role)}"
+            label = f"{ctx.name_lookup.names_by_account_id[account.id]}, {ctx.get_label('role', role)}"
             assignment = database.register.assignment_for(account.id, province.id, ctx.now)
             if role is Role.CHAIRMAN:
                 ready.append((account.id, label))
@@ -451,8 +453,11 @@ def _render_decision_page(ctx: PageContext, decision_id: str, part: str = "text"
     acts, may_change = _list_allowed_acts(ctx, decision, signing), _can_correct_or_cancel(ctx, decision)
     entries = records.list_chain_entries(decision.chain, ctx.visibility)
     changes = records.list_decision_changes(decision.id, ctx.visibility)
+    awaits_signer = part == "text" and decision.stage is DecisionStage.IN_SIGNING and not ctx.on
+    database, rulebooks = ctx.container.database, ctx.container.rulebooks
     return ctx.render_page(
         f"decision/{part}.html",
+        briefings=load_briefings(database, rulebooks, ctx.visibility, [decision]) if awaits_signer else {},
         decision=decision,
         steps=_build_progress_steps(ctx, decision, entries[0].entry.at),
         tabs=_build_decision_tabs(ctx, decision, len(entries)),

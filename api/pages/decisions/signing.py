@@ -22,6 +22,7 @@ from api.pages.base.forms import AnyReceipt, Form, FormError, read_key_password_
 from api.pages.decisions.decisions import build_decision_preview, has_shared_numbering
 from api.pages.decisions.signing_options import build_signing_options
 from api.services.papers.of_decisions import add_expected_prizes
+from api.services.queries.briefings import load_briefings
 from api.services.visibility import (
     check_visible,
     get_own_signing_batch,
@@ -31,6 +32,7 @@ from api.services.visibility import (
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.todos import Todo
 from suyton.domain.authority import Assignment, Role
+from suyton.domain.decision.briefing import Briefing
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.decision.requests import SendBack
@@ -103,7 +105,7 @@ def show_signing_page(ctx: PasskeyConfirmed, act: str = "", decision_id: str = "
         others=[] if current else _list_decision_todos(ctx),
         may_try=signing.has_certificate if signing else _can_test_signing_certificate(ctx),
         returning=build_act_form(ctx, SendBack) if batch_act is BatchAct.SIGN else None,
-        honoured=partial(format_recipient_counts, ctx),
+        briefings=_load_briefings(ctx, batch_act, [current] if current else []),
         batches=ctx.container.database.signing_batches.list_latest_batches(ctx.actor.account_id),
         **(build_decision_preview(ctx, current.decision) if current else {}),
     )
@@ -114,7 +116,10 @@ def show_signing_batch_review(ctx: PasskeyConfirmed, act: BatchAct = BatchAct.SI
     taken = [one for one in _list_decisions_to_sign(ctx, act) if one.is_included_in_batch]
     if taken and not build_signing_options(ctx, taken[0].decision).has_key:
         return RedirectResponse(taken[0].signing_url, 303)  # a batch needs a key in the service
-    return ctx.render_page("signing/all.html", act=act, taken=taken)
+    briefings = _load_briefings(ctx, act, taken)
+    unusual = {id_ for id_, one in briefings.items() if one.unusual_counts}
+    taken.sort(key=lambda one: (one.decision.id not in unusual, one.is_read))
+    return ctx.render_page("signing/all.html", act=act, taken=taken, briefings=briefings)
 
 
 def _can_test_signing_certificate(ctx: PageContext) -> bool:
@@ -152,10 +157,12 @@ def _find_signing_assignment(ctx: PageContext, decision: Decision) -> Assignment
     return register.assignment_for(ctx.actor.account_id, decision.province_id, ctx.now)
 
 
-def format_recipient_counts(ctx: PageContext, decisions: Iterable[Decision]) -> str:
-    """Format the counts by kind of subject, as in “36 tập thể, 2 cá nhân”."""
-    counted = Counter(one.subject_kind for decision in decisions for one in decision.standing)
-    return ", ".join(f"{count} {ctx.get_label('subject_kind', kind).lower()}" for kind, count in counted.items())
+def _load_briefings(ctx: PageContext, act: BatchAct, papers: Iterable[DecisionToSign]) -> dict[str, Briefing]:
+    """Load the briefings for a signer. The clerk, who seals what is already decided, gets none."""
+    decisions = [one.decision for one in papers]
+    if act is not BatchAct.SIGN or not decisions:
+        return {}
+    return load_briefings(ctx.container.database, ctx.container.rulebooks, ctx.visibility, decisions)
 
 
 def _redisplay_signing_form(ctx: PageContext) -> Response:

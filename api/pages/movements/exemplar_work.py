@@ -20,7 +20,11 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form, parse_year
 from api.services.visibility import check_visible, get_visible_nomination, may_read_unit_data
-from api.web.exemplars import get_visible_exemplar, keep_visible_adoptions, list_exemplars_of_visible_units
+from api.web.exemplars import (
+    check_exemplar_public,
+    keep_visible_adoptions,
+    list_exemplars_of_visible_units,
+)
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.domain.authority import Role
@@ -151,7 +155,8 @@ def list_own_units_that_may_adopt(ctx: PageContext, exemplar: Exemplar) -> list[
 
 @router.get("/{exemplar_id}/uptake")
 def show_adoption_page(exemplar_id: str, ctx: SignedIn) -> Response:
-    exemplar = get_visible_exemplar(ctx.container, exemplar_id)
+    exemplar = ctx.container.records.get_exemplar(exemplar_id)
+    check_exemplar_public(exemplar, ctx.visibility)
     adopting_units = list_own_units_that_may_adopt(ctx, exemplar)
     if not adopting_units:
         return ctx.redirect_with_receipt(f"/exemplars/{exemplar_id}")

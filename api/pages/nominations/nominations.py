@@ -23,6 +23,7 @@ from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.rounds.scores import build_score_grid
 from api.services.papers import of_decisions, of_nominations, previews, sources
 from api.services.queries.allowances import AllowanceStatus, list_case_allowances
+from api.services.queries.casework import CaseworkStatus, get_casework_status
 from api.services.queries.explanations import (
     EligibilityShown,
     FindingShown,
@@ -46,6 +47,8 @@ from suyton.domain.errors import DomainError, Unknown
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.allowance_use import LIVE_STAGES
 from suyton.domain.nomination.appraisal import build_nomination_subject
+from suyton.domain.nomination.casework import build_casework_chain
+from suyton.domain.nomination.copies import PossibleCopy
 from suyton.domain.nomination.explanation import (
     ROUTE_COMPLETED_STAGES,
     Explanation,
@@ -117,6 +120,23 @@ class NominationView:
     @cached_property
     def audit_entries(self) -> tuple[SealedEntry, ...]:
         return self._records.list_chain_entries(self.nomination.chain, self._ctx.visibility)
+
+    @cached_property
+    def casework(self) -> CaseworkStatus:
+        if not self.is_central:
+            return CaseworkStatus(None, ())
+        return get_casework_status(self._ctx.container.database, self.nomination, self._ctx.actor, self._ctx.now)
+
+    @cached_property
+    def casework_entries(self) -> tuple[SealedEntry, ...]:
+        chain = build_casework_chain(self.nomination.id)
+        return self._records.list_chain_entries(chain, self._ctx.visibility) if self.is_central else ()
+
+    @cached_property
+    def possible_copies(self) -> list[PossibleCopy]:
+        if not _is_appraising(self._ctx, self.nomination):
+            return []
+        return self._ctx.container.database.copies.list_possible_copies(self.nomination, self._ctx.visibility)
 
     @cached_property
     def open_tasks(self) -> tuple[Task, ...]:

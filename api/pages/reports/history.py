@@ -177,7 +177,7 @@ def _list_accounts_preferring_signers(ctx: PageContext) -> Names:
     """List the accounts, except non-signers who have the same name as a signer."""
     signers, people = (
         ctx.container.database.accounts.list_all_chairman_and_vice_ids(),
-        ctx.name_lookup.names_by_account_id,
+        ctx.container.database.accounts.list_names_by_id(),
     )
     taken = {people[one] for one in signers}
     return [(one, name) for one, name in people.items() if one in signers or name not in taken]

@@ -8,6 +8,7 @@ from temporalio.client import Client
 
 from api.services.acts.assignments import AssignmentActs
 from api.services.acts.callers import DoAct
+from api.services.acts.casework import CaseworkActs
 from api.services.acts.certificates import CertificateActs
 from api.services.acts.enrichment import RequestEnricher, list_base_wages
 from api.services.acts.exemplars import ExemplarActs
@@ -72,6 +73,7 @@ class Acts:
         self.enricher = RequestEnricher(database, rulebooks, file_access, papers, sender, self.openings, self.signing)
         self.accounts = AccountActs(database, rulebooks, papers.renderer.check_name_printable)
         self.assignments = AssignmentActs(database, file_access)
+        self.casework = CaseworkActs(database)
         self.certificates = CertificateActs(database, papers.store, binder, self.perform_act)
         self.exemplars = ExemplarActs(database, rulebooks, self.perform_act)
         history_starter = HistoryImportStarter(database.history_imports, client)

@@ -8,6 +8,7 @@ from suyton.adapters.persistence.accounts import Accounts
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import BLOC_ROLES, Role
+from suyton.domain.calendar import end_of_day
 from suyton.domain.person import Office, list_assignable_offices
 from suyton.domain.units.organisation import Bloc, Province, UnitHistories
 
@@ -89,7 +90,8 @@ class DisplayNames:
 
     @cached_property
     def names_by_account_id(self) -> dict[str, str]:
-        return self._accounts.list_names_by_id()
+        """Map accounts to their names; a namesake's has their unit or username in brackets."""
+        return self._accounts.list_labels_by_id(end_of_day(self._today))
 
     @cached_property
     def _body_names_by_id(self) -> dict[str, str]:

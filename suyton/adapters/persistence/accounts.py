@@ -38,7 +38,7 @@ from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Appointment, Assignment, Role
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.errors import IdempotencyKeyReused
-from suyton.domain.names import canonicalize_name
+from suyton.domain.namesakes import group_namesakes, tell_namesakes_apart
 from suyton.domain.procedure import Act, Step
 from suyton.domain.units.organisation import (
     UNIT_LEVEL_ROLES,
@@ -69,13 +69,6 @@ class HashedPassword:
     text: str
 
 
-def _group_ids_by_same_name(names: Mapping[str, str]) -> list[list[str]]:
-    groups: dict[str, list[str]] = {}
-    for id_, name in names.items():
-        groups.setdefault(canonicalize_name(name), []).append(id_)
-    return [ids for ids in groups.values() if len(ids) > 1]
-
-
 class Accounts(Queries):
     def __init__(self, transactions: Transactions, passwords: Passwords) -> None:
         super().__init__(transactions)
@@ -90,6 +83,11 @@ class Accounts(Queries):
 
     def list_names_by_id(self) -> dict[str, str]:
         return dict(self._list_rows(select(AccountRow.id, AccountRow.name).order_by(AccountRow.id)))
+
+    def list_labels_by_id(self, at: datetime) -> dict[str, str]:
+        """Map every account to its name, with namesakes told apart."""
+        query = select(AccountRow.id, AccountRow.login, AccountRow.name).order_by(AccountRow.id)
+        return self._disambiguate_names([Account(*row) for row in self._list_rows(query)], at)
 
     def get_actor(self, account_id: str) -> Actor:
         return self.build_actor(self.get_account(account_id))
@@ -136,18 +134,14 @@ class Accounts(Queries):
     def _disambiguate_names(self, accounts: Sequence[Account], at: datetime) -> dict[str, str]:
         """Return display names by id; namesakes get their unit in brackets, or their username if that is no help."""
         names = {one.id: one.name for one in accounts}
-        for same in _group_ids_by_same_name(names):
-            held = select(AppointmentRow.account_id, UnitRow.name).where(
-                AppointmentRow.account_id.in_(same),
-                AppointmentRow.scope_id == UnitRow.id,
-                *_build_current_role_filter(at),
-            )
-            units = {row.account_id: row.name for row in self._list_rows(held.order_by(UnitRow.id))}
-            for one in accounts:
-                if one.id in same:
-                    is_unique = [*units.values()].count(units.get(one.id)) == 1
-                    names[one.id] = f"{one.name} ({units[one.id] if is_unique else one.login})"
-        return names
+        alike = {id_ for ids in group_namesakes(names) for id_ in ids}
+        if not alike:
+            return names
+        held = select(AppointmentRow.account_id, UnitRow.name).where(
+            AppointmentRow.account_id.in_(alike), AppointmentRow.scope_id == UnitRow.id, *_build_current_role_filter(at)
+        )
+        units = dict(self._list_rows(held.order_by(UnitRow.id)))
+        return tell_namesakes_apart(names, {one.id: (units.get(one.id, ""), one.login) for one in accounts})
 
     def list_staffed_scopes(self, role: Role, scope_ids: Collection[str], at: datetime) -> frozenset[str]:
         """Return those of these scopes in which somebody holds the role at ``at``."""

@@ -165,6 +165,14 @@ class AuditQueries(DatedQueries):
         judged = select(EntryRow.chain, ground).where(EntryRow.chain.in_(chains), ground.is_not(None))
         return dict(self._list_rows(judged.order_by(EntryRow.chain, EntryRow.sequence)))
 
+    def map_entries_by_chain(self, chains: Collection[str], tags: Collection[str]) -> Mapping[str, Sequence[Entry]]:
+        """Map these chains to their unredacted entries with these tags, in order."""
+        query = select(EntryRow).where(EntryRow.chain.in_(chains), EntryRow.tag.in_(tags)).order_by(EntryRow.sequence)
+        found = defaultdict(list)
+        for entry in self._list_as_dataclasses(Entry, query):
+            found[entry.chain].append(entry)
+        return dict(found)
+
     def find_act_receipt(self, chain: str, key: str) -> Receipt | None:
         for sequence, previous_hash, hash_, *entry in self._fetch_rows(_SELECT_RECEIPT, chain=chain, key=key):
             return build_receipt(SealedEntry(sequence, previous_hash, hash_, Entry(*entry)))
@@ -361,6 +369,7 @@ def _select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[st
         "subscription": SubscriptionRow,
         "history_import": HistoryImportRow,
     }
+    standing_bodies = select(ProvinceRow.standing_body_id).where(ProvinceRow.id.in_(visibility.province_ids))
     entry = aliased(EntryRow)
     entered = entry.noun == "account", entry.scope_id.in_(visibility.province_ids)
     chains = [
@@ -378,6 +387,7 @@ def _select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[st
         select(literal("province:").concat(ProvinceRow.id)).where(ProvinceRow.id.in_(visibility.province_ids)),
         select(literal("account:").concat(select_visible_account_ids(visibility).subquery().c.account_id)),
         select(entry.chain).where(*entered),
+        select(entry.chain).where(entry.noun == "casework", entry.scope_id.in_(standing_bodies)),
     )
 
 

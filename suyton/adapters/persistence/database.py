@@ -18,8 +18,10 @@ from suyton.adapters.persistence.ballot_box import SqlBallotBox, TurnoutOutbox
 from suyton.adapters.persistence.callers import Callers
 from suyton.adapters.persistence.case_progress import ProgressQueries
 from suyton.adapters.persistence.case_repository import SqlCaseRepository
+from suyton.adapters.persistence.casework import Casework
 from suyton.adapters.persistence.change_queries import ChangeQueries
 from suyton.adapters.persistence.consistency import ConsistencyChecks
+from suyton.adapters.persistence.copies import Copies
 from suyton.adapters.persistence.credentials import Credentials
 from suyton.adapters.persistence.data_repairs import DataRepairs
 from suyton.adapters.persistence.documents import UploadRecords
@@ -85,6 +87,8 @@ class Database:
         self.accounts: Accounts = Accounts(transactions, passwords)
         self.credentials: Credentials = Credentials(transactions, passwords)
         self.callers: Callers = Callers(transactions)
+        self.casework: Casework = Casework(transactions)
+        self.copies: Copies = Copies(transactions)
         self.passkeys: Passkeys = Passkeys(transactions)
         self.people: People = People(transactions)
         self.centres: ProvinceSettingsStore = ProvinceSettingsStore(transactions)

@@ -203,6 +203,7 @@ def build_exemplar_notices(step: Step[Exemplar]) -> Iterator[Notice]:
         yield make_notice(code, model.unit_id)
         if entry.role != Role.STANDING_OFFICER:
             yield make_notice(code, model.standing_body_id, Role.STANDING_OFFICER)
+        yield from (make_notice(code, one) for one in model.list_units_with_status(UptakeStanding.APPLYING))
     elif entry.tag == "unit:uptake:begun":
         yield make_notice("exemplar_taken_up", model.unit_id)
     elif entry.facts.get("unit") in model.list_units_with_status(UptakeStanding.CONFIRMED):

@@ -8,10 +8,12 @@ from enum import StrEnum
 from typing import Any, cast
 
 from sqlalchemy import ColumnElement, Select, and_, case, func, literal, or_, select, tuple_, union
-from sqlalchemy.orm import InstrumentedAttribute
+from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.as_of import alias_nominations_as_of, read_past_nominations, select_past_columns
+from suyton.adapters.persistence.casework_filters import select_assigned_nomination_ids, select_own_nomination_ids
 from suyton.adapters.persistence.mapping import bundle_columns
+from suyton.adapters.persistence.nominee_labels import read_nominee_labels
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.bodies import AppointmentRow, BlocRow, ProvinceRow, UnitRow
 from suyton.adapters.persistence.tables.cases import (
@@ -29,6 +31,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.errors import Unknown
 from suyton.domain.names import fold_for_search
+from suyton.domain.nomination.casework import OfficerFilter
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from suyton.domain.round.bloc_round import split_round_id
@@ -94,6 +97,8 @@ class NominationFilter:
     """Only cases for this one achievement, such as a movement."""
     awaits: tuple[Actor, datetime] | None = None
     """Only cases on which this actor, in the roles held at that time, has a task."""
+    officer: tuple[OfficerFilter, Actor, datetime] | None = None
+    """Only this actor's dossiers at that time, or only the unassigned ones."""
     units: UnitHistories = field(default_factory=UnitHistories)
     """Lets ``text`` also match a unit's earlier and later names."""
     on: date | None = None
@@ -110,6 +115,13 @@ class NominationFilter:
     @property
     def matches_only_open_cases(self) -> bool:
         return self.is_open or (bool(self.stages) and CLOSED_STAGES.isdisjoint(self.stages))
+
+
+def build_officer_filter(
+    whose: OfficerFilter | None, actor: Actor, at: datetime, visibility: Visibility
+) -> tuple[OfficerFilter, Actor, datetime] | None:
+    """Build ``NominationFilter.officer``. Only the central offices see how the standing body divides its work."""
+    return (whose, actor, at) if whose and visibility.is_provincial_staff else None
 
 
 @dataclass(frozen=True)
@@ -223,14 +235,21 @@ class CaseLists(Queries):
         by = _list_sort_columns(row, order, reverse=turned)
         statement = select(bundle_columns(CaseListRow, row)).where(*build_nomination_conditions(filters, row))
         with self._transactions.open_read_session() as session:
-            return fetch_page(session, statement, by, cursor, limit).map_items(build_case_list_row)
+            page = fetch_page(session, statement, by, cursor, limit).map_items(build_case_list_row)
+            return Page(tuple(with_distinct_titles(session, page.items).values()), page.next_cursor)
 
     def find_nomination_rows_by_id(self, ids: Iterable[str], visibility: Visibility) -> dict[str, CaseListRow]:
         """Find these nominations by id. Unknown and invisible ones are left out."""
         statement = select(LIST_ROW_COLUMNS).where(
             NominationRow.id.in_(tuple(ids)), *build_visibility_conditions(visibility)
         )
-        return {row.id: build_case_list_row(row) for row in self._list_values(statement)}
+        with self._transactions.open_read_session() as session:
+            return with_distinct_titles(session, map(build_case_list_row, session.scalars(statement)))
+
+    def label_nominees(self, labels: Mapping[str, str]) -> dict[str, str]:
+        """Tell namesakes apart among these labels, which are by nomination id."""
+        with self._transactions.open_read_session() as session:
+            return read_nominee_labels(session, labels)
 
     def list_nominations(self, wanted: NominationFilter, cursor: str = "", limit: int = 50) -> Page[Nomination]:
         """Return a page of full nominations, latest year first, then by id."""
@@ -295,6 +314,13 @@ _UNFILTERED = NominationFilter()
 
 def build_case_list_row(columns: Iterable[Any]) -> CaseListRow:
     return CaseListRow(*columns)
+
+
+def with_distinct_titles(session: Session, rows: Iterable[CaseListRow]) -> dict[str, CaseListRow]:
+    """Map ids to the rows, in their order, with namesakes told apart in the titles."""
+    by_id = {one.id: one for one in rows}
+    titles = read_nominee_labels(session, {id_: one.title for id_, one in by_id.items() if one.title != one.unit_name})
+    return by_id | {id_: replace(by_id[id_], title=title) for id_, title in titles.items() if title != by_id[id_].title}
 
 
 def _build_facet_count_query(filters: NominationFilter, facet: Facet) -> Select[Any]:
@@ -423,6 +449,7 @@ def _build_non_count_table_filters(filters: NominationFilter, row: type[Nominati
     if filters.awaits is not None:
         subjects = select(TaskRow.subject).where(build_recipient_filter(*filters.awaits, TaskRow))
         wheres.append(literal("nomination:").concat(row.id).in_(subjects))
+    wheres += _build_officer_conditions(row, *filters.officer) if filters.officer else []
     for line in filters.counted:
         wheres += [getattr(row, name).in_(all_) for name, all_ in line.narrows.items()]
     if filters.decided is not None:
@@ -430,6 +457,14 @@ def _build_non_count_table_filters(filters: NominationFilter, row: type[Nominati
         wheres.append(row.decided_at >= datetime.combine(first, time(), HANOI))
         wheres.append(row.decided_at < datetime.combine(following, time(), HANOI))
     return wheres
+
+
+def _build_officer_conditions(
+    row: type[NominationRow], whose: OfficerFilter, actor: Actor, at: datetime
+) -> list[ColumnElement[bool]]:
+    if whose is OfficerFilter.MINE:
+        return [row.id.in_(select_own_nomination_ids(actor, at))]
+    return [~row.is_closed, row.id.not_in(select_assigned_nomination_ids(at))]
 
 
 def build_credited_unit_column(units: UnitHistories, row: type[NominationRow]) -> ColumnElement[str]:

@@ -6,12 +6,19 @@ from dataclasses import dataclass, fields, replace
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, and_, case, func, select, text
+from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select, text
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.nomination_queries import LIST_ROW_COLUMNS, CaseListRow, CaseOrder, build_case_list_row
+from suyton.adapters.persistence.casework_filters import select_assigned_nomination_ids, select_own_nomination_ids
+from suyton.adapters.persistence.nomination_queries import (
+    LIST_ROW_COLUMNS,
+    CaseListRow,
+    CaseOrder,
+    build_case_list_row,
+    with_distinct_titles,
+)
 from suyton.adapters.persistence.tables.audit_log import TaskRow
-from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.adapters.persistence.tables.cases import CaseworkRow, NominationRow
 from suyton.adapters.persistence.tasks import TASK_COLUMNS, build_recipient_filter, build_task
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Actor, Role
@@ -26,6 +33,8 @@ class Todo:
     case: CaseListRow | None
     agencies: tuple[str, ...] = ()
     """The agencies that must give their opinion before the task can be done."""
+    officer_id: str = ""
+    """The officer who has the dossier, if the task is the standing body's."""
 
     @property
     def title(self) -> str:
@@ -44,9 +53,11 @@ class TodoCategory:
     award_id: str = ""
     is_late: bool = False
     is_named: bool = False
-    """Whether the task is addressed to this user, not to whoever holds their role."""
+    """Whether the task is addressed to this user, or is on a dossier that they have."""
     is_asked: bool = False
     """Whether an agency's opinion is awaited first."""
+    is_unassigned: bool = False
+    """Whether it is the standing body's task on a dossier that no officer has."""
 
     def matches_filter(self, filters: "TodoCategory") -> bool:
         pairs = ((getattr(filters, one.name), getattr(self, one.name)) for one in fields(filters))
@@ -99,16 +110,21 @@ class Todos(Queries):
         chosen = _join_nominations(select(TaskRow.id)) if needs_join else select(TaskRow.id)
         chosen = chosen.where(build_recipient_filter(actor, at, TaskRow), *_build_todo_conditions(wanted, actor, at))
         page = chosen.order_by(*by).offset(start).limit(limit)
-        query = _join_nominations(select(TASK_COLUMNS, LIST_ROW_COLUMNS)).where(TaskRow.id.in_(page)).order_by(*by)
+        assigned = select_assigned_nomination_ids(at).where(_IS_CASEWORK, CaseworkRow.id == _TASK_NOMINATION_ID)
+        officer = assigned.with_only_columns(CaseworkRow.officer_id).scalar_subquery()
+        query = _join_nominations(select(TASK_COLUMNS, LIST_ROW_COLUMNS, officer))
+        query = query.where(TaskRow.id.in_(page)).order_by(*by)
         with self._transactions.open_read_session() as session:
             rows = [
-                Todo(build_task(task), build_case_list_row(case_row) if case_row.id else None)
-                for task, case_row in session.execute(query)
+                Todo(build_task(task), build_case_list_row(case_row) if case_row.id else None, (), officer_id or "")
+                for task, case_row, officer_id in session.execute(query)
             ]
+            cases = with_distinct_titles(session, (one.case for one in rows if one.case))
+            rows = [replace(one, case=cases[one.case.id]) if one.case else one for one in rows]
             return tuple(_add_awaited_agencies(session, rows))
 
     def count_by_category(self, actor: Actor, at: datetime) -> Counter[TodoCategory]:
-        flags = TaskRow.until < at, TaskRow.account_id == actor.account_id, _AWAITS_AGENCY
+        flags = TaskRow.until < at, _match_own_tasks(actor, at), _AWAITS_AGENCY, _match_unassigned_tasks(at)
         category: tuple[Any, ...] = (
             TaskRow.act,
             func.coalesce(NominationRow.award_id, ""),
@@ -125,6 +141,18 @@ class Todos(Queries):
         )
 
 
+_IS_CASEWORK = and_(TaskRow.role == Role.STANDING_OFFICER, TaskRow.subject.startswith("nomination:"))
+
+
+def _match_own_tasks(actor: Actor, at: datetime) -> ColumnElement[bool]:
+    on_own_dossier = and_(_IS_CASEWORK, _TASK_NOMINATION_ID.in_(select_own_nomination_ids(actor, at)))
+    return or_(TaskRow.account_id == actor.account_id, on_own_dossier)
+
+
+def _match_unassigned_tasks(at: datetime) -> ColumnElement[bool]:
+    return and_(_IS_CASEWORK, _TASK_NOMINATION_ID.not_in(select_assigned_nomination_ids(at)))
+
+
 def _join_nominations(statement: Select[Any]) -> Select[Any]:
     is_its_own = and_(TaskRow.subject.startswith("nomination:"), NominationRow.id == _TASK_NOMINATION_ID)
     return statement.select_from(TaskRow).outerjoin(NominationRow, is_its_own)
@@ -138,7 +166,9 @@ def _build_todo_conditions(filters: TodoCategory, actor: Actor, at: datetime) ->
     if filters.is_late:
         yield TaskRow.until < at
     if filters.is_named:
-        yield TaskRow.account_id == actor.account_id
+        yield _match_own_tasks(actor, at)
+    if filters.is_unassigned:
+        yield _match_unassigned_tasks(at)
     if filters.is_asked:
         yield _AWAITS_AGENCY
 

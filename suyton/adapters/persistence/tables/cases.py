@@ -22,6 +22,7 @@ from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStag
 from suyton.domain.decision.issue import PaperStage
 from suyton.domain.decision.prints import PrintContent
 from suyton.domain.names import fold_for_search
+from suyton.domain.nomination.copies import hash_summary
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.tasks import list_open_tasks
@@ -106,6 +107,7 @@ class NominationRow(NominationListColumns, CaseRow):
     pack_sha256: Mapped[str]
     reason: Mapped[str]
     is_school_year: Mapped[bool]
+    summary_hash: Mapped[str] = mapped_column(index=True, server_default="")
     state: Mapped[Nomination] = deferred_json_column(Nomination)
 
     @validates("state")
@@ -114,6 +116,7 @@ class NominationRow(NominationListColumns, CaseRow):
         deadlines = [task.until for task in list_open_tasks(state) if task.until is not None]
         self.due_at = min(deadlines, default=None)
         self.proposed_at = state.proposed_at or state.stage_since
+        self.summary_hash = hash_summary(state.summary)
         is_person = state.subject_kind is SubjectKind.INDIVIDUAL
         self.sort_name = vietnamese_sort_key(state.honoured_name, is_person=is_person)
         return state
@@ -146,6 +149,19 @@ class NominationHistoryRow(NominationListColumns, Base):
     since: Mapped[date] = mapped_column(primary_key=True)
     until: Mapped[date]
     """The year 9999 for the current period."""
+
+
+class CaseworkRow(Base):
+    """The officer last given a dossier; ``casework_filters.py`` says whether they still have it."""
+
+    __tablename__ = "casework"
+
+    id: Mapped[str] = mapped_column(primary_key=True)
+    """The nomination's id."""
+    officer_id: Mapped[str] = mapped_column(index=True)
+    office_id: Mapped[str]
+    """The standing body to which the officer was appointed."""
+    since: Mapped[datetime]
 
 
 class CaseSnapshotRow(Base):

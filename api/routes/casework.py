@@ -1,0 +1,86 @@
+"""Routes for which officer of the standing body works on a dossier."""
+
+from functools import partial
+
+from api.routes.query_params import CallerVisibility
+from api.schemas import examples
+from api.schemas.request_bodies import OfficerAssignment, OfficerRelease
+from api.schemas.responses import Listed
+from api.services.queries.casework import CaseworkStatus, get_casework_status
+from api.services.visibility import check_visible, get_visible_nomination
+from api.web.auth.identity import IdempotencyKey, SignedIn
+from api.web.container import AppContainer, Container
+from api.web.openapi import build_database_act_openapi_args, build_list_route_openapi_args, build_route_openapi_args
+from api.web.routing import create_json_router
+from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.domain.audit import Receipt, SealedEntry
+from suyton.domain.nomination.casework import ASSIGNED_TAG, RELEASED_TAG, CaseOfficer, build_casework_chain
+from suyton.domain.nomination.nomination import Nomination
+
+router = create_json_router("/nominations", tags=["nominations"])
+
+_example_receipt = partial(examples.example_receipt, build_casework_chain(examples.NOMINATION.id))
+_EXAMPLE = CaseworkStatus(CaseOfficer("so-noi-vu", "Chuyên viên Sở Nội vụ", examples.AT), ("so-noi-vu",))
+
+
+def _get_case_for_central_office(container: Container, visibility: Visibility, nomination_id: str) -> Nomination:
+    case = get_visible_nomination(container.records, visibility, nomination_id)
+    check_visible(visibility.can_read_whole_province(case.province_id), "nomination", nomination_id)
+    return case
+
+
+@router.get(
+    "/{nomination_id}/officer",
+    name="officer",
+    **build_route_openapi_args("Who works on a dossier", _EXAMPLE, "unknown"),
+)
+def get_officer(
+    nomination_id: str, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
+) -> CaseworkStatus:
+    """Get the officer who has the dossier. Only for the province's central offices."""
+    case = _get_case_for_central_office(container, visibility, nomination_id)
+    return get_casework_status(container.database, case, caller.actor, caller.at)
+
+
+@router.get(
+    "/{nomination_id}/officer/history",
+    name="officer_history",
+    **build_list_route_openapi_args("Who took, gave and released a dossier", examples.AUDIT_ENTRY, "unknown"),
+)
+def list_officer_history(
+    nomination_id: str, visibility: CallerVisibility, container: AppContainer
+) -> Listed[SealedEntry]:
+    """List the audit entries in order. They form their own chain, and leave the nomination's revision as it is."""
+    case = _get_case_for_central_office(container, visibility, nomination_id)
+    return Listed(items=list(container.records.list_chain_entries(build_casework_chain(case.id), visibility)))
+
+
+@router.post(
+    "/{nomination_id}/officer",
+    name="assign_officer",
+    **build_database_act_openapi_args(
+        "Take a dossier, or give it to a colleague",
+        _example_receipt(ASSIGNED_TAG, "assigned"),
+        *("dossier_taken", "not_a_colleague", "no_work_left"),
+    ),
+)
+def assign_officer(
+    nomination_id: str, body: OfficerAssignment, caller: SignedIn, key: IdempotencyKey, container: AppContainer
+) -> Receipt:
+    """Name the officer who works on the dossier, and notify them. Every officer can still act on it."""
+    officer_id = body.officer_id or caller.account.id
+    return container.acts.casework.set_officer(caller.actor, key, nomination_id, officer_id, body.instead_of or "")
+
+
+@router.post(
+    "/{nomination_id}/officer-release",
+    name="release_officer",
+    **build_database_act_openapi_args(
+        "Leave a dossier unassigned", _example_receipt(RELEASED_TAG, "unassigned"), "dossier_taken", "wrong_stage"
+    ),
+)
+def release_officer(
+    nomination_id: str, body: OfficerRelease, caller: SignedIn, key: IdempotencyKey, container: AppContainer
+) -> Receipt:
+    """Put the dossier back among the unassigned ones."""
+    return container.acts.casework.set_officer(caller.actor, key, nomination_id, "", body.instead_of or "")

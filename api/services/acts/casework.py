@@ -1,0 +1,32 @@
+"""Taking a dossier, giving it to a colleague and releasing it."""
+
+from dataclasses import dataclass
+
+from api.services.acts.callers import get_actor_key_and_time
+from api.services.visibility import compute_visibility, get_visible_nomination
+from suyton.adapters.persistence.database import Database
+from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.authority import Actor
+from suyton.domain.errors import Unknown
+from suyton.domain.procedure import Act
+
+
+@dataclass
+class CaseworkActs:
+    database: Database
+
+    def set_officer(self, actor: Actor, key: str, nomination_id: str, officer_id: str, instead_of: str) -> Receipt:
+        """Give the dossier to the account ``officer_id``, or to nobody if that is empty."""
+        _, act_id, now = get_actor_key_and_time(actor, key)
+        records = self.database.records
+        case = get_visible_nomination(records, compute_visibility(records, actor, now), nomination_id)
+        act = Act(act_id, actor, now, asked=hash_user_input(officer_id, instead_of))
+        officer = self._load_officer(officer_id) if officer_id else None
+        return self.database.casework.set_officer(case, officer, instead_of, act)
+
+    def _load_officer(self, account_id: str) -> Actor:
+        """Load an account. An unknown one is refused like one without the role, which reveals nothing."""
+        try:
+            return self.database.accounts.get_actor(account_id)
+        except Unknown:
+            return Actor(account_id, "")

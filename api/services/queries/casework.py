@@ -1,0 +1,27 @@
+"""Who works on a dossier, as one reader may see it."""
+
+from dataclasses import dataclass
+from datetime import datetime
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.authority import Actor, Role
+from suyton.domain.nomination.casework import CaseOfficer, needs_officer
+from suyton.domain.nomination.nomination import Nomination
+
+
+@dataclass(frozen=True)
+class CaseworkStatus:
+    """Who works on a dossier, and who could."""
+
+    officer: CaseOfficer | None
+    """Null if nobody took the dossier, or if its officer has left the standing body."""
+    colleague_ids: tuple[str, ...]
+    """The accounts to which the caller can give it, their own included."""
+
+
+def get_casework_status(database: Database, case: Nomination, actor: Actor, at: datetime) -> CaseworkStatus:
+    may_assign = actor.holds(Role.STANDING_OFFICER, case.standing_body_id, at) and needs_officer(case)
+    return CaseworkStatus(
+        database.casework.find_officers([case.id], at).get(case.id),
+        database.casework.list_officer_ids(actor.scopes(Role.STANDING_OFFICER, at), at) if may_assign else (),
+    )

@@ -1,0 +1,140 @@
+"""What a signer needs to know of each recipient: for what, how the bloc and the council voted, and what is unusual."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+
+from suyton.domain.audit import Entry
+from suyton.domain.decision.decision import Recipient
+from suyton.domain.nomination.incidents import AgencyAnswer
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
+from suyton.domain.record.record import Answer
+from suyton.domain.rules.terms import Station
+
+_APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
+BRIEFING_TAGS = frozenset(_APPRAISAL_TAGS)
+"""The audit entries that `list_unusual_facts` reads."""
+
+
+class UnusualKind(StrEnum):
+    """In the order in which a signer should read them."""
+
+    NEGATIVE_AFTER_COUNCIL = "negative_after_council"
+    NEGATIVE_OPINION = "negative_opinion"
+    OBJECTION = "objection"
+    COMPLAINT = "complaint"
+    OVER_ALLOWANCE = "over_allowance"
+    HOLD = "hold"
+    OPINION_MISSING = "opinion_missing"
+    LATENESS_WAIVED = "lateness_waived"
+    CHECK_OVERRIDDEN = "check_overridden"
+    BLOC_VOTE_ON_PAPER = "bloc_vote_on_paper"
+    COUNCIL_VOTE_ON_PAPER = "council_vote_on_paper"
+
+
+_K = UnusualKind
+_RANKS = {kind: rank for rank, kind in enumerate(UnusualKind)}
+
+
+@dataclass(frozen=True)
+class UnusualFact:
+    kind: UnusualKind
+    by: str = ""
+    """The agency or official concerned."""
+    text: str = ""
+    """What they wrote."""
+    answer: str = ""
+    """How the standing body answered or concluded."""
+
+
+@dataclass(frozen=True)
+class VoteResult:
+    body: Station
+    yes: int
+    of: int
+    is_from_paper: bool = False
+
+
+@dataclass(frozen=True)
+class RecipientBriefing:
+    recipient: Recipient
+    label: str
+    """Name, post and unit, distinct from any namesake's."""
+    votes: tuple[VoteResult, ...] = ()
+    unusual: tuple[UnusualFact, ...] = ()
+
+
+@dataclass(frozen=True)
+class VoteRange:
+    """The weakest and the strongest result in one body, among the recipients on whom it voted."""
+
+    lowest: VoteResult
+    highest: VoteResult
+    recipients: int
+
+
+@dataclass(frozen=True)
+class Briefing:
+    recipients: tuple[RecipientBriefing, ...]
+
+    @property
+    def unusual_first(self) -> list[RecipientBriefing]:
+        """The recipients by their gravest unusual fact, and otherwise in the decision's order."""
+        return sorted(self.recipients, key=lambda one: _RANKS[one.unusual[0].kind] if one.unusual else len(_RANKS))
+
+    @property
+    def unusual_counts(self) -> dict[UnusualKind, int]:
+        """The number of recipients for each kind that occurs."""
+        kinds = [{fact.kind for fact in one.unusual} for one in self.recipients]
+        return {kind: count for kind in UnusualKind if (count := sum(kind in own for own in kinds))}
+
+    @property
+    def citations(self) -> list[str]:
+        return list(dict.fromkeys(one.recipient.merit for one in self.recipients if one.recipient.merit))
+
+    @property
+    def vote_ranges(self) -> list[VoteRange]:
+        votes = [vote for one in self.recipients for vote in one.votes]
+        by_body = ([one for one in votes if one.body is body] for body in Station)
+        ordered = (sorted(some, key=lambda one: one.yes / max(one.of, 1)) for some in by_body if some)
+        return [VoteRange(some[0], some[-1], len(some)) for some in ordered]
+
+
+def list_unusual_facts(
+    case: Nomination, entries: Sequence[Entry], votes: Iterable[VoteResult], *, is_over_allowance: bool = False
+) -> tuple[UnusualFact, ...]:
+    """List what departed from the usual course of a case, gravest first. ``entries`` are in their order."""
+    found = [*_list_opinion_facts(case), *_list_dispute_facts(case)]
+    appraisal = next((one for one in reversed(entries) if one.tag in _APPRAISAL_TAGS), None)
+    if appraisal and appraisal.facts.get("verdict", Answer.ELIGIBLE) != Answer.ELIGIBLE:
+        found.append(UnusualFact(_K.CHECK_OVERRIDDEN, appraisal.account_name, appraisal.reason))
+    if case.lateness and case.lateness.waived_by:
+        found.append(UnusualFact(_K.LATENESS_WAIVED, case.lateness.waived_by, case.lateness.reason))
+    if is_over_allowance:
+        reason = case.allowance_reason
+        found.append(UnusualFact(_K.OVER_ALLOWANCE, *((reason.given_by, reason.text) if reason else ())))
+    found += [
+        UnusualFact(_K.BLOC_VOTE_ON_PAPER if one.body is Station.BLOC else _K.COUNCIL_VOTE_ON_PAPER)
+        for one in votes
+        if one.is_from_paper
+    ]
+    return tuple(sorted(found, key=lambda one: _RANKS[one.kind]))
+
+
+def _list_opinion_facts(case: Nomination) -> Iterator[UnusualFact]:
+    for one in case.consultations:
+        if one.answer is AgencyAnswer.NEGATIVE:
+            kind = _K.NEGATIVE_AFTER_COUNCIL if one.is_required else _K.NEGATIVE_OPINION
+            yield UnusualFact(kind, one.agency_name, one.remark)
+        elif one.answer in {AgencyAnswer.DISPENSED, AgencyAnswer.CONSENT_BY_SILENCE}:
+            yield UnusualFact(_K.OPINION_MISSING, one.agency_name, answer=one.remark)
+
+
+def _list_dispute_facts(case: Nomination) -> Iterator[UnusualFact]:
+    for objection in case.publication.objections if case.publication else ():
+        yield UnusualFact(_K.OBJECTION, text=objection.text, answer=objection.answer)
+    for complaint in case.complaints:
+        yield UnusualFact(_K.COMPLAINT, text=complaint.text, answer=complaint.answer)
+    for hold in case.holds:
+        yield UnusualFact(_K.HOLD, text=hold.reason, answer=hold.closing_reason)

@@ -1,0 +1,89 @@
+"""Casework: which officer of the standing body works on a dossier.
+
+It divides the work and grants nothing: every officer may still act on every dossier. It has its own audit chain, so
+that taking a dossier neither outdates a colleague's open form nor blocks an undo.
+"""
+
+from dataclasses import dataclass
+from datetime import datetime
+from enum import StrEnum
+
+from suyton.domain import errors
+from suyton.domain.audit import Entry
+from suyton.domain.authority import Actor, Role
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.procedure import Act, Procedure, build_audit_entry, define_transition, drop_empty_values
+
+
+class CaseworkStage(StrEnum):
+    UNASSIGNED = "unassigned"
+    ASSIGNED = "assigned"
+
+
+class CaseworkAct(StrEnum):
+    ASSIGN = "assign_officer"
+    RELEASE = "release_officer"
+
+
+class OfficerFilter(StrEnum):
+    """`mine`: the caller's dossiers, and those of whoever they substitute for. `unassigned`: open, with no officer."""
+
+    MINE = "mine"
+    UNASSIGNED = "unassigned"
+
+
+_S, _A, _STANDING = CaseworkStage, CaseworkAct, (Role.STANDING_OFFICER,)
+ASSIGNED_TAG, RELEASED_TAG = "standing:casework:assigned", "standing:casework:released"
+
+PROCEDURE: Procedure[CaseworkAct, CaseworkStage] = Procedure(
+    "casework",
+    (
+        define_transition(_A.ASSIGN, set(_S), _S.ASSIGNED, _STANDING, ASSIGNED_TAG, back=_A.RELEASE),
+        define_transition(_A.RELEASE, {_S.ASSIGNED}, _S.UNASSIGNED, _STANDING, RELEASED_TAG, back=_A.ASSIGN),
+    ),
+)
+
+
+@dataclass(frozen=True)
+class CaseOfficer:
+    """The officer who works on a dossier."""
+
+    account_id: str
+    """The officer's account."""
+    name: str
+    """The officer's name."""
+    since: datetime
+    """When the officer took the dossier, or was given it."""
+    substitute_ids: tuple[str, ...] = ()
+    """The accounts of those who substitute for the officer now."""
+
+
+def build_casework_chain(nomination_id: str) -> str:
+    return f"casework:{nomination_id}"
+
+
+def needs_officer(case: Nomination) -> bool:
+    """Return whether work on the dossier remains, which a complaint can cause after its end."""
+    return not case.is_closed or bool(list_open_tasks(case))
+
+
+def build_casework_entry(
+    case: Nomination, current: CaseOfficer | None, officer: Actor | None, instead_of: str, act: Act
+) -> Entry:
+    """Check that the dossier may pass from ``current`` to ``officer``, or to nobody, and build the audit entry.
+
+    Taking it away from a colleague requires naming them in ``instead_of``, so that of two officers who take a
+    dossier at the same time, the second is told.
+    """
+    stage, kind = _S.ASSIGNED if current else _S.UNASSIGNED, _A.ASSIGN if officer else _A.RELEASE
+    permit = PROCEDURE.permit(kind, stage, act.actor, {Role.STANDING_OFFICER: case.standing_body_id}, act.at)
+    if officer and not needs_officer(case):
+        raise errors.NoWorkLeft()
+    if officer and not officer.holds(Role.STANDING_OFFICER, case.standing_body_id, act.at):
+        raise errors.NotAColleague()
+    if current and current.account_id not in {act.actor.account_id, instead_of}:
+        raise errors.DossierTaken(name=current.name, account=current.account_id)
+    facts = {"officer": officer.account_id if officer else "", "officer_before": current.account_id if current else ""}
+    after = _S.ASSIGNED if officer else _S.UNASSIGNED
+    return build_audit_entry(permit, act, build_casework_chain(case.id), stage, after, drop_empty_values(facts))

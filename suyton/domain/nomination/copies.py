@@ -1,0 +1,36 @@
+"""Recognise a report or summary that also stands in another case. It is a hint, and never refuses anything."""
+
+from dataclasses import dataclass
+from hashlib import sha256
+
+from suyton.domain.documents import DocumentKind
+from suyton.domain.names import fold_for_search
+from suyton.domain.nomination.nomination import Nomination
+
+MIN_SUMMARY_WORDS = 20
+"""Shorter summaries are stock phrases, such as “Hoàn thành xuất sắc nhiệm vụ năm 2026”. A word is a syllable."""
+
+
+@dataclass(frozen=True)
+class PossibleCopy:
+    case: Nomination
+    has_same_report: bool
+    has_same_summary: bool
+
+
+def hash_summary(summary: str) -> str:
+    """Hash a summary's words, without case, accents, punctuation and years; "" if it is too short to compare."""
+    words = "".join(one if one.isalnum() else " " for one in fold_for_search(summary)).split()
+    words = [one for one in words if not (len(one) == 4 and one.isdecimal() and one.startswith("20"))]
+    return sha256(" ".join(words).encode()).hexdigest()[:32] if len(words) >= MIN_SUMMARY_WORDS else ""
+
+
+def list_report_hashes(case: Nomination) -> set[str]:
+    """List the files of the case's own report. Letters, minutes and decisions cover many cases by design."""
+    return {paper.sha256 for paper in case.dossier if paper.kind == DocumentKind.ACHIEVEMENT_REPORT}
+
+
+def find_possible_copy(case: Nomination, other: Nomination) -> PossibleCopy | None:
+    same_report = bool(list_report_hashes(case) & list_report_hashes(other))
+    same_summary = hash_summary(case.summary) == hash_summary(other.summary) != ""
+    return PossibleCopy(other, same_report, same_summary) if same_report or same_summary else None

@@ -1,0 +1,110 @@
+"""The signer reads who, for what, the votes, the sum and anything unusual; namesakes differ wherever they are listed."""
+
+from dataclasses import replace
+
+from sqlalchemy import update
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.tables.bodies import AccountRow
+from suyton.adapters.persistence.tables.cases import NominationRow, SittingRow
+from suyton.adapters.persistence.tables.records import SubjectRow
+from suyton.domain.authority import Role
+from suyton.domain.ballot.paper_count import PaperCount
+from suyton.domain.decision.briefing import UnusualKind, list_unusual_facts
+from suyton.domain.namesakes import tell_namesakes_apart
+from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Lateness, Objection, Publication
+from suyton.domain.rules.terms import SubjectKind
+from tests.factories.blanks import MERIT
+from tests.factories.registrar import PAPER
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as
+from tests.pages.test_citations_and_namesakes import FLOOD, HUONG, store_draft
+from tests.support.statements import sent_to
+
+SIGNER = "pho-chu-tich"
+
+
+def change_state(there, row_type, case_id, **changes):
+    with Session(there.database.engine) as session, session.begin():
+        row = session.get(row_type, case_id)
+        row.state = replace(row.state, **changes)
+
+
+def build_objected_publication(there):
+    return Publication(7, objections=(Objection("o1", "Số liệu sai", there.now, "Đã xác minh"),))
+
+
+async def test_the_card_shows_both_votes_and_says_when_one_came_from_paper(visitor, populated):
+    words = (await open_as(visitor, SIGNER, "/signing?decision_id=d-1")).words
+    for text in ("Khối 10/10 đồng ý", "Hội đồng 13/15 đồng ý", "Không ghi nhận điều gì"):
+        assert text in words
+
+    ballot_id, now = populated.database.records.get_sitting("s-0").ballot_id, populated.now
+    count = PaperCount(ballot_id, now, 13, (), PAPER, "thu-ky", "A", now, Role.COUNCIL_SECRETARY, confirmed_by="b")
+    change_state(populated, SittingRow, "s-0", paper_counts=(count,))
+    for url in ("/signing?decision_id=d-1", "/decisions/d-1"):
+        assert "của Hội đồng nhập từ biên bản giấy" in (await open_page(visitor, url)).words
+
+
+async def test_a_long_decision_begins_with_its_unusual_names_at_no_more_queries(visitor, populated):
+    queries = []
+    for decision_id, size in (("d-31", 2), ("d-32", 40)):
+        store_draft(populated, decision_id, [(f"Lò Văn {nth}", "", FLOOD) for nth in range(1, size + 1)])
+        change_state(
+            populated, NominationRow, f"{decision_id}-{size}", publication=build_objected_publication(populated)
+        )
+        await open_as(visitor, SIGNER, f"/decisions/{decision_id}")
+        with sent_to(populated.database.engine) as sent:
+            words = (await open_page(visitor, f"/decisions/{decision_id}")).words
+        queries.append(len(sent))
+    assert queries[0] == queries[1]
+    assert words.index("Lò Văn 40, ") < words.index("Số liệu sai") < words.index("37 trường hợp khác")
+    assert words.index("Số liệu sai") < words.index("Lò Văn 2, ")
+
+
+def test_unusual_facts_are_listed_gravest_first(populated):
+    now, case = populated.now, populated.database.records.get_nomination(f"2023.vhxh.ban-dan-toc.{MERIT}")
+    entries = [one.entry for one in populated.database.records.list_chain_entries(case.chain)]
+    assert list_unusual_facts(case, entries, ()) == ()
+
+    opinion = Consultation("c1", "", "Ban Thường vụ", "", now, now, AgencyAnswer.NEGATIVE, is_required=True)
+    case = replace(
+        case,
+        consultations=(opinion,),
+        publication=build_objected_publication(populated),
+        lateness=Lateness(now, now, "Sơn", "Lũ"),
+    )
+    unproven = [replace(one, facts={"verdict": "cannot_tell"}) for one in entries]
+    assert [one.kind for one in list_unusual_facts(case, unproven, (), is_over_allowance=True)] == [
+        UnusualKind.NEGATIVE_AFTER_COUNCIL,
+        UnusualKind.OBJECTION,
+        UnusualKind.OVER_ALLOWANCE,
+        UnusualKind.LATENESS_WAIVED,
+        UnusualKind.CHECK_OVERRIDDEN,
+    ]
+
+
+def test_a_namesake_gets_the_first_detail_of_their_own():
+    names = {"a": HUONG, "b": HUONG.lower(), "c": HUONG, "d": "Lò Văn Sử"}
+    details = {"a": ("Trạm A", "1985"), "b": ("Trạm A", "1990"), "c": ("Trạm B", "1985"), "d": ("Trạm A", "")}
+    assert tell_namesakes_apart(names, details) == {
+        "a": f"{HUONG} (Trạm A, 1985)",
+        "b": f"{HUONG.lower()} (1990)",
+        "c": f"{HUONG} (Trạm B)",
+        "d": "Lò Văn Sử",
+    }
+
+
+async def test_namesakes_differ_on_the_card_in_lists_and_among_accounts(visitor, populated):
+    store_draft(populated, "d-33", [(HUONG, "Bác sĩ", FLOOD)] * 2)
+    with Session(populated.database.engine) as session, session.begin():
+        for nth, birth in ((1, "1985-03-08"), (2, "1990")):
+            record = {"kind": SubjectKind.INDIVIDUAL, "unit_id": "so-y-te", "standing_body_id": "so-noi-vu"}
+            session.merge(SubjectRow(id=f"d-33-person-{nth}", name=HUONG, birth=birth, earlier_id="", **record))
+        session.execute(update(AccountRow).where(AccountRow.id.in_(("chu-tich", SIGNER))).values(name="Lê Minh"))
+    for url in ("/decisions/d-33", "/nominations?text=huong", "/tasks", f"/decisions/new?award_id={MERIT}"):
+        words = (await open_as(visitor, "so-noi-vu", url)).words
+        assert "Sở Y tế (1985)" in words, url
+        assert "Sở Y tế (1990)" in words, url
+    assert "Lê Minh (chu-tich)" in words
+    assert f"Lê Minh ({SIGNER})" in words

@@ -1,0 +1,125 @@
+"""In an office of several, a dossier is taken or given to a colleague, by page and by API."""
+
+from datetime import datetime, timedelta
+
+import pytest
+
+from suyton.domain.calendar import HANOI
+from tests.api.callers import code, sign_in_client
+from tests.pages.page_reading import open_page, read_page, send
+from tests.pages.signing_in import open_as
+from tests.support.in_process import build_app, visit
+
+ID = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
+CASE = f"/nominations/{ID}"
+ROLE = {"office": "standing_officer/so-noi-vu", "begins_on": datetime.now(HANOI).date().isoformat()}
+COLLEAGUE = "so-xay-dung"
+
+
+@pytest.fixture
+async def client(there, tmp_path):
+    async with visit(await build_app(there.database, tmp_path / "store")) as client:
+        yield client
+
+
+@pytest.fixture
+async def admin(client):
+    return await sign_in_client(client, "quan-tri")
+
+
+@pytest.fixture
+async def office(client):
+    return await sign_in_client(client, "so-noi-vu")
+
+
+@pytest.fixture
+async def colleague(client, admin):
+    await admin.do(f"/people/{COLLEAGUE}/offices", ROLE)
+    return await sign_in_client(client, COLLEAGUE)
+
+
+async def list_ids(caller, whose):
+    return [one["id"] for one in await caller.read_list("/nominations", officer=whose)]
+
+
+def list_notice_codes(there, login):
+    notices = there.database.records.list_notices(there.actor(login), there.now + timedelta(days=1)).items
+    return [one.code for one in notices if one.code.startswith("dossier_")]
+
+
+async def test_a_dossier_is_given_taken_over_and_released(there, office, colleague):
+    before = await office.read(CASE), await office.read(f"{CASE}/history")
+    await office.do(f"{CASE}/officer", {"officer_id": COLLEAGUE})
+    assert (await list_ids(colleague, "mine"), await list_ids(office, "mine")) == ([ID], [])
+    assert ID not in await list_ids(office, "unassigned")
+
+    assert code(await office.act(f"{CASE}/officer", {})) == (409, "dossier_taken")
+    await office.do(f"{CASE}/officer", {"instead_of": COLLEAGUE})
+    assert list_notice_codes(there, COLLEAGUE) == ["dossier_taken_away", "dossier_given"]
+    assert list_notice_codes(there, "so-noi-vu") == []
+
+    await office.do(f"{CASE}/officer-release", {})
+    assert ID in await list_ids(office, "unassigned")
+    history = await office.read_list(f"{CASE}/officer/history")
+    assert [one["entry"]["facts"].get("officer") for one in history] == [COLLEAGUE, "so-noi-vu", None]
+    # Stale forms and undo go by the case's own revision and entries.
+    assert (await office.read(CASE), await office.read(f"{CASE}/history")) == before
+    assert list(there.database.records.find_broken_audit_links()) == []
+
+
+async def test_only_officers_give_and_get_open_dossiers(client, there, office):
+    for account in ("van-thu", "nobody"):
+        assert code(await office.act(f"{CASE}/officer", {"officer_id": account})) == (422, "not_a_colleague")
+    awarded = "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag/officer"
+    assert code(await office.act(awarded, {})) == (409, "no_work_left")
+    unit = await sign_in_client(client, "so-van-hoa")
+    assert code(await unit.act(f"{CASE}/officer", {})) == (403, "not_authorised")
+
+    await office.do(f"{CASE}/officer", {})
+    assert "casework" not in str(await unit.read_list("/history"))
+    assert "Người thụ lý" not in (await open_as(client, "so-van-hoa", CASE)).words
+
+
+async def test_a_dossier_passes_to_a_substitute_and_back_to_the_office(client, there, office):
+    await office.do(f"{CASE}/officer", {})
+    today = there.now.astimezone(HANOI).date()
+    days = {"begins_on": today.isoformat(), "ends_on": (today + timedelta(days=2)).isoformat()}
+    await office.do("/people/so-noi-vu/absences", {"substitute": "so-y-te", "reason": "Nghỉ phép"} | days)
+    substitute = await sign_in_client(client, "so-y-te")
+    assert await list_ids(substitute, "mine") == [ID]
+
+    await substitute.do(f"{CASE}/officer", {"instead_of": "so-noi-vu"})
+    await office.do("/people/so-noi-vu/absences/end", {})
+    assert ID in await list_ids(office, "unassigned")
+    await office.do(f"{CASE}/officer", {})
+
+
+async def test_the_dossier_of_an_officer_who_leaves_is_unassigned(admin, office, colleague):
+    await colleague.do(f"{CASE}/officer", {})
+    await admin.do(f"/people/{COLLEAGUE}/dismissal", {"reason": "Chuyển công tác"})
+    assert (await office.read(f"{CASE}/officer"))["officer"] is None
+    assert ID in await list_ids(office, "unassigned")
+
+
+async def test_an_office_of_one_is_not_asked(client):
+    assert "take_dossier" not in (await open_as(client, "so-noi-vu", CASE)).acts
+
+
+async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, there, colleague):
+    page = await open_as(client, "so-noi-vu", CASE)
+    for _ in range(2):
+        assert (await send(client, page.form("take_dossier"), {})).status_code == 303
+    assert len(there.database.records.list_chain_entries(f"casework:{ID}")) == 1
+    assert "Phân công người thụ lý hồ sơ: " in (await open_page(client, f"{CASE}/history")).words
+    assert "Người thụ lý: " in (await open_page(client, "/tasks")).words
+    lists = ("/tasks?only=named", "/nominations?officer=mine", "/tasks?only=unassigned")
+    for url, is_listed in zip(lists, (True, True, False), strict=True):
+        assert any(link.startswith(CASE) for link in (await open_page(client, url)).links) is is_listed, url
+
+    await colleague.do(f"{CASE}/officer", {"instead_of": "so-noi-vu"})
+    refused = await send(client, page.form("assign_officer"), {"officer_id": "so-noi-vu"})
+    assert refused.status_code == 409
+    assert "đang thụ lý hồ sơ này" in refused.text
+    assert (await send(client, read_page(refused.text).form("assign_officer"), {"officer_id": ""})).status_code == 303
+    assert ID in await list_ids(colleague, "unassigned")
+    assert "Sở Văn hóa" in (await open_as(client, "kiem-toan", f"/history?chain=casework:{ID}")).words
