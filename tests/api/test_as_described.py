@@ -32,6 +32,8 @@ NOT_THERE = {
     "/exemplars/published/{exemplar_id}",
     "/exemplars/published/{exemplar_id}/papers/{sha256}",
     "/exemplars/{exemplar_id}/uptakes/{unit_id}",
+    "/history-imports/{import_id}",
+    "/history-imports/{import_id}/records-to-review",
     "/list-imports/{import_id}",
     "/people/{account_id}/link",
     "/provinces/{province_id}/archive/package",

@@ -1,0 +1,34 @@
+"""The path of an import of earlier awards."""
+
+from io import BytesIO
+from unittest.mock import patch
+from uuid import uuid4
+
+from activities.history_imports import HistoryBatch
+from suyton.demo.earlier_years import invent_history
+from suyton.domain.procedure import Act
+from suyton.domain.record import history_plan
+from tests.fixtures.province import actor, province_file
+from tests.support.office import Office
+from workflows.history_import import HistoryImportWorkflow, HistoryUndoWorkflow
+
+
+async def earlier_awards_imported_and_undone(office: Office) -> None:
+    """An import is written in several batches, then undone."""
+    demo, imports, store = province_file(), office.database.history_imports, office.paperwork.store
+    import_id, officer, now = f"h-{uuid4().hex[:10]}", actor("so-noi-vu"), await office.now()
+    rows = invent_history(demo.units[:1], 2022, 1)
+    plan = imports.plan_import(rows, demo.province.standing_body_id, range(2020, 2023))
+    file = store.put(BytesIO(b"list"), "text/csv", "list.csv", "history_list")
+    with patch.object(history_plan, "ROWS_PER_BATCH", 1):
+        imports.start_import(import_id, demo.province, file, plan.changes, store, Act(import_id, officer, now))
+
+    handle = await office.run(HistoryImportWorkflow.run, f"history_import:{import_id}", HistoryBatch(import_id))
+    await handle.result()
+    progress = imports.get_progress(import_id)
+    assert (progress.case.stage, progress.facts_added) == ("history_imported", sum(len(row.facts) for row in rows))
+
+    imports.start_undo(import_id, "Gửi nhầm", officer, "undo", now)
+    handle = await office.run(HistoryUndoWorkflow.run, f"history_undo:{import_id}", HistoryBatch(import_id))
+    await handle.result()
+    assert not imports.list_running_imports()
