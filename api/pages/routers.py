@@ -27,7 +27,7 @@ from api.pages.nominations import (
     prospects,
     subject_records,
 )
-from api.pages.reports import allowances, history, honours, recent, search, statistics, yearly_tables
+from api.pages.reports import allowances, audit_exceptions, history, honours, recent, search, statistics, yearly_tables
 from api.pages.rounds import ballots, blocs, criteria_review, rounds, score_tables, scores, sheets
 
 ROUTERS = (
@@ -78,6 +78,7 @@ ROUTERS = (
     decisions.router,
     citations.router,
     history.router,
+    audit_exceptions.router,
     recent.router,
     statistics.router,
     yearly_tables.router,

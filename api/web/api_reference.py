@@ -44,7 +44,7 @@ GROUPS: Mapping[str, Sequence[str]] = {
     "review": ("sittings",),
     "decide": ("decisions", "assignments", "certificates"),
     "learn": ("exemplars",),
-    "audit": ("work-history", "nominations-case_file", "decisions-case_file", "verification"),
+    "audit": ("exceptions", "work-history", "nominations-case_file", "decisions-case_file", "verification"),
     "connect": ("inbox", "events", "health"),
     "set_up": ("people", "organisation", "units", "lists", "movements", "rules", "documents"),
 }

@@ -99,7 +99,7 @@ async def test_after_a_correction_the_corrected_signer_is_named_once(caller, ser
     old = paper.entry["number"]
     await paper.correct(records, number=old + 1, signer_id="chu-tich")
     await sign_in(caller, "kiem-toan")
-    for question in ("Ai ký cho Lý Thị Mây", f"Ai ký {old}/QĐ-UBND", f"Ai ký quyết định số {old}?"):
+    for question in ("Ai ký cho Lý Thị Mây", f"Ai ký {old}/QĐ-UBND", f"Ai ký quyết định số {old}?", f"ai ky {old}"):
         answer, _ = await ask(caller, question)
         assert answer.startswith(f"{CHAIRMAN} ký Quyết định {old + 1}/QĐ-UBND"), question
         assert SIGNER not in answer

@@ -104,6 +104,7 @@ PAGES = {
     "kiem-toan": (
         "/tasks",
         "/history",
+        "/exceptions",
         "/history?q=ai+ky+cho+ban+dan+toc",
         FLAG,
         "/ballots/2023.vhxh.b1/count",

@@ -367,6 +367,18 @@ async def test_a_correction_and_a_cancellation_entered_by_mistake_are_undone(off
     await office.issue(cancellation)
     await office.reach("in_recovery", case)
 
+    async def list_exceptions(kind, chain):
+        found = await office.standing.read_list("/exceptions", kind=kind)
+        return [(one["entry"]["entry"]["tag"], bool(one["undone_by"])) for one in found if one["chain"] == chain]
+
+    assert await list_exceptions("corrected", f"nomination:{case}") == [
+        ("decision:nomination:cancelled", False),
+        ("decision:nomination:cancelled", True),
+        ("decision:nomination:corrected", True),
+    ]
+    entered = await list_exceptions("on_paper", cancellation.replace("/decisions/", "decision:"))
+    assert entered == [("clerk:decision:issued_on_paper", False), ("clerk:decision:issued_on_paper", True)]
+
 
 async def draft_change(office, grant, path, **change):
     body = {"title": "Sửa", "signer_id": "pho-chu-tich", **WHY} | change

@@ -1,6 +1,7 @@
 """Export of lists as Excel or CSV files."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from datetime import datetime
 from functools import partial
 from itertools import islice
 from tempfile import TemporaryFile
@@ -12,6 +13,7 @@ from api.pages.base.context import PageContext
 from api.web.files import XLSX_MEDIA_TYPE, stream_file
 from suyton.adapters.spreadsheets import list_writing
 from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.domain.calendar import HANOI
 
 SEPARATOR_PARAM = "separator"
 """The query parameter that replaces CSV's default comma by `;`, which Vietnamese Excel expects."""
@@ -23,6 +25,11 @@ _WRITERS: Mapping[FileKind, tuple[str, Callable[..., None]]] = {
     "xlsx": (XLSX_MEDIA_TYPE, list_writing.write_workbook),
     "csv": ("text/csv; charset=utf-8", list_writing.write_csv),
 }
+
+
+def format_export_time(ctx: PageContext, at: datetime, kind: FileKind) -> Value:
+    """Give a workbook a real datetime, so that it can be sorted and filtered."""
+    return at.astimezone(HANOI).replace(tzinfo=None, microsecond=0) if kind == "xlsx" else ctx.format_time(at)
 
 
 def truncate_export(ctx: PageContext, rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[Value]]:

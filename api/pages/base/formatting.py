@@ -29,6 +29,7 @@ from suyton.domain.rules.own import BASE_WAGE_RULE, BLOC_SCALE_PREFIX, OwnAward
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import Ground
 from suyton.domain.sitting.minutes import LineMinutes
+from suyton.domain.undo_links import LinkedAct, UndoLinks
 from suyton.domain.yearly_table import TableLine, YearlyTable
 from suyton.ports import Notice
 from suyton.wording import Language
@@ -249,6 +250,23 @@ class PageFormatter:
             is_current = signature.status is SignatureStatus.CURRENT
             return self.name_lookup.names_by_account_id.get(signature.on_behalf_of, "") if is_current else ""
         return self.name_lookup.get_role_scope_name(by.role, by.on_behalf_of) if by.on_behalf_of else ""
+
+    def format_undone_act(self, act: LinkedAct | None) -> str:
+        """Say which act an undo reversed; empty for None."""
+        return self._format_linked_act(act, "page.undo.act_by", "page.undo.act")
+
+    def format_undone_by(self, undo: LinkedAct | None) -> str:
+        """Say who undid an act, and when; empty for None."""
+        return self._format_linked_act(undo, "page.undo.undone_by", "page.undo.undone")
+
+    def _format_linked_act(self, act: LinkedAct | None, named_key: str, unnamed_key: str) -> str:
+        if act is None:
+            return ""
+        return self.say(named_key if act.by else unnamed_key, tag=act.tag, name=act.by, at=self.format_time(act.at))
+
+    @staticmethod
+    def link_undos(entries: Iterable[SealedEntry]) -> UndoLinks:
+        return UndoLinks(entries)
 
     def format_entry_act_and_time(self, entry: Entry) -> dict[str, str]:
         return {"what": self.get_label("tag", entry.tag), "at": self.format_recent_time(entry.at)}

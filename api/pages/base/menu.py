@@ -36,6 +36,7 @@ _WORK_MENU_ENTRIES: tuple[tuple[str, str, str, frozenset[Role], tuple[str, ...]]
     ("/people", "page.people.title", "bloc", OPERATOR_ROLES, ()),
     ("/certificates", "page.certificates.title", "pen", frozenset({Role.ADMINISTRATOR}), ()),
     ("/subscriptions", "page.subscriptions.title", "bell", frozenset({Role.ADMINISTRATOR}), ("subscription",)),
+    ("/exceptions", "page.exceptions.title", "alert", frozenset({Role.AUDITOR}), ()),
     ("/condition", "page.condition.title", "gear", OPERATOR_ROLES, ()),
 )
 """Each entry: URL, label, icon, the roles that see it, and the case types it counts."""

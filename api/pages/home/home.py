@@ -405,12 +405,20 @@ def _render_council_home(ctx: PageContext) -> Response:
 
 
 def _render_auditor_home(ctx: PageContext) -> Response:
+    exceptions = [
+        (url, icon, ctx.get_label("exception_question", kind)) for kind, url, icon in AUDITOR_EXCEPTION_QUESTIONS
+    ]
     links = [
         (f"/history?act={action}", icon, ctx.get_label("question", action)) for action, icon in AUDITOR_QUICK_SEARCHES
     ]
-    return ctx.render_page("home/auditor.html", todos=list_user_todos(ctx), questions=links)
+    return ctx.render_page("home/auditor.html", todos=list_user_todos(ctx), questions=exceptions + links)
 
 
+AUDITOR_EXCEPTION_QUESTIONS = (
+    ("all", "/exceptions", "alert"),
+    ("undone", "/exceptions?kind=undone", "back"),
+    ("late", "/exceptions?kind=late", "clock"),
+)
 AUDITOR_QUICK_SEARCHES = (
     ("signed", "pen"),
     ("returned", "back"),

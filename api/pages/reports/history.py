@@ -11,7 +11,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.exports import FileKind, export_rows_as_file, truncate_export
+from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time, truncate_export
 from api.pages.base.forms import parse_year
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.queries.history_search import Names, ParsedQuestion, parse_audit_search_query
@@ -20,10 +20,13 @@ from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.audit import SealedEntry, SignatureStatus, compute_entry_hash, personal_data_matches_hash
+from suyton.domain.audit_exceptions import EXCEPTION_RULES, ExceptionKind
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.decision.signatures import SIGNATURE_TAGS
+from suyton.domain.procedure import drop_empty_values
 from suyton.domain.short_forms import ALIASES_BY_CODE
+from suyton.wording import LANGUAGES
 
 router = create_page_router()
 
@@ -48,6 +51,8 @@ TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
     "voted": ("voter:ballot:cast", "council:opinion:given"),
     "scored": ("unit:score:submitted", "bloc:score:cross_checked", "bloc:score:adopted"),
     "assigned": (assigning.GIVEN, assigning.REVOKED, assigning.ENTERED, assigning.ENDED),
+    "undone": EXCEPTION_RULES[ExceptionKind.UNDONE].tags,
+    "corrected": EXCEPTION_RULES[ExceptionKind.CORRECTED].tags,
     "complained": ("unit:complaint:made", "standing:complaint:answered"),
 }
 
@@ -76,7 +81,7 @@ CASE_TYPES = (
 def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     """Show the filtered audit log, newest first; a question `q` redirects to its filters."""
     if question := " ".join(q.split())[:MAX_SEARCH_LENGTH]:
-        return RedirectResponse(build_audit_search_url(question, convert_question_to_filters(ctx, question)), 303)
+        return RedirectResponse(build_answer_url(ctx, question, convert_question_to_filters(ctx, question)), 303)
     params = ctx.query_params
     question = params.get("question", "")[:MAX_SEARCH_LENGTH]
     filters = _parse_audit_filter(ctx)
@@ -89,12 +94,13 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         history=found,
         answer=summary,
         asked=params,
-        unknown=_parse_search_question(ctx, question).unknown if question else (),
+        unknown=list_unknown_words(ctx, question),
         chips=tuple(_list_active_filter_chips(ctx, params)),
         offered=_suggest_filter_chips(ctx, params),
         turned=ctx.build_url_with_params(order="" if oldest_first else "oldest"),
         further=ctx.build_url_with_params(cursor=found.next_cursor) if found.next_cursor else "",
         called=CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in entries}),
+        undo_links=ctx.container.database.exceptions.find_undo_links(entries),
         broken={one.hash for one in found.items if not has_valid_entry_hash(one)},
         nouns=CASE_TYPES,
         deeds=tuple(TAGS_BY_ACTION),
@@ -103,7 +109,7 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     )
 
 
-EXPORT_COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book")
+EXPORT_COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book", "undo")
 
 
 @router.get("/history.{kind}")
@@ -115,25 +121,24 @@ def export_audit_log(kind: FileKind, ctx: SignedIn) -> Response:
 
 
 def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple[Value, ...]]:
-    """Yield a row per audit entry; a workbook gets real datetimes, so that it can be sorted and filtered."""
     filters, oldest_first = _parse_audit_filter(ctx), ctx.query_params.get("order") == "oldest"
     load_page = partial(
         ctx.container.records.list_audit_entries, filters, limit=EXPORT_BATCH_SIZE, oldest_first=oldest_first
     )
     for page in iterate_pages(load_page):
         titles = CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in page})
+        undo_links = ctx.container.database.exceptions.find_undo_links(page)
         for one in page:
-            entry = one.entry
+            entry, link = one.entry, undo_links.get_link(one)
             yield (
-                entry.at.astimezone(HANOI).replace(tzinfo=None, microsecond=0)
-                if kind == "xlsx"
-                else ctx.format_time(entry.at),
+                format_export_time(ctx, entry.at, kind),
                 ctx.format_actor_name(one),
                 ctx.get_label("tag", entry.tag),
                 titles.format_case_title(entry.chain),
                 ctx.format_represented_party(one),
                 ctx.translate_stored_reason(entry.reason),
                 one.sequence,
+                "; ".join(filter(None, (ctx.format_undone_act(link.undoes), ctx.format_undone_by(link.undone_by)))),
             )
 
 
@@ -149,6 +154,10 @@ def convert_question_to_filters(ctx: PageContext, question: str) -> dict[str, st
     }
 
 
+def list_unknown_words(ctx: PageContext, question: str) -> tuple[str, ...]:
+    return _parse_search_question(ctx, question).unknown if question else ()
+
+
 def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:
     """Parse a question; a number that matches no single decision counts as an unknown word."""
     stop_words = ctx.say("page.history.passed_over").split(", ")
@@ -162,6 +171,8 @@ def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:
         parsed = parse(known)
     if honoured := _find_recipients_in_question(ctx, parsed):
         parsed = parse({**known, "honoured": honoured})
+    if not parsed.number and (digits := next(filter(str.isdecimal, parsed.unknown), "")):
+        parsed = replace(parsed, number=digits, unknown=tuple(one for one in parsed.unknown if one != digits))
     if not parsed.number:
         return parsed
     year = parsed.since.year if parsed.since else parsed.year
@@ -201,8 +212,25 @@ def _find_recipients_in_question(ctx: PageContext, parsed: ParsedQuestion) -> li
     ]
 
 
-def build_audit_search_url(question: str, filters: Mapping[str, str]) -> str:
-    return f"/history?{urlencode({**filters, 'question': question})}"
+def build_answer_url(ctx: PageContext, question: str, filters: Mapping[str, str]) -> str:
+    """Build the URL of the page that answers a question: the exceptions if it asks for some, else the audit log."""
+    params = dict(filters)
+    kind, action = params.pop("exception", ""), params.get("act") or params.get("about")
+    # In “returned to be corrected” and “who signed on paper”, the other action is what is asked for.
+    if (kind == ExceptionKind.CORRECTED and action) or (kind == ExceptionKind.ON_PAPER and action in SIGNING_ACTIONS):
+        kind = ""
+    has_other_filters = params.keys() - {"year", "unit_id", "act", "about"}
+    needs_audit_log = "chain" in params or (kind in TAGS_BY_ACTION and has_other_filters)
+    if kind and ctx.visibility.is_provincial_staff and not needs_audit_log:
+        year = params.get("year") or (params.get("since") or params.get("until", ""))[:4]
+        chosen = {"kind": "" if kind == "all" else kind, "year": year, "unit_id": params.get("unit_id", "")}
+        return f"/exceptions?{urlencode({**drop_empty_values(chosen), 'question': question})}"
+    if kind == ExceptionKind.LATE and not needs_audit_log:
+        return "/nominations?only=late"
+    if kind in TAGS_BY_ACTION:
+        params["act"] = kind
+        params.pop("about", None)
+    return f"/history?{urlencode({**params, 'question': question})}"
 
 
 def _convert_question_to_url_params(parsed: ParsedQuestion) -> Iterator[tuple[str, str]]:
@@ -241,7 +269,16 @@ def _map_search_terms_by_filter(ctx: PageContext) -> Mapping[str, Names]:
             for name in (full, ctx.get_label("award_short", award_id), *ALIASES_BY_CODE.get(award_id, ()))
         ],
         "act": [
-            (action, word) for action in TAGS_BY_ACTION for word in ctx.get_label("deed_asked", action).split(", ")
+            (action, word)
+            for action in TAGS_BY_ACTION
+            if action not in EXCEPTION_RULES
+            for word in ctx.get_label("deed_asked", action).split(", ")
+        ],
+        "exception": [
+            (kind, word)
+            for kind in ("all", *ExceptionKind)
+            for language in LANGUAGES
+            for word in ctx.container.wording.get_label(language, "exception_asked", kind).split(", ")
         ],
     }
 

@@ -11,6 +11,7 @@ from suyton.adapters.ballot_encryption.no_keys import NoKeys
 from suyton.adapters.persistence.accounts import Accounts
 from suyton.adapters.persistence.allowances import AllowanceQueries
 from suyton.adapters.persistence.as_of import backfill_missing_history
+from suyton.adapters.persistence.audit_exceptions import ExceptionQueries
 from suyton.adapters.persistence.audit_marks import AuditMarks
 from suyton.adapters.persistence.audit_order import AuditLogOrder
 from suyton.adapters.persistence.audit_verification_runs import SqlVerifications
@@ -75,6 +76,7 @@ class Database:
         self.box: BallotBox = SqlBallotBox(transactions, self.ballot_keys)
         self.outbox: TurnoutOutbox = TurnoutOutbox(transactions)
         self.records: RegisterQueries = RegisterQueries(transactions)
+        self.exceptions: ExceptionQueries = ExceptionQueries(transactions)
         self.marks: AuditMarks = AuditMarks(transactions)
         self.order: AuditLogOrder = AuditLogOrder(transactions)
         self.log: TransparencyLog = TransparencyLog(transactions, self.order, log_keys)

@@ -326,11 +326,11 @@ def fetch_page(
 ) -> Page[ItemT]:
     """Fetch the page of results after ``cursor``; raise CursorInvalid if it is not one of this list."""
     if cursor:
-        statement = statement.where(_build_after_cursor_filter(order, _decode_cursor(cursor, order)))
+        statement = statement.where(_build_after_cursor_filter(order, decode_cursor(cursor, order)))
     ordered = statement.order_by(*(by.build_order_clause() for by in order)).limit(limit + 1)
     rows = session.execute(ordered.add_columns(*(_build_cursor_column(by) for by in order))).all()
     page_rows = rows[:limit]
-    next_cursor = _encode_cursor(page_rows[-1][1:]) if len(rows) > limit else ""
+    next_cursor = encode_cursor(page_rows[-1][1:]) if len(rows) > limit else ""
     return Page(tuple(row[0] for row in page_rows), next_cursor)
 
 
@@ -371,12 +371,12 @@ def _build_after_cursor_filter(order: Sequence[SortColumn], values: Sequence[Sor
     return and_(first, or_(*choices))
 
 
-def _encode_cursor(values: Iterable[SortValue]) -> str:
+def encode_cursor(values: Iterable[SortValue]) -> str:
     key = [value.isoformat() if isinstance(value, datetime) else value for value in values]
     return base64.urlsafe_b64encode(json.dumps(key).encode()).decode()
 
 
-def _decode_cursor(cursor: str, order: Sequence[SortColumn]) -> tuple[SortValue, ...]:
+def decode_cursor(cursor: str, order: Sequence[SortColumn]) -> tuple[SortValue, ...]:
     try:
         parts: Any = json.loads(base64.urlsafe_b64decode(cursor.encode()))
         return tuple(_parse_cursor_value(part, by) for part, by in zip(parts, order, strict=True))

@@ -1,0 +1,178 @@
+"""Finds a year's exceptions in the audit log and the cases."""
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import ColumnElement, literal, or_, select, true
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.allowances import AllowanceReader
+from suyton.adapters.persistence.audit_log import chained_entry_from_row
+from suyton.adapters.persistence.audit_queries import (
+    HistoryFilter,
+    build_audit_filter_conditions,
+    build_entries_for_reader,
+)
+from suyton.adapters.persistence.lateness import SearchScope, find_late_dossiers, find_missed_deadlines
+from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.adapters.persistence.transactions import (
+    Page,
+    Queries,
+    SortColumn,
+    Transactions,
+    decode_cursor,
+    encode_cursor,
+)
+from suyton.domain.audit import SealedEntry
+from suyton.domain.audit_exceptions import (
+    EXCEPTION_RULES,
+    AuditException,
+    ExceptionKind,
+    ExceptionRule,
+    ExceptionSource,
+)
+from suyton.domain.calendar import HANOI
+from suyton.domain.undo_links import LINKED_TAGS, UNDO_RULES, UndoLinks
+
+
+@dataclass(frozen=True)
+class ExceptionFilter:
+    """A calendar year, as it is known at ``now``. For allowances it is the emulation year."""
+
+    year: int
+    now: datetime
+    visible_to: Visibility
+    unit_id: str = ""
+    """Only this unit's nominations, and their rounds, sittings and decisions."""
+
+
+@dataclass(frozen=True)
+class _Match:
+    """An exception whose audit entry, if it has one, is not loaded yet."""
+
+    outline: AuditException
+    entry_id: int = 0
+
+    @property
+    def sort_key(self) -> tuple[datetime, int, str]:
+        one = self.outline
+        return one.at, self.entry_id, f"{one.kind} {one.source} {one.chain}"
+
+
+_CURSOR_COLUMNS = (SortColumn(EntryRow.at, datetime), SortColumn(EntryRow.id, int), SortColumn(EntryRow.chain, str))
+
+
+class YearExceptions(Queries):
+    """One year's exceptions, newest first. Audit entries are loaded a page at a time."""
+
+    def __init__(self, transactions: Transactions, visibility: Visibility, matches: Iterable[_Match]) -> None:
+        super().__init__(transactions)
+        self._visibility = visibility
+        self._matches = sorted(matches, key=lambda one: one.sort_key, reverse=True)
+
+    def count_by_kind(self) -> dict[ExceptionKind, int]:
+        counts = Counter(one.outline.kind for one in self._matches)
+        return {kind: counts[kind] for kind in ExceptionKind}
+
+    def load_page(self, kind: ExceptionKind | None, cursor: str = "", limit: int = 50) -> Page[AuditException]:
+        """Load the exceptions after ``cursor``; raise CursorInvalid if it is not one of this list."""
+        after = decode_cursor(cursor, _CURSOR_COLUMNS) if cursor else None
+        rest = [
+            one for one in self._matches if kind in {None, one.outline.kind} and (after is None or one.sort_key < after)
+        ]
+        page = rest[:limit]
+        with self._transactions.open_read_session() as session:
+            rows = session.scalars(select(EntryRow).where(EntryRow.id.in_({one.entry_id for one in page}))).all()
+            readable = build_entries_for_reader(session, self._visibility, rows)
+            entries = {row.id: entry for row, entry in zip(rows, readable, strict=True)}
+            links = _read_undo_links(session, {row.chain for row in rows})
+        items = (_add_entry(one.outline, entries[one.entry_id], links) if one.entry_id else one.outline for one in page)
+        return Page(tuple(items), encode_cursor(page[-1].sort_key) if len(rest) > limit else "")
+
+
+class ExceptionQueries(Queries):
+    def find_exceptions(self, filters: ExceptionFilter, kinds: Iterable[ExceptionKind]) -> YearExceptions:
+        since, before = (datetime(year, 1, 1, tzinfo=HANOI) for year in (filters.year, filters.year + 1))
+        cases = HistoryFilter(visible_to=filters.visible_to, cases_of=(filters.unit_id, 0) if filters.unit_id else None)
+        readable = build_audit_filter_conditions(cases)
+        if filters.unit_id:  # the filter for a unit's cases lets in every province's issued decisions
+            readable += build_audit_filter_conditions(HistoryFilter(visible_to=filters.visible_to))
+
+        def match_chain(column: Any) -> ColumnElement[bool]:
+            return select(EntryRow.id).where(EntryRow.chain == column, *readable).exists() if readable else true()
+
+        scope, matches = SearchScope(since, before, filters.now, match_chain), list[_Match]()
+        with self._transactions.open_read_session() as session:
+            for kind in kinds:
+                rule = EXCEPTION_RULES[kind]
+                matches += _find_entries(session, kind, rule, [EntryRow.at >= since, EntryRow.at < before, *readable])
+                matches += (_Match(one) for source in rule.case_sources for one in _FINDERS[source](session, scope))
+        return YearExceptions(self._transactions, filters.visible_to, matches)
+
+    def find_undo_links(self, entries: Iterable[SealedEntry]) -> UndoLinks:
+        """Find what these entries undid and what undid them, anywhere in their chains."""
+        with self._transactions.open_read_session() as session:
+            return _read_undo_links(session, {one.entry.chain for one in entries if one.entry.tag in LINKED_TAGS})
+
+
+def _find_entries(
+    session: Session, kind: ExceptionKind, rule: ExceptionRule, where: Sequence[ColumnElement[bool]]
+) -> Iterator[_Match]:
+    matching: list[ColumnElement[bool]] = [EntryRow.tag.in_(rule.tags)] if rule.tags else []
+    if rule.fact:
+        value = EntryRow.facts[rule.fact].as_string()
+        matching.append(value == rule.fact_value if rule.fact_value else value.is_not(None))
+    query = select(EntryRow.id, EntryRow.at, EntryRow.chain).where(*where)
+    for entry_id, at, chain in session.execute(query.where(or_(*matching))) if matching else ():
+        yield _Match(AuditException(kind, ExceptionSource.AUDIT_ENTRY, at, chain), entry_id)
+
+
+def _find_excesses(session: Session, scope: SearchScope) -> Iterator[AuditException]:
+    """Yield each case that is over an allowance once, with the one that it exceeds most."""
+    readable = scope.match_chain(literal("nomination:").concat(NominationRow.id))
+    found = AllowanceReader(session).list_excesses(NominationRow.year == scope.since.year, readable)
+    for excess in {one.case.id: one for one in sorted(found, key=lambda one: one.use.used - one.use.size)}.values():
+        case, given = excess.case, excess.case.allowance_reason
+        yield AuditException(
+            ExceptionKind.OVER_ALLOWANCE,
+            ExceptionSource.ALLOWANCE,
+            given.at if given else case.proposed_at or case.stage_since,
+            case.chain,
+            by=given.given_by if given else "",
+            reason=given.text if given else "",
+            allowance_size=excess.use.size,
+            allowance_used=excess.use.used,
+        )
+
+
+_FINDERS = {
+    ExceptionSource.LATE_DOSSIER: find_late_dossiers,
+    ExceptionSource.MISSED_DEADLINE: find_missed_deadlines,
+    ExceptionSource.ALLOWANCE: _find_excesses,
+}
+
+
+def _read_undo_links(session: Session, chains: Collection[str]) -> UndoLinks:
+    with_undo = select(EntryRow.chain).where(EntryRow.chain.in_(chains), EntryRow.tag.in_(UNDO_RULES))
+    query = select(EntryRow).where(EntryRow.chain.in_(with_undo.correlate(None)), EntryRow.tag.in_(LINKED_TAGS))
+    return UndoLinks(map(chained_entry_from_row, session.scalars(query.order_by(EntryRow.chain, EntryRow.sequence))))
+
+
+def _add_entry(outline: AuditException, sealed: SealedEntry, links: UndoLinks) -> AuditException:
+    entry, link = sealed.entry, links.get_link(sealed)
+    return replace(
+        outline,
+        entry=sealed,
+        details={
+            name: entry.facts[name] for name in EXCEPTION_RULES[outline.kind].shown_facts if entry.facts.get(name)
+        },
+        undoes=link.undoes,
+        undone_by=link.undone_by,
+        by=sealed.caused_by.name if sealed.caused_by else entry.account_name,
+        reason=entry.reason,
+    )

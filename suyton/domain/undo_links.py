@@ -1,0 +1,117 @@
+"""Finds in an audit chain which acts were undone, and by which later act."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from suyton.domain.audit import SealedEntry
+from suyton.domain.authority import Role
+from suyton.domain.decision.decision import (
+    ENTRY_ANNULLED,
+    ENTRY_CORRECTED,
+    ISSUED_ON_PAPER,
+    NUMBER_RELEASED,
+    RENUMBERED,
+)
+from suyton.domain.event import UNDO_ACT_BY_TAG, UNDO_TAGS
+
+
+@dataclass(frozen=True)
+class UndoRule:
+    """Which earlier act of its chain an undo reverses: the last with one of ``tags`` that still stands."""
+
+    tags: Collection[str] = ()
+    """Empty if the undo's own name and facts say what it reverses."""
+    same_fact: str = ""
+    """A fact that both entries must share."""
+    amendments: Collection[str] = ()
+    """Later acts that amended the reversed one, and fall with it."""
+    is_automatic: bool = False
+    """Whether it only follows from a user's undo on another case."""
+
+
+UNDO_RULES: Mapping[str, UndoRule] = {
+    **dict.fromkeys(sorted(UNDO_TAGS), UndoRule(UNDO_ACT_BY_TAG.keys())),
+    "council:opinion:removed": UndoRule({"council:opinion:recorded"}, same_fact="member"),
+    "bloc:paper_count:refused": UndoRule({"bloc:paper_count:entered"}),
+    "council:paper_count:refused": UndoRule({"council:paper_count:entered"}),
+    "bloc:paper_count:annulled": UndoRule({"bloc:nomination:acclaimed", "bloc:nomination:not_acclaimed"}),
+    "council:paper_count:annulled": UndoRule({"council:nomination:recommended", "council:nomination:not_recommended"}),
+    ENTRY_ANNULLED: UndoRule({ISSUED_ON_PAPER}, amendments={ENTRY_CORRECTED}),
+    NUMBER_RELEASED: UndoRule({"clerk:decision:numbered"}, amendments={RENUMBERED}),
+    "decision:nomination:decision_undone": UndoRule(
+        {"decision:nomination:awarded", "decision:nomination:forwarded"}, is_automatic=True
+    ),
+    "decision:nomination:correction_undone": UndoRule({"decision:nomination:corrected"}, is_automatic=True),
+    "decision:nomination:cancellation_undone": UndoRule({"decision:nomination:cancelled"}, is_automatic=True),
+    "standing:history:undone": UndoRule({"standing:history:started"}),
+    "standing:record:parted": UndoRule({"standing:record:joined", "standing:record:carried"}),
+    "administrator:rule:taken_back": UndoRule(),
+    "administrator:day:taken_back": UndoRule(),
+}
+"""The rule of each audit tag that undoes something."""
+
+USER_UNDO_TAGS = tuple(tag for tag, rule in UNDO_RULES.items() if not rule.is_automatic)
+LINKED_TAGS = frozenset(tag for undo, rule in UNDO_RULES.items() for tag in (undo, *rule.tags, *rule.amendments))
+"""The tags of all entries that `UndoLinks` needs."""
+
+
+@dataclass(frozen=True)
+class LinkedAct:
+    """Another entry of the same audit chain."""
+
+    sequence: int
+    """Its number in the chain."""
+    tag: str
+    """The act, as `source:subject:act`."""
+    at: datetime
+    """When it was done."""
+    by: str
+    """The name of whoever did it; empty if the service did, or the dossier is destroyed."""
+
+
+@dataclass(frozen=True)
+class UndoLink:
+    undoes: LinkedAct | None = None
+    undone_by: LinkedAct | None = None
+
+
+class UndoLinks:
+    """The undos among some audit entries, which must be in sequence within each chain."""
+
+    def __init__(self, entries: Iterable[SealedEntry]) -> None:
+        self._undoes: dict[tuple[str, int], LinkedAct] = {}
+        self._undone_by: dict[tuple[str, int], LinkedAct] = {}
+        chains: defaultdict[str, list[SealedEntry]] = defaultdict(list)
+        for one in entries:
+            if rule := UNDO_RULES.get(one.entry.tag):
+                self._apply_undo(one, rule, chains[one.entry.chain])
+            chains[one.entry.chain].append(one)
+
+    def get_link(self, entry: SealedEntry) -> UndoLink:
+        return UndoLink(self._undoes.get(_get_key(entry)), self._undone_by.get(_get_key(entry)))
+
+    def _apply_undo(self, undo: SealedEntry, rule: UndoRule, earlier: Sequence[SealedEntry]) -> None:
+        undone, shared = [], undo.entry.facts.get(rule.same_fact)
+        for one in reversed(earlier):
+            if _get_key(one) in self._undone_by:
+                continue
+            if one.entry.tag in rule.amendments:
+                undone.append(one)
+            elif one.entry.tag in rule.tags and one.entry.facts.get(rule.same_fact) == shared:
+                self._undoes[_get_key(undo)] = _build_linked_act(one)
+                self._undone_by |= dict.fromkeys(map(_get_key, (one, *undone)), _build_linked_act(undo))
+                # What an undone undo had reversed stands again.
+                if restored := self._undoes.get(_get_key(one)):
+                    self._undone_by.pop((one.entry.chain, restored.sequence), None)
+                return
+
+
+def _get_key(one: SealedEntry) -> tuple[str, int]:
+    return one.entry.chain, one.sequence
+
+
+def _build_linked_act(one: SealedEntry) -> LinkedAct:
+    entry = one.entry
+    return LinkedAct(one.sequence, entry.tag, entry.at, "" if entry.role == Role.PROCESS else entry.account_name)
