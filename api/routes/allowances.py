@@ -26,7 +26,7 @@ _ALLOWANCE = Allowance(
     source="Quy chế của khối",
     per=AllowanceScope.BLOC,
     number=1,
-    if_exceeded=IfExceeded.REASON,
+    if_exceeded=IfExceeded.WARN,
 )
 _STATUS = AllowanceStatus(_ALLOWANCE, 1, 2, holds_place=True, is_over=True, needs_reason=True, is_refused=False)
 _OVER = CaseOverAllowance(_CASE.id, _CASE.title, _CASE.unit_id, _CASE.stage, _STATUS, None)

@@ -279,7 +279,7 @@ def _set_rule(form: Form) -> dict[str, Any]:
 def _set_allowance(form: Form) -> dict[str, Any]:
     scopes = ("unit", "movement") if form.move.noun == "movement" else ("unit", "year", "bloc")
     per = form.pick(scopes)
-    terms = {"per": per, "number": form.pick((2, 1, 3)), "if_exceeded": form.pick(("reason", "reason", "refuse"))}
+    terms = {"per": per, "number": form.pick((2, 1, 3)), "if_exceeded": form.pick(("reason", "warn", "refuse"))}
     named = {"name": per, "award_id": form.pick(BLOC_AWARDS[::-1]), "source": "Quy chế", "is_checked": True}
     return dict.fromkeys(form.move.fields, LEFT_OUT) | terms | named
 

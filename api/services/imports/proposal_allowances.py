@@ -41,7 +41,7 @@ class ListAllowances:
     @property
     def needs_reason(self) -> bool:
         taken = (use for one in self.uses for use in self.list_taken_uses(one))
-        return any(use.excess_ids and use.pool.allowance.if_exceeded is IfExceeded.REASON for use in taken)
+        return any(use.excess_ids and use.pool.allowance.if_exceeded is not IfExceeded.REFUSE for use in taken)
 
     def find_reason(self, nomination_id: str) -> str:
         """Return the list's reason if it exceeds an allowance of this row."""

@@ -22,13 +22,13 @@ class AllowanceStatus:
     size: int
     """The number of places."""
     used: int
-    """The number of nominations that hold a place; more than `size` if the allowance is exceeded."""
+    """The places taken, also by imported awards; more than `size` if the allowance is exceeded."""
     holds_place: bool
     """Whether `used` includes this nomination."""
     is_over: bool
     """Whether the nomination is over the allowance, or would be if it took a place now."""
     needs_reason: bool
-    """Whether it is over, and can go on once a reason is given."""
+    """Whether it is over, and a reason is missing. Unless `if_exceeded` is `warn`, it cannot go on without one."""
     is_refused: bool
     """Whether it is over, and can go on only if a place becomes free."""
 

@@ -212,6 +212,7 @@ def _raise_refusal_or_retry_error(refusal: DomainError, obstacle: Obstacle) -> N
 
 def _check_receipt_matches_act(receipt: Receipt, sent_act: SentAct) -> Receipt:
     request = sent_act.request
-    if receipt.tag not in request.possible_audit_tags or receipt.asked not in {"", request.asked}:
+    is_same_input = receipt.asked in {"", request.asked} or receipt.asked == request.hash_every_input_field()
+    if receipt.tag not in request.possible_audit_tags or not is_same_input:
         raise IdempotencyKeyReused(key=sent_act.key, chain=receipt.chain, at=receipt.at.isoformat())
     return receipt

@@ -9,8 +9,9 @@ from sqlalchemy import ColumnElement, Engine, and_, func, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.audit_log import EntryRow
-from suyton.adapters.persistence.tables.bodies import MovementRow, UnitRow
+from suyton.adapters.persistence.tables.bodies import MovementRow, ProvinceRow, UnitRow
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
+from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.adapters.persistence.tables.rules import RulebookRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Role
@@ -29,8 +30,10 @@ from suyton.domain.nomination.allowance_use import (
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
+from suyton.domain.record.fact_acts import FactStanding
+from suyton.domain.record.record import FactKind
 from suyton.domain.rules.allowance import Allowance, Milestone, ShareBase, select_allowances_for_unit
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.rules.terms import CommendationKind, SubjectKind
 
 AllowancesByAward = Mapping[str, tuple[Allowance, ...]]
 
@@ -51,7 +54,8 @@ class AllowanceReader:
     """Reads allowances and their use within one transaction.
 
     ``pending`` cases count as if they were stored, and take their places in the given order. With ``at_most``, a share
-    of nominees has the largest size that it can ever have had.
+    of nominees has the largest size that it can ever have had, and awards without a case take no place, since they can
+    be imported at any time.
     """
 
     def __init__(self, session: Session, pending: Iterable[Nomination] = (), *, at_most: bool = False) -> None:
@@ -80,13 +84,15 @@ class AllowanceReader:
             stored = {one.id: one for one in self._read_claims(*self._match_pool(pool))}
             awards = {pool.allowance.award_id, pool.allowance.of_award}
             claims = {key: one for key, one in (stored | self._pending).items() if one.award_id in awards}
-            size = pool.allowance.compute_size(self._count_base(pool, [*filter(pool.includes, claims.values())]))
+            in_scope = [*filter(pool.includes, claims.values())]
+            size = pool.allowance.compute_size(self._count_base(pool, in_scope))
+            outside = self._count_places_taken_outside(pool, in_scope)
             holders = {key for key, one in claims.items() if pool.is_held_by(one)}
             earlier = [key for key, one in stored.items() if key in holders and pool.is_held_by(one)]
-            if len(holders) > size:
+            if outside + len(holders) > size:
                 earlier = self._sort_by_time_of_taking(earlier, pool.allowance.milestone)
             later = [key for key in self._pending if key in holders]
-            self._uses[pool] = AllowanceUse(pool, size, tuple(dict.fromkeys((*earlier, *later))))
+            self._uses[pool] = AllowanceUse(pool, size, tuple(dict.fromkeys((*earlier, *later))), outside)
         return self._uses[pool]
 
     def list_excesses(self, *where: ColumnElement[bool]) -> Iterator[Excess]:
@@ -124,11 +130,41 @@ class AllowanceReader:
         if pool.movement_id:
             yield _match_movement(pool.movement_id)
 
+    def _read_outside_holders(self, pool: Pool, *award_ids: str) -> list[tuple[str, SubjectKind, CommendationKind]]:
+        """List who has these awards on record in the pool's year without a case, such as by an import."""
+        if not pool.counts_outside_awards:
+            return []
+        standings = {FactStanding.CONFIRMED, FactStanding.STRUCK} if self._at_most else {FactStanding.CONFIRMED}
+        standing_body = select(ProvinceRow.standing_body_id).filter_by(id=pool.province_id).scalar_subquery()
+        rows = self._session.execute(
+            select(SubjectRow.id, SubjectRow.kind, FactRow.content)
+            .join(FactRow, FactRow.subject_id == SubjectRow.id)
+            .where(SubjectRow.unit_id == pool.unit_id if pool.unit_id else SubjectRow.standing_body_id == standing_body)
+            .where(FactRow.year == pool.year, FactRow.kind == FactKind.HONOUR, FactRow.standing.in_(standings))
+            .where(FactRow.content["award_id"].as_string().in_(award_ids))
+        )
+        return [
+            (subject_id, subject_kind, CommendationKind(honour["kind"]))
+            for subject_id, subject_kind, honour in rows
+            if not honour.get("cancelled")
+        ]
+
+    def _count_places_taken_outside(self, pool: Pool, claims: Collection[PlaceClaim]) -> int:
+        """Count the awards without a case. Their ground is unknown, so none counts where a ground is excepted."""
+        rule = pool.allowance
+        if self._at_most or rule.except_ground:
+            return 0
+        holders = self._read_outside_holders(pool, rule.award_id)
+        counted = {subject_id for subject_id, subject_kind, kind in holders if rule.counts(kind, subject_kind, "")}
+        return len(counted - {one.nominee_id for one in claims if pool.is_held_by(one)})
+
     def _count_base(self, pool: Pool, claims: Collection[PlaceClaim]) -> int:
         movement = self._find_movement(pool.movement_id)
         match pool.allowance.share_of:
             case ShareBase.AWARD_NOMINEES:
-                return allowance_use.count_award_nominees(pool.allowance, claims, at_most=self._at_most)
+                holders = self._read_outside_holders(pool, pool.allowance.award_id, pool.allowance.of_award)
+                ids = {subject_id for subject_id, _, _ in holders}
+                return allowance_use.count_award_nominees(pool.allowance, claims, ids, at_most=self._at_most)
             case ShareBase.BLOC_MEMBERS:
                 return len(self._session.scalars(select(RoundRow.state).filter_by(id=pool.round_id)).one().scores)
             case ShareBase.MOVEMENT_UNITS if movement:
@@ -174,9 +210,10 @@ def _lock_award_allowances(session: Session, award_id: str) -> None:
 
 
 def list_unjustified_excesses(session: Session, *where: ColumnElement[bool]) -> Iterator[Excess]:
-    """Yield the decided cases that are over an allowance without a reason, even by its largest size."""
+    """Yield the decided cases that are over a binding allowance without a reason, even by its largest size."""
     found = AllowanceReader(session, at_most=True).list_excesses(NominationRow.stage.in_(DECIDED_STAGES), *where)
-    return (one for one in found if one.case.allowance_reason is None and one.case.destroyed_at is None)
+    binding = (one for one in found if one.use.pool.allowance.is_binding)
+    return (one for one in binding if one.case.allowance_reason is None and one.case.destroyed_at is None)
 
 
 def save_movement_within_allowances(session: Session, movement: Movement) -> None:

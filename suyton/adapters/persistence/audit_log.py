@@ -213,19 +213,22 @@ def find_receipt(session: Session, entry: Entry) -> Receipt | None:
     return _find_receipt_or_reject_reuse(session, entry.chain, entry.key, (entry.tag, entry.account_id), content_hash)
 
 
-def find_receipt_by_key(session: Session, chain: str, tag: str, act: Act) -> Receipt | None:
-    """Return the receipt of the act logged under this idempotency key, when its entry cannot be rebuilt."""
-    return _find_receipt_or_reject_reuse(session, chain, act.key, (tag, act.actor.account_id), act.asked)
+def find_receipt_by_key(session: Session, chain: str, tag: str, act: Act, older_hash: str = "") -> Receipt | None:
+    """Return the receipt of the act logged under this idempotency key, when its entry cannot be rebuilt.
+
+    ``older_hash`` is the hash that an earlier version computed for the same input.
+    """
+    return _find_receipt_or_reject_reuse(session, chain, act.key, (tag, act.actor.account_id), act.asked, older_hash)
 
 
 def _find_receipt_or_reject_reuse(
-    session: Session, chain: str, key: str, tag_and_account: tuple[str, str], input_hash: str
+    session: Session, chain: str, key: str, tag_and_account: tuple[str, str], *input_hashes: str
 ) -> Receipt | None:
     found = find_entry_by_key(session, chain, key)
     if found is None:
         return None
     receipt = build_receipt(found)
-    if (found.entry.tag, found.entry.account_id) != tag_and_account or receipt.asked not in {"", input_hash}:
+    if (found.entry.tag, found.entry.account_id) != tag_and_account or receipt.asked not in {"", *input_hashes}:
         raise IdempotencyKeyReused(key=key, chain=chain, at=receipt.at.isoformat())
     return receipt
 

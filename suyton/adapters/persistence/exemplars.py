@@ -95,7 +95,7 @@ class Exemplars(Queries):
             if isinstance(request, OpenExemplar):  # so that its award is not cancelled meanwhile
                 lock_audit_chain(session, f"nomination:{request.nomination_id}")
             head = lock_audit_chain(session, chain)
-            if receipt := find_receipt_by_key(session, chain, tag, act):
+            if receipt := find_receipt_by_key(session, chain, tag, act, request.hash_every_input_field()):
                 return receipt
             model = _read_case_state(session, ExemplarRow, id_)
             if isinstance(request, OpenExemplar):

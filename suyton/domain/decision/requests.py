@@ -11,6 +11,7 @@ from datetime import date, datetime
 from typing import Annotated
 
 from suyton.domain import errors
+from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision import decision as drafting
@@ -298,7 +299,7 @@ class OnPaper(OnDecision):
     """The signer, in the role that they held on that date."""
     assignment: Annotated[Assignment | None, LookedUp] = None
     """The assignment under which they signed for the Chairman on that date."""
-    photos: Files = field(default=(), kw_only=True)
+    photos: Files = field(default=(), kw_only=True, metadata=HASHED_IF_SET)
     """One photo per page, in place of ``scan``. The API turns them into a PDF."""
     refusals = """day_ahead day_before_draft no_live_assignment chairman_alone number_taken
         number_invalid document_missing not_a_scan scan_in_parts scan_is_draft scan_taken
@@ -358,7 +359,7 @@ class IssueOnPaper(OnPaper):
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
     drawn: Annotated[DrawnPaper | None, LookedUp] = None
     """The draft with the names and prizes as of the date on the sheet."""
-    print_version: int | None = field(default=None, kw_only=True)
+    print_version: int | None = field(default=None, kw_only=True, metadata=HASHED_IF_SET)
     endpoint = Endpoint("/paper-original", "Issue a decision signed by hand")
     example = {"number": 3128, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
                "scan": example_file("paper_original", "quyet-dinh.pdf"), "publish": True,

@@ -1,10 +1,11 @@
 """The acts on an exemplary model."""
 
 from collections.abc import Iterable
-from dataclasses import replace
+from dataclasses import field, replace
 from datetime import date, datetime
 
 from suyton.domain import errors
+from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, example_file
@@ -126,7 +127,7 @@ class PublishExemplar(OnExemplar):
     """
 
     revision: int
-    remark: Remark = ""
+    remark: Remark = field(default="", metadata=HASHED_IF_SET)
     endpoint = Endpoint("/publication", "Publish a model")
     example = {"revision": 3}
     refusals = "consent_missing consent_withdrawn consent_paper_shown exemplar_changed"

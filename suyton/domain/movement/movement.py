@@ -11,6 +11,7 @@ from datetime import date, datetime, timedelta
 from enum import StrEnum
 from functools import partial
 
+from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.authority import Role
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
 from suyton.domain.documents import DocumentReference
@@ -212,7 +213,7 @@ class JoinMovement(OnMovement):
     unit_id: str
     award_ids: tuple[str, ...]
     targets: Text
-    headcount: int | None = None
+    headcount: int | None = field(default=None, metadata=HASHED_IF_SET)
     """How many of its people take part, for an allowance that is a share of them. Left out: unchanged."""
     endpoint = Endpoint("/registrations", "Join a movement")
     example = {"unit_id": "ban-dan-toc", "award_ids": ["provincial_certificate_of_merit"],

@@ -61,6 +61,10 @@ class PlaceClaim:
     def movement_id(self) -> str:
         return self.achievement_id if self.kind is CommendationKind.MOVEMENT else ""
 
+    @property
+    def nominee_id(self) -> str:
+        return self.subject_id or self.unit_id
+
     def has_reached(self, milestone: Milestone) -> bool:
         stage = self.returned_from if self.stage is _S.RETURNED and self.returned_from else self.stage
         return stage in HOLDING_STAGES[milestone]
@@ -83,6 +87,11 @@ class Pool:
         names = ("province_id", "year", "movement_id", "unit_id", "round_id", "sitting_id")
         return all(getattr(self, name) in {"", 0, getattr(claim, name)} for name in names)
 
+    @property
+    def counts_outside_awards(self) -> bool:
+        """Whether awards that were decided outside this service count. Their movement, round or sitting is unknown."""
+        return bool(self.year)
+
     def is_held_by(self, claim: PlaceClaim) -> bool:
         rule = self.allowance
         is_counted = claim.award_id == rule.award_id and rule.counts(claim.kind, claim.subject_kind, claim.ground_id)
@@ -103,12 +112,17 @@ def find_pool(allowance: Allowance, claim: PlaceClaim) -> Pool | None:
     return Pool(allowance, province, claim.year, unit_id=unit)
 
 
-def count_award_nominees(allowance: Allowance, claims: Collection[PlaceClaim], *, at_most: bool = False) -> int:
-    """Count the base of a share of ``award_nominees``; with ``at_most``, the largest that it can ever have been."""
+def count_award_nominees(
+    allowance: Allowance, claims: Collection[PlaceClaim], holder_ids: Collection[str] = (), *, at_most: bool = False
+) -> int:
+    """Count the base of a share of ``award_nominees``; with ``at_most``, the largest that it can ever have been.
+
+    ``holder_ids`` are the records that have one of the two awards without a case here.
+    """
     live = [one for one in claims if at_most or one.has_reached(Milestone.PROPOSAL)]
     ground = "" if at_most else allowance.except_ground
     excepted = (one for one in live if ground and (one.award_id, one.ground_id) == (allowance.award_id, ground))
-    return len({one.subject_id or one.unit_id for one in live} - {one.subject_id or one.unit_id for one in excepted})
+    return len({*holder_ids, *(one.nominee_id for one in live)} - {one.nominee_id for one in excepted})
 
 
 @dataclass(frozen=True)
@@ -117,14 +131,16 @@ class AllowanceUse:
     size: int
     holder_ids: tuple[str, ...]
     """The cases that hold a place. If there are too many, in the order in which they took it."""
+    taken_outside: int = 0
+    """The places of awards that were decided outside this service, such as imported ones. They come first."""
 
     @property
     def used(self) -> int:
-        return len(self.holder_ids)
+        return self.taken_outside + len(self.holder_ids)
 
     @property
     def excess_ids(self) -> tuple[str, ...]:
-        return self.holder_ids[self.size :]
+        return self.holder_ids[max(self.size - self.taken_outside, 0) :]
 
     def lacks_place_for(self, nomination_id: str) -> bool:
         """Return whether the case is over the allowance, or would be if it took a place now."""
@@ -149,8 +165,9 @@ def is_excess_justified(allowance: Allowance, case: Nomination) -> bool:
 
 def check_within_allowances(case: Nomination, uses: Iterable[AllowanceUse]) -> None:
     """Raise AllowanceUsedUp or AllowanceReasonNeeded if the case lacks a place and has no reason that serves."""
+    binding = (one for one in uses if one.pool.allowance.is_binding)
     unjustified = [
-        one for one in uses if one.lacks_place_for(case.id) and not is_excess_justified(one.pool.allowance, case)
+        one for one in binding if one.lacks_place_for(case.id) and not is_excess_justified(one.pool.allowance, case)
     ]
     for use in sorted(unjustified, key=lambda one: not is_excess_refused(one.pool.allowance, case)):
         rule = use.pool.allowance
@@ -176,7 +193,7 @@ def list_pools_to_check(before: Nomination | None, step: Step[Nomination], pools
     checks_all = step.entry.tag in _APPRAISAL_TAGS or (
         after.stage in DECIDED_STAGES and (loses_reason or not was_cleared)
     )
-    for pool in (one for one in pools if one.is_held_by(now)):
+    for pool in (one for one in pools if one.allowance.is_binding and one.is_held_by(now)):
         takes_place = was is None or not pool.is_held_by(was)
         is_proposed = step.entry.tag in _PROPOSAL_TAGS and pool.allowance.milestone is Milestone.PROPOSAL
         if checks_all or is_proposed or (takes_place and is_excess_refused(pool.allowance, after)):

@@ -10,6 +10,7 @@ from datetime import date, datetime, time
 from typing import Annotated
 
 from suyton.domain import errors
+from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI, deadline_in_working_days, end_of_day
 from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint, example_file
@@ -113,7 +114,7 @@ class Propose(OnNomination):
 
     summary: Text = ""
     dossier: Files = ()
-    allowance_reason: Text = field(default="", kw_only=True)
+    allowance_reason: Text = field(default="", kw_only=True, metadata=HASHED_IF_SET)
     """Why it is proposed although an allowance is used up."""
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:

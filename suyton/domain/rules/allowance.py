@@ -85,6 +85,8 @@ _DEFAULT_MILESTONES = {
 class IfExceeded(StrEnum):
     REFUSE = "refuse"
     REASON = "reason"
+    WARN = "warn"
+    """The case goes on, and is shown as over the allowance. A reason is asked for, and can be given later."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -94,7 +96,7 @@ class AllowanceTerms:
     per: AllowanceScope
     """Who shares the places."""
     if_exceeded: IfExceeded
-    """Whether going over is refused or needs a reason."""
+    """Whether going over is refused, needs a reason first, or is only shown with a request for the reason."""
     recipients: RecipientGroup | None = None
     """The recipients that are counted. Left out: all."""
     number: int | None = None
@@ -146,6 +148,11 @@ class Allowance(AllowanceTerms):
     @property
     def milestone(self) -> Milestone:
         return self.counted_from or _DEFAULT_MILESTONES[self.per]
+
+    @property
+    def is_binding(self) -> bool:
+        """Whether it can refuse an act. Those of the packs cannot, since clients older than them must keep working."""
+        return self.if_exceeded is not IfExceeded.WARN
 
     @property
     def is_within_movement(self) -> bool:

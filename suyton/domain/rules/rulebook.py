@@ -152,7 +152,7 @@ class AwardRule:
                 source=rule.citation.source,
                 per=per,
                 number=rule.quota,
-                if_exceeded=IfExceeded.REASON,
+                if_exceeded=IfExceeded.WARN,
             )
             for per, rule in ballots.items()
             if rule.quota is not None

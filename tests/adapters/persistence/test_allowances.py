@@ -147,7 +147,7 @@ def test_a_years_allowance_holds_across_sittings(office):
     office.decision("d2", (first, third))
 
 
-def test_a_second_flag_after_a_fresh_ballot_is_over_the_allowance_until_the_office_says_why(office):
+def test_a_second_flag_after_a_fresh_ballot_goes_on_and_is_shown_as_over_the_allowance(office):
     office.use_rules()
     round_ = office.round("vhxh", 2023, "truong-khoi")
     loser, winner = (
@@ -159,10 +159,8 @@ def test_a_second_flag_after_a_fresh_ballot_is_over_the_allowance_until_the_offi
     loser = office.process(loser, A.PLACE_ON_FRESH_BALLOT, A.ACCLAIM, A.REPORT)
 
     assert office.count_use(loser) == [(2, 1)]
-    with pytest.raises(AllowanceReasonNeeded):
-        office.appraise(loser)
     office.appraise(winner)
-    office.appraise(office.by_office(loser, JustifyExcess, "Bỏ phiếu lại"))
+    office.by_office(office.appraise(loser), JustifyExcess, "Bỏ phiếu lại")
     (excess,) = office.database.allowances.list_cases_over_allowance(2023)
     assert (excess.case.id, excess.case.allowance_reason.text) == (loser.id, "Bỏ phiếu lại")
 
@@ -174,18 +172,26 @@ def test_the_decrees_cap_is_a_tenth_of_the_advanced_workers_without_those_rated_
     on_initiative = {"award_id": GRASSROOTS, "ground_id": "recognised_initiative"}
     first = office.propose("nguoi-0", **on_initiative)
     assert office.count_use(first) == [(1, 1)]
-    with pytest.raises(AllowanceReasonNeeded):
-        office.propose("nguoi-1", GRASSROOTS)
     second = office.propose("nguoi-1", reason="Sáng kiến cấp tỉnh", **on_initiative)
     assert office.list_excesses() == [(second.id, "Sáng kiến cấp tỉnh")]
 
     assert office.count_use(office.propose("nguoi-2", GRASSROOTS, ground_id="excellent_year")) == []
     assert office.count_use(first) == [(2, 0)]
-    decision = "1/QĐ", date(YEAR, 12, 1)
-    with pytest.raises(AllowanceReasonNeeded):
-        office.by_unit(first, RecordUnitDecision, *decision)
-    office.by_unit(office.by_unit(first, JustifyExcess, "Đã họp xét"), RecordUnitDecision, *decision)
-    assert office.list_violations() == []
+
+
+@pytest.mark.parametrize("ground_id", ["", "recognised_initiative"])
+def test_the_decrees_cap_refuses_nothing_that_a_client_without_allowances_sends(office, ground_id):
+    office.use_rules()
+    case = office.propose("an", GRASSROOTS, ground_id=ground_id)
+    case = office.by_unit(case, RecordUnitDecision, "1/QĐ", date(YEAR, 12, 1))
+    assert (case.stage, office.list_excesses(), office.list_violations()) == ("awarded", [(case.id, None)], [])
+    office.by_office(case, JustifyExcess, "Đã họp xét")
+    assert office.list_excesses() == [(case.id, "Đã họp xét")]
+
+
+def test_no_allowance_of_a_pack_can_refuse_an_act():
+    rules = (award for pack in RulePacks.load().packs() for award in pack.awards)
+    assert {one.if_exceeded for award in rules for one in award.list_allowances()} == {IfExceeded.WARN}
 
 
 def test_a_units_reason_does_not_stand_for_the_offices(office):
