@@ -3,18 +3,19 @@
 from collections.abc import Sequence
 
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.round.bloc_round import BlocRound
 
 
-def format_year_span(nomination: Nomination, years_before: int = 0) -> str:
+def format_year_span(case: Nomination | BlocRound, years_before: int = 0) -> str:
     """Return ``2026``, or ``2025-2026`` for a school year."""
-    year = nomination.year - years_before
-    return f"{year - 1}-{year}" if nomination.is_school_year else str(year)
+    year = case.year - years_before
+    return f"{year - 1}-{year}" if case.is_school_year else str(year)
 
 
-def format_award_year(nomination: Nomination, years_before: int = 0) -> str:
+def format_award_year(case: Nomination | BlocRound, years_before: int = 0) -> str:
     """Return what follows the word “năm”, also in a province's templates: ``2026`` or ``học 2025-2026``."""
-    span = format_year_span(nomination, years_before)
-    return f"học {span}" if nomination.is_school_year else span
+    span = format_year_span(case, years_before)
+    return f"học {span}" if case.is_school_year else span
 
 
 def format_shared_award_year(nominations: Sequence[Nomination]) -> str:

@@ -75,6 +75,13 @@ async def test_a_school_sees_its_year_and_last_day(admin, without_temporal, sqli
     listed = await open_as(without_temporal, "so-noi-vu", f"/nominations?year={stored.year}")
     assert f"năm học {stored.year - 1}-{stored.year}" in listed.words
 
+    school = await sign_in_client(without_temporal, "so-y-te")
+    await school.do("/subjects/so-y-te/facts", {"kind": "rating", "content": {"year": 2021, "level": "good"}}, 201)
+    assert "năm học 2020-2021" in (await open_page(without_temporal, "/subjects/so-y-te")).words
+    claim = {"award_id": MERIT, "year": 2026, "subject_id": "so-y-te"}
+    assert "2026-07-10" in str((await school.do("/what-if", claim))["cut_off"])
+    assert "10/07/2026" in (await open_page(without_temporal, "/what-if", claim | {"judge": "yes"})).words
+
 
 async def test_a_movements_last_day_is_a_date_or_precedes_its_conference(office, without_temporal):
     launch = {"name": "Cao điểm", "begins_on": "2026-01-01", "ends_on": "2026-03-01", "plan": "Kế hoạch"}

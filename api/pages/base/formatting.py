@@ -23,6 +23,7 @@ from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.person import Office, Person, parse_role_and_scope
+from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.allowance import Allowance
 from suyton.domain.rules.edition import Stated
 from suyton.domain.rules.own import BASE_WAGE_RULE, BLOC_SCALE_PREFIX, OwnAward
@@ -176,6 +177,11 @@ class PageFormatter:
 
     def format_time(self, at: datetime | None) -> str:
         return "" if at is None else format_local_time(at, self.language)
+
+    def format_round_title(self, round_: BlocRound) -> str:
+        if round_.is_school_year:
+            return f"{round_.bloc_name}, {self.format_award_year(round_.year, is_school_year=True)}"
+        return self.say("page.round.title", bloc=round_.bloc_name, year=round_.year)
 
     def format_award_year(self, year: int, is_school_year: bool) -> str:
         return self.say("page.school_year", first=year - 1, year=year) if is_school_year else str(year)

@@ -41,6 +41,7 @@ from suyton.domain.record.fact_acts import (
     YEAR_PROCEDURE,
     FactAct,
     FactStanding,
+    RecordedFact,
     Subject,
     YearAct,
     YearStanding,
@@ -308,9 +309,9 @@ def _run_what_if_check(ctx: PageContext, params: dict[str, str], *, without_fact
             ctx.container.database, subject_id, ctx.visibility, ctx.actor, ctx.now
         )
         record = with_hypothetical_facts(full_record, record)
-    return WhatIfCheck(
-        rule, claim, relevant_facts, preview_route_and_eligibility(record, full_claim, rulebook, ctx.now)
-    )
+    unit_kind = ctx.container.records.get_unit_histories().find_kind(record.unit_id)
+    preview = preview_route_and_eligibility(record, full_claim, rulebook, ctx.now, unit_kind)
+    return WhatIfCheck(rule, claim, relevant_facts, preview)
 
 
 def _list_subject_options(ctx: PageContext, chosen_id: str) -> list[tuple[str, str]]:
@@ -360,6 +361,7 @@ def show_subject_record(subject_id: str, ctx: SignedIn) -> Response:
     record_acts = linking.PROCEDURE.open_acts(status, ctx.actor, build_role_scopes(subject), ctx.now)
     return ctx.render_page(
         "record/page.html",
+        format_fact_year=partial(_format_fact_year, ctx, _has_school_years(ctx, subject)),
         subject=subject,
         facts=[one for one in file.facts if one.standing is not FactStanding.DECLARED],
         waiting=waiting,
@@ -380,6 +382,16 @@ def show_subject_record(subject_id: str, ctx: SignedIn) -> Response:
         entries=ctx.container.records.list_chain_entries(subject.chain),
         readers=ctx.container.database.personal.list_discipline_record_readers(subject_id),
     )
+
+
+def _has_school_years(ctx: PageContext, subject: Subject) -> bool:
+    unit_kind = ctx.container.records.get_unit_histories().find_kind(subject.unit_id)
+    return ctx.rules_in_force.select_rulebook_for_year(ctx.year).counts_school_years(CommendationKind.MERIT, unit_kind)
+
+
+def _format_fact_year(ctx: PageContext, has_school_years: bool, fact: RecordedFact) -> str:
+    is_merit = isinstance(fact.content, Honour) and fact.content.kind is CommendationKind.MERIT
+    return ctx.format_award_year(fact.year, has_school_years and (is_merit or isinstance(fact.content, Rating)))
 
 
 def _list_duplicate_options(ctx: PageContext, subject: Subject, unit_records: list[Subject]) -> list[tuple[str, str]]:

@@ -320,6 +320,8 @@ class CaseOpener:
             pack_sha256=rulebook.pack_sha256,
             pack_reason=rulebook.chosen_because,
         )
+        kinds = {units.get_history(line.unit_id).kind for line in state.scores}
+        state = replace(state, is_school_year=bool(kinds) and kinds <= {*rulebook.school_year_units})
         _dry_run_opening_act(sent_act, state, rulebook, now)
         self._file_access.check_may_attach(sent_act.request.actor, sent_act.request.attached_files)
         if self._records.find_rounds_by_id([state.id]):

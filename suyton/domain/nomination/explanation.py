@@ -33,6 +33,7 @@ from suyton.domain.rules.terms import (
     Station,
     SubjectKind,
     TieRule,
+    UnitKind,
     is_subject_within_unit,
 )
 from suyton.domain.task import Task
@@ -411,7 +412,9 @@ def with_hypothetical_facts(stored: SubjectRecord, hypothetical: SubjectRecord) 
     )
 
 
-def preview_route_and_eligibility(record: SubjectRecord, claim: Claim, rulebook: Rulebook, now: datetime) -> Foresight:
+def preview_route_and_eligibility(
+    record: SubjectRecord, claim: Claim, rulebook: Rulebook, now: datetime, unit_kind: UnitKind | None = None
+) -> Foresight:
     """Preview the route, papers and verdict of a claim if it were submitted at ``now``.
 
     Raises AwardUnknown, RouteUnknown or UnitsAlone.
@@ -427,7 +430,7 @@ def preview_route_and_eligibility(record: SubjectRecord, claim: Claim, rulebook:
             for station in award.route(claim.kind, within=within)
         ),
         papers=award.papers(claim.kind, claim.ground_id),
-        cut_off=_explain_submission_deadline(award.cut_off_for(claim.kind), claim.year, now),
+        cut_off=_explain_submission_deadline(award.cut_off_for(claim.kind, unit_kind), claim.year, now),
         verdict=judge_eligibility(record, claim, rulebook),
     )
 

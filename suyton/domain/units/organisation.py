@@ -176,6 +176,9 @@ class UnitHistories:
             raise Unknown(noun="unit", id=unit_id)
         return self.by_id[unit_id]
 
+    def find_kind(self, unit_id: str) -> UnitKind | None:
+        return self.by_id[unit_id].kind if unit_id in self.by_id else None
+
     def resolve_active_unit_id(self, unit_id: str, day: date) -> str:
         """Return the unit while active, then its successor, or "" once dissolved. Mergers never form a cycle."""
         while unit_id and (unit := self.by_id.get(unit_id)) is not None:

@@ -8,10 +8,14 @@ from threading import Barrier
 import pytest
 
 from suyton.adapters.rules import RulePacks
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import DecisionKind
+from suyton.domain.decision.requests import AnnulEntry, IssueOnPaper
 from suyton.domain.errors import AllowanceBelowUse, AllowanceReasonNeeded, AllowanceUsedUp
 from suyton.domain.invariants import Invariant
 from suyton.domain.movement.movement import JoinMovement, LaunchMovement, SetMovementAllowance
 from suyton.domain.nomination import allowance_use
+from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import (
@@ -24,12 +28,13 @@ from suyton.domain.nomination.requests import (
     TakeBack,
     Withdraw,
 )
+from suyton.domain.record.record import Honour
 from suyton.domain.rules.allowance import AllowanceScope, IfExceeded, RecipientGroup, ShareBase
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.domain.units.province_settings import SetAllowance
 from tests.factories.blanks import blank_nomination, pack_of
-from tests.factories.registrar import PAPER, Registrar
+from tests.factories.registrar import FILE, PAPER, Registrar
 
 A = NominationAct
 MERIT, FLAG = "provincial_certificate_of_merit", "provincial_emulation_flag"
@@ -187,6 +192,39 @@ def test_the_decrees_cap_refuses_nothing_that_a_client_without_allowances_sends(
     assert (case.stage, office.list_excesses(), office.list_violations()) == ("awarded", [(case.id, None)], [])
     office.by_office(case, JustifyExcess, "Đã họp xét")
     assert office.list_excesses() == [(case.id, "Đã họp xét")]
+
+
+def test_titles_on_record_without_a_case_are_in_the_base_until_they_are_struck(office):
+    office.use_rules()
+    records, unit, standing = office.database.subject_records, office.actor(UNIT), office.actor("so-noi-vu")
+    names = [f"nguoi-{number}" for number in range(10)]
+    for name in names:
+        office.propose(name, WORKER, year=YEAR - 1)  # creates the record
+        records.declare(name, f"f-{name}", Honour(WORKER, YEAR), None, unit, "declare", office.now)
+        records.confirm(name, f"f-{name}", standing, "confirm", office.now)
+    case = office.propose(names[0], GRASSROOTS, ground_id="recognised_initiative")
+    assert office.count_use(case) == [(1, 1)]
+    records.strike(names[1], f"f-{names[1]}", "Ghi nhầm", standing, "strike", office.now)
+    assert office.count_use(case) == [(1, 0)]
+
+
+def test_a_cancellation_cannot_be_annulled_once_another_case_has_the_place(office):
+    office.use_rules(FIGHTER, number=1, **PER_UNIT)
+    first = office.recommend(office.propose("an"), "s1")
+    office.issued(office.decision("d1", (first,)))
+    first = office.process(first, A.PLACE_ON_DECISION, A.AWARD, decision_id="d1")
+    terms = {"kind": DecisionKind.CANCEL, "ground": CancellationGround.LATER_FINDING, "explanation": "Khai sai"}
+    draft = office.changing("d2", "d1", (first,), {}, **terms)
+    assignment = office.database.register.assignment_for(draft.signer_id, "bac-kan", office.now)
+    today = office.now.astimezone(HANOI).date()
+    entered = office.done(draft, IssueOnPaper(office.actor("van-thu"), 77, today, "", FILE, None, assignment))
+    office.process(first, A.CANCEL)
+
+    second, annulment = office.propose("binh"), AnnulEntry(office.actor("chu-tich"), "Ghi nhầm")
+    with pytest.raises(AllowanceUsedUp):
+        office.done(entered, annulment)
+    office.by_unit(second, Withdraw, "Rút")
+    assert office.done(entered, annulment).stage == "in_signing"
 
 
 def test_no_allowance_of_a_pack_can_refuse_an_act():

@@ -1,0 +1,1 @@
+"""Real provincial texts, written as rule files and played through the service."""

@@ -1,0 +1,119 @@
+"""The whole service under one province's rule file, and the steps that every case takes."""
+
+import asyncio
+import tomllib
+from datetime import datetime
+from pathlib import Path
+
+from suyton.domain.calendar import HANOI
+from tests.api.callers import KINDS, in_days, sign_in_client
+from tests.api.test_wages import settled
+from tests.pages.files import text_of
+from tests.support.plain_papers import SECRET
+
+FILES = Path(__file__).with_name("files")
+YEAR = datetime.now(HANOI).year
+PASSING = {"remark": "Đủ hồ sơ"}
+
+
+class Province:
+    """Cases are named by their API paths. ``office`` is the standing body."""
+
+    def __init__(self, client, office, temporal):
+        self.client, self.office, self.temporal = client, office, temporal
+        self._clients = {}
+
+    async def sign_in(self, login):
+        if login not in self._clients:
+            self._clients[login] = await sign_in_client(self.client, login)
+        return self._clients[login]
+
+    async def send_proposal(self, login, papers=KINDS, **body):
+        unit = await self.sign_in(login)
+        dossier = [await unit.hand_in(kind) for kind in papers]
+        return await unit.act("/nominations", {"dossier": dossier, "summary": "Thành tích"} | body)
+
+    async def propose(self, login, **body):
+        answer = await self.send_proposal(login, **body)
+        assert answer.status_code == 201, answer.text
+        return "/nominations/" + answer.json()["chain"].partition(":")[2]
+
+    async def act(self, path, body=None):
+        await settled(self.office, path, body or {})
+
+    async def read_refusal(self, path, body=None):
+        return (await settled(self.office, path, body or {}, 409)).json()["code"]
+
+    async def wait_until_past(self, case, *stages):
+        async with asyncio.timeout(60):
+            while (found := await self.office.read(case))["stage"] in stages:  # noqa: ASYNC110
+                await asyncio.sleep(0.05)
+        return found
+
+    async def waive_if_late(self, case):
+        """Let a late dossier in, and return the last day that it missed."""
+        if late := (await self.office.read(case))["lateness"]:
+            await settled(await self.sign_in("chu-tich"), f"{case}/lateness-waiver", {"reason": "Đến chậm"})
+        return late and datetime.fromisoformat(late["last_day"]).astimezone(HANOI).date().isoformat()
+
+    async def appraise(self, case):
+        await self.waive_if_late(case)
+        await self.act(f"{case}/appraisal", PASSING)
+
+    async def convene(self, *cases):
+        body = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(1), "nomination_ids": list(map(get_id, cases))}
+        return "/sittings/" + await self.office.open_case("/sittings", body)
+
+    async def enter_count(self, sitting, yes_by_case, present=15):
+        """Enter a vote of the council of fifteen from its minutes; return the answer."""
+        votes = [{"nomination_id": get_id(case), "yes": yes, "no": present - yes} for case, yes in yes_by_case.items()]
+        body = {
+            "held_at": in_days(0),
+            "ballot_papers": present,
+            "present": [f"uy-vien-{number + 1:02}" for number in range(present)],
+            "votes": votes,
+            "minutes": await self.office.hand_in("selection_minutes"),
+        }
+        return await self.office.act(f"{sitting}/paper-counts", body)
+
+    async def count_votes(self, sitting, yes_by_case, present=15):
+        """Enter and confirm a vote; return each case's next stage."""
+        answer = await self.enter_count(sitting, yes_by_case, present)
+        assert answer.is_success, answer.text
+        ballot_id = (await self.office.read(sitting))["paper_counts"][-1]["ballot_id"]
+        await settled(await self.sign_in("thu-ky"), f"{sitting}/paper-counts/{ballot_id}/confirmation", {})
+        return [(await self.wait_until_past(case, "awaiting_council", "in_council"))["stage"] for case in yes_by_case]
+
+    async def enter_awaited_opinions(self, case):
+        """Enter the agreement of each body that is asked now, and return their names."""
+        awaited = [one for one in (await self.office.read(case))["consultations"] if one["answer"] == "pending"]
+        for one in awaited:
+            body = {"agrees": True, "paper": await self.office.hand_in("written_opinion")}
+            await self.act(f"{case}/consultations/{one['id']}/answer", body)
+        return [one["agency_name"] for one in awaited]
+
+    async def award(self, *cases):
+        """Draft, sign and issue one decision; return its path."""
+        award_id = (await self.office.read(cases[0]))["award_id"]
+        body = {"title": "Khen thưởng", "award_id": award_id, "signer_id": "chu-tich"}
+        ids = {"nomination_ids": list(map(get_id, cases))}
+        decision = "/decisions/" + await self.office.open_case("/decisions", body | ids)
+        signer = await self.sign_in("chu-tich")
+        await settled(signer, f"{decision}/preparation", {})
+        await settled(signer, f"{decision}/signature", {"secret": SECRET})
+        await settled(await self.sign_in("van-thu"), f"{decision}/issue", {"secret": SECRET})
+        for case in cases:
+            assert (await self.wait_until_past(case, "awaiting_decision", "in_signing"))["stage"] == "awarded"
+        return decision
+
+    async def read_paper(self, case, name):
+        return " ".join(text_of((await self.office.ask(f"{case}/drawn/{name}")).content).split())
+
+    async def launch_movement(self, name):
+        """Launch the movement of a file; return its path and the file's content."""
+        plan = tomllib.loads((FILES / f"{name}.movement.toml").read_text("utf-8"))
+        return "/movements/" + await self.office.open_case("/movements", plan["launch"]), plan
+
+
+def get_id(path):
+    return path.rpartition("/")[2]

@@ -1,0 +1,43 @@
+"""An own award, allowances, school years and a vote on paper, together in one bloc's round."""
+
+import pytest
+
+from tests.api.callers import in_days
+from tests.api.test_wages import settled
+from tests.fixtures.province import province_file
+from tests.pages.signing_in import open_as
+from tests.provinces.province import get_id
+
+
+@pytest.mark.timeout(600)
+@pytest.mark.parametrize("rule_file", ["bloc-award"])
+async def test_a_bloc_of_ten_schools_endorses_one_for_the_provinces_own_award(province):
+    admin, leader = await province.sign_in("quan-tri"), await province.sign_in("truong-khoi")
+    members = next(
+        one for one in province_file().bloc_years if (one.bloc_id, one.year) == ("vhxh", 2023)
+    ).member_unit_ids
+    for unit in {*members} - {"cao-dang"}:
+        await admin.do(f"/units/{unit}/kind", {"kind": "school"})
+    round_ = "/rounds/" + await leader.open_case(
+        "/rounds", {"bloc_id": "vhxh", "year": 2023, "scores_due_at": in_days(1)}
+    )
+    proposal = {"award_id": "model_school", "round_id": get_id(round_)}
+    cases = [await province.propose(unit, **proposal) for unit in ("so-y-te", "ban-dan-toc")]
+    for unit in members:
+        await settled(await province.sign_in(unit), f"{round_}/self-scores", {"unit_id": unit, "score": "90"})
+    await settled(leader, f"{round_}/adoption", {"finals": [{"unit_id": unit, "score": "90"} for unit in members]})
+
+    votes = [{"nomination_id": get_id(case), "yes": yes} for case, yes in zip(cases, (10, 9), strict=True)]
+    count = {"held_at": in_days(0), "ballot_papers": 10, "votes": votes}
+    await settled(leader, f"{round_}/paper-counts", count | {"minutes": await leader.hand_in("ballot_minutes")})
+    ballot_id = (await leader.read(round_))["paper_counts"][-1]["ballot_id"]
+    await province.act(f"{round_}/paper-counts/{ballot_id}/confirmation")
+    stages = [(await province.wait_until_past(case, "in_bloc", "in_ballot"))["stage"] for case in cases]
+    assert stages == ["acclaimed", "not_acclaimed"]
+    assert "năm học 2022-2023" in await province.read_paper(round_, "bloc_minutes")
+    assert "Xã hội, năm học 2022-2023" in (await open_as(province.client, "so-noi-vu", round_)).words
+
+    await settled(leader, f"{round_}/report", {"minutes": [await leader.hand_in("selection_minutes")]})
+    await province.wait_until_past(cases[0], "acclaimed")
+    await province.appraise(cases[0])
+    await province.award(cases[0])
