@@ -107,7 +107,9 @@ class Province:
         return decision
 
     async def read_paper(self, case, name):
-        return " ".join(text_of((await self.office.ask(f"{case}/drawn/{name}")).content).split())
+        answer = await self.office.ask(f"{case}/drawn/{name}")
+        assert answer.is_success, answer.text
+        return text_of(answer.content)
 
     async def launch_movement(self, name):
         """Launch the movement of a file; return its path and the file's content."""

@@ -1,10 +1,11 @@
-"""An own award, allowances, school years and a vote on paper, together in one bloc's round."""
+"""An own award, allowances and school years, together in one bloc's round."""
 
 import pytest
 
 from tests.api.callers import in_days
 from tests.api.test_wages import settled
 from tests.fixtures.province import province_file
+from tests.pages.files import text_of
 from tests.pages.signing_in import open_as
 from tests.provinces.province import get_id
 
@@ -27,15 +28,16 @@ async def test_a_bloc_of_ten_schools_endorses_one_for_the_provinces_own_award(pr
         await settled(await province.sign_in(unit), f"{round_}/self-scores", {"unit_id": unit, "score": "90"})
     await settled(leader, f"{round_}/adoption", {"finals": [{"unit_id": unit, "score": "90"} for unit in members]})
 
-    votes = [{"nomination_id": get_id(case), "yes": yes} for case, yes in zip(cases, (10, 9), strict=True)]
-    count = {"held_at": in_days(0), "ballot_papers": 10, "votes": votes}
-    await settled(leader, f"{round_}/paper-counts", count | {"minutes": await leader.hand_in("ballot_minutes")})
-    ballot_id = (await leader.read(round_))["paper_counts"][-1]["ballot_id"]
-    await province.act(f"{round_}/paper-counts/{ballot_id}/confirmation")
+    await settled(leader, f"{round_}/ballot", {"closes_at": in_days(1)})
+    votes = f"/ballots/{(await leader.read(round_))['ballot_id']}/votes"
+    for unit in members:
+        choices = {get_id(cases[0]): "yes", get_id(cases[1]): "no" if unit == "so-y-te" else "yes"}
+        answer = await (await province.sign_in(unit)).act(votes, {"choices": choices})
+        assert answer.is_success, answer.text
     stages = [(await province.wait_until_past(case, "in_bloc", "in_ballot"))["stage"] for case in cases]
     assert stages == ["acclaimed", "not_acclaimed"]
-    assert "năm học 2022-2023" in await province.read_paper(round_, "bloc_minutes")
-    assert "Xã hội, năm học 2022-2023" in (await open_as(province.client, "so-noi-vu", round_)).words
+    assert ", năm học 2022-2023" in (await open_as(province.client, "so-noi-vu", round_)).words
+    assert "năm học 2022-2023" in text_of((await leader.ask(f"{round_}/papers/bloc_minutes")).content)
 
     await settled(leader, f"{round_}/report", {"minutes": [await leader.hand_in("selection_minutes")]})
     await province.wait_until_past(cases[0], "acclaimed")

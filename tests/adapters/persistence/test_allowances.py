@@ -80,6 +80,11 @@ class Office(Registrar):
     def recommend(self, case, sitting_id):
         return self.process(self.appraise(case), A.PLACE_ON_AGENDA, A.RECOMMEND, sitting_id=sitting_id)
 
+    def issue_on_paper(self, draft, number):
+        assignment = self.database.register.assignment_for(draft.signer_id, "bac-kan", self.now)
+        today, scan = self.act(self.actor("van-thu")).at.astimezone(HANOI).date(), replace(FILE, sha256=f"{number:064}")
+        return self.done(draft, IssueOnPaper(self.actor("van-thu"), number, today, "", scan, None, assignment))
+
     def count_use(self, case):
         return [(one.used, one.size) for one in self.database.allowances.list_uses([case])[case.id]]
 
@@ -211,13 +216,13 @@ def test_titles_on_record_without_a_case_are_in_the_base_until_they_are_struck(o
 def test_a_cancellation_cannot_be_annulled_once_another_case_has_the_place(office):
     office.use_rules(FIGHTER, number=1, **PER_UNIT)
     first = office.recommend(office.propose("an"), "s1")
-    office.issued(office.decision("d1", (first,)))
-    first = office.process(first, A.PLACE_ON_DECISION, A.AWARD, decision_id="d1")
+    grant = office.decision("d1", (first,))
+    first = office.process(first, A.PLACE_ON_DECISION, decision_id="d1")
+    office.issue_on_paper(grant, 76)
+    first = office.process(first, A.AWARD)
     terms = {"kind": DecisionKind.CANCEL, "ground": CancellationGround.LATER_FINDING, "explanation": "Khai sai"}
     draft = office.changing("d2", "d1", (first,), {}, **terms)
-    assignment = office.database.register.assignment_for(draft.signer_id, "bac-kan", office.now)
-    today = office.now.astimezone(HANOI).date()
-    entered = office.done(draft, IssueOnPaper(office.actor("van-thu"), 77, today, "", FILE, None, assignment))
+    entered = office.issue_on_paper(draft, 77)
     office.process(first, A.CANCEL)
 
     second, annulment = office.propose("binh"), AnnulEntry(office.actor("chu-tich"), "Ghi nhầm")
