@@ -57,7 +57,7 @@ _STATEMENTS = {
     Invariant.NO_DEAD_END: "Every open case awaits somebody, and every task can be done.",
     Invariant.OUTCOME_ANNOUNCED: "Every outcome and every cancelled sitting has its notice.",
     Invariant.VISIBILITY: "No view shows what its reader may not read at the source.",
-    Invariant.WITHIN_ALLOWANCE: "No award goes over an allowance without a recorded reason.",
+    Invariant.WITHIN_ALLOWANCE: "No award goes over a binding allowance without a recorded reason.",
 }
 
 

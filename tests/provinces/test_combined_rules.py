@@ -29,7 +29,7 @@ async def test_a_bloc_of_ten_schools_endorses_one_for_the_provinces_own_award(pr
     await settled(leader, f"{round_}/adoption", {"finals": [{"unit_id": unit, "score": "90"} for unit in members]})
 
     await settled(leader, f"{round_}/ballot", {"closes_at": in_days(1)})
-    votes = f"/ballots/{(await leader.read(round_))['ballot_id']}/votes"
+    votes = f"/ballots/{(await leader.read(round_))['ballot_id']}/papers"
     for unit in members:
         choices = {get_id(cases[0]): "yes", get_id(cases[1]): "no" if unit == "so-y-te" else "yes"}
         answer = await (await province.sign_in(unit)).act(votes, {"choices": choices})

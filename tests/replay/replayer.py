@@ -7,7 +7,9 @@ from suyton.adapters.payloads.converter import DATA_CONVERTER
 from tests.replay.orders import HISTORIES
 from worker import WORKFLOWS
 
-NOUNS = "nomination round sitting decision verification reminders letters subscription portal history_import history_undo"
+NOUNS = (
+    "nomination round sitting decision verification reminders letters subscription portal history_import history_undo"
+)
 WORKFLOW_BY_NOUN = dict(zip(NOUNS.split(), WORKFLOWS, strict=True))
 
 
