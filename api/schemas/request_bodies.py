@@ -80,6 +80,12 @@ class Proposal(RequestBody):
     achieved_from: Day | None = None
     achieved_to: Day | None = None
     summary: Text = ""
+    merit: Annotated[
+        Text,
+        Field(
+            description="The citation that decision and certificate print, up to 250 characters. Left out: the standard one."
+        ),
+    ] = ""
     dossier: Files = ()
     allowance_reason: Annotated[Text, Field(description="Why it is proposed although an allowance is used up.")] = ""
 

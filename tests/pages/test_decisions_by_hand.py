@@ -35,7 +35,9 @@ async def propose(browser: Browser, site: str, unit: str) -> None:
     async with hand(browser, site, unit) as officer:
         await officer.open("/nominations")
         await officer.follow("Đề nghị khen thưởng")
-        await officer.page.locator(f'a[href*="award_id={AWARD}&kind=sudden"]').first.click()
+        await officer.page.locator('input[name="occasion"][value^="sudden:"]').first.check()
+        await officer.page.get_by_role("button", name="Xem hình thức phù hợp").click()
+        await officer.page.locator(f'#fitting a[href*="award_id={AWARD}&kind=sudden"]').click()
         typed = {"summary": "Cứu hộ trong lũ.", "achievement": f"Lũ quét {unit}"}
         papers = {f"paper:{kind}": f"{kind}.pdf" for kind in PAPERS}
         await officer.send(officer.page.locator("main form"), typed | papers)

@@ -183,7 +183,7 @@ async def test_papers_are_stored_and_kept_when_the_form_comes_back(clerk, record
     assert answer.headers["location"] == f"/nominations/{ROUND}.so-y-te.provincial_emulation_flag"
     *_, summary, papers = recorded.last
     assert summary == "Thành tích"
-    assert {f"paper:{paper.kind}" for paper in papers} == set(kinds)
+    assert {f"paper:{paper.kind}" for paper in papers} == set(kinds) - {"paper:evidence"}  # that goes with the facts
 
 
 async def test_an_act_that_asks_for_no_papers_takes_none(clerk, recorded):

@@ -20,7 +20,11 @@ from api.pages.base.act_forms import (
 )
 from api.pages.base.case_page import ProgressStep, StepStatus, Tab
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
+from api.pages.base.form_handling import form_route
+from api.pages.base.forms import AnyReceipt, Form, FormError
+from api.pages.nominations.proposal_facts import describe_fact, load_unconfirmed_facts
 from api.pages.rounds.scores import build_score_grid
+from api.services.acts.openings import derive_part_act_id
 from api.services.papers import of_decisions, of_nominations, previews, sources
 from api.services.queries.allowances import AllowanceStatus, list_case_allowances
 from api.services.queries.casework import CaseworkStatus, get_casework_status
@@ -34,7 +38,13 @@ from api.services.queries.explanations import (
 )
 from api.services.queries.finding_text import translate_fact_used_by_rule
 from api.services.queries.retention import HandoverStatus, find_handover_status, list_missing_papers
-from api.services.visibility import check_visible, get_visible_nomination, may_read_round, may_read_unit_data
+from api.services.visibility import (
+    check_visible,
+    get_visible_nomination,
+    get_visible_subject_facts,
+    may_read_round,
+    may_read_unit_data,
+)
 from api.web.routing import create_page_router
 from api.web.templating import PendingAct, build_case_url, build_paper_download_url, group_pending_tasks
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
@@ -62,7 +72,7 @@ from suyton.domain.nomination.incidents import HoldCause, Outcome
 from suyton.domain.nomination.nomination import Nomination, build_role_scopes
 from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage
 from suyton.domain.nomination.tasks import list_open_tasks
-from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.identity import describe_record
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
@@ -80,6 +90,7 @@ from suyton.domain.sitting.minutes import (
 from suyton.domain.sitting.sitting import COUNTED_STAGES
 from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.domain.task import Task
+from suyton.papers.merits import format_merit_citation
 
 router = create_page_router("/nominations/{nomination_id}")
 
@@ -192,6 +203,22 @@ class NominationView:
             subject_records, self.nomination, self.rulebook, ctx.now, ctx.visibility
         )
         return build_eligibility_response(self.nomination, judgement, ctx.container.wording, ctx.language)
+
+    @property
+    def merit(self) -> str:
+        """The citation that a draft would start with; empty once there is a draft, whose own text counts."""
+        case = self.nomination
+        if self._ctx.on or case.is_closed or case.decision_id or Station.UNIT_DECISION in case.route:
+            return ""
+        if not (case.merit or case.ground_id or self.eligibility):
+            return ""  # the ground depends on a record that this user may not read
+        return format_merit_citation(case, self.eligibility.ground if self.eligibility else "")
+
+    @cached_property
+    def facts_to_confirm(self) -> list[tuple[RecordedFact, str]]:
+        """The nominee's declared facts with their descriptions, if the user is appraising the case."""
+        facts = load_unconfirmed_facts(self._ctx, self.nomination) if _is_appraising(self._ctx, self.nomination) else []
+        return [(one, describe_fact(self._ctx, one.content)) for one in facts]
 
     @cached_property
     def allowances(self) -> list[AllowanceStatus]:
@@ -564,6 +591,23 @@ def show_eligibility(nomination_id: str, ctx: SignedIn) -> Response:
     return _render_nomination_tab(ctx, case, "eligibility", grounds=grounds, used_said=format_fact)
 
 
+@router.post("/facts")
+@form_route(show_eligibility, "/nominations/{nomination_id}")
+def confirm_nominee_facts(nomination_id: str, ctx: SignedIn, form: Form) -> AnyReceipt | None:
+    """Confirm the ticked facts as the record's page does, except those that are confirmed by now."""
+    records, receipt = ctx.container.database.subject_records, None
+    nominee_id = NominationView(ctx, nomination_id).nomination.honoured_id
+    facts = get_visible_subject_facts(records, nominee_id, ctx.visibility).facts
+    ticked = [one for one in facts if one.id in form.get_all_values("fact_id")]
+    if not ticked:
+        raise FormError("no_fact_ticked")
+    for fact in ticked:
+        if fact.standing is not FactStanding.CONFIRMED:
+            act_id = derive_part_act_id(ctx.actor, form.idempotency_key, fact.id)
+            receipt = records.confirm(fact.subject_id, fact.id, ctx.actor, act_id, ctx.now)
+    return receipt
+
+
 @router.get("/scores")
 def show_nomination_scores(nomination_id: str, ctx: SignedIn) -> Response:
     case = NominationView(ctx, nomination_id)
@@ -689,6 +733,7 @@ def _build_act_form_options(
         of_nomination.Resubmit: FormOptions(
             defaults={
                 "summary": nomination.summary,
+                "merit": nomination.merit,
                 "honorific": particulars.honorific or "",
                 "post": particulars.post,
                 "address": particulars.address,

@@ -1,6 +1,7 @@
 """Pages for proposing: the open awards, the form for one award, and its review."""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
@@ -26,6 +27,8 @@ from api.pages.base.forms import (
     read_posted_form,
 )
 from api.pages.base.reviews import require_review_confirmed
+from api.pages.nominations import proposal_facts
+from api.pages.nominations.proposal_start import format_opening_year, render_proposal_start
 from api.services.acts.openings import build_initial_nomination, choose_nomination_rulebook
 from api.services.acts.printable_text import check_printable
 from api.services.nominees import NomineeFinder, NomineeMatch, TypedNominee
@@ -53,8 +56,10 @@ from api.web.templating import build_case_url
 from suyton.domain.authority import Role
 from suyton.domain.decision.issue import calculate_prize
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import DomainError, DossierIncomplete, PrizeUncertain
+from suyton.domain.errors import DomainError, DossierIncomplete, PrizeUncertain, Unknown
+from suyton.domain.merit import normalize_merit
 from suyton.domain.names import slugify_name
+from suyton.domain.nomination.appraisal import Evidence, judge_nomination_eligibility
 from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
@@ -65,9 +70,10 @@ from suyton.domain.nomination.candidature import (
 from suyton.domain.nomination.nomination import Nomination, build_nomination_id, check_dossier_complete
 from suyton.domain.nomination.particulars import Honorific, requires_state_order
 from suyton.domain.nomination.requests import Propose
+from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import check_personal_details, describe_record, format_birth
-from suyton.domain.record.record import Initiative
+from suyton.domain.record.record import INITIATIVE_SCOPES, Fact, Initiative, RatingLevel, SubjectRecord
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import (
@@ -80,6 +86,7 @@ from suyton.domain.rules.terms import (
     SubjectKind,
 )
 from suyton.domain.units.organisation import Province
+from suyton.papers.merits import format_merit_citation, format_movement_summary
 
 router = create_page_router()
 
@@ -135,10 +142,13 @@ class AwardRequirements:
     eligibility: EligibilityShown
     prize_vnd: int
     allowances: Sequence[AllowanceStatus]
+    facts: proposal_facts.FactQuestions
+    standard_merit: str
+    """The citation unless the unit writes its own; empty if the unit decides and prints the award itself."""
 
 
 def _gather_award_requirements(
-    ctx: PageContext, round_: BlocRound | None, candidature: Candidature
+    ctx: PageContext, round_: BlocRound | None, candidature: Candidature, form: Form
 ) -> AwardRequirements:
     """Gather the award's requirements; raise AwardUnknown or RouteUnknown if the rules lack award or route."""
     venue, rulebook = _get_venue_and_rulebook(ctx, round_, candidature)
@@ -160,12 +170,18 @@ def _gather_award_requirements(
     known = next((one for one in at_home if one.id == (candidature.subject_id or candidature.unit_id)), None)
     case = build_initial_nomination(candidature, venue, rulebook, ctx.now)
     judgement = judge_eligibility_for_reader(records, case, rulebook, ctx.now, ctx.visibility)
+    is_named = _needs_subject_name(rule, candidature)
+    if is_named and not candidature.subject_name:  # nobody is named yet, and the unit's own record does not count
+        nobody = SubjectRecord("", candidature.subject_kind, "", candidature.unit_id)
+        judgement = judge_nomination_eligibility(case, Evidence(nobody), rulebook, ctx.now)
+    unit_kind = ctx.name_lookup.unit_histories.get_history(candidature.unit_id).kind
+    unworded = replace(case, merit="", is_school_year=rulebook.counts_school_years(candidature.kind, unit_kind))
     return AwardRequirements(
         candidature,
         rule,
         rulebook,
         subjects,
-        _needs_subject_name(rule, candidature),
+        is_named,
         fitting,
         rule.papers(candidature.kind, candidature.ground_id),
         people,
@@ -176,6 +192,10 @@ def _gather_award_requirements(
         build_eligibility_response(case, judgement, ctx.container.wording, ctx.language),
         _estimate_prize_vnd(ctx, rule, rulebook, candidature),
         list_draft_allowances(ctx.container.database, _set_achievement_id(ctx, case)),
+        proposal_facts.build_fact_questions(ctx, case, judgement, rulebook, form)
+        if proposal_facts.may_declare_facts(ctx, candidature)
+        else proposal_facts.FactQuestions(),
+        "" if Station.UNIT_DECISION in rule.route(candidature.kind) else format_merit_citation(unworded),
     )
 
 
@@ -218,9 +238,9 @@ def _estimate_prize_vnd(ctx: PageContext, rule: AwardRule, rulebook: Rulebook, c
 def show_open_awards_or_form(
     ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", kind: str = ""
 ) -> Response:
-    """List the open awards, or with unit and award show the proposal form, prefilled from query parameters."""
+    """Help to choose an award, or with unit and award show the proposal form, prefilled from query parameters."""
     if not award_id or not _is_officer_of_active_unit(ctx, unit_id):
-        return ctx.render_page("nomination/openings.html", openings=list_proposable_awards(ctx))
+        return render_proposal_start(ctx, list_proposable_awards(ctx), build_proposal_form_url)
     typed = FormData({**ctx.query_params, "year": str(year or ctx.year), "kind": kind})
     return _render_form_with_saved_draft(ctx, None, Form(typed), unit_id, award_id)
 
@@ -235,8 +255,12 @@ def show_round_proposal_form(round_id: str, ctx: SignedIn, unit_id: str = "", aw
             return RedirectResponse(
                 open_in_round[0].build_form_url(_pick_first_unproposed_award(ctx, open_in_round[0])), 303
             )
-        return ctx.render_page("nomination/openings.html", openings=open_in_round)
-    return _render_form_with_saved_draft(ctx, round_, Form(FormData()), unit_id, award_id)
+        return ctx.render_page(
+            "nomination/openings.html", openings=open_in_round, format_year=partial(format_opening_year, ctx)
+        )
+    return _render_form_with_saved_draft(
+        ctx, round_, Form(FormData({"ground_id": ctx.query_params.get("ground_id", "")})), unit_id, award_id
+    )
 
 
 def _pick_first_unproposed_award(ctx: PageContext, opening: OpenAwards) -> str:
@@ -254,17 +278,26 @@ def _render_form_with_saved_draft(
     candidature = parse_candidature(ctx, form, round_, unit_id, award_id)
     _set_form_draft_url_and_title(ctx, round_, candidature)
     ctx.refusal = ctx.restore_form_draft()
-    if ctx.refusal:
-        candidature = parse_candidature(ctx, ctx.submitted_form, round_, unit_id, award_id)
-    return _render_proposal_form(ctx, round_, candidature)
+    if not ctx.refusal:
+        return _render_proposal_form(ctx, round_, candidature)
+    drafted = parse_candidature(ctx, ctx.submitted_form, round_, unit_id, award_id)
+    is_other_nominee = form.get_text("subject_kind") and candidature.subject_id != drafted.subject_id
+    is_other_deed = candidature.achievement_id and candidature.achievement_id != drafted.achievement_id
+    is_other_draft = bool(is_other_nominee or is_other_deed)
+    if is_other_draft and "fresh" in ctx.query_params:
+        ctx.refusal = ctx.saved_at = None
+        return _render_proposal_form(ctx, round_, candidature)
+    return _render_proposal_form(ctx, round_, drafted, is_other_draft=is_other_draft)
 
 
 def _is_officer_of_active_unit(ctx: PageContext, unit_id: str) -> bool:
     return ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now) and ctx.name_lookup.is_unit_active(unit_id)
 
 
-def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> Response:
-    requirements = _gather_award_requirements(ctx, round_, wanted)
+def _render_proposal_form(
+    ctx: PageContext, round_: BlocRound | None, wanted: Candidature, *, is_other_draft: bool = False
+) -> Response:
+    requirements = _gather_award_requirements(ctx, round_, wanted, ctx.submitted_form)
     unit_kind = ctx.name_lookup.unit_histories.get_history(wanted.unit_id).kind
     cut_off = requirements.rule.cut_off_for(wanted.kind, unit_kind)
     movement = replace(wanted, achievement_id=slugify_name(wanted.achievement_name) or wanted.achievement_id)
@@ -276,6 +309,12 @@ def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Ca
         wanted=requirements.wanted,
         goes_to=get_first_reviewing_body_name(ctx, round_, requirements),
         here=build_proposal_form_url(round_, wanted).partition("?")[0],
+        is_other_draft=is_other_draft,
+        movement_summary=_find_movement_summary(ctx, wanted),
+        parse_fact_code=parse_needed_fact_code,
+        describe_fact=partial(proposal_facts.describe_fact, ctx),
+        rating_levels=tuple(RatingLevel),
+        initiative_scopes=INITIATIVE_SCOPES,
         occupations=tuple(Occupation),
         honorifics=tuple(Honorific),
         for_foreigners=requirements.rule.requires(Measure.FOREIGNER),
@@ -300,6 +339,15 @@ def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Ca
             round_,
         ),
     )
+
+
+def _find_movement_summary(ctx: PageContext, candidature: Candidature) -> str:
+    """Word the unit's result in the named movement, if the unit itself is the nominee."""
+    if candidature.kind is CommendationKind.MOVEMENT and not candidature.is_within_unit:
+        with suppress(Unknown):
+            movement = ctx.container.database.movements.get_movement(candidature.achievement_id)
+            return format_movement_summary(movement, candidature.record_unit_id)
+    return ""
 
 
 def _build_member_proposal_url(rule: AwardRule, candidature: Candidature) -> str:
@@ -386,7 +434,8 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
     _set_form_draft_url_and_title(ctx, round_, candidature)
 
     async def validate_and_propose(form: Form) -> AnyReceipt:
-        papers = await store_uploaded_files(ctx, form)
+        uploads = await store_uploaded_files(ctx, form)
+        papers = tuple(one for one in uploads if one.kind != proposal_facts.EVIDENCE_PAPER)
         if form.get_text("review") == "look":
             await run_in_threadpool(save_form_draft, ctx, form)
             raise ConfirmationNeeded
@@ -400,14 +449,15 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
             "achieved_from": lambda: form.parse_optional_date("achieved_from"),
             "achieved_to": lambda: form.parse_optional_date("achieved_to"),
             "summary": lambda: form.require_text("summary"),
+            "facts": lambda: proposal_facts.read_declared_facts(ctx, form, candidature),
         }
         if form.asks_for_review:
             readers["papers"] = lambda: _check_required_papers(ctx, round_, papers, candidature)
         values = await run_in_threadpool(read_fields_collecting_errors, readers)
         dated = replace(candidature, achieved_from=values["achieved_from"], achieved_to=values["achieved_to"])
-        await require_review_confirmed(
-            ctx, form, partial(_validate_and_build_review, ctx, round_, dated, values["summary"])
-        )
+        facts = values["facts"]
+        dated = proposal_facts.add_declared_initiatives(dated, facts)
+        await require_review_confirmed(ctx, form, partial(_validate_and_build_review, ctx, round_, dated, form, facts))
         return await ctx.container.acts.openings.propose_nomination(
             ctx.actor,
             form.idempotency_key,
@@ -415,6 +465,8 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
             values["summary"],
             papers,
             allowance_reason=form.get_text("allowance_reason"),
+            facts=tuple(facts.values()),
+            evidence=proposal_facts.choose_evidence(uploads),
         )
 
     return await handle_submitted_form(
@@ -425,14 +477,17 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
     )
 
 
-def _validate_and_build_review(ctx: PageContext, round_: BlocRound | None, wanted: Candidature, summary: str) -> Review:
+def _validate_and_build_review(
+    ctx: PageContext, round_: BlocRound | None, wanted: Candidature, form: Form, facts: Mapping[str, Fact]
+) -> Review:
     """Build the proposal's review; raise the DomainError that submitting it would raise, if any."""
+    summary = form.get_text("summary")
     check_printable(ctx.container.papers.renderer.check_printable, Propose(ctx.actor, summary), wanted)
-    requirements = _gather_award_requirements(ctx, round_, wanted)
+    requirements = _gather_award_requirements(ctx, round_, wanted, form)
     check_candidature_dates(wanted, ctx.today)
     check_personal_details(wanted.subject_kind, wanted.birth, wanted.staff_number, ctx.today)
     validate_candidature_get_route(wanted, requirements.rule)
-    return Review(tuple(_list_review_rows(ctx, round_, wanted, requirements, summary)))
+    return Review(tuple(_list_review_rows(ctx, round_, wanted, requirements, summary, facts)))
 
 
 def _check_required_papers(
@@ -459,7 +514,12 @@ def _set_form_draft_url_and_title(ctx: PageContext, round_: BlocRound | None, ca
 
 
 def _list_review_rows(
-    ctx: PageContext, round_: BlocRound | None, candidature: Candidature, requirements: AwardRequirements, summary: str
+    ctx: PageContext,
+    round_: BlocRound | None,
+    candidature: Candidature,
+    requirements: AwardRequirements,
+    summary: str,
+    facts: Mapping[str, Fact],
 ) -> Iterator[tuple[str, str]]:
     ground = next((one for one in requirements.grounds if one.id == candidature.ground_id), None)
     yield ctx.say("page.proposal.whom"), _format_printed_name(ctx, candidature)
@@ -470,7 +530,14 @@ def _list_review_rows(
         yield ctx.say("page.proposal.ground"), ctx.get_localized_name(ground)
     yield from _list_optional_review_rows(ctx, candidature, requirements)
     yield ctx.say("page.nomination.summary"), summary
-    yield ctx.say("page.proposal.verdict"), ctx.get_label("answer", requirements.eligibility.answer)
+    if requirements.standard_merit:
+        yield ctx.get_label("field", "merit"), candidature.merit or requirements.standard_merit
+    for fact in facts.values():
+        yield ctx.say("page.declare.declared"), proposal_facts.describe_fact(ctx, fact)
+    if answer := requirements.facts.answer_if_confirmed:
+        yield ctx.say("page.declare.if_confirmed"), ctx.get_label("answer", answer)
+    else:
+        yield ctx.say("page.proposal.verdict"), ctx.get_label("answer", requirements.eligibility.answer)
     if requirements.prize_vnd:
         yield ctx.say("page.proposal.prize"), ctx.say("page.proposal.vnd", vnd=requirements.prize_vnd)
     yield ctx.say("page.proposal.goes_to"), get_first_reviewing_body_name(ctx, round_, requirements)
@@ -545,9 +612,16 @@ def parse_candidature(
         year=round_.year if round_ else parse_year(form.get_text("year")),
         round_id=round_.id if round_ else "",
         initiatives=form.get_all_values("initiatives"),
+        merit=_read_own_merit(form),
     )
     match = _match_nominee(ctx, round_, base, form.get_fields_with_prefix(""))
     return match.apply_answer(form.get_text("same_as")) or match.as_new
+
+
+def _read_own_merit(form: Form) -> str:
+    """Return the citation if the user changed it. The standard one keeps following the other fields."""
+    merit = normalize_merit(form.get_text("merit"))
+    return "" if merit == form.get_text("standard_merit") else merit
 
 
 def _match_nominee(

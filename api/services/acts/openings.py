@@ -19,7 +19,7 @@ from api.services.temporal.starts import WorkflowStart
 from api.services.visibility import load_colleague_as_actor
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
-from suyton.domain.audit import Receipt
+from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import decision
@@ -29,6 +29,7 @@ from suyton.domain.decision.issue import LOOKUP_CODE_ALPHABET, LOOKUP_CODE_LENGT
 from suyton.domain.decision.requests import NamedCases, check_draft_nominations
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, NoCandidates, RoundExists, StepMissing, Unknown, WrongStage
+from suyton.domain.merit import normalize_merit
 from suyton.domain.nomination.candidature import (
     Candidature,
     check_candidature_dates,
@@ -51,6 +52,7 @@ from suyton.domain.openings import (
 )
 from suyton.domain.procedure import Act
 from suyton.domain.record.identity import check_personal_details
+from suyton.domain.record.record import Fact
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.round.plan import narrow_rulebook_for_round
@@ -119,6 +121,7 @@ def build_initial_nomination(
         workplace=candidature.workplace,
         birth=candidature.birth,
         staff_number=candidature.staff_number,
+        merit=normalize_merit(candidature.merit),
     )
 
 
@@ -155,13 +158,20 @@ class CaseOpener:
         *,
         unsaid: Collection[str] = (),
         allowance_reason: str = "",
+        facts: Sequence[Fact] = (),
+        evidence: DocumentReference | None = None,
     ) -> Receipt:
         """Propose a nomination, or propose it again after a withdrawal.
 
         ``unsaid`` names the omitted fields, which `fill_proposal_defaults` fills in. Raises AlreadyProposed,
         DossierIncomplete, DocumentMissing, NotAMember and the errors of `validate_candidature_get_route`; UnitNeeded or
         BlocTakesNone if an omitted field cannot be inferred.
+
+        ``facts``, which the caller has checked, are then declared on the nominee's record, which the proposal may have
+        created. A retry declares those that an earlier attempt did not reach.
         """
+        if facts and evidence:
+            await run_in_threadpool(self._file_access.check_may_attach, actor, (evidence,))
         request = Propose(actor, summary, tuple(dossier), allowance_reason=allowance_reason)
         request = request.with_input_hash(candidature.hashed_input)
         if unsaid and not (candidature.unit_id and (candidature.round_id or candidature.year)):
@@ -171,9 +181,15 @@ class CaseOpener:
                 return done
         candidature = await run_in_threadpool(self._complete_candidature, actor, candidature, unsaid)
         sent_act = SentAct(candidature.nomination_id, request, key)
-        return await self._start_case_workflow(
+        receipt = await self._start_case_workflow(
             sent_act, "NominationWorkflow", lambda: self._build_case_with_dossier(request, candidature)
         )
+        subject_id, declare = candidature.subject_id or candidature.unit_id, self._database.subject_records.declare
+        for fact in facts:
+            act_id = derive_part_act_id(actor, key, hash_user_input(fact))
+            fact_id = derive_id_from_key(act_id, "f")
+            await run_in_threadpool(declare, subject_id, fact_id, fact, evidence, actor, act_id, datetime.now(UTC))
+        return receipt
 
     def _complete_candidature(self, actor: Actor, candidature: Candidature, omitted: Collection[str]) -> Candidature:
         """Fill in omitted fields and the recorded achievement.
@@ -456,6 +472,11 @@ class CaseOpener:
 def generate_verification_code() -> str:
     """Generate the random 60-bit code that is printed on a decision so that anyone can verify it."""
     return "".join(secrets.choice(LOOKUP_CODE_ALPHABET) for _ in range(LOOKUP_CODE_LENGTH))
+
+
+def derive_part_act_id(actor: Actor, key: str, part: str) -> str:
+    """Derive the id of one of several acts that a form performs under one idempotency key."""
+    return build_update_id(actor.account_id, derive_id_from_key(f"{key}:{part}", "k"))
 
 
 def derive_id_from_key(idempotency_key: str, prefix: str) -> str:

@@ -17,7 +17,6 @@ from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision import decision as drafting
 from suyton.domain.decision.annulment import revert_entry_to_draft
 from suyton.domain.decision.decision import (
-    MAX_MERIT_LENGTH,
     PROCEDURE,
     AnnulmentRequest,
     Decision,
@@ -41,6 +40,7 @@ from suyton.domain.decision.issue import (
 )
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, example_file
+from suyton.domain.merit import check_merit_length, normalize_merit
 from suyton.domain.nomination.limits import artefact_exchange_deadline, issue_deadline, signing_deadline
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Change, Scopes, Step, build_case_step
@@ -535,14 +535,13 @@ class WordMerit(OnDecision):
     @property
     def citation(self) -> str:
         """The description of the merit as it is printed, with whitespace collapsed."""
-        return " ".join(self.merit.split())
+        return normalize_merit(self.merit)
 
     def check_citation(self, case: Decision) -> None:
         """Raise NotAGrant, MeritTooLong or NotARecipient if the draft cannot take this change."""
         if not case.kind.takes_from_lists:
             raise errors.NotAGrant()
-        if len(self.citation) > MAX_MERIT_LENGTH:
-            raise errors.MeritTooLong(letters=len(self.citation), most=MAX_MERIT_LENGTH)
+        check_merit_length(self.citation)
         for nomination_id in {*self.nomination_ids} - {one.nomination_id for one in case.standing}:
             raise errors.NotARecipient(number=case.number or case.title, nomination=nomination_id)
 

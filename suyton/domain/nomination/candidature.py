@@ -5,6 +5,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 
 from suyton.domain import errors
+from suyton.domain.merit import check_merit_length, normalize_merit
 from suyton.domain.names import slugify_name
 from suyton.domain.nomination.nomination import build_nomination_id
 from suyton.domain.nomination.particulars import Particulars
@@ -46,6 +47,8 @@ class Candidature:
     """The workplace as the record has it: the printed address without the home unit's name."""
     birth: str = ""
     staff_number: str = ""
+    merit: str = ""
+    """The citation for the certificate; empty for the standard sentence."""
 
     @property
     def record_unit_id(self) -> str:
@@ -64,7 +67,12 @@ class Candidature:
     @property
     def hashed_input(self) -> dict[str, object]:
         """The fields that a retry must repeat. The hash is kept for ever, so it omits the record's personal details."""
-        omitted = {"workplace", "birth", "staff_number", *(() if self.home_unit_id else ("home_unit_id",))}
+        omitted = {
+            "workplace",
+            "birth",
+            "staff_number",
+            *(one for one in ("home_unit_id", "merit") if not vars(self)[one]),
+        }
         return {name: value for name, value in vars(self).items() if name not in omitted}
 
     @property
@@ -178,6 +186,7 @@ def validate_candidature_get_route(candidature: Candidature, rule: AwardRule) ->
             units.
         SubjectNotAllowed: the award is not for this kind of subject.
         ParticularUnfit, StateOrderUnknown: see :meth:`Particulars.check`.
+        MeritTooLong: the citation does not fit on a certificate.
         SubjectNameless: a subject other than the unit lacks its id or name.
         GroundUnknown: the award has no such ground.
         GroundForOthers: the ground is for other subjects or another kind of commendation.
@@ -190,6 +199,7 @@ def validate_candidature_get_route(candidature: Candidature, rule: AwardRule) ->
         allowed = ", ".join(kind.value for kind in subjects)
         raise errors.SubjectNotAllowed(subject=candidature.subject_kind.value, allowed=allowed)
     candidature.particulars.check(candidature.subject_kind, rule)
+    check_merit_length(normalize_merit(candidature.merit))
     if _lacks_subject_id_or_name(candidature):
         raise errors.SubjectNameless(subject=candidature.subject_id)
     within = candidature.is_within_unit

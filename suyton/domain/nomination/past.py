@@ -56,6 +56,7 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) 
         revision=revision,
         reason=next((one.reason for one in reversed(so_far) if _did_entry_set_case_outcome(one)), ""),
         summary="" if later_tags & _SUMMARY_WRITING_TAGS else case.summary,
+        merit="" if later_tags & _SUMMARY_WRITING_TAGS else case.merit,
         particulars=Particulars() if later_tags & _SUMMARY_WRITING_TAGS else case.particulars,
         dossier=_list_submitted_papers(so_far),
         returned_from=_find_past_resume_stage(case, so_far),

@@ -14,6 +14,7 @@ from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI, deadline_in_working_days, end_of_day
 from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint, example_file
+from suyton.domain.merit import check_merit_length, normalize_merit
 from suyton.domain.nomination import appraisal, opinions, receipt
 from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.bodies import record_consultation_answer, record_dossier_arrival
@@ -189,9 +190,11 @@ class Resubmit(OnNomination):
     post: str = ""
     address: str = ""
     """Details printed besides the name. Empty ones stay unchanged."""
+    merit: Text = field(default="", kw_only=True, metadata=HASHED_IF_SET)
+    """The citation for the decision and the certificate. Empty: unchanged."""
     endpoint = Endpoint("/resubmission", "Send the updated dossier", stage="in_bloc")
     example = {"summary": "", "dossier": [EXAMPLE_FILE], "remark": "Đã bổ sung số liệu"}
-    refusals = "nothing_changed allowance_used_up"
+    refusals = "nothing_changed allowance_used_up merit_too_long"
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         """Raise NothingChanged or DossierIncomplete unless it has a remark, or a change and all requested papers."""
@@ -202,14 +205,17 @@ class Resubmit(OnNomination):
         if lacking := [one for one in case.to_bring if one not in new_kinds]:
             raise errors.DossierIncomplete(missing=", ".join(lacking))
         is_same_summary = self.summary.split() in ([], case.summary.split())
-        if not new_kinds and is_same_summary and self._merge_honorific_post_address(case) == case.particulars:
+        is_same_text = is_same_summary and normalize_merit(self.merit) in {"", case.merit}
+        if not new_kinds and is_same_text and self._merge_honorific_post_address(case) == case.particulars:
             raise errors.NothingChanged()
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         particulars = self._merge_honorific_post_address(case)
         if particulars != case.particulars:
             particulars.check(case.subject_kind, rulebook.award(case.award_id))
-        return Change(replace(case, summary=self.summary or case.summary, particulars=particulars))
+        merit = normalize_merit(self.merit) or case.merit
+        check_merit_length(merit)
+        return Change(replace(case, summary=self.summary or case.summary, particulars=particulars, merit=merit))
 
     def _merge_honorific_post_address(self, case: Nomination) -> Particulars:
         before = case.particulars

@@ -11,8 +11,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from suyton.adapters.documents.templates_folder import BUILT_IN_TEMPLATES_DIR
-from suyton.domain.decision.decision import MAX_MERIT_LENGTH
 from suyton.domain.documents import DocumentKind
+from suyton.domain.merit import MAX_MERIT_LENGTH
 from suyton.papers.certificate import build_certificate_pages
 from tests.adapters.documents.pictures import DOTS_ALLOWED, REFERENCE_DIR, assert_matches_reference, dots_apart, pages
 from tests.adapters.documents.samples import render_paper, sample_pdf

@@ -1,0 +1,145 @@
+"""The part of the proposal form that declares facts for the nominee's record.
+
+A fact's fields are named ``fact:<code>:<field>``, such as ``fact:rating:2023:level``.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from api.pages.base.context import PageContext
+from api.pages.base.forms import Form, FormError, FormErrors, find_choice
+from api.pages.nominations.subject_records import PLACEHOLDER_EVIDENCE, build_fact_content, format_fact
+from api.schemas.subject_records import parse_fact
+from api.services.visibility import get_visible_subject_facts
+from suyton.domain.authority import Role
+from suyton.domain.documents import DocumentKind, DocumentReference
+from suyton.domain.errors import FactInvalid, Unknown
+from suyton.domain.nomination.appraisal import Judgement, build_nomination_subject, judge_nomination_eligibility
+from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.nomination.explanation import with_hypothetical_facts
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.record.declarations import (
+    SUPPORTING_FACT_KINDS,
+    build_record_as_if_confirmed,
+    list_declarable_facts,
+    list_unconfirmed_facts,
+)
+from suyton.domain.record.eligibility import parse_needed_fact_code
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact
+from suyton.domain.record.record import (
+    Answer,
+    Attestation,
+    Fact,
+    Initiative,
+    Verdict,
+    check_fact_content,
+    get_fact_kind,
+    get_fact_year,
+)
+from suyton.domain.rules.rulebook import Rulebook
+
+EVIDENCE_PAPER = "evidence"
+
+
+@dataclass(frozen=True)
+class FactQuestions:
+    codes: Sequence[str] = ()
+    """The facts to ask for."""
+    unconfirmed: Sequence[RecordedFact] = ()
+    """The facts declared earlier, which are not asked for again."""
+    answer_if_confirmed: Answer | None = None
+    """The verdict once those and the typed facts are confirmed; None if there are none."""
+
+
+def may_declare_facts(ctx: PageContext, candidature: Candidature) -> bool:
+    return ctx.actor.holds(Role.UNIT_OFFICER, candidature.record_unit_id, ctx.now)
+
+
+def load_unconfirmed_facts(ctx: PageContext, case: Nomination) -> list[RecordedFact]:
+    """Load the nominee's supporting facts that await confirmation; none if the user may read no such record."""
+    try:
+        file = get_visible_subject_facts(ctx.container.database.subject_records, case.honoured_id, ctx.visibility)
+    except Unknown:
+        return []
+    return list_unconfirmed_facts(file.facts)
+
+
+def build_fact_questions(
+    ctx: PageContext, case: Nomination, judgement: Judgement, rulebook: Rulebook, form: Form
+) -> FactQuestions:
+    subject = build_nomination_subject(case)
+
+    def judge_with(facts: Sequence[RecordedFact]) -> Verdict:
+        record = with_hypothetical_facts(judgement.evidence.record, build_record_as_if_confirmed(subject, facts))
+        return judge_nomination_eligibility(case, replace(judgement.evidence, record=record), rulebook, ctx.now).verdict
+
+    unconfirmed = load_unconfirmed_facts(ctx, case) if judgement.evidence.record.subject_id else []
+    typed = [
+        RecordedFact(code, subject.id, fact, FactStanding.DECLARED, "", evidence=PLACEHOLDER_EVIDENCE)
+        for code, fact in _parse_facts(ctx, form, case.record_unit_id)[0].items()
+    ]
+    answer = judge_with([*unconfirmed, *typed]).answer if unconfirmed or typed else None
+    return FactQuestions(list_declarable_facts(judge_with(unconfirmed)), unconfirmed, answer)
+
+
+def read_declared_facts(ctx: PageContext, form: Form, candidature: Candidature) -> dict[str, Fact]:
+    """Return the form's facts by code; raise FormError for those that the record would refuse."""
+    facts, errors = _parse_facts(ctx, form, candidature.record_unit_id)
+    if errors:
+        raise FormErrors(errors)
+    if facts and not may_declare_facts(ctx, candidature):
+        raise FormError("facts_of_other_unit", unit=ctx.name_lookup.get_unit_name(candidature.record_unit_id))
+    return facts
+
+
+def _parse_facts(ctx: PageContext, form: Form, unit_id: str) -> tuple[dict[str, Fact], list[FormError]]:
+    answers: dict[str, dict[str, str]] = {}
+    for name, value in form.get_fields_with_prefix("fact:").items():
+        code, _, field = name.rpartition(":")
+        if value:
+            answers.setdefault(code, {})[field] = value
+    facts, errors = {}, []
+    for code, typed in answers.items():
+        head, implied = parse_needed_fact_code(code)
+        if not (kind := find_choice(SUPPORTING_FACT_KINDS, head)):
+            errors.append(FormError("choice_unknown", given=head))
+            continue
+        values = {**implied, "award_id": implied.get("what", ""), **typed}
+        try:
+            fact = parse_fact(kind, build_fact_content(kind, values, unit_id))
+            check_fact_content(fact, ctx.today)
+            facts[code] = fact
+        except FactInvalid as error:
+            errors.append(_build_field_error(ctx, code, error))
+    return facts, errors
+
+
+def _build_field_error(ctx: PageContext, code: str, error: FactInvalid) -> FormError:
+    field = error.facts["field"]
+    name = f"fact:{code}:{field}"
+    if not error.facts["given"]:
+        return FormError("fact_incomplete", name, label=ctx.get_label("fact_field", field))
+    if field == "value":
+        return FormError("fact_value_unreadable", name)
+    if field == "count":
+        return FormError("fact_count_unreadable", name)
+    return FormError("fact_refused", name, sentence=ctx.format_domain_error(error))
+
+
+def add_declared_initiatives(candidature: Candidature, facts: Mapping[str, Fact]) -> Candidature:
+    """Add new initiatives to those that are ticked. If none is ticked, all count anyway."""
+    new = (fact.id for fact in facts.values() if isinstance(fact, Initiative) and candidature.initiatives)
+    return replace(candidature, initiatives=tuple(dict.fromkeys((*candidature.initiatives, *new))))
+
+
+def describe_fact(ctx: PageContext, fact: Fact) -> str:
+    kind = get_fact_kind(fact)
+    text = ctx.get_label("attestation", fact.what) if isinstance(fact, Attestation) and fact.holds else ""
+    return f"{get_fact_year(fact)}: {text or format_fact(ctx, kind, fact)}"
+
+
+def choose_evidence(papers: Sequence[DocumentReference]) -> DocumentReference | None:
+    """Choose the paper that proves the facts: the one uploaded for them, else the achievement report, else any."""
+    return min(
+        papers, key=lambda one: (one.kind != EVIDENCE_PAPER, one.kind != DocumentKind.ACHIEVEMENT_REPORT), default=None
+    )

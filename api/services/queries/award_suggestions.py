@@ -1,0 +1,72 @@
+"""Suggests the awards that a unit could propose a nominee for today."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
+from datetime import date
+
+from api.services.acts.openings import choose_nomination_rulebook
+from api.services.queries.open_awards import AwardOpening
+from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.domain.errors import UnitsAlone
+from suyton.domain.nomination.candidature import Candidature, route_begins_in_bloc
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.record.record import Claim, SubjectRecord
+from suyton.domain.record.suggestions import AwardFit, suggest_awards
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.ports import Rulebooks
+
+
+@dataclass(frozen=True)
+class AwardSuggestion:
+    candidature: Candidature
+    rule: AwardRule
+    round: BlocRound | None
+    fit: AwardFit
+
+
+def list_award_suggestions(
+    records: RegisterQueries,
+    rulebooks: Rulebooks,
+    openings: Iterable[AwardOpening],
+    nominee: Candidature,
+    record: SubjectRecord,
+    today: date,
+) -> list[AwardSuggestion]:
+    """Suggest open awards for a candidature that has none yet, except those it is already proposed for."""
+    options = {
+        rule.id: (replace(nominee, award_id=rule.id, round_id=opening.round.id if opening.round else ""), rule, opening)
+        for opening in openings
+        if (opening.unit_id, opening.year, opening.kind) == (nominee.unit_id, nominee.year, nominee.kind)
+        for rule in opening.awards
+        if _is_route_open(nominee, rule, opening)
+    }
+    existing = records.find_nominations_by_id([candidature.nomination_id for candidature, _, _ in options.values()])
+    taken = {
+        case.award_id
+        for case in existing.values()
+        if case.stage is not NominationStage.WITHDRAWN and case.kind is nominee.kind
+    }
+    province = records.get_province_of_unit(nominee.unit_id)
+    claims = (
+        (
+            Claim(award_id, nominee.year, nominee.kind, on=today),
+            choose_nomination_rulebook(rulebooks, candidature, opening.round or province, today),
+        )
+        for award_id, (candidature, _, opening) in options.items()
+        if award_id not in taken
+    )
+    suggestions = []
+    for fit in suggest_awards(record, claims):
+        candidature, rule, opening = options[fit.claim.award_id]
+        suggestions.append(
+            AwardSuggestion(replace(candidature, ground_id=fit.claim.ground_id), rule, opening.round, fit)
+        )
+    return suggestions
+
+
+def _is_route_open(nominee: Candidature, rule: AwardRule, opening: AwardOpening) -> bool:
+    try:
+        return route_begins_in_bloc(nominee, rule) is bool(opening.round)
+    except UnitsAlone:
+        return False

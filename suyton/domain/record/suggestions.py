@@ -1,0 +1,89 @@
+"""Ranks the awards that a subject could be proposed for, by how well its record fits each."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from itertools import groupby
+
+from suyton.domain.record.eligibility import judge_eligibility, parse_needed_fact_code
+from suyton.domain.record.record import Answer, Claim, Finding, SubjectRecord
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, Station
+
+MAX_SUGGESTIONS = 3
+
+_GENERAL_RULE_IDS = frozenset(GeneralRuleId)
+
+
+@dataclass(frozen=True)
+class AwardFit:
+    """An award that the record does not rule out, on the ground that fits best."""
+
+    claim: Claim
+    open_findings: tuple[Finding, ...]
+    """The conditions that the record does not prove yet."""
+    rank: tuple[int, ...]
+    """Lower is better; see `_rank_claim`."""
+
+
+def suggest_awards(record: SubjectRecord, claims: Iterable[tuple[Claim, Rulebook]]) -> list[AwardFit]:
+    """Return the best few of the claims, each on its best ground. Among equals the given order holds."""
+    fits = (
+        min(_list_fitting_grounds(record, claim, rulebook), key=lambda fit: fit.rank, default=None)
+        for claim, rulebook in claims
+    )
+    return sorted(filter(None, fits), key=lambda fit: fit.rank)[:MAX_SUGGESTIONS]
+
+
+def list_missing_facts(findings: Iterable[Finding]) -> list[tuple[str, ...]]:
+    """List each fact that the conditions lack, as the codes of the alternatives that would supply it.
+
+    “A or B” is left out if A is needed anyway.
+    """
+    missing = dict.fromkeys(
+        tuple(alternatives)
+        for finding in findings
+        for _, alternatives in groupby(
+            (code for code in finding.would_change if not code.startswith("paper:")), _get_needed_fact_year
+        )
+    )
+    return [codes for codes in missing if not any({*other} < {*codes} for other in missing)]
+
+
+def _get_needed_fact_year(code: str) -> int:
+    return int(parse_needed_fact_code(code)[1].get("year", 0))
+
+
+def _list_fitting_grounds(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> Iterator[AwardFit]:
+    award = rulebook.award(claim.award_id)
+    held = {(one.award_id, one.year, one.kind) for one in record.honours if not one.cancelled}
+    if claim.kind is CommendationKind.MERIT and (award.id, claim.year, claim.kind) in held:
+        return
+    grounds = [one.id for one in award.grounds if claim.kind in one.kinds and record.kind in one.subjects]
+    for ground_id in grounds or [""]:
+        on_ground = replace(claim, ground_id=ground_id)
+        verdict = judge_eligibility(record, on_ground, rulebook)
+        if verdict.answer is not Answer.NOT_ELIGIBLE:
+            open_findings = tuple(one for one in verdict.findings if one.answer is Answer.CANNOT_TELL)
+            yield AwardFit(on_ground, open_findings, _rank_claim(award, on_ground, verdict.findings))
+
+
+def _rank_claim(award: AwardRule, claim: Claim, findings: tuple[Finding, ...]) -> tuple[int, ...]:
+    """Rank a claim by these tests, in order.
+
+    1. It is not a long shot: an award of the State without the earlier award that it builds on, or one for foreigners.
+    2. It lacks no fact of an earlier year, which can no longer be earned.
+    3. It lacks nothing at all.
+    4. More facts on record support it.
+    5. The province decides it.
+    6. Fewer conditions are open.
+    """
+    open_findings = [one for one in findings if one.answer is Answer.CANNOT_TELL]
+    last_stations = {route[-1] for route in award.ways(claim.kind).values()}
+    builds_on_award = any(one.code == "attested.held" for one in findings)
+    is_long_shot = (Station.FORWARDING in last_stations and bool(open_findings) and not builds_on_award) or (
+        award.requires(Measure.FOREIGNER) and claim.kind is not CommendationKind.EXTERNAL
+    )
+    lacks_past = any(0 < _get_needed_fact_year(code) < claim.year for one in open_findings for code in one.would_change)
+    support = {fact for one in findings if one.rule_id not in _GENERAL_RULE_IDS for fact in one.used}
+    is_decided_elsewhere = Station.DECISION not in last_stations
+    return is_long_shot, lacks_past, bool(open_findings), -len(support), is_decided_elsewhere, len(open_findings)
