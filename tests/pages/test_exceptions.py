@@ -140,6 +140,20 @@ def test_pages_hold_every_exception_once_and_cost_the_same_number_of_queries(pop
     assert len(for_all) == len(for_one)
 
 
+def test_more_cases_cost_no_more_queries(there):
+    filters = ExceptionFilter(2023, on(20), EVERYTHING)
+
+    def count_queries():
+        with sent_to(there.database.engine) as sent:
+            find_exceptions(there.database, filters)
+        return len(sent)
+
+    count_queries()  # fills the cache of rulebooks
+    before = count_queries()
+    record_exceptions(there, there.database.records.get_round("2023.vhxh"))
+    assert count_queries() == before
+
+
 async def test_page_export_and_api_say_what_was_undone_and_by_whom(visitor, populated):
     name, query = populated.actor("so-noi-vu").name, f"?year={YEAR}&kind=undone"
     page = await open_as(visitor, "kiem-toan", f"/exceptions{query}")

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import cached_property
 from typing import Any
 from weakref import WeakKeyDictionary
 
@@ -64,6 +65,7 @@ class AllowanceReader:
         self._at_most = at_most
         self._uses: dict[Pool, AllowanceUse] = {}
         self._movements: dict[str, Movement | None] = {}
+        self._editions_read: set[tuple[str, str]] = set()
 
     def list_pools(self, claim: PlaceClaim) -> list[Pool]:
         """List the pools in which a case needs a place, by its own rules and by its movement's."""
@@ -72,7 +74,7 @@ class AllowanceReader:
         found: list[Allowance] = []
         for source in (self._read_rule_allowances(claim).get(claim.award_id, ()), of_movement):
             names_kinds = any(one.unit_kind for one in source)
-            kind = self._session.scalar(select(UnitRow.kind).filter_by(id=claim.unit_id)) if names_kinds else None
+            kind = self._kinds_by_unit_id.get(claim.unit_id) if names_kinds else None
             found += select_allowances_for_unit(source, claim.unit_id, kind)
         return [pool for one in found if (pool := allowance_use.find_pool(one, claim))]
 
@@ -97,16 +99,27 @@ class AllowanceReader:
 
     def list_excesses(self, *where: ColumnElement[bool]) -> Iterator[Excess]:
         """Yield each matching case that is over one of its allowances, once for each."""
-        for claim in self._read_claims(NominationRow.stage.in_(LIVE_STAGES), *where):
-            for use in map(self.read_use, self.list_pools(claim)):
-                if claim.id in use.excess_ids:
-                    yield Excess(self._session.scalars(select(NominationRow.state).filter_by(id=claim.id)).one(), use)
+        found = [
+            (claim.id, use)
+            for claim in self._read_claims(NominationRow.stage.in_(LIVE_STAGES), *where)
+            for use in map(self.read_use, self.list_pools(claim))
+            if claim.id in use.excess_ids
+        ]
+        query = select(NominationRow.state).where(NominationRow.id.in_({case_id for case_id, _ in found}))
+        cases = {case.id: case for case in self._session.scalars(query)} if found else {}
+        return (Excess(cases[case_id], use) for case_id, use in found)
+
+    @cached_property
+    def _kinds_by_unit_id(self) -> dict[str, Any]:
+        return dict(self._session.execute(select(UnitRow.id, UnitRow.kind)).all())
 
     def _read_rule_allowances(self, claim: PlaceClaim) -> AllowancesByAward:
         cache = _ALLOWANCES_BY_EDITION.setdefault(self._session.get_bind().engine, {})
         key = claim.pack_id, claim.pack_sha256
-        if key not in cache and (row := self._session.get(RulebookRow, key)):
-            cache[key] = {rule.id: rule.list_allowances() for rule in row.content.awards}
+        if key not in cache and key not in self._editions_read:
+            self._editions_read.add(key)
+            if row := self._session.get(RulebookRow, key):
+                cache[key] = {rule.id: rule.list_allowances() for rule in row.content.awards}
         return cache.get(key, {})
 
     def _find_movement(self, movement_id: str) -> Movement | None:
