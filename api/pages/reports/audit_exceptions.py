@@ -56,12 +56,12 @@ def show_exceptions(ctx: SignedIn, cursor: str = "", question: str = "") -> Resp
     )
 
 
-@router.get("/exceptions.{file_kind}")
-def export_exceptions(file_kind: FileKind, ctx: SignedIn) -> Response:
+@router.get("/exceptions.{kind}")
+def export_exceptions(kind: FileKind, ctx: SignedIn) -> Response:
     filters = _parse_filter(ctx)
-    rows = _build_export_rows(ctx, find_exceptions(ctx.container.database, filters), file_kind)
+    rows = _build_export_rows(ctx, find_exceptions(ctx.container.database, filters), kind)
     title = f"ngoai-le-{filters.year}"
-    return export_rows_as_file(ctx, file_kind, title, EXPORT_COLUMNS, truncate_export(ctx, rows), "exception_column")
+    return export_rows_as_file(ctx, kind, title, EXPORT_COLUMNS, truncate_export(ctx, rows), "exception_column")
 
 
 def _parse_filter(ctx: PageContext) -> ExceptionFilter:
