@@ -1,7 +1,7 @@
 """Recount a published ballot: ``python recount.py count.json``. Needs only the standard library.
 
 Written from docs/published-count.md alone, as any other program can be. The exit code is 0 if the
-totals match the papers, and 1 if they do not.
+totals match the papers, 1 if they do not, and 2 for an unknown format.
 """
 
 import json
@@ -69,6 +69,9 @@ def within_quota(lines, rule, document):
 if __name__ == "__main__":
     with open(sys.argv[1], encoding="utf-8") as file:
         published = json.load(file)
+    if published["format"] not in (1, 2):
+        print("This format is unknown; get a newer recount.py.")
+        sys.exit(2)
     agrees = counted(published) == published["tally"]["lines"]
     print("The totals are those of the papers." if agrees else "The totals are WRONG.")
     sys.exit(0 if agrees else 1)

@@ -43,6 +43,7 @@ cli = CommandGroup(
         "history": ("client:show_history", "Show who did what, from the audit log."),
     },
 )
+click.version_option(package_name="suyton", message="%(prog)s %(version)s")(cli)
 
 
 def run(arguments: Sequence[str], environ: Mapping[str, str] = os.environ) -> int:

@@ -36,6 +36,7 @@ from suyton.domain.subscription import Subscription, SubscriptionStage
 from suyton.domain.task import Task
 from suyton.domain.units.document_settings import OwnOffice
 from suyton.domain.units.organisation import Bloc, BlocYear, UnitEnding, UnitHistories, UnitName
+from suyton.version import VERSION
 
 T = TypeVar("T")
 
@@ -190,6 +191,8 @@ class Health:
     register: str = "ok"
     engine: str = "ok"
     troubles: tuple[TroubleShown, ...] = ()
+    version: str = VERSION
+    """The release of Suy Tôn that answered."""
 
 
 @dataclass(frozen=True)

@@ -146,6 +146,8 @@ def verify_audit_log_and_documents(
     for link in database.verifications.verify_log_and_record_heads(documents, before, progress, checkpoints):
         errors += 1
         click.echo(f"✗ {link.chain}, entry {link.sequence}: {link.fault}")
+    for chain, column in database.verifications.list_stale_columns():
+        click.echo(f"! {chain}: another version left its list column {column} stale. Run `suyton migrate`.", err=True)
     log_hash = database.marks.get_new_hash_unless_old_broken(before)
     if hash_file:
         hash_file.write_text(f"{log_hash}\n")

@@ -18,6 +18,7 @@ from suyton.cli.workers import check_local_workers
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.settings import Settings
 from suyton.version import VERSION
+from tests.adapters.persistence import samples
 from tests.fixtures.province import actor, settle
 from tests.fixtures.service import NO_SERVER, application, running, settings_for
 from tests.fixtures.temporal import running_dev_server
@@ -53,7 +54,13 @@ async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(tmp_path, 
             await until(lambda: check_local_workers(settings))  # once it has asked for its first task
             assert [*(await check_local_workers(settings)).values()] == [None]
             answer = await readiness(settings, service.database, address)
-            assert answer.json() == {"status": "ok", "register": "ok", "engine": "ok", "troubles": []}
+            assert answer.json() == {
+                "status": "ok",
+                "register": "ok",
+                "engine": "ok",
+                "troubles": [],
+                "version": VERSION,
+            }
     async with running_dev_server() as server:
         address = server.client.service_client.config.target_host
         with Database.connect(settings.database_url) as database:
@@ -149,7 +156,7 @@ async def test_polling_often_costs_the_database_nothing(sqlite_database, tmp_pat
 
 async def test_a_process_is_ready_on_the_schema_of_a_later_version(sqlite_database, tmp_path):
     with sqlite_database.engine.begin() as connection:
-        connection.execute(text("UPDATE alembic_version SET version_num = '9999'"))
+        connection.execute(text("UPDATE schema_revision SET version_num = '9999'"))
     answer = await readiness(settings_for(tmp_path), sqlite_database, NO_SERVER)
     assert (answer.status_code, answer.json()["register"]) == (200, "ok")
 
@@ -167,3 +174,13 @@ async def test_an_older_worker_is_named_unless_an_upgrade_has_just_stopped_it(sq
     current, newer = (WorkerStatus("2@new", later, True, version, ()) for version in (VERSION, "99.0.0"))
     assert await find_codes(stopped) == await find_codes(running_on, current) == {"worker_outdated": ("1@old",)}
     assert await find_codes(stopped, current) == await find_codes(current, newer) == {}
+
+
+async def test_a_stale_list_column_is_no_broken_audit_log(sqlite_database, tmp_path):
+    sqlite_database.register.record_nomination(samples.proposed())
+    with sqlite_database.engine.begin() as connection:
+        connection.execute(text("UPDATE nominations SET sort_name = 'other', derived_by = ''"))
+    sqlite_database.verifications.verify("tonight")
+    found = troubles(await readiness(settings_for(tmp_path), sqlite_database, NO_SERVER))
+    assert "book_broken" not in found
+    assert "Run `suyton migrate`" in found["columns_stale"]

@@ -53,7 +53,7 @@ def read_files(folder):
 
 def read_revision(home):
     with closing(sqlite3.connect(home / "suyton.db")) as connection:
-        return connection.execute("SELECT version_num FROM alembic_version").fetchone()[0]
+        return connection.execute("SELECT version_num FROM schema_revision").fetchone()[0]
 
 
 def test_neither_a_refused_restore_nor_a_check_changes_the_backup(home, taken, monkeypatch):

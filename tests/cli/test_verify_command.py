@@ -7,6 +7,7 @@ import pytest
 
 from suyton.__main__ import run
 from suyton.adapters.persistence.database import Database
+from suyton.version import VERSION
 from tests.adapters.persistence import samples
 from tests.support.tampering import tamper
 
@@ -55,3 +56,17 @@ def test_documents_must_be_there_to_be_looked_at(home, monkeypatch, capsys):
     monkeypatch.setenv("SUYTON_DATABASE_URL", f"sqlite:///{home}/suyton.db")
     assert run(["verify"]) == 2
     assert "SUYTON_STORE_DIR is missing" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("derived_by", ["", "1.0.1:1", f"{VERSION}:0"], ids=["inserted", "other version", "updated"])
+def test_a_column_that_another_version_derived_is_stale_and_migrating_mends_it(home, capsys, derived_by):
+    with Database.connect(f"sqlite:///{home}/suyton.db") as database:
+        tamper(database, "UPDATE rounds SET search_text = 'other', derived_by = :by", by=derived_by)
+        assert run(["verify", "--var", str(home)]) == 0
+        printed = capsys.readouterr()
+        assert "All 1 chains are intact" in printed.out
+        assert "round:2023.vhxh: another version left its list column search_text stale" in printed.err
+        assert "Run `suyton migrate`" in printed.err
+        database.migrate()
+    assert run(["verify", "--var", str(home)]) == 0
+    assert "stale" not in capsys.readouterr().err

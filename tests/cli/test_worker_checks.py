@@ -63,7 +63,7 @@ async def wait_for_problem(settings, problem):
 
 def set_revision(database, revision):
     with database.engine.begin() as connection:
-        connection.execute(text("UPDATE alembic_version SET version_num = :revision"), {"revision": revision})
+        connection.execute(text("UPDATE schema_revision SET version_num = :revision"), {"revision": revision})
 
 
 async def test_a_worker_waits_for_the_migration_and_for_temporal(settings, sqlite_database, monkeypatch):

@@ -1,6 +1,7 @@
 """A client that was written against version 1.0 of the API keeps working.
 
-``openapi-1.json.xz`` is that version's OpenAPI document, without examples and descriptions. Never regenerate it.
+``openapi-1.json.xz`` (7c61bc3c) and ``openapi-2.json.xz`` (f2746246) are the OpenAPI documents of its two releases,
+without examples and descriptions. Never regenerate them.
 """
 
 import json
@@ -12,22 +13,25 @@ from typing import Any
 import httpx
 
 from suyton.adapters.persistence.database import Database
+from suyton.version import VERSION
 from tests.api.callers import API
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from workflows.connection import connect
 
 Json = dict[str, Any]
-KEPT = Path(__file__).with_name("openapi-1.json.xz")
+RELEASED = [Path(__file__).with_name(f"openapi-{number}.json.xz") for number in (1, 2)]
 
 
 async def test_what_it_sends_is_taken_and_what_it_reads_is_there(tmp_path):
-    earlier = json.loads(lzma.decompress(KEPT.read_bytes()))
     settings = settings_for(tmp_path)
     with Database.connect(settings.database_url) as database:
         app = application(settings, database, await connect(NO_SERVER, lazy=True))
         async with httpx.AsyncClient(transport=httpx.ASGITransport(app)) as client:
             today = (await client.get(f"http://api.test{API}/openapi.json")).json()
-    assert list(Comparison(earlier, today).breaks()) == []
+    assert today["info"]["version"] == VERSION
+    for file in RELEASED:
+        earlier = json.loads(lzma.decompress(file.read_bytes()))
+        assert list(Comparison(earlier, today).breaks()) == [], file.name
 
 
 class Comparison:

@@ -1,6 +1,7 @@
 """A data folder that version 1.0 left in the middle of its work opens, and its cases continue.
 
-``var-1.tar.xz`` is the embedded service's folder, stopped while a council's sitting was convened. Never regenerate it.
+Each archive is the embedded service's folder: ``var-1.tar.xz`` of 7c61bc3c, stopped while a council's sitting was
+convened, and ``var-2.tar.xz`` of f2746246, with nominations at every stage. Never regenerate them.
 """
 
 import os
@@ -24,35 +25,40 @@ from tests.support.machine import running_machine
 from tests.support.not_run import needs_postgresql
 from tests.support.processes import answers, processes, suyton
 
-ARCHIVE_FILE = Path(__file__).with_name("var-1.tar.xz")
-REVISION = "0027"
-CASE = "2024.noi-chinh.thanh-tra.provincial_certificate_of_merit"
+FIRST_REVISION = "0027"
+CASES_IN_COUNCIL = {
+    "var-1": ("thanh-tra", "2024.noi-chinh.thanh-tra.provincial_certificate_of_merit"),
+    "var-2": ("so-khoa-hoc", "2026.so-khoa-hoc.state_order.so-khoa-hoc-ba-nguyen-thu-oanh"),
+}
+"""By archive: a unit's login, and its nomination."""
 
 pytestmark = pytest.mark.timeout(600)
 
 
 @pytest.fixture
-def home(tmp_path: Path) -> Path:
-    with tarfile.open(ARCHIVE_FILE) as archive:
+def home(archive_name: str, tmp_path: Path) -> Path:
+    with tarfile.open(Path(__file__).with_name(f"{archive_name}.tar.xz")) as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # not in the oldest 3.11
         archive.extractall(tmp_path / "var")
     return tmp_path / "var"
 
 
-def go_on(url: str) -> None:
-    with Suyton.by_password(url, "thanh-tra", PASSWORD) as unit:
-        assert unit.nominations.get(CASE)["stage"] == "in_council"
-        unit.nominations.withdraw(CASE, reason="Đề nghị lại năm sau")
-        assert unit.nominations.get(CASE)["stage"] == "withdrawn"
+def withdraw_from_council(url: str, archive_name: str) -> None:
+    login, case = CASES_IN_COUNCIL[archive_name]
+    with Suyton.by_password(url, login, PASSWORD) as unit:
+        assert unit.nominations.get(case)["stage"] == "in_council"
+        unit.nominations.withdraw(case, reason="Đề nghị lại năm sau")
+        assert unit.nominations.get(case)["stage"] == "withdrawn"
 
 
-def test_what_version_1_0_began_goes_on(home, tmp_path):
+@pytest.mark.parametrize("archive_name", CASES_IN_COUNCIL)
+def test_what_version_1_0_began_goes_on(archive_name, home, tmp_path):
     port = find_free_port()
     with processes(tmp_path, {}) as started:
         serving = started.start("serve", suyton("serve", "--var", str(home), "--port", str(port)))
         url = f"http://127.0.0.1:{port}"
         answers(f"{url}/health/ready", expected={"engine": "ok"})
-        go_on(url)
+        withdraw_from_council(url, archive_name)
         os.kill(serving.pid, signal.SIGINT)
         assert serving.wait(20) == 0
         verified = started.run("verify", "--var", str(home))
@@ -62,12 +68,13 @@ def test_what_version_1_0_began_goes_on(home, tmp_path):
 
 
 @needs_postgresql
-def test_it_goes_on_in_postgresql_too(home, postgres_server, monkeypatch):
+@pytest.mark.parametrize("archive_name", ["var-1"])  # test_rolling_upgrade.py covers the second release
+def test_it_goes_on_in_postgresql_too(archive_name, home, postgres_server, monkeypatch):
     monkeypatch.setenv("SUYTON_PAYLOAD_KEYS_FILE", str(home / "payload.keys"))
     with new_postgres_database(postgres_server) as url:
         copy_to_postgres(home / "suyton.db", url)
         with running_machine(home, url) as machine:
-            go_on(machine.base_url)
+            withdraw_from_council(machine.base_url, archive_name)
             status, output = machine.verify()
             assert status == 0, output
             machine.assert_invariants_hold()
@@ -76,14 +83,14 @@ def test_it_goes_on_in_postgresql_too(home, postgres_server, monkeypatch):
 def copy_to_postgres(file: Path, url: str) -> None:
     """Copy an SQLite database's rows into the PostgreSQL tables of version 1.0."""
     with Database.connect(url) as database:
-        migrate_schema(database.engine, REVISION)
+        migrate_schema(database.engine, FIRST_REVISION)
     with closing(sqlite3.connect(file)) as source, psycopg.connect(url) as server:
         server.execute("SET session_replication_role = replica")  # the guards saw these rows before
         columns = server.execute(
             "SELECT table_name, array_agg(column_name::text), array_agg(data_type = 'boolean'),"
             " array_agg(is_identity = 'YES' OR column_default LIKE 'nextval%')"
             " FROM information_schema.columns WHERE table_schema = 'public'"
-            " AND is_generated = 'NEVER' AND table_name != 'alembic_version' GROUP BY table_name"
+            " AND is_generated = 'NEVER' AND table_name != 'schema_revision' GROUP BY table_name"
         ).fetchall()
         for table, names, are_boolean, are_counted in columns:
             place, listed = sql.Identifier(table), sql.SQL(", ").join(map(sql.Identifier, names))

@@ -5,6 +5,7 @@ import re
 from sqlalchemy import text
 
 from suyton.domain.consistency import remedies
+from suyton.version import VERSION
 from tests.pages.signing_in import sign_in
 
 
@@ -19,6 +20,7 @@ async def test_auditors_and_administrators_find_it_and_nobody_else_does(visitor)
 async def test_each_night_stands_there_with_what_was_found(visitor, populated):
     await sign_in(visitor, "kiem-toan")
     assert "Chưa có lần kiểm tra nào" in (await visitor.get("/condition")).text
+    assert f"Phiên bản {VERSION}" in (await visitor.get("/condition")).text
     database = populated.database
     database.verifications.verify("first night")
     assert "Nguyên vẹn" in (await visitor.get("/condition")).text

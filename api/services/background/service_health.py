@@ -148,6 +148,8 @@ class ServiceHealth:
                 yield Trouble("book_broken", facts, tuple(link.chain for link in last.links))
             if last.violated:
                 yield Trouble("invariants_violated", {"count": last.violated, "at": last.ended_at})
+            if last.stale:
+                yield Trouble("columns_stale", {"count": last.stale, "at": last.ended_at})
             if last.undestroyed:
                 yield Trouble("files_undestroyed", named=last.undestroyed)
         if since < datetime.now(UTC) - MAX_VERIFICATION_AGE:

@@ -14,7 +14,7 @@ from pydantic import TypeAdapter, ValidationError
 from suyton.domain.audit import to_canonical_json
 from suyton.domain.ballot.published import PublishedCount
 
-FORMAT = 1
+FORMATS = (1, 2)
 MEDIA_TYPE = "application/json"
 
 _COUNT_ADAPTER = TypeAdapter(PublishedCount)
@@ -76,8 +76,8 @@ def _parse_json_object(text: str) -> dict[str, Any]:
         raise CountFileFault("(file)", "is nested too deep") from None
     if not isinstance(document, dict):
         raise CountFileFault("(file)", "is not a JSON object")
-    if document.get("format") != FORMAT:
-        raise CountFileFault("format", f"is {document.get('format')!r}, and only {FORMAT} is known")
+    if document.get("format") not in FORMATS:
+        raise CountFileFault("format", f"is {document.get('format')!r}, and this version knows 1 to {FORMATS[-1]}")
     return document
 
 

@@ -12,7 +12,6 @@ from datetime import date
 from functools import lru_cache
 from typing import Any
 
-from pydantic import ValidationError
 from sqlalchemy import JSON, and_, func, or_, select, type_coerce, union
 from sqlalchemy.orm import Session
 
@@ -22,6 +21,7 @@ from suyton.adapters.ballot_encryption.sealed_box import hash_encrypted_ballot_p
 from suyton.adapters.persistence.as_of import SNAPSHOT_ROWS, derive_end_of_day_states
 from suyton.adapters.persistence.audit_log import read_chain_entries
 from suyton.adapters.persistence.ballot_box import read_encrypted_papers
+from suyton.adapters.persistence.derived_columns import CASE_TYPES, find_differing_column, parse_state
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.score_keeping import verify_score_sheets
 from suyton.adapters.persistence.state_hashes import (
@@ -37,12 +37,8 @@ from suyton.adapters.persistence.tables.bodies import AppointmentRow, BlocYearRo
 from suyton.adapters.persistence.tables.cases import (
     CaseRow,
     CaseSnapshotRow,
-    DecisionRow,
     NominationHistoryRow,
-    NominationRow,
-    RoundRow,
     ScoreSheetRow,
-    SittingRow,
     StateBeforeRow,
 )
 from suyton.domain.audit import GENESIS_HASH, BrokenLink, SealedEntry, find_first_broken_link
@@ -53,18 +49,8 @@ from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import map_files_by_stage
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DocumentDamaged, DocumentMissing
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.person import Substitute, account_chain_id, is_absence_in_audit_log
-from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.sitting.state import Sitting
 from suyton.ports import DocumentStore
-
-_CASE_TYPES: dict[str, tuple[type[CaseRow], type]] = {
-    "nomination": (NominationRow, Nomination),
-    "round": (RoundRow, BlocRound),
-    "sitting": (SittingRow, Sitting),
-    "decision": (DecisionRow, Decision),
-}
 
 CHAINS_PER_BATCH = 200
 """Reading each chain by itself would take three times as long."""
@@ -143,8 +129,8 @@ def _load_chain_data_to_verify(session: Session, names: Sequence[str]) -> Iterat
     held = session.scalars(select(AppointmentRow).where(or_(*ours))).all() if people else ()
     cases: dict[str, tuple[CaseRow, Any]] = {}
     for case_type, ids in subjects.items():
-        if case_type in _CASE_TYPES:
-            kind, _ = _CASE_TYPES[case_type]
+        if case_type in CASE_TYPES:
+            kind, _ = CASE_TYPES[case_type]
             rows = select(kind, type_coerce(kind.state, JSON)).where(kind.id.in_(ids))
             cases |= {f"{case_type}:{row.id}": (row, state) for row, state in session.execute(rows)}
     history: defaultdict[str, list[NominationHistoryRow]] = defaultdict(list)
@@ -227,20 +213,20 @@ def _verify_state_hash(chain: ChainData) -> BrokenLink | None:
 def _verify_revision_and_columns(chain: ChainData) -> BrokenLink | None:
     """Check that a case's revision counts its entries, and that its columns match its state."""
     case_type = chain.name.partition(":")[0]
-    if case_type not in _CASE_TYPES:
+    if case_type not in CASE_TYPES:
         return None
     stored, length = chain.case, len(chain.entries)
     if stored is None or stored.revision != length:
         revision = 0 if stored is None else stored.revision
         return BrokenLink(chain.name, length, f"its subject stands at revision {revision}")
-    row_kind, kind = _CASE_TYPES[case_type]
-    try:
-        derived = row_kind(state=get_type_adapter(kind).validate_python(chain.state))
-    except ValidationError:
+    state = parse_state(CASE_TYPES[case_type][1], chain.state)
+    if state is None:
         return _build_broken_link_at_end(chain.entries, "the state of its subject cannot be read")
-    for name in derived.__mapper__.columns.keys():  # noqa: SIM118 (it is no dict)
-        if name != "state" and name in derived.__dict__ and getattr(derived, name) != getattr(stored, name):
-            return _build_broken_link_at_end(chain.entries, f"its subject's {name} is not what the state says")
+    if state.revision != length:
+        return BrokenLink(chain.name, length, f"its subject stands at revision {state.revision}")
+    # What another version derived is no damage; find_stale_columns reports it.
+    if not stored.needs_derivation and (name := find_differing_column(stored, state)):
+        return _build_broken_link_at_end(chain.entries, f"its subject's {name} is not what the state says")
     return None
 
 

@@ -9,6 +9,7 @@ from sqlalchemy import select
 from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.audit_marks import AuditMarks
 from suyton.adapters.persistence.consistency import ConsistencyChecks
+from suyton.adapters.persistence.derived_columns import find_stale_columns
 from suyton.adapters.persistence.erasure import FILES_TO_DESTROY
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row
 from suyton.adapters.persistence.register_queries import RegisterQueries
@@ -60,6 +61,11 @@ class SqlVerifications(Queries):
         self._marks.record_verified_chain_heads(failed_chains=broken)
         self._log.sign_checkpoint_if_log_grew()
 
+    def list_stale_columns(self) -> list[tuple[str, str]]:
+        """List the chain and column of each case whose list columns another version derived differently."""
+        with self._transactions.open_read_session() as session:
+            return list(find_stale_columns(session))
+
     def list_latest_results(self, limit: int = 1) -> tuple[Verification, ...]:
         query = select(VerificationRow).order_by(VerificationRow.ended_at.desc()).limit(limit)
         return self._list_as_dataclasses(Verification, query)
@@ -84,6 +90,7 @@ class SqlVerifications(Queries):
             undestroyed=tuple(islice(self._delete_reappeared_files(documents), MAX_STORED_FINDINGS)),
             violated=len(violations),
             violations=violations[:MAX_STORED_FINDINGS],
+            stale=len(self.list_stale_columns()),
         )
         with self._transactions.open_write_session() as session:
             insert_if_absent(session, VerificationRow, **dataclass_to_columns(result, VerificationRow))

@@ -25,6 +25,7 @@ from suyton.adapters.persistence.consistency import ConsistencyChecks
 from suyton.adapters.persistence.copies import Copies
 from suyton.adapters.persistence.credentials import Credentials
 from suyton.adapters.persistence.data_repairs import DataRepairs
+from suyton.adapters.persistence.derived_columns import backfill_stale_columns
 from suyton.adapters.persistence.documents import UploadRecords
 from suyton.adapters.persistence.email_store import EmailStore
 from suyton.adapters.persistence.exemplars import Exemplars
@@ -141,7 +142,7 @@ class Database:
     def migrate(self) -> None:
         """Migrate the schema and backfill derived data. Idempotent."""
         # Imported late: Alembic is large, and no worker needs it.
-        from suyton.adapters.persistence.migrating import backfill_stale_columns, migrate_schema
+        from suyton.adapters.persistence.migrating import migrate_schema
 
         migrate_schema(self.engine)
         backfill_stale_columns(self._transactions)

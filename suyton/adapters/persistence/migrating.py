@@ -1,21 +1,19 @@
-"""Migrate the schema, and grant the service's database role.
-
-A new column that is derived from a case's state is empty in old rows, and the previous version
-keeps leaving it stale until it is stopped. So such columns are not filled by one migration, but
-derived again for all stale rows on every migration run.
-"""
+"""Migrate the schema, and grant the service's database role."""
 
 import psycopg
 from alembic import command
 from alembic.config import Config
 from alembic.util import CommandError
 from psycopg import sql
-from sqlalchemy import Engine, inspect, make_url, select
-from sqlalchemy.orm import undefer
+from sqlalchemy import Engine, inspect, make_url
 
-from suyton.adapters.persistence.schema_revision import MIGRATIONS
-from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
-from suyton.adapters.persistence.transactions import Transactions, take_advisory_lock
+from suyton.adapters.persistence.schema_revision import (
+    LEGACY_REVISION_TABLE,
+    MIGRATIONS,
+    REVISION_TABLE,
+    read_revision_table,
+)
+from suyton.adapters.persistence.transactions import take_advisory_lock
 from suyton.process import CannotStart
 
 _LOCK = 0x5375596F746F6E
@@ -24,8 +22,6 @@ _LOCK = 0x5375596F746F6E
 
 PRE_1_0_TABLE = "council_seats"
 """A table that only versions before 1.0 had. Their revision numbers collide with ours."""
-
-BACKFILL_BATCH_SIZE = 500
 
 
 def migrate_schema(engine: Engine, revision: str = "head") -> None:
@@ -40,6 +36,9 @@ def migrate_schema(engine: Engine, revision: str = "head") -> None:
         config = _build_alembic_config()
         config.attributes["connection"] = connection
         try:
+            legacy_revision = read_revision_table(connection, LEGACY_REVISION_TABLE)
+            if legacy_revision and not read_revision_table(connection, REVISION_TABLE):
+                command.stamp(config, legacy_revision)
             command.upgrade(config, revision)
         except CommandError as error:
             raise CannotStart(
@@ -56,7 +55,7 @@ REVOKE UPDATE, DELETE ON audit_entries, audit_marks, log_tiles, log_checkpoints 
 REVOKE UPDATE, DELETE ON handovers, own_rules, rulebooks, rule_editions, carried_rules FROM {role};
 GRANT UPDATE (salt, account_name, reason, facts, attachments) ON audit_entries TO {role};
 REVOKE DELETE ON audit_chains, audit_places FROM {role};
-REVOKE INSERT, UPDATE, DELETE ON alembic_version FROM {role};
+REVOKE INSERT, UPDATE, DELETE ON {revision_tables} FROM {role};
 """
 
 
@@ -77,29 +76,9 @@ def grant_service_role(engine: Engine, role_url: str) -> None:
             hashed = driver.pgconn.encrypt_password(password.encode(), name.encode(), b"scram-sha-256")
             create_role = sql.SQL("CREATE ROLE {} LOGIN PASSWORD {}")
             driver.execute(create_role.format(sql.Identifier(name), hashed.decode()))
-        driver.execute(sql.SQL(_GRANTS).format(role=sql.Identifier(name)))
-
-
-def backfill_stale_columns(transactions: Transactions) -> None:
-    """Recompute derived columns that an older version left stale, in small batches so as not to block users."""
-    for kind in (NominationRow, RoundRow, SittingRow, DecisionRow):
-        while _backfill_column_batch(transactions, kind):
-            pass
-
-
-def _backfill_column_batch(transactions: Transactions, kind: type[CaseRow]) -> bool:
-    lagging = (
-        select(kind)
-        .where(kind.drawn_revision != kind.revision)
-        .options(undefer(kind.state))
-        .limit(BACKFILL_BATCH_SIZE)
-        .with_for_update()
-    )
-    with transactions.open_write_session() as session:
-        rows = session.scalars(lagging).all()
-        for row in rows:
-            row.derive_columns_from_state("state", row.state)
-        return bool(rows)
+        existing = filter(inspect(connection).has_table, (REVISION_TABLE, LEGACY_REVISION_TABLE))
+        revision_tables = sql.SQL(", ").join(map(sql.Identifier, existing))
+        driver.execute(sql.SQL(_GRANTS).format(role=sql.Identifier(name), revision_tables=revision_tables))
 
 
 def _build_alembic_config() -> Config:

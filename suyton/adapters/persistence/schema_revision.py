@@ -3,9 +3,13 @@
 from functools import cache
 from pathlib import Path
 
-from sqlalchemy import Engine, inspect, text
+from sqlalchemy import Connection, Engine, column, inspect, select, table
 
 MIGRATIONS = Path(__file__).parent / "migrations"
+
+REVISION_TABLE = "schema_revision"
+LEGACY_REVISION_TABLE = "alembic_version"
+"""Where version 1.0.0 keeps its revision. Its API is ready only at exactly that one, so migrations leave it alone."""
 
 
 @cache
@@ -16,9 +20,14 @@ def get_latest_migration_revision() -> str:
 def read_schema_revision(engine: Engine) -> str:
     """Return the number of the database's last migration; empty if it has none."""
     with engine.execution_options(suyton_writes=False).connect() as connection:
-        if not inspect(connection).has_table("alembic_version"):
-            return ""
-        return connection.scalar(text("SELECT version_num FROM alembic_version")) or ""
+        current = read_revision_table(connection, REVISION_TABLE)
+        return current or read_revision_table(connection, LEGACY_REVISION_TABLE)
+
+
+def read_revision_table(connection: Connection, name: str) -> str:
+    if not inspect(connection).has_table(name):
+        return ""
+    return connection.scalar(select(table(name, column("version_num")))) or ""
 
 
 def is_schema_current(engine: Engine) -> bool:

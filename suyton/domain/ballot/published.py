@@ -66,6 +66,7 @@ class PublishedCount:
     ranking: tuple[tuple[str, ...], ...]
     tally: Tally
     format: int = 1
+    """The lowest format whose checkers can read this count. Format 2 adds ``ballot.quorum_by_votes``."""
     lines: tuple[PublishedLine, ...] = ()
     """Replaces ``papers`` in a secret ballot with recusals, where a missing line would reveal the voter."""
 
@@ -79,11 +80,12 @@ def build_published_count(
 ) -> PublishedCount:
     """Count the decrypted papers; split them by candidate if one would reveal its voter."""
     tally = tally_ballot(ballot, [*(paper.choices for paper in papers), *opinions], ranking)
+    file_format = 2 if ballot.quorum_by_votes else 1
     if not ballot.secret or not any(ballot.recused(one) for one in ballot.slate):
-        return PublishedCount(ballot, paper_hashes, papers, opinions, ranking, tally)
+        return PublishedCount(ballot, paper_hashes, papers, opinions, ranking, tally, file_format)
     by_candidate = group_choices_by_candidate(ballot, [paper.choices for paper in papers])
     lines = tuple(PublishedLine(name, tuple(sorted(choices))) for name, choices in by_candidate.items())
-    return PublishedCount(ballot, paper_hashes, (), opinions, ranking, tally, lines=lines)
+    return PublishedCount(ballot, paper_hashes, (), opinions, ranking, tally, file_format, lines)
 
 
 def recount_published_votes(published: PublishedCount) -> Tally:

@@ -17,14 +17,20 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import migrate_schema
 from suyton.adapters.persistence.migrations.list_columns import add_nomination_list_column
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, NominationFilter
+from suyton.adapters.persistence.schema_revision import (
+    REVISION_TABLE,
+    get_latest_migration_revision,
+    read_schema_revision,
+)
 from suyton.adapters.persistence.tables import Base
 from suyton.adapters.persistence.tables.base import get_type_adapter
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.record.identity import build_name_key
 from suyton.process import CannotStart
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.plain_sql import run_sql
+from tests.adapters.persistence.plain_sql import read_column, run_sql
 from tests.fixtures.database import new_postgres_database
 from tests.support.not_run import needs_postgresql
 
@@ -35,7 +41,7 @@ ROOT = Path(__file__).parents[3]
 
 def test_migrations_make_the_tables_that_the_code_describes(database):
     with database.engine.connect() as connection:
-        opts = {"compare_type": True, "include_name": lambda name, *_: name not in ONLY_POSTGRESQL}
+        opts = {"compare_type": True, "include_name": lambda name, *_: name not in (*ONLY_POSTGRESQL, REVISION_TABLE)}
         context = MigrationContext.configure(connection, opts=opts)
         assert compare_metadata(context, Base.metadata) == []
 
@@ -47,7 +53,7 @@ def test_a_migrated_database_is_ready_and_migrating_again_is_harmless(database):
 
 
 def test_a_database_at_another_revision_is_not_ready(database):
-    run_sql(database, "UPDATE alembic_version SET version_num = '0000'")
+    run_sql(database, "UPDATE schema_revision SET version_num = '0000'")
     assert not database.records.is_database_ready()
     with pytest.raises(CannotStart, match="made by another version"):
         database.migrate()
@@ -139,8 +145,10 @@ def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url, monkey
     scored = samples.scored(opened.state, "u1", "95.5", "score")
     with Database.connect(blank_url) as old:
         migrate_schema(old.engine, "0024")
+        run_sql(old, "ALTER TABLE rounds ADD COLUMN derived_by TEXT")  # today's writer needs it
         old.register.record_round(opened)
         old.register.record_round(samples.dated(scored, samples.later(days=1)))
+        run_sql(old, "ALTER TABLE rounds DROP COLUMN derived_by")
         old.migrate()
         first, last = (samples.later(days=day).date() for day in (0, 1))
         assert old.records.with_past_day(last).get_round(scored.state.id) == scored.state
@@ -172,3 +180,24 @@ def test_units_are_settled_where_their_blocs_are(blank_url):
 def test_a_blank_database_is_not_ready(blank_url):
     with Database.connect(blank_url) as blank:
         assert not blank.records.is_database_ready()
+
+
+def test_migrating_leaves_the_revision_that_the_released_api_needs_to_be_ready(blank_url):
+    with Database.connect(blank_url) as database:
+        migrate_schema(database.engine, "0036")
+        run_sql(database, f"ALTER TABLE {REVISION_TABLE} RENAME TO made")
+        run_sql(database, "CREATE TABLE alembic_version AS SELECT version_num FROM made")
+        run_sql(database, "DROP TABLE made")
+        assert read_schema_revision(database.engine) == "0036"
+        for _ in range(2):
+            database.migrate()
+        assert read_schema_revision(database.engine) == get_latest_migration_revision()
+        with database.engine.connect() as connection:
+            assert MigrationContext.configure(connection).get_current_revision() == "0036"
+
+
+def test_migrating_mends_the_name_key_of_a_record_that_an_old_worker_added(database):
+    columns = "id, kind, name, unit_id, standing_body_id"
+    run_sql(database, f"INSERT INTO subjects ({columns}) VALUES ('p', 'individual', 'Lý Thị Hà', 'u', 'b')")
+    database.migrate()
+    assert read_column(database, "SELECT name_key FROM subjects") == [build_name_key("Lý Thị Hà")]

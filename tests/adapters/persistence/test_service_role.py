@@ -61,7 +61,7 @@ def test_the_role_still_works_in_a_restored_database(service, postgres_url, tmp_
         "TRUNCATE audit_entries",
         "DELETE FROM audit_marks",
         "DELETE FROM audit_chains",
-        "UPDATE alembic_version SET version_num = '0001'",
+        "UPDATE schema_revision SET version_num = '0001'",
         "CREATE TABLE own (id int)",
     ],
 )

@@ -33,14 +33,15 @@ KEPT = {
 }
 """Whatever is kept as a value in any table."""
 
-DRAWN = {"drawn_revision", "search_text"}
+DRAWN = {"drawn_revision", "derived_by", "search_text"}
 BESIDE = {
-    "nominations": DRAWN | {"sort_name", "due_at"},
+    "nominations": DRAWN | {"sort_name", "due_at", "summary_hash"},
     "rounds": DRAWN,
     "sittings": DRAWN | {"convened_at"},
     "decisions": DRAWN | {"drafted_at"},
     "subscriptions": {"reached", "signing_keys", "rests_until"},
     "ballots": {"stage", "tally", "public_key", "paper_bytes"},
+    "history_imports": {"next_batch", "facts_added", "records_created", "records_removed"},
 }
 """What a row knows that is not in its state by the same name."""
 

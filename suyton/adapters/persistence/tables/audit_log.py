@@ -134,6 +134,7 @@ class VerificationRow(Base):
     book_sum: Mapped[str]
     undestroyed: Mapped[tuple[str, ...]] = mapped_column(Structured(tuple[str, ...]))
     violated: Mapped[int]
+    stale: Mapped[int] = mapped_column(server_default="0")
     violations: Mapped[tuple[Violation, ...]] = mapped_column(Structured(tuple[Violation, ...]))
 
 

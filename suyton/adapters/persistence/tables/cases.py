@@ -4,7 +4,8 @@ from abc import abstractmethod
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import BigInteger, ForeignKey, Index
+from sqlalchemy import BigInteger, ColumnElement, ForeignKey, Index, Text, cast, or_
+from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, mapped_column, validates
 
 from suyton.adapters.persistence.tables.base import (
@@ -30,6 +31,7 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreTable, SheetKind, SheetLine
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.sitting.state import Sitting
+from suyton.version import VERSION
 
 
 class CaseRow(StateRow):
@@ -37,7 +39,9 @@ class CaseRow(StateRow):
 
     revision: Mapped[int]
     drawn_revision: Mapped[int]
-    """The revision the columns were derived from; the next migration fixes what an older release left stale."""
+    """The revision the columns were derived from. A migration sets it to -1 to have them derived again."""
+    derived_by: Mapped[str] = mapped_column(server_default="")
+    """``version:revision`` of the last derivation. The revision exposes a later write by 1.0.0, which ignores this."""
     is_closed: Mapped[bool]
     search_text: Mapped[str]
     """Words, each after a space; case and diacritics are folded in Python, since databases fold differently."""
@@ -47,8 +51,19 @@ class CaseRow(StateRow):
     def derive_columns_from_state(self, _name: str, state: Any) -> Any:
         super().derive_columns_from_state(_name, state)
         self.drawn_revision = state.revision
+        self.derived_by = f"{VERSION}:{state.revision}"
         self.search_text = fold_for_search(" ".join(("", *self.list_searchable_texts(state))))
         return state
+
+    @hybrid_property
+    def needs_derivation(self) -> bool:
+        """Whether anything but this version derived the columns from the present state."""
+        return self.drawn_revision != self.revision or self.derived_by != f"{VERSION}:{self.revision}"
+
+    @needs_derivation.inplace.expression
+    @classmethod
+    def _needs_derivation_in_sql(cls) -> ColumnElement[bool]:
+        return or_(cls.drawn_revision != cls.revision, cls.derived_by != f"{VERSION}:" + cast(cls.revision, Text))
 
     @abstractmethod
     def list_searchable_texts(self, state: Any) -> tuple[str, ...]: ...

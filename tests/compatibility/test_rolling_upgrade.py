@@ -1,0 +1,134 @@
+"""The rollout of docs/upgrading.md, from the real code of release f2746246 on PostgreSQL."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import threading
+from contextlib import contextmanager
+from pathlib import Path
+
+import httpx
+import pytest
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.nomination.procedure import CLOSED_STAGES
+from suyton.process import find_free_port
+from suyton.version import VERSION
+from tests.adapters.persistence.plain_sql import read_column
+from tests.compatibility.released_code import SECOND_RELEASE, build_release_environment, check_out_release
+from tests.fixtures.database import new_postgres_database
+from tests.support.machine import service_role_url
+from tests.support.not_run import needs_postgresql
+from tests.support.processes import START_SECONDS, answers, processes, suyton, temporal_server
+
+pytestmark = [needs_postgresql, pytest.mark.timeout(900)]
+
+USERS_SCRIPT = Path(__file__).with_name("released_users.py")
+
+
+@contextmanager
+def released_users(url, environ):
+    """Yield a function that has the release's users play a step, and returns the stages by nomination."""
+    command, pipe = [sys.executable, USERS_SCRIPT, url], subprocess.PIPE
+    with subprocess.Popen(command, env=os.environ | environ, stdin=pipe, stdout=pipe, text=True, bufsize=1) as users:
+
+        def play(step):
+            users.stdin.write(f"{step}\n")
+            answer = users.stdout.readline()
+            assert answer, f"The users failed at {step}; see the captured standard error."
+            return json.loads(answer)
+
+        try:
+            yield play
+        finally:
+            users.kill()
+
+
+@contextmanager
+def assert_always_ready(url):
+    """Ask for readiness before, twice a second during, and after the block; every answer must be ok."""
+    answers(f"{url}/health/ready", expected={"status": "ok"})
+    seen, is_over = [], threading.Event()
+
+    def ask():
+        try:
+            seen.append(http.get("/health/ready").json())
+        except (httpx.HTTPError, ValueError) as error:
+            seen.append({"status": repr(error)})
+
+    def keep_asking():
+        while not is_over.wait(0.5):
+            ask()
+
+    with httpx.Client(base_url=url, timeout=START_SECONDS) as http:
+        watcher = threading.Thread(target=keep_asking)
+        watcher.start()
+        try:
+            yield
+        finally:
+            is_over.set()
+            watcher.join()
+        ask()
+    assert [answer for answer in seen if answer["status"] != "ok"] == []
+
+
+def replace_process(service, name):
+    service.send(name, signal.SIGTERM)
+    service.await_death(name, START_SECONDS)
+    service.start(name, suyton(name))
+
+
+def run_command(service, *arguments):
+    ended = service.run(*arguments)
+    assert ended.returncode == 0, ended.stdout + ended.stderr
+    return ended
+
+
+def list_tables_with_stale_rows(database_url):
+    stale = f"derived_by <> '{VERSION}:' || revision"
+    with Database.connect(database_url) as database:
+        tables = ("nominations", "rounds", "sittings", "decisions")
+        return [table for table in tables if read_column(database, f"SELECT id FROM {table} WHERE {stale}")]
+
+
+def test_cases_at_every_stage_finish_across_a_rolling_upgrade(postgres_server, tmp_path):
+    released = build_release_environment(check_out_release(SECOND_RELEASE, tmp_path))
+    temporal_port, api_port = find_free_port(), find_free_port()
+    url = f"http://127.0.0.1:{api_port}"
+    with new_postgres_database(postgres_server) as database_url:
+        settings = {
+            "SUYTON_DATABASE_URL": service_role_url(database_url),
+            "SUYTON_OWNER_DATABASE_URL": database_url,
+            "SUYTON_TEMPORAL_ADDRESS": f"127.0.0.1:{temporal_port}",
+            "SUYTON_API_PORT": str(api_port),
+            **{
+                f"SUYTON_{name}_DIR": str(tmp_path / name) for name in ("STORE", "BALLOT_KEYS", "SIGNING_KEYS", "TRUST")
+            },
+        }
+        with processes(tmp_path, settings) as service, released_users(url, settings | released) as play:
+            service.start("temporal", temporal_server(temporal_port, tmp_path / "temporal.db"))
+            play("install")
+            for name in ("worker", "api"):
+                service.start(name, suyton(name), released)
+
+            with assert_always_ready(url):
+                assert "version" not in httpx.get(f"{url}/health/ready").json(), "this is not the released code"
+                play("reach_every_stage")
+                run_command(service, "migrate")
+                assert list_tables_with_stale_rows(database_url) == []
+                play("move_every_case")  # the old API and the old worker, on the new schema
+                assert list_tables_with_stale_rows(database_url) == ["nominations", "rounds", "sittings", "decisions"]
+                replace_process(service, "worker")
+                play("move_every_case")  # the old API and the new worker
+            replace_process(service, "api")
+
+            with assert_always_ready(url):
+                assert httpx.get(f"{url}/health/ready").json()["version"] == VERSION
+                run_command(service, "migrate")
+                assert list_tables_with_stale_rows(database_url) == []
+                stages = play("finish_every_case")
+                run_command(service, "verify")
+                run_command(service, "verify", "invariants", "--at-once")
+    assert {"awarded", "award_cancelled"} <= set(stages.values()) <= CLOSED_STAGES
