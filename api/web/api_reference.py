@@ -46,7 +46,18 @@ GROUPS: Mapping[str, Sequence[str]] = {
     "learn": ("exemplars",),
     "audit": ("exceptions", "work-history", "nominations-case_file", "decisions-case_file", "verification"),
     "connect": ("inbox", "events", "health"),
-    "set_up": ("people", "organisation", "units", "lists", "movements", "rules", "documents"),
+    "set_up": ("people", "organisation", "units", "lists", "documents"),
+    "regulate": (
+        "rules",
+        "organisation-own_rules",
+        "organisation-set_rule",
+        "organisation-take_back_rule",
+        "organisation-set_award",
+        "organisation-set_allowance",
+        "organisation-set_day",
+        "organisation-take_back_day",
+        "movements",
+    ),
 }
 """The reference's sections. An item is an operation id, or a tag for its remaining operations."""
 
