@@ -62,9 +62,9 @@ def test_a_task_says_whose_opinion_its_case_waits_for(filled):
 def test_parts_of_a_queue_are_counted(filled):
     sorts = filled.records.count_by_category(STANDING, NOW + timedelta(minutes=1))
     assert sorts == {
-        TodoCategory(APPRAISE, FLAG): 2,
-        TodoCategory(APPRAISE, FLAG, is_late=True, is_asked=True): 1,
-        TodoCategory("place_on_agenda", FLAG): 1,
+        TodoCategory(APPRAISE, FLAG, is_unassigned=True): 2,
+        TodoCategory(APPRAISE, FLAG, is_late=True, is_asked=True, is_unassigned=True): 1,
+        TodoCategory("place_on_agenda", FLAG, is_unassigned=True): 1,
     }
     late = TodoCategory(is_late=True)
     assert [one.is_asked for one in sorts if one.matches_filter(late)] == [True]

@@ -13,7 +13,10 @@ from suyton.domain.round.requests import SubmitSelfScore
 from suyton.ports import Notice
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, officer
+from tests.fixtures.province import rule_packs
 from tests.support.statements import sent_to
+
+SAMPLE_PACK = {name: samples.PACK[name] for name in ("pack_id", "pack_sha256")}
 
 
 def count(database, write, *given):
@@ -32,6 +35,8 @@ def count_notices(database, unit):
 
 def test_a_step_of_a_nomination_locks_reads_and_writes_state_entry_and_head(database):
     record = database.register.record_nomination
+    database.rulebooks.save_rulebooks([replace(rule_packs().select_rulebook_for_year(2023), **SAMPLE_PACK)], NOW)
+    samples.store(database, NominationStage.IN_BLOC, "first")  # a process reads a pack's allowances once
     proposed = samples.proposed()
     assert count(database, record, proposed) == 7
     placing = samples.act("placed", SYSTEM_ACTOR)
