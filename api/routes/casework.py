@@ -7,13 +7,14 @@ from api.schemas import examples
 from api.schemas.request_bodies import OfficerAssignment, OfficerRelease
 from api.schemas.responses import Listed
 from api.services.queries.casework import CaseworkStatus, get_casework_status
-from api.services.visibility import check_visible, get_visible_nomination
+from api.services.visibility import get_visible_nomination
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer, Container
 from api.web.openapi import build_database_act_openapi_args, build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.audit import Receipt, SealedEntry
+from suyton.domain.errors import OfficerHidden
 from suyton.domain.nomination.casework import ASSIGNED_TAG, RELEASED_TAG, CaseOfficer, build_casework_chain
 from suyton.domain.nomination.nomination import Nomination
 
@@ -25,14 +26,15 @@ _EXAMPLE = CaseworkStatus(CaseOfficer("so-noi-vu", "Chuyên viên Sở Nội v�
 
 def _get_case_for_central_office(container: Container, visibility: Visibility, nomination_id: str) -> Nomination:
     case = get_visible_nomination(container.records, visibility, nomination_id)
-    check_visible(visibility.can_read_whole_province(case.province_id), "nomination", nomination_id)
+    if not visibility.can_read_whole_province(case.province_id):
+        raise OfficerHidden()
     return case
 
 
 @router.get(
     "/{nomination_id}/officer",
     name="officer",
-    **build_route_openapi_args("Who works on a dossier", _EXAMPLE, "unknown"),
+    **build_route_openapi_args("Who works on a dossier", _EXAMPLE, "unknown", "officer_hidden"),
 )
 def get_officer(
     nomination_id: str, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
@@ -45,7 +47,9 @@ def get_officer(
 @router.get(
     "/{nomination_id}/officer/history",
     name="officer_history",
-    **build_list_route_openapi_args("Who took, gave and released a dossier", examples.AUDIT_ENTRY, "unknown"),
+    **build_list_route_openapi_args(
+        "Who took, gave and released a dossier", examples.AUDIT_ENTRY, "unknown", "officer_hidden"
+    ),
 )
 def list_officer_history(
     nomination_id: str, visibility: CallerVisibility, container: AppContainer

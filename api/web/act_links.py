@@ -18,6 +18,7 @@ from api.web.routing import API_PREFIX
 from suyton.domain.authority import Role
 from suyton.domain.errors import Unknown
 from suyton.domain.exemplar.exemplar import UptakeStanding
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.request import get_request_name
 from suyton.domain.round.bloc_round import split_round_id
@@ -55,6 +56,8 @@ class ActLink:
     """The HTTP method; null if the act cannot be sent, like a signature by hand."""
     href: str | None
     """The path to send the request to, from the root of the service."""
+    body: dict[str, Any] | None = None
+    """Fields of the request that follow from the case, such as the council's id; null if there are none."""
 
 
 @lru_cache(maxsize=1)
@@ -82,8 +85,16 @@ class ActLinks:
             title = self._wording.get_label(self._language, "act", step.act)
             hrefs: list[str | None] = [*self.list_hrefs(step)]
             for href in hrefs or ([None] if step.role else []):
-                acts.setdefault((step.act, href), ActLink(str(step.act), title, step.role, href and "POST", href))
+                link = ActLink(str(step.act), title, step.role, href and "POST", href, self._build_body(step))
+                acts.setdefault((step.act, href), link)
         return tuple(acts.values())
+
+    def _build_body(self, step: NextStep) -> dict[str, Any] | None:
+        if step.act != NominationAct.PLACE_ON_AGENDA:
+            return None
+        case = self._load_case(step.chain)
+        council_id = self._database.records.get_province(case.province_id).council_id
+        return {"council_id": council_id, "nomination_ids": [case.id]}
 
     def list_hrefs(self, step: NextStep) -> Iterator[str]:
         with suppress(Unknown):  # the URL depends on a case that does not exist yet

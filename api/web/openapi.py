@@ -73,6 +73,7 @@ WORKFLOW_ACT_PROBLEMS = (
     "key_needed",
     "wrong_stage",
     "step_missing",
+    "not_called_for",
     "unsettled",
     "stale_revision",
     "case_full",

@@ -6,7 +6,7 @@ from datetime import timedelta
 import pytest
 
 from suyton.domain.authority import Role
-from suyton.domain.errors import ObjectionOpen, PublicationNeeded, PublicationRuns, Unknown
+from suyton.domain.errors import NotCalledFor, ObjectionOpen, PublicationNeeded, PublicationRuns, StepMissing
 from suyton.domain.nomination.bodies import record_dossier_arrival
 from suyton.domain.nomination.incidents import Publication
 from suyton.domain.nomination.procedure import NominationStage
@@ -24,7 +24,7 @@ PUBLISHED = done(WAITING, InviteObjections(OFFICE), ASKING).state
 def test_nothing_is_published_where_the_rules_do_not_ask_for_it():
     case = record_dossier_arrival(nomination(NominationStage.IN_APPRAISAL), rulebook(), NOW)
     assert case.publication is None
-    with pytest.raises(Unknown):
+    with pytest.raises(NotCalledFor):
         done(case, InviteObjections(OFFICE), rulebook())
 
 
@@ -46,3 +46,17 @@ def test_the_unit_does_not_read_who_objects():
     objected = done(PUBLISHED, RecordObjection(OFFICE, "Ông A: …"), ASKING).state
     assert objected.publication is not None
     assert redact_for_own_unit(objected).publication == replace(objected.publication, objections=())
+
+
+def test_an_act_that_the_publication_does_not_allow_yet_or_any_more_says_why():
+    objection = RecordObjection(OFFICE, "Số liệu không đúng")
+    with pytest.raises(StepMissing) as early:
+        done(WAITING, objection, ASKING)
+    assert early.value.facts == {"act": "invite_objections", "role": "standing_officer"}
+    for case, request, why in (
+        (replace(WAITING, publication=None), objection, "no_publication"),
+        (PUBLISHED, InviteObjections(OFFICE), "published"),
+    ):
+        with pytest.raises(NotCalledFor) as refusal:
+            done(case, request, ASKING)
+        assert refusal.value.facts == {"why": why}

@@ -14,6 +14,7 @@ from suyton.domain.decision.briefing import UnusualKind, list_unusual_facts
 from suyton.domain.namesakes import tell_namesakes_apart
 from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Lateness, Objection, Publication
 from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.sitting.state import DifferingOpinion
 from tests.factories.blanks import MERIT
 from tests.factories.registrar import PAPER
 from tests.pages.page_reading import open_page
@@ -108,3 +109,13 @@ async def test_namesakes_differ_on_the_card_in_lists_and_among_accounts(visitor,
         assert "Sở Y tế (1990)" in words, url
     assert "Lê Minh (chu-tich)" in words
     assert f"Lê Minh ({SIGNER})" in words
+
+
+async def test_the_card_shows_a_members_differing_opinion_on_the_case_or_the_whole_agenda(visitor, populated):
+    case_id = populated.database.records.get_decision("d-1").standing[0].nomination_id
+    said = {case_id: "Báo cáo chép lại", "": "Họp quá gấp", "another": "Về người khác"}
+    differing = tuple(DifferingOpinion("uy-vien-06", "Lý Đăng", text, populated.now, on) for on, text in said.items())
+    change_state(populated, SittingRow, "s-0", differing=differing)
+    words = (await open_as(visitor, SIGNER, "/signing?decision_id=d-1")).words
+    assert [text in words for text in said.values()] == [True, True, False]
+    assert "Thành viên Hội đồng có ý kiến khác: Lý Đăng" in words

@@ -123,3 +123,13 @@ async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, ther
     assert (await send(client, read_page(refused.text).form("assign_officer"), {"officer_id": ""})).status_code == 303
     assert ID in await list_ids(colleague, "unassigned")
     assert "Sở Văn hóa" in (await open_as(client, "kiem-toan", f"/history?chain=casework:{ID}")).words
+
+
+async def test_a_dossier_of_a_colleague_is_not_said_to_be_with_the_reader(client, office, colleague):
+    await colleague.do(f"{CASE}/officer", {})
+    assert "chờ tôi xử lý" not in (await open_as(client, "so-noi-vu", CASE)).words
+    assert "chờ tôi xử lý" in (await open_as(client, COLLEAGUE, CASE)).words
+
+
+async def test_the_administrators_recent_steps_name_the_person(client, there, colleague):
+    assert there.actor(COLLEAGUE).name in (await open_as(client, "quan-tri", "/recent")).words

@@ -157,3 +157,18 @@ async def test_a_case_on_a_record_of_another_kind_violates_an_invariant(office, 
     case = await office.propose(office.health, **person)
     assert not [*verify_nominee_kind_on_record(case, SubjectKind.INDIVIDUAL)]
     assert [*verify_nominee_kind_on_record(case, SubjectKind.COLLECTIVE)]
+
+
+async def test_a_second_proposal_with_details_that_the_record_lacks_is_asked_who_is_meant(office):
+    person = {"subject_kind": "individual", "subject_name": "Nông Thị Hoa"}
+    first = await office.propose(office.health, **person)
+    assert code(await office.send(office.health, **person)) == (409, "already_proposed")
+
+    person |= {"birth": "1990-03-08", "staff_number": "VH-2"}
+    asked = await office.send(office.health, **person)
+    assert code(asked) == (409, "possible_namesake")
+    assert asked.json()["lists"]["subject_ids"] == [first.subject_id]
+    assert code(await office.send(office.health, **person, subject_id=first.subject_id)) == (409, "already_proposed")
+    other = await office.propose(office.health, **person, subject_id=asked.json()["facts"]["new_id"])
+    assert other.subject_id != first.subject_id
+    assert code(await office.send(office.health, **person)) == (409, "already_proposed")

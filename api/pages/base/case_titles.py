@@ -7,6 +7,7 @@ from api.pages.base.formatting import PageFormatter
 from api.pages.base.forms import parse_year
 from api.services.visibility import may_read_unit_data
 from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.domain.authority import Role
 from suyton.domain.decision.decision import DecisionKind
 
 _DECISION_TITLE_KEYS = {
@@ -61,12 +62,18 @@ class CaseTitles:
                 return say("page.history.record", name=names.get_unit_name(subject))
             case "unit":
                 return names.get_unit_name(subject)
-            case "account" if self._visibility.is_provincial_staff:
+            case "account" if self._visibility.is_provincial_staff or subject in self._administered_account_ids:
                 return names.names_by_account_id.get(subject, subject)
             case "bloc":
                 return names.get_bloc_name(subject)
         titles = self._movement_and_exemplar_titles if case_type in {"movement", "exemplar"} else {}
         return titles.get(chain) or self._words.get_label("noun", case_type)
+
+    @cached_property
+    def _administered_account_ids(self) -> set[str]:
+        province_ids = self._words.actor.scopes(Role.ADMINISTRATOR, self._words.now)
+        people = self._words.container.database.people
+        return {person.id for province_id in province_ids for person in people.list_province_staff(province_id)}
 
     @cached_property
     def _movement_and_exemplar_titles(self) -> dict[str, str]:

@@ -441,6 +441,9 @@ def describe_who_has_case(case: NominationView, ctx: PageContext, awaited: list[
         return ""
     day = ctx.format_day_or_today(min(one.since for one in awaited))
     if case.own_tasks:
+        officer = case.casework.officer if all(one.role is Role.STANDING_OFFICER for one in case.own_tasks) else None
+        if officer and ctx.actor.account_id not in {officer.account_id, *officer.substitute_ids}:
+            return ctx.say("page.held_by", who=ctx.name_lookup.names_by_account_id[officer.account_id], day=day)
         return ctx.say("page.nomination.with_you", day=day)
     if len(people) > 1:
         return ctx.say("page.nomination.with_many", count=len(people), day=day)

@@ -28,7 +28,15 @@ from suyton.domain.decision.decision import Decision, build_recipients
 from suyton.domain.decision.issue import LOOKUP_CODE_ALPHABET, LOOKUP_CODE_LENGTH
 from suyton.domain.decision.requests import NamedCases, check_draft_nominations
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import DomainError, NoCandidates, RoundExists, StepMissing, Unknown, WrongStage
+from suyton.domain.errors import (
+    AlreadyProposed,
+    DomainError,
+    NoCandidates,
+    RoundExists,
+    StepMissing,
+    Unknown,
+    WrongStage,
+)
 from suyton.domain.merit import normalize_merit
 from suyton.domain.nomination.candidature import (
     Candidature,
@@ -179,11 +187,18 @@ class CaseOpener:
             lookup = actor.account_id, build_update_id(actor.account_id, key), request.asked
             if done := await run_in_threadpool(self._records.find_receipt_on_any_case, *lookup):
                 return done
-        candidature = await run_in_threadpool(self._complete_candidature, actor, candidature, unsaid)
+        typed = candidature
+        candidature = await run_in_threadpool(self._complete_candidature, actor, typed, unsaid)
         sent_act = SentAct(candidature.nomination_id, request, key)
-        receipt = await self._start_case_workflow(
-            sent_act, "NominationWorkflow", lambda: self._build_case_with_dossier(request, candidature)
-        )
+        try:
+            receipt = await self._start_case_workflow(
+                sent_act, "NominationWorkflow", lambda: self._build_case_with_dossier(request, candidature)
+            )
+        except AlreadyProposed:
+            if unsaid:  # it may be a namesake, who was taken for the first nominee only for lack of details on record
+                arguments = self._database, self._rulebooks, actor, typed, unsaid
+                await run_in_threadpool(fill_proposal_defaults, *arguments, doubt_new_details=True)
+            raise
         subject_id, declare = candidature.subject_id or candidature.unit_id, self._database.subject_records.declare
         for fact in facts:
             act_id = derive_part_act_id(actor, key, hash_user_input(fact))

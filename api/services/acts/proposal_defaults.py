@@ -8,7 +8,7 @@ from api.services.nominees import NomineeFinder, TypedNominee
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.errors import BlocTakesNone, PossibleNamesake, UnitNeeded
+from suyton.domain.errors import BlocTakesNone, ListFact, PossibleNamesake, UnitNeeded
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination.candidature import Candidature, fill_in_only_allowed_kinds, route_begins_in_bloc
 from suyton.domain.record.identity import describe_record
@@ -17,12 +17,19 @@ from suyton.ports import Rulebooks
 
 
 def fill_proposal_defaults(
-    database: Database, rulebooks: Rulebooks, actor: Actor, candidature: Candidature, omitted: Collection[str]
+    database: Database,
+    rulebooks: Rulebooks,
+    actor: Actor,
+    candidature: Candidature,
+    omitted: Collection[str],
+    *,
+    doubt_new_details: bool = False,
 ) -> Candidature:
     """Fill in omitted fields; raise UnitNeeded, BlocTakesNone, PossibleNamesake, AwardUnknown, RouteUnknown or UnitsAlone.
 
     The defaults are the actor's only unit, the current year or the bloc's open round, the award's only options, and the
-    subject with the given name in the unit's records.
+    subject with the given name in the unit's records. With ``doubt_new_details``, a record that lacks the given birth
+    or staff number counts as a possible namesake.
     """
     now = datetime.now(UTC)
     today = now.astimezone(HANOI).date()
@@ -41,7 +48,9 @@ def fill_proposal_defaults(
     histories = records.get_unit_histories()
     unit_name = histories.get_history(candidature.unit_id).name_on(today)
     finder = NomineeFinder(database, histories, actor, candidature.unit_id, {rule.id: rule}, now)
-    candidature = _fill_nominee(finder, fill_in_only_allowed_kinds(candidature, rule, omitted), omitted)
+    candidature = _fill_nominee(
+        finder, fill_in_only_allowed_kinds(candidature, rule, omitted), omitted, doubt_new_details
+    )
     if candidature.home_unit_id or not route_begins_in_bloc(candidature, rule):
         return replace(candidature, year=year)
     for one in records.list_open_rounds(records.list_round_ids_of_units_or_blocs([candidature.unit_id])):
@@ -57,7 +66,9 @@ def _name_round(database: Database, unit_id: str, year: int) -> dict[str, str]:
     return {"round": build_round_id(latest.bloc_id, year)} if latest else {}
 
 
-def _fill_nominee(finder: NomineeFinder, candidature: Candidature, omitted: Collection[str]) -> Candidature:
+def _fill_nominee(
+    finder: NomineeFinder, candidature: Candidature, omitted: Collection[str], doubt_new_details: bool
+) -> Candidature:
     """Fill in the nominee's record. Older clients cannot answer about namesakes, so are asked only if several fit."""
     if candidature.home_unit_id == candidature.unit_id:
         candidature = replace(candidature, home_unit_id="")
@@ -65,7 +76,11 @@ def _fill_nominee(finder: NomineeFinder, candidature: Candidature, omitted: Coll
         return finder.fill_from_record(candidature)
     name = " ".join(candidature.subject_name.split())
     match = finder.find_one(TypedNominee(replace(candidature, subject_name=name), states_workplace=False))
-    if not match.is_in_doubt:
+    has_new_details = any(
+        len(candidature.birth) > len(record.birth) or (candidature.staff_number and not record.staff_number)
+        for record in match.matches
+    )
+    if not (match.is_in_doubt or (doubt_new_details and has_new_details)):
         return match.candidature
     details = (candidature.birth, candidature.staff_number, candidature.home_unit_id)
     if "ask_about_namesakes" in omitted and not any(details):
@@ -75,4 +90,5 @@ def _fill_nominee(finder: NomineeFinder, candidature: Candidature, omitted: Coll
         if len(bearers) <= 1:
             return match.use_record(bearers[0]) if bearers else match.as_new
     records = "; ".join(f"{record.id} ({describe_record(record)})" for record in match.matches)
-    raise PossibleNamesake(name=name, records=records, new_id=match.as_new.subject_id)
+    subject_ids = ListFact(record.id for record in match.matches)
+    raise PossibleNamesake(name=name, records=records, subject_ids=subject_ids, new_id=match.as_new.subject_id)

@@ -38,6 +38,8 @@ def load_briefings(
         }
     )
 
+    get_sitting = cache(records.get_sitting)
+
     @cache
     def map_bloc_votes(round_id: str) -> dict[str, VoteResult]:
         round_ = rounds[round_id]
@@ -46,7 +48,7 @@ def load_briefings(
 
     @cache
     def map_council_votes(sitting_id: str) -> dict[str, VoteResult]:
-        sitting = records.get_sitting(sitting_id)
+        sitting = get_sitting(sitting_id)
         return _map_votes(sitting.body, build_sitting_minutes(sitting).lines, sitting)
 
     def list_votes(case: Nomination) -> Iterator[VoteResult]:
@@ -61,7 +63,10 @@ def load_briefings(
             return RecipientBriefing(recipient, label)
         votes = tuple(list_votes(case))
         is_over = any(case.id in use.excess_ids for use in uses[case.id])
-        unusual = list_unusual_facts(case, entries.get(case.chain, ()), votes, is_over_allowance=is_over)
+        differing = get_sitting(case.sitting_id).differing if case.sitting_id else ()
+        unusual = list_unusual_facts(
+            case, entries.get(case.chain, ()), votes, is_over_allowance=is_over, differing=differing
+        )
         return RecipientBriefing(recipient, label, votes, unusual)
 
     return {one.id: Briefing(tuple(map(brief_on_recipient, one.standing))) for one in decisions}

@@ -56,6 +56,10 @@ def list_steps_of_caller(
     tasks = _list_awaited_tasks(records, visibility, case)
     steps = [NextStep.from_task(task) for task in tasks if _may_do_task(case, task, actor, at)]
     if isinstance(case, Nomination):
+        if any(task.act == NominationAct.PLACE_ON_AGENDA for task in tasks):  # the secretary may too, without a task
+            council_id = records.get_province(case.province_id).council_id
+            convene = NextStep(case.chain, NominationAct.PLACE_ON_AGENDA, Role.COUNCIL_SECRETARY, council_id)
+            steps += [convene] if actor.holds(Role.COUNCIL_SECRETARY, council_id, at) else []
         steps += [NextStep(case.chain, one.act) for one in list_available_requests(case, actor, at)]
     elif isinstance(case, BlocRound) and case.stage in bloc_round.STAGES_TAKING_NOMINATIONS:
         is_member = any(actor.holds(Role.UNIT_OFFICER, line.unit_id, at) for line in case.scores)
@@ -127,7 +131,8 @@ def find_missing_steps(
     """
     facts = error.facts
     if isinstance(error, errors.StepMissing):
-        return error, [NextStep(f"round:{facts['round']}", facts["act"], Role(facts["role"]))]
+        chain = f"round:{facts['round']}" if "round" in facts else chain
+        return error, [NextStep(chain, facts["act"], Role(facts["role"]))]
     if type(error) in _STEP_BY_REFUSAL:
         return error, [NextStep(chain, *_STEP_BY_REFUSAL[type(error)])]
     if not (

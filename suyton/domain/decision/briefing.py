@@ -11,6 +11,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 from suyton.domain.record.record import Answer
 from suyton.domain.rules.terms import Station
+from suyton.domain.sitting.state import DifferingOpinion
 
 _APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
 BRIEFING_TAGS = frozenset(_APPRAISAL_TAGS)
@@ -23,6 +24,7 @@ class UnusualKind(StrEnum):
     NEGATIVE_AFTER_COUNCIL = "negative_after_council"
     NEGATIVE_OPINION = "negative_opinion"
     OBJECTION = "objection"
+    DIFFERING_OPINION = "differing_opinion"
     COMPLAINT = "complaint"
     OVER_ALLOWANCE = "over_allowance"
     HOLD = "hold"
@@ -102,10 +104,18 @@ class Briefing:
 
 
 def list_unusual_facts(
-    case: Nomination, entries: Sequence[Entry], votes: Iterable[VoteResult], *, is_over_allowance: bool = False
+    case: Nomination,
+    entries: Sequence[Entry],
+    votes: Iterable[VoteResult],
+    *,
+    is_over_allowance: bool = False,
+    differing: Iterable[DifferingOpinion] = (),
 ) -> tuple[UnusualFact, ...]:
     """List what departed from the usual course of a case, gravest first. ``entries`` are in their order."""
     found = [*_list_opinion_facts(case), *_list_dispute_facts(case)]
+    found += [
+        UnusualFact(_K.DIFFERING_OPINION, one.name, one.text) for one in differing if one.nomination_id in {"", case.id}
+    ]
     appraisal = next((one for one in reversed(entries) if one.tag in _APPRAISAL_TAGS), None)
     if appraisal and appraisal.facts.get("verdict", Answer.ELIGIBLE) != Answer.ELIGIBLE:
         found.append(UnusualFact(_K.CHECK_OVERRIDDEN, appraisal.account_name, appraisal.reason))

@@ -376,13 +376,15 @@ class InviteObjections(OnNomination):
 
     notice = (UNIT, "objections_invited")
     endpoint = Endpoint("/publication", "Publish a name for objections")
-    refusals = "unknown opinion_required"
+    refusals = "opinion_required"
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if awaited := opinions.list_awaited_opinions(case):
             raise errors.OpinionRequired(agency=awaited[0].agency_name)
-        if case.publication is None or not opinions.is_publication_due(case):
-            raise errors.Unknown(noun="publication", id=case.id)
+        if case.publication is None:
+            raise errors.NotCalledFor(why="no_publication")
+        if not opinions.is_publication_due(case):
+            raise errors.NotCalledFor(why="published" if case.publication.until else "publication_not_due")
         until = deadline_in_working_days(act.at, case.publication.working_days, rulebook)
         published = replace(case.publication, until=until)
         return Change(replace(case, publication=published), {"until": until.isoformat()})
@@ -405,8 +407,10 @@ class RecordObjection(OnNomination):
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         publication = case.publication
-        if publication is None or publication.until is None:
-            raise errors.Unknown(noun="publication", id=case.id)
+        if publication is None:
+            raise errors.NotCalledFor(why="no_publication")
+        if publication.until is None:
+            raise errors.StepMissing(act=NominationAct.INVITE_OBJECTIONS, role=Role.STANDING_OFFICER)
         objection = Objection(f"o{len(publication.objections) + 1}", self.text, act.at)
         updated = replace(publication, objections=(*publication.objections, objection))
         return Change(replace(case, publication=updated), {"objection": objection.id})
@@ -481,7 +485,7 @@ class WaiveLateness(OnNomination):
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         late = case.lateness
         if late is None or late.waived_by:
-            raise errors.Unknown(noun="lateness", id=case.id)
+            raise errors.NotCalledFor(why="not_late")
         role = rulebook.lateness_waived_by
         if not act.actor.holds(role, build_role_scopes(case)[role], act.at):
             raise errors.NotAuthorised(act=self.act.value, roles=role.value)
@@ -679,7 +683,7 @@ class Complain(OnNomination):
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if case.open_complaint is not None:
-            raise errors.Unknown(noun="answer", id=case.id)
+            raise errors.NotCalledFor(why="complaint_open")
         due_at, answerer = complaint_answer_deadline(act.at, rulebook), get_complaint_answerer_role(case)
         made = Complaint(self.reason, act.at, due_at, answerer=answerer, about=case.stage.value)
         after = case.with_complaints((*case.complaints, made))
@@ -729,7 +733,7 @@ class AnswerComplaint(OnNomination):
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         complaint = case.open_complaint
         if complaint is None:
-            raise errors.Unknown(noun="complaint", id=case.id)
+            raise errors.NotCalledFor(why="no_complaint")
         answered = replace(complaint, upheld=self.upheld, answer=self.reason, answered_at=act.at)
         return Change(replace(case, complaint=answered), {"outcome": answered.outcome.value})
 
@@ -803,7 +807,7 @@ class RecordRecovery(OnNomination):
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if case.recovery is None:
-            raise errors.Unknown(noun="recovery", id=case.id)
+            raise errors.NotCalledFor(why="no_recovery")
         left = case.recovery.money_left_vnd
         if left is not None and self.money_returned_vnd > left:
             raise errors.RecoveryTooMuch(due=str(left))

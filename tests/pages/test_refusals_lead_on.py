@@ -1,0 +1,30 @@
+"""A caller who is too early, or asks for what is not theirs, is told what to do instead."""
+
+import pytest
+
+from tests.api.callers import code, sign_in_client
+from tests.pages.signing_in import open_as
+from tests.pages.test_casework import CASE
+
+
+async def test_the_secretary_is_led_to_convene_the_council(visitor):
+    secretary = await sign_in_client(visitor, "thu-ky")
+    waiting = (await secretary.read_list("/nominations", stage="awaiting_council"))[0]
+    link = (await secretary.read(f"/nominations/{waiting['id']}"))["next_acts"][0]
+    assert (link["href"], link["role"]) == ("/api/v1/sittings", "council_secretary")
+    assert link["body"] == {"council_id": "hoi-dong-tdkt", "nomination_ids": [waiting["id"]]}
+
+    auditor = await sign_in_client(visitor, "kiem-toan")
+    assert (await auditor.read(f"/nominations/{waiting['id']}"))["next_acts"] == []
+    assert "Có hồ sơ đang chờ Hội đồng" in (await open_as(visitor, "thu-ky", "/tasks")).words
+
+
+@pytest.mark.parametrize("path", ["/nominations?officer=mine", "/nominations?officer=unassigned", f"{CASE}/officer"])
+async def test_a_unit_is_told_that_it_cannot_see_who_has_a_dossier(visitor, path):
+    unit = await sign_in_client(visitor, "so-van-hoa")
+    assert code(await visitor.get(f"/api/v1{path}", headers=unit.headers)) == (403, "officer_hidden")
+
+
+async def test_a_hidden_case_stays_unknown_when_its_officer_is_asked_for(visitor):
+    outsider = await sign_in_client(visitor, "so-nong-nghiep")
+    assert code(await outsider.ask(f"{CASE}/officer")) == (404, "unknown")
