@@ -262,7 +262,7 @@ def redact_refusal(
     database: Database, actor: Actor, id_fields: Iterable[tuple[str, str]], error: DomainError
 ) -> DomainError:
     """Return the refusal, or Unknown if it would reveal a hidden case named in the request's ``id_fields``."""
-    cases = [(name.removesuffix("s").removesuffix("_id"), subject) for name, subject in id_fields]
+    cases = [(name.removesuffix("_ids").removesuffix("_id"), subject) for name, subject in id_fields]
     cases = [(case_type, subject) for case_type, subject in cases if case_type in RESTRICTED_CASE_TYPES and subject]
     if not cases:
         return error

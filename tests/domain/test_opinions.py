@@ -67,7 +67,7 @@ def test_nothing_replaces_the_scan_of_a_required_opinion():
     with pytest.raises(errors.OpinionRequired):
         do(WAITING, requests.CloseConsultation, "c1", "No answer")
     silent = record_agency_silence(WAITING, "c1", replace(RULES, silence=Silence.CONSENT), act(SYSTEM_ACTOR, "–"))
-    with pytest.raises(errors.ConsultationOpen):
+    with pytest.raises(errors.OpinionRequired):
         do(silent.state, requests.ConcludeOpinions)
 
 

@@ -149,3 +149,10 @@ async def test_names_are_corrected_on_the_page(without_temporal):
     assert all(name in form.text for name in ("Lê An (le.an)", "Lê Ba (le.ba)", "Hà Văn Tư (ha.van.tu)"))
     form = await update({"fix_capitals": []})
     assert "A3: Tên đang viết hoa toàn bộ" in form.text
+
+
+async def test_a_repeated_nominee_is_named_with_the_first_row(clerk):
+    unit = await sign_in_client(clerk, UNIT)
+    rows = ("Tên tập thể, cá nhân\tHình thức đề nghị\tTóm tắt thành tích", *["Khoa Dược\tGiấy khen\tTốt"] * 2)
+    [error] = (await unit.do("/lists/proposals/preview", {"pasted": "\n".join(rows)}))["errors"]
+    assert error.startswith("A3: “Khoa Dược” is already in A2")

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.errors import ConsultationOpen, NominationNotReady
+from suyton.domain.errors import NominationNotReady, OpinionRequired
 from suyton.domain.nomination.requests import AnswerConsultation, ConcludeOpinions, TakeBack
 from suyton.domain.rules.terms import CommendationKind
 from tests.factories.blanks import MERIT
@@ -29,7 +29,7 @@ async def opinions_after_the_council(office: Office) -> None:
     assert (await office.on(nomination, replace(answer, agrees=False))).is_held
     await office.on(nomination, TakeBack(office.standing))
     await office.on(nomination, answer)
-    with pytest.raises(ConsultationOpen):
+    with pytest.raises(OpinionRequired):
         await office.on(nomination, ConcludeOpinions(office.standing))
     await office.on(nomination, replace(answer, consultation_id="Ủy ban"))
     await office.on(nomination, ConcludeOpinions(office.standing))

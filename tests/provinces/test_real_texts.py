@@ -33,7 +33,7 @@ async def test_schools_have_their_own_last_day_and_the_committee_is_asked_after_
     sitting = await province.convene(case)
     assert code(await province.enter_count(sitting, {case: 11}, present=11))[1] == "quorum_lost"
     assert await province.count_votes(sitting, {case: 15}) == ["awaiting_opinions"]
-    assert await province.read_refusal(f"{case}/opinions-conclusion") == "consultation_open"
+    assert await province.read_refusal(f"{case}/opinions-conclusion") == "opinion_required"
     assert await province.enter_awaited_opinions(case) == ["Ủy ban nhân dân tỉnh"]
     await province.act(f"{case}/opinions-conclusion")
     decision = await province.award(case)
@@ -85,7 +85,7 @@ async def test_an_honorary_citizen_is_a_foreigner_on_whom_two_ministries_agree(p
     assert code(await province.send_proposal(UNIT, **proposal))[1] == "award_for_foreigners"
     case = await province.propose(UNIT, **proposal, nationality="Nhật Bản")
     await province.appraise(case)
-    assert await province.read_refusal(f"{case}/opinions-conclusion") == "consultation_open"
+    assert await province.read_refusal(f"{case}/opinions-conclusion") == "opinion_required"
     assert await province.enter_awaited_opinions(case) == ["Bộ Ngoại giao", "Bộ Công an"]
     assert await province.enter_awaited_opinions(case) == ["Cấp có thẩm quyền"]
     await province.act(f"{case}/opinions-conclusion")

@@ -220,7 +220,9 @@ def prepare_proposal_import(
             if isinstance(found, list):
                 faults += found
             elif listed.setdefault(found.candidature.nomination_id, found) is not found:
-                faults.append(row.build_cell_error("subject_name", "fault.listed_twice"))
+                first = rows_by_id[found.candidature.nomination_id].places["subject_name"]
+                name = found.candidature.subject_name or ctx.name_lookup.get_unit_name(offer.unit_id)
+                faults.append(row.build_cell_error("subject_name", "fault.listed_twice", name=name, first=first))
             else:
                 rows_by_id[found.candidature.nomination_id] = row
         labels = label_nominees([proposal.candidature for proposal in listed.values()])

@@ -103,7 +103,7 @@ def _may_do_task(case: StoredCase, task: Task, actor: Actor, at: datetime) -> bo
 
 _WAITS_FOR_TASKS = (
     *(errors.WrongStage, errors.NominationNotReady, errors.BlocTakesNone, errors.ScoreMissing),
-    *(errors.SecondBallotDue, errors.CaseHeld, errors.ConsultationOpen),
+    *(errors.SecondBallotDue, errors.CaseHeld, errors.ConsultationOpen, errors.OpinionRequired),
 )
 """The refusals whose missing steps are the open tasks of the case."""
 

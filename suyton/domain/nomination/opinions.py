@@ -7,7 +7,7 @@ name the bodies and their order, so these consultations open by themselves; publ
 from dataclasses import replace
 from datetime import datetime
 
-from suyton.domain.errors import ConsultationOpen, ListFact
+from suyton.domain.errors import ConsultationOpen, ListFact, OpinionRequired
 from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Publication
 from suyton.domain.nomination.limits import consultation_deadline
 from suyton.domain.nomination.nomination import Nomination
@@ -19,7 +19,9 @@ _STATION = NominationStage.AWAITING_OPINIONS
 
 
 def check_opinions_and_objections_settled(case: Nomination, at: datetime, *, is_after_council: bool) -> None:
-    """Raise ConsultationOpen, or as ``Publication.check_over`` does if this station publishes the name."""
+    """Raise OpinionRequired or ConsultationOpen, or as ``Publication.check_over`` if the name is published here."""
+    if required := list_awaited_opinions(case):
+        raise OpinionRequired(agency=", ".join(one.agency_name for one in required))
     if waiting := [one.agency_name for one in case.open_consultations]:
         raise ConsultationOpen(agencies=ListFact(waiting))
     if case.publication is not None and case.publication.is_after_council == is_after_council:

@@ -173,7 +173,7 @@ class ConcludeOpinions(OnNomination):
     notice = (UNIT, "opinions_concluded")
     endpoint = Endpoint("/opinions-conclusion", "Conclude the opinions after the council", stage="awaiting_decision")
     example = {"remark": "Ban Thường vụ Tỉnh ủy đã nhất trí."}
-    refusals = "case_held consultation_open publication_needed publication_runs objection_open"
+    refusals = "case_held opinion_required consultation_open publication_needed publication_runs objection_open"
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         opinions.check_opinions_and_objections_settled(case, act.at, is_after_council=True)
