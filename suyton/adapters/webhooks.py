@@ -27,6 +27,7 @@ from suyton.adapters.persistence.subscriptions import MAX_UNSENT, Receiver
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.errors import Unknown
 from suyton.domain.event import Event
+from suyton.domain.record.history_import import PER_RECORD_TAGS
 from suyton.domain.subscription import ChangeKey, Subscribe, Subscription, SubscriptionAct, SubscriptionStage
 from suyton.ports import SendResult
 from suyton.settings import Settings
@@ -157,7 +158,8 @@ class HttpWebhookSender:
         if sum(undelivered.values()) >= MAX_UNSENT:
             return OrderedEntries((), reached), set(undelivered)
         visibility = self._records.get_provincial_staff_visibility(subscription.province_id)
-        filters = HistoryFilter(visible_to=visibility, tags=subscription.types)
+        unwanted = () if subscription.types else PER_RECORD_TAGS
+        filters = HistoryFilter(visible_to=visibility, tags=subscription.types, except_tags=unwanted)
         return self._order.list_visible_entries_after(reached, filters, EVENTS_PER_BATCH), set(undelivered)
 
     async def _deliver_and_record(self, receiver: Receiver, entry: OrderedEntry) -> DeliveryResult:

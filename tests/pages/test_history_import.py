@@ -132,6 +132,9 @@ async def test_only_the_standing_body_imports_and_units_read_only_their_own_reco
         ("Hà Văn Tư||Sở Y tế|20x1|LĐTT||||", "D3: “20x1” is no year"),
         ("Hà Văn Tư||Sở Y tế|2999|LĐTT||||", "D3: “2999” is no year"),
         ("Hà Văn Tư||Sở Y tế|2020|LĐTT||31/02/2021||", "G3: “31/02/2021” is no past day"),
+        ("Hà Văn Tư||Sở Y tế|2024|LĐTT||05/01/2019||", "G3: The decision of 05/01/2019 is older"),
+        ("Hà Văn Tư||Sở Y tế|2024|Cờ thi đua||||", "E3: This award is not given to"),
+        ("Hà Văn Tư||Sở Y tế|2024|Kỷ luật khiển trách||||", "E3: “Kỷ luật khiển trách” is a disciplinary"),
         ("Nông Thị Huệ|1985|Sở Y tế|2021|||||Hoàn thành tốt", "I3: This year already has another rating"),
     ],
 )
@@ -180,3 +183,16 @@ async def test_a_workbook_is_imported_and_undone_on_the_page(site):
     finish_running_imports(site.database, site.store)
     assert "Đã hoàn tác" in (await client.get(here)).text
     assert (await client.get("/history")).status_code == 200
+
+
+async def test_a_fact_imported_while_records_are_joined_stays_with_the_one_that_its_row_names(site):
+    await site.send(*(f"Trần Văn Nam||Trạm {place}, Sở Y tế|2020|LĐTT||||" for place in ("Một", "Hai")))
+    records = site.database.subject_records
+    ids = {one.workplace: one.id for one in records.subjects_of("so-y-te")}
+    kept, duplicate = ids["Trạm Một"], ids["Trạm Hai"]
+    await site.office.do(f"/subjects/{kept}/joining", {"earlier_id": duplicate, "reason": "Một người"})
+    row = "Trần Văn Nam||Trạm Hai, Sở Y tế|2021|LĐTT|9/QĐ|||"
+    assert [(await site.send(row, complete_from=2021, complete_to=2021))["facts_added"] for _ in range(2)] == [1, 0]
+    await site.office.do(f"/subjects/{kept}/parting", {"reason": "Hai người"})
+    assert [[one.year for one in records.record(id_).honours] for id_ in (kept, duplicate)] == [[2020], [2021, 2020]]
+    assert [records.record(id_).known_years for id_ in (kept, duplicate)] == [set(), {2021}]

@@ -8,14 +8,21 @@ from suyton.domain.consistency.records import verify_nominee_kind_on_record
 from suyton.domain.decision.decision import build_recipients
 from suyton.domain.errors import AchievementRewarded
 from suyton.domain.nomination.appraisal import build_evidence_query
+from suyton.domain.nomination.nomination import apply_nomination_act
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.redaction import redact_for_other_units
+from suyton.domain.procedure import Change
 from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.units.province_settings import SetAward
 from tests.api.callers import code, sign_in_client
 from tests.factories.registrar import PAPER
+from tests.pages.signing_in import open_as
+from tests.pages.test_history_import import Site, paste
 from tests.support.in_process import visit
 
-NAMES = (f"Mã Thị {name}" for name in ("Lan", "Mai", "Cúc", "Trúc", "Đào", "Huệ", "Sen"))
+NAMES = (
+    f"Mã Thị {name}" for name in ("Lan", "Mai", "Cúc", "Trúc", "Đào", "Huệ", "Sen", "Hồng", "Ly", "Na", "Mơ", "Lê")
+)
 
 
 @pytest.fixture
@@ -108,6 +115,8 @@ async def test_a_person_of_another_unit_is_proposed_on_their_own_record_which_st
     url = f"/nominations/{case.id}/eligibility"
     answers = [(await client.read(url))["answer"] for client in (office.standing, office.culture)]
     assert answers == ["not_eligible", "cannot_tell"]
+    [finding] = (await office.culture.read(url))["findings"]
+    assert "chỉ cơ quan thường trực" in finding["sentence"].lower()
     by_id = {"subject_id": own.subject_id, "home_unit_id": "so-y-te", "subject_kind": "individual"}
     assert code(await office.send(office.culture, "Khác", **by_id)) == (404, "unknown")
 
@@ -172,3 +181,78 @@ async def test_a_second_proposal_with_details_that_the_record_lacks_is_asked_who
     other = await office.propose(office.health, **person, subject_id=asked.json()["facts"]["new_id"])
     assert other.subject_id != first.subject_id
     assert code(await office.send(office.health, **person)) == (409, "already_proposed")
+
+
+async def test_records_of_different_births_are_not_joined(office, person):
+    older, younger = [await office.propose(office.health, **person, birth=birth) for birth in ("1980", "1990")]
+    joining = f"/subjects/{older.subject_id}/joining", {"earlier_id": younger.subject_id, "reason": "Một người"}
+    assert code(await office.standing.act(*joining)) == (422, "births_differ")
+    details = {"workplace": "", "birth": "1980-03-08", "staff_number": ""}
+    await office.standing.do(f"/subjects/{younger.subject_id}/details", details)
+    await office.standing.do(*joining)
+
+
+async def test_the_appraiser_alone_is_told_of_namesakes_at_the_home_unit(office, person, visitor):
+    born = [await office.propose(office.health, **person, birth=birth) for birth in ("1980", "1990")]
+    await office.propose(office.culture, "Trước", **person, home_unit_id="so-y-te")
+    case = await office.propose(office.culture, **person, home_unit_id="so-y-te")
+    url = f"/nominations/{case.id}"
+    told = (await office.standing.read(f"{url}/eligibility"))["possible_duplicates"]
+    assert {one["id"] for one in told} == {one.subject_id for one in born}
+    assert (await office.culture.read(f"{url}/eligibility"))["possible_duplicates"] == []
+    assert f"{person['subject_name']}, 1990" in (await open_as(visitor, "so-noi-vu", url)).words
+
+
+async def test_a_proposer_does_not_read_the_verdict_on_another_units_record_in_the_audit_log(office, person):
+    noted = {"verdict": "cannot_tell", "open_questions": "rating:2022"}
+    for home_unit_id, is_told in (("so-van-hoa", True), ("so-y-te", False)):
+        case = await office.propose(office.culture, **person, home_unit_id=home_unit_id)
+        act = office.registrar.act(office.database.accounts.get_actor("so-noi-vu"))
+        step = apply_nomination_act(case, NominationAct.PASS_APPRAISAL, act, apply_effects=lambda to: Change(to, noted))
+        office.registrar.record_and_reload(step)
+        texts = [(await one.ask("/history", chain=case.chain)).text for one in (office.standing, office.culture)]
+        assert ["rating:2022" in text for text in texts] == [True, is_told]
+
+
+async def test_an_award_imported_before_it_was_created_counts_for_its_holder_and_warns_of_namesakes(
+    office, person, app, visitor
+):
+    site = Site(visitor, office.standing, office.database, app.state.container.store)
+    name, title = person["subject_name"], "Công dân ưu tú"
+    rows = f"{name}|1960|Sở Y tế|2020|{title}||||", f"{name}|1965|UBND huyện Ba Bể cũ|2021|{title}||||"
+    status = await site.send(*rows)
+    award = {"name_vi": title, "category": "emulation_title", "subjects": ["individual"], "kinds": ["sudden"]}
+    award |= {"advised_by": "council", "dossier": ["submission_letter"], "conditions": ["never_held"]}
+    creation = "/provinces/bac-kan/awards", award | {"source": "Điều 3", "is_checked": True}
+    await (await sign_in_client(visitor, "quan-tri")).do(*creation)
+    nominee = person | {"award_id": "own_cong_dan_uu_tu"}
+
+    async def judge(client, case):
+        return await client.read(f"/nominations/{case.id}/eligibility")
+
+    holder = await office.propose(office.health, **nominee, birth="1960")
+    assert (await judge(office.standing, holder))["answer"] == "not_eligible"
+    honoured = await office.standing.read_list("/honours", unit_id="so-y-te", award_id=nominee["award_id"])
+    assert honoured[-1]["subject_id"] == holder.subject_id
+    assert "Thêm" not in str(
+        (await office.standing.do("/history-imports/preview", {"pasted": paste(*rows)}))["changes"]
+    )
+
+    moved = await office.propose(office.health, **nominee, birth="1965")
+    for_office, for_unit = await judge(office.standing, moved), await judge(office.health, moved)
+    assert (for_office["answer"], for_unit["answer"], for_unit["possible_duplicates"]) == (
+        "cannot_tell",
+        "eligible",
+        [],
+    )
+    [unplaced] = await office.standing.read_list(f"/history-imports/{status['id']}/records-to-review")
+    assert (unplaced["namesake"]["id"], [unplaced["subject"]]) == (moved.subject_id, for_office["possible_duplicates"])
+    assert "UBND huyện Ba Bể cũ" in (await open_as(visitor, "so-noi-vu", f"/nominations/{moved.id}")).words
+    details = {"workplace": "", "birth": "1966", "staff_number": ""}
+    await office.standing.do(f"/subjects/{moved.subject_id}/details", details)
+    assert (await judge(office.standing, moved))["answer"] == "eligible"
+
+
+async def test_only_the_administrator_creates_an_award(office):
+    answer = await office.standing.act("/provinces/bac-kan/awards", SetAward.example)
+    assert code(answer) == (403, "not_authorised")

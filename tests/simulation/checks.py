@@ -15,6 +15,7 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.procedure import CLOSED_STAGES
+from tests.fixtures.province import rule_packs
 from tests.simulation.forms import OWN_AWARD
 from tests.simulation.ledger import Award, Ledger
 from tests.simulation.moves import MOVES, ROWS, STARTED_BY, UNDOS
@@ -438,7 +439,7 @@ class Checks:
         listed = {
             honour.nomination_id
             for unit in self._records.list_units()
-            for line in list_subjects_with_awards(database, visibility, office, "", unit.id, now)
+            for line in list_subjects_with_awards(database, rule_packs(), visibility, office, "", unit.id, now)
             for honour in line.subject.honours
         }
         for case in self._view.list_states("nomination", "awarded"):

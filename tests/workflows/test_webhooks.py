@@ -25,11 +25,13 @@ from suyton.domain.authority import Role
 from suyton.domain.subscription import ChangeKey, OnSubscription, SendAgain, Subscribe, Subscription
 from suyton.ports import SendResult
 from tests.adapters.persistence import samples
+from tests.factories.history_imports import finish_running_imports
 from tests.fixtures.browser import served
 from tests.fixtures.province import rule_packs, settle
-from tests.support.plain_papers import plain_paperwork
+from tests.support.plain_papers import HeldFiles, plain_paperwork
 from tests.support.receiver import Receiver
 from tests.support.waiting import until
+from tests.workflows.test_history_import import start_import
 from worker import build_worker
 from workflows.subscription import SubscriptionWorkflow
 
@@ -217,3 +219,27 @@ async def test_whoever_holds_no_key_is_sent_nothing(subscribed):
     attempt = await subscribed.refused()
     assert (attempt.place, attempt.answer) == (0, "unproved")
     assert subscribed.receiver.seen == []
+
+
+@pytest.mark.parametrize(
+    ("types", "expected"),
+    [
+        ((), ["standing:history:started", "process:history:finished"]),
+        (("process:history:added",), ["process:history:added"] * 6),
+    ],
+)
+async def test_an_import_is_announced_for_each_record_only_on_request(sqlite_database, types, expected):
+    settle(sqlite_database)
+    subscription_store, receiver, store = sqlite_database.subscriptions, Receiver(), HeldFiles()
+    now = datetime.now(UTC)
+    async with served(receiver.app) as url:
+        request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url, types), CLOSING)
+        case = request.build_subscription("s-imports", "bac-kan", now)
+        subscription_store.apply_request(case, request, "subscribe", now, rule_packs().packs()[-1])
+        receiver.learn(subscription_store.get_subscription(case.id))
+        start_import(sqlite_database, store, "h-1")
+        finish_running_imports(sqlite_database, store)
+        sender = HttpWebhookSender(sqlite_database, "https://t.vn", PublicSender(inside=True), CLOSING)
+        while await sender.send(case.id) is SendResult.SOME:
+            pass
+    assert [one["type"] for one in receiver.taken if ":history:" in one["type"]] == expected

@@ -56,7 +56,6 @@ from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference
 from suyton.domain.errors import DomainError, Unknown
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.allowance_use import LIVE_STAGES
-from suyton.domain.nomination.appraisal import build_nomination_subject
 from suyton.domain.nomination.casework import build_casework_chain
 from suyton.domain.nomination.copies import PossibleCopy
 from suyton.domain.nomination.explanation import (
@@ -72,7 +71,7 @@ from suyton.domain.nomination.incidents import HoldCause, Outcome
 from suyton.domain.nomination.nomination import Nomination, build_role_scopes
 from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage
 from suyton.domain.nomination.tasks import list_open_tasks
-from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.identity import describe_record
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
@@ -643,12 +642,10 @@ def _find_namesakes_for_appraiser(ctx: PageContext, case: Nomination) -> tuple[N
     return ctx.container.records.list_namesake_nominations(case) if _is_appraising(ctx, case) else ()
 
 
-def _find_duplicates_for_appraiser(ctx: PageContext, case: Nomination) -> list[Subject]:
-    """Find other records at the nominee's unit that may be the nominee's, if the user is appraising the case."""
-    if not (case.subject_id and _is_appraising(ctx, case)):
-        return []
-    duplicates = ctx.container.database.subject_records.list_possible_duplicates(build_nomination_subject(case))
-    return [record for record in duplicates if record.unit_id == case.record_unit_id]
+def _list_duplicates_for_appraiser(ctx: PageContext, case: Nomination) -> list[tuple[str, str]]:
+    """List the id and description of other records that may be the nominee's, if the user is appraising the case."""
+    found = ctx.container.database.subject_records.list_nominee_namesakes(case) if _is_appraising(ctx, case) else []
+    return [(one.id, f"{describe_record(one)} ({ctx.name_lookup.get_unit_name(one.unit_id)})") for one in found]
 
 
 def _is_appraising(ctx: PageContext, case: Nomination) -> bool:
@@ -680,7 +677,7 @@ def _render_nomination_tab(
         forms=sorted(forms, key=lambda form: form.name not in awaited_acts),
         may_propose=of_nomination.Propose in offered,
         done_here=done_here,
-        duplicates=[(record.id, describe_record(record)) for record in _find_duplicates_for_appraiser(ctx, nomination)],
+        duplicates=_list_duplicates_for_appraiser(ctx, nomination),
         namesakes=_find_namesakes_for_appraiser(ctx, nomination),
         awaited=awaited,
         holder=describe_who_has_case(case, ctx, awaited),

@@ -60,4 +60,5 @@ def _build_awards_by_year_row(ctx: PageContext, honoured: YearsHonoured, years: 
 
 
 def _list_awards_by_subject_and_year(ctx: PageContext, award_id: str, unit_id: str) -> list[YearsHonoured]:
-    return list_subjects_with_awards(ctx.container.database, ctx.visibility, ctx.actor, award_id, unit_id, ctx.now)
+    database, rulebooks = ctx.container.database, ctx.container.rulebooks
+    return list_subjects_with_awards(database, rulebooks, ctx.visibility, ctx.actor, award_id, unit_id, ctx.now)

@@ -1,6 +1,6 @@
 """Checks a list of earlier awards, ratings and initiatives, and plans its import."""
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from datetime import date
 from functools import cache
@@ -23,7 +23,12 @@ from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.errors import FactInvalid
-from suyton.domain.record.history_phrases import parse_award_year, parse_day
+from suyton.domain.record.history_phrases import (
+    is_day_before_period,
+    names_disciplinary_measure,
+    parse_award_year,
+    parse_day,
+)
 from suyton.domain.record.history_plan import (
     HistoryPlan,
     HistoryRow,
@@ -41,6 +46,7 @@ from suyton.domain.record.record import (
     build_initiative_id,
     check_fact_content,
 )
+from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, SubjectKind
 from suyton.domain.units.organisation import Province
 
@@ -77,13 +83,17 @@ class HistoryList:
         return cast(Receipt, await run_reviewed_import(self._ctx, review, key, confirms))
 
     def _plan_import(self, entries: Sequence[ListEntry]) -> ListPlan:
-        ctx, reader = self._ctx, _RowReader(self._province, self._units, self._ctx.today)
+        ctx, province = self._ctx, self._province
+        awards = [award for pack in ctx.rulebooks.in_force(province.id).packs() for award in pack.awards]
+        reader = _RowReader(province, self._units, awards, ctx.today)
         rows = [row for entry in entries if (row := reader.read_row(entry))]
         faults, plan = reader.faults, HistoryPlan()
         if self._source.is_given and not entries:
             faults.append(CellError("", "cell_fault.no_history_rows", {}))
         if rows and not faults:
-            plan = ctx.database.history_imports.plan_import(rows, self._province.standing_body_id, self._complete_years)
+            plan = ctx.database.history_imports.plan_import(
+                rows, province.standing_body_id, self._complete_years, awards
+            )
             faults += (entries[at].build_cell_error("rating", "cell_fault.rating_conflict") for at in plan.conflicts)
 
         async def start(key: str) -> Receipt:
@@ -124,11 +134,15 @@ class HistoryList:
 class _RowReader:
     """Converts a list's entries to rows of facts, and collects their errors."""
 
-    def __init__(self, province: Province, units: UnitFinder, today: date) -> None:
+    def __init__(self, province: Province, units: UnitFinder, awards: Sequence[AwardRule], today: date) -> None:
         self.faults: list[CellError] = []
         self._province, self._units, self._today = province, units, today
         self._parse_year, self._parse_day = cache(parse_award_year), cache(parse_day)
-        self._parse_birth = cache(parse_birth)
+        self._parse_birth, self._names_discipline = cache(parse_birth), cache(names_disciplinary_measure)
+        # Only people are told from the rest: a list rarely says whether a collective is an enterprise.
+        self._recipients: defaultdict[str, set[bool]] = defaultdict(set)
+        for award in awards:
+            self._recipients[award.id] |= {kind is SubjectKind.INDIVIDUAL for kind in award.subjects}
 
     def read_row(self, entry: ListEntry) -> HistoryRow | None:
         """Return the entry's row, or None if it has errors."""
@@ -168,6 +182,15 @@ class _RowReader:
             yield entry.build_cell_error("year", "cell_fault.no_past_year", given=values["year"])
         if values["decided_on"] and not (day and day.year >= FIRST_YEAR and day <= self._today):
             yield entry.build_cell_error("decided_on", "cell_fault.no_past_day", given=values["decided_on"])
+        elif day and year and (values["award"] or values["rating"]) and is_day_before_period(day, values["year"]):
+            given = {"given": values["decided_on"], "period": values["year"]}
+            yield entry.build_cell_error("decided_on", "cell_fault.decided_too_early", **given)
+        award, is_person = values["award"], values["subject_kind"] in {"", SubjectKind.INDIVIDUAL}
+        if self._names_discipline(award):
+            yield entry.build_cell_error("award", "cell_fault.discipline_as_award", given=award)
+        elif award in self._recipients and is_person not in self._recipients[award]:
+            sentence = "cell_fault.award_not_for_people" if is_person else "cell_fault.award_only_for_people"
+            yield entry.build_cell_error("award", sentence, name=values["name"])
 
     def _build_facts(self, entry: ListEntry, unit_id: str, year: int, day: date | None) -> Iterator[ListedFact]:
         values = entry.values

@@ -9,12 +9,18 @@ from api.services.visibility import may_read_unit_data, redact_holds_in_subject_
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.errors import RulesMissing
-from suyton.domain.nomination.appraisal import Evidence, Judgement, build_evidence_query, judge_nomination_eligibility
+from suyton.domain.nomination.appraisal import (
+    Judgement,
+    build_evidence_query,
+    judge_nomination_eligibility,
+    judge_without_record,
+)
 from suyton.domain.nomination.explanation import Explanation, explain_case_status, find_last_station_stage
 from suyton.domain.nomination.limits import ExplanationLine, explain_time_limits, find_task_deadline_clause
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.record.record import Answer, Finding, SubjectRecord
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.record import Answer, Finding
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation
@@ -139,6 +145,8 @@ class EligibilityShown:
     ground: str
     """The ground that is met, or comes closest."""
     findings: tuple[FindingShown, ...]
+    possible_duplicates: tuple[Subject, ...] = ()
+    """Other records that may be the nominee's, whose facts count only once joined. Only for the central offices."""
 
 
 def judge_eligibility_for_reader(
@@ -146,12 +154,11 @@ def judge_eligibility_for_reader(
 ) -> Judgement:
     """Judge eligibility from the subject's record as redacted for this reader."""
     if nomination.home_unit_id and not may_read_unit_data(visibility, nomination.home_unit_id):
-        empty = SubjectRecord(
-            nomination.subject_id, nomination.subject_kind, nomination.subject_name, nomination.home_unit_id
-        )
-        return judge_nomination_eligibility(nomination, Evidence(empty), rulebook, at)
+        return judge_without_record(nomination, rulebook, at)
     evidence = records.evidence(build_evidence_query(nomination))
     visible = replace(evidence, record=redact_holds_in_subject_record(evidence.record, visibility))
+    if not visibility.can_read_whole_province(nomination.province_id):
+        visible = replace(visible, namesake_awards=())
     return judge_nomination_eligibility(nomination, visible, rulebook, at)
 
 

@@ -31,6 +31,7 @@ from suyton.domain.nomination.allowance_use import (
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
+from suyton.domain.record.award_names import AwardIdsByName, find_award_id, index_awards_by_name
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.record import FactKind
 from suyton.domain.rules.allowance import Allowance, Milestone, ShareBase, select_allowances_for_unit
@@ -40,6 +41,7 @@ AllowancesByAward = Mapping[str, tuple[Allowance, ...]]
 
 _ALLOWANCES_BY_EDITION: WeakKeyDictionary[Engine, dict[tuple[str, str], AllowancesByAward]] = WeakKeyDictionary()
 """A cache of the archived rulebooks' allowances, which never change."""
+_AWARD_NAMES_BY_EDITION: WeakKeyDictionary[Engine, dict[tuple[str, str], AwardIdsByName]] = WeakKeyDictionary()
 
 _CLAIM_COLUMNS: dict[str, Any] = {
     name: getattr(NominationRow, name) if hasattr(NominationRow, name) else NominationRow.state[name].as_string()
@@ -66,6 +68,7 @@ class AllowanceReader:
         self._uses: dict[Pool, AllowanceUse] = {}
         self._movements: dict[str, Movement | None] = {}
         self._editions_read: set[tuple[str, str]] = set()
+        self._award_ids_by_name: dict[str, str] = {}
 
     def list_pools(self, claim: PlaceClaim) -> list[Pool]:
         """List the pools in which a case needs a place, by its own rules and by its movement's."""
@@ -115,11 +118,14 @@ class AllowanceReader:
 
     def _read_rule_allowances(self, claim: PlaceClaim) -> AllowancesByAward:
         cache = _ALLOWANCES_BY_EDITION.setdefault(self._session.get_bind().engine, {})
+        names = _AWARD_NAMES_BY_EDITION.setdefault(self._session.get_bind().engine, {})
         key = claim.pack_id, claim.pack_sha256
         if key not in cache and key not in self._editions_read:
             self._editions_read.add(key)
             if row := self._session.get(RulebookRow, key):
+                names[key] = index_awards_by_name(row.content.awards)
                 cache[key] = {rule.id: rule.list_allowances() for rule in row.content.awards}
+        self._award_ids_by_name |= names.get(key, {})
         return cache.get(key, {})
 
     def _find_movement(self, movement_id: str) -> Movement | None:
@@ -149,13 +155,16 @@ class AllowanceReader:
             return []
         standings = {FactStanding.CONFIRMED, FactStanding.STRUCK} if self._at_most else {FactStanding.CONFIRMED}
         standing_body = select(ProvinceRow.standing_body_id).filter_by(id=pool.province_id).scalar_subquery()
-        rows = self._session.execute(
+        award = FactRow.content["award_id"].as_string()
+        honours = (
             select(SubjectRow.id, SubjectRow.kind, FactRow.content)
             .join(FactRow, FactRow.subject_id == SubjectRow.id)
             .where(SubjectRow.unit_id == pool.unit_id if pool.unit_id else SubjectRow.standing_body_id == standing_body)
             .where(FactRow.year == pool.year, FactRow.kind == FactKind.HONOUR, FactRow.standing.in_(standings))
-            .where(FactRow.content["award_id"].as_string().in_(award_ids))
         )
+        on_record = self._session.scalars(honours.with_only_columns(award, maintain_column_froms=True).distinct())
+        wanted = [one for one in on_record if find_award_id(one, self._award_ids_by_name) in award_ids]
+        rows = self._session.execute(honours.where(award.in_(wanted))).all() if wanted else []
         return [
             (subject_id, subject_kind, CommendationKind(honour["kind"]))
             for subject_id, subject_kind, honour in rows

@@ -62,7 +62,11 @@ from suyton.domain.nomination.causes import (
     find_causing_signature,
     find_who_caused_audit_entry,
 )
-from suyton.domain.nomination.redaction import redact_entry_for_other_units, remove_hold_cause_from_entry
+from suyton.domain.nomination.redaction import (
+    redact_entry_for_other_units,
+    remove_hold_cause_from_entry,
+    remove_verdict_from_entry,
+)
 from suyton.domain.round.bloc_round import split_round_id
 from suyton.domain.units.organisation import Seat
 from suyton.ports import DocumentStore
@@ -85,6 +89,7 @@ class HistoryFilter:
     visible_to: Visibility | None = None
     tags: tuple[str, ...] = ()
     """Any of these acts."""
+    except_tags: tuple[str, ...] = ()
     role: str = ""
     """The role in which the act was done."""
     for_another: bool = False
@@ -253,6 +258,7 @@ def _redact_entries_for_reader(
     session: Session, visibility: Visibility, rows: Sequence[EntryRow]
 ) -> tuple[SealedEntry, ...]:
     foreign = _find_other_province_decisions(session, visibility, rows)
+    on_hidden_records = _find_verdicts_on_hidden_records(session, visibility, rows)
 
     def redact_entry(row: EntryRow) -> SealedEntry:
         chained = chained_entry_from_row(row)
@@ -262,9 +268,21 @@ def _redact_entries_for_reader(
             return chained
         if row.unit_id not in visibility.unit_ids:
             return redact_entry_for_other_units(chained)
+        if row.chain in on_hidden_records:
+            chained = remove_verdict_from_entry(chained)
         return chained if visibility.is_provincial_staff else remove_hold_cause_from_entry(chained)
 
     return tuple(map(redact_entry, rows))
+
+
+def _find_verdicts_on_hidden_records(session: Session, visibility: Visibility, rows: Iterable[EntryRow]) -> set[str]:
+    """Find the chains of the appraised nominations whose nominee's record is kept by a unit hidden from the reader."""
+    ids = {row.chain.removeprefix("nomination:") for row in rows if row.noun == "nomination" and "verdict" in row.facts}
+    if not ids or visibility.everything or visibility.is_provincial_staff:
+        return set()
+    home_unit_id = NominationRow.state["home_unit_id"].as_string()
+    query = select(NominationRow.id).where(NominationRow.id.in_(ids), home_unit_id.not_in(("", *visibility.unit_ids)))
+    return {f"nomination:{one}" for one in session.scalars(query)}
 
 
 def _find_other_province_decisions(session: Session, visibility: Visibility, rows: Iterable[EntryRow]) -> set[str]:
@@ -297,6 +315,8 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
     wheres: list[ColumnElement[bool]] = [column == value for column, value in equal.items() if value]
     if filters.tags:
         wheres.append(EntryRow.tag.in_(filters.tags))
+    if filters.except_tags:
+        wheres.append(EntryRow.tag.not_in(filters.except_tags))
     if filters.to_bring:
         listed = literal(", ") + _MISSING_PAPERS + literal(", ")
         wheres.append(listed.contains(f", {filters.to_bring}, ", autoescape=True))

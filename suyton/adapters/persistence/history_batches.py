@@ -24,8 +24,7 @@ from suyton.domain.consistency import remedies
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.history_import import (
-    ADDED_TO_RECORD,
-    REMOVED_FROM_RECORD,
+    PER_RECORD_TAGS,
     HistoryImport,
     ImportAct,
     ImportStage,
@@ -152,7 +151,7 @@ def _find_unused_imported_records(session: Session, subject_ids: Collection[str]
         select(nominee).where(NominationRow.stage_since >= since, nominee.in_(ids)),
         select(func.substr(EntryRow.chain, len("subject:") + 1)).where(
             EntryRow.chain.in_([f"subject:{id_}" for id_ in ids]),
-            EntryRow.tag.not_in([ADDED_TO_RECORD, REMOVED_FROM_RECORD]),
+            EntryRow.tag.not_in(PER_RECORD_TAGS),
         ),
         select(SubjectRow.earlier_id).where(SubjectRow.earlier_id.in_(ids)),
         select(FactRow.subject_id).where(FactRow.subject_id.in_(ids), FactRow.standing != FactStanding.STRUCK),

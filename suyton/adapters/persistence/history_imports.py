@@ -22,6 +22,7 @@ from suyton.adapters.persistence.history_batches import read_facts_not_undone, u
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.record_candidates import load_record_candidates
+from suyton.adapters.persistence.record_links import list_possible_duplicates
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.bodies import ProvinceRow
 from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow
@@ -32,6 +33,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import HistoryImportRunning
 from suyton.domain.procedure import Act
+from suyton.domain.record.award_names import index_awards_by_name, recognise_honour
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.history_import import (
     RUNNING_STAGES,
@@ -52,7 +54,8 @@ from suyton.domain.record.history_plan import (
     plan_history_import,
     split_into_batches,
 )
-from suyton.domain.record.record import FactKind
+from suyton.domain.record.record import FactKind, Honour
+from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.units.organisation import Province
 from suyton.ports import DocumentStore
 
@@ -73,14 +76,27 @@ def encode_batch(changes: list[RecordChange]) -> bytes:
 
 
 class SqlHistoryImports(Queries):
-    def plan_import(self, rows: Sequence[HistoryRow], standing_body_id: str, complete_years: range) -> HistoryPlan:
-        """Work out what the rows would add to the records. This changes nothing."""
+    def plan_import(
+        self, rows: Sequence[HistoryRow], standing_body_id: str, complete_years: range, awards: Iterable[AwardRule] = ()
+    ) -> HistoryPlan:
+        """Work out what the rows would add to the records. This changes nothing.
+
+        ``awards`` are today's, among which are those that an earlier import kept by name.
+        """
         with self._transactions.open_read_session() as session:
             candidates = load_record_candidates(session, {row.identity for row in rows if not row.is_unit})
             matches = match_rows_to_records(rows, candidates, standing_body_id)
             stored = {one.subject.id for one in matches if not one.is_new}
-            ids = stored.union(*(one.namesake_ids for one in matches))
-            return plan_history_import(rows, matches, *_read_facts_and_closed_years(session, ids), complete_years)
+            ids = stored.union(*(one.namesake_ids for one in matches), (one.named.id for one in matches if one.named))
+            recorded, closed = _read_facts_and_closed_years(session, ids)
+        index = index_awards_by_name(awards)
+
+        def recognise_fact(fact: RecordedFact) -> RecordedFact:
+            content = recognise_honour(fact.content, index) if isinstance(fact.content, Honour) else fact.content
+            return fact if content is fact.content else replace(fact, content=content)
+
+        recognised = {subject_id: list(map(recognise_fact, facts)) for subject_id, facts in recorded.items()}
+        return plan_history_import(rows, matches, recognised, closed, complete_years)
 
     def start_import(
         self,
@@ -181,10 +197,12 @@ class SqlHistoryImports(Queries):
             .order_by(link.namesake_id == "", SubjectRow.workplace, SubjectRow.name, SubjectRow.id)
         )
         with self._transactions.open_read_session() as session:
-            return [
-                RecordToReview(from_row(own, Subject), from_row(other, Subject) if other else None)
-                for own, other in session.execute(query.offset(offset).limit(limit))
-            ]
+            found = []
+            for own, other in session.execute(query.offset(offset).limit(limit)).all():
+                record = from_row(own, Subject)
+                namesakes = [from_row(other, Subject)] if other else list_possible_duplicates(session, record)
+                found.append(RecordToReview(record, next(iter(namesakes), None)))
+            return found
 
     def count_imported_awards(self, year: int, visibility: Visibility, unit_id: str = "") -> dict[str, int]:
         """Count a year's imported awards on the records that the reader may see, by award id or name."""

@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.record.fact_acts import Subject
-from suyton.domain.record.identity import build_name_key, may_be_same_subject
+from suyton.domain.record.identity import build_name_key, is_namesake_worth_checking, may_be_same_subject
 
 
 def list_joined_record_ids(session: Session, subject_id: str) -> set[str]:
@@ -37,3 +37,14 @@ def list_possible_duplicates(session: Session, record: Subject) -> list[Subject]
     others = [from_row(row, Subject) for row in session.scalars(namesakes.order_by(SubjectRow.unit_id, SubjectRow.id))]
     excluded_ids = list_joined_record_ids(session, record.id) | {other.earlier_id for other in others}
     return [other for other in others if other.id not in excluded_ids and may_be_same_subject(record, other)]
+
+
+def list_nominee_namesakes(session: Session, nominee: Subject, *, is_award_once_only: bool) -> list[Subject]:
+    """List the possible duplicates of a nominee's record, in any unit or none, that its appraiser should check."""
+    row = session.get(SubjectRow, nominee.id)
+    record = from_row(row, Subject) if row and row.unit_id == nominee.unit_id else nominee
+    return [
+        other
+        for other in list_possible_duplicates(session, record)
+        if is_namesake_worth_checking(record, other, is_award_once_only=is_award_once_only)
+    ]

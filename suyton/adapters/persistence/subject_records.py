@@ -22,6 +22,7 @@ from suyton.adapters.persistence.record_candidates import RecordCandidates, load
 from suyton.adapters.persistence.record_links import (
     find_continuing_record_id,
     list_joined_record_ids,
+    list_nominee_namesakes,
     list_possible_duplicates,
 )
 from suyton.adapters.persistence.subject_names import (
@@ -39,7 +40,12 @@ from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
-from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion, build_achievement_key
+from suyton.domain.nomination.appraisal import (
+    Evidence,
+    EvidenceQuestion,
+    build_achievement_key,
+    build_nomination_subject,
+)
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act, Step
@@ -85,6 +91,12 @@ class SqlSubjectRecords(Queries):
     def list_possible_duplicates(self, record: Subject) -> list[Subject]:
         with self._transactions.open_read_session() as session:
             return list_possible_duplicates(session, record)
+
+    def list_nominee_namesakes(self, case: Nomination) -> list[Subject]:
+        if not case.subject_id:
+            return []
+        with self._transactions.open_read_session() as session:
+            return list_nominee_namesakes(session, build_nomination_subject(case), is_award_once_only=case.is_once_only)
 
     def check_name(self, draft: Nomination) -> None:
         if draft.subject_id:
@@ -388,7 +400,17 @@ def read_eligibility_evidence(session: Session, query: EvidenceQuestion) -> Evid
         _is_top_scorer_in_round(session, query),
         _find_case_using_achievement(session, query),
         _list_parallel_case_stages(session, query) if query.once_only_award_id else (),
+        _list_namesake_awards(session, query) if query.once_only_award_id else (),
     )
+
+
+def _list_namesake_awards(session: Session, query: EvidenceQuestion) -> tuple[str, ...]:
+    """List the awards on the nominee's possible duplicates, and on records that continue the nominee's elsewhere."""
+    namesakes = list_nominee_namesakes(session, query.subject, is_award_once_only=True)
+    joined_ids = list_joined_record_ids(session, query.subject.id) - {query.subject.id}
+    records = read_subject_records(session, [*namesakes, *(read_subject(session, id_) for id_ in joined_ids)])
+    honours = (honour for record in records for honour in record.honours if not honour.cancelled)
+    return tuple(sorted({honour.award_id for honour in honours if honour.nomination_id != query.nomination_id}))
 
 
 def _list_parallel_case_stages(session: Session, query: EvidenceQuestion) -> tuple[NominationStage, ...]:

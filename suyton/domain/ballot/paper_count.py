@@ -28,7 +28,7 @@ from suyton.domain.task import Task
 PAPER_COUNT_FACT = "paper_count"
 """Key in every audit entry that rests on a count from paper: the time of the vote."""
 
-ENTRY_REFUSALS = """paper_not_attached day_ahead day_too_early no_candidates no_second_ballot paper_foreign paper_incomplete
+ENTRY_REFUSALS = """paper_not_attached day_ahead day_too_early no_candidates no_second_ballot paper_foreign votes_missing
     votes_listed_twice more_papers_than_voters too_few_papers votes_do_not_add_up not_a_mark too_many_marks"""
 
 
@@ -210,5 +210,5 @@ def _check_marks(section: BallotPaperSection, votes: list[PaperVotes], cast: int
 def _map_votes_by_candidate(ballot: Ballot, count: PaperCount) -> dict[str, PaperVotes]:
     votes = {one.nomination_id: one for one in count.votes}
     if missing := [one.unit_name for one in ballot.slate if one.nomination_id not in votes]:
-        raise errors.PaperIncomplete(missing=", ".join(missing))
+        raise errors.VotesMissing(missing=", ".join(missing))
     return votes

@@ -23,6 +23,7 @@ from suyton.domain.nomination.procedure import (
 )
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts
+from suyton.domain.record.award_names import find_award_id, index_awards_by_name
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.record import Answer, Claim, Finding, Honour, SubjectRecord, Verdict
@@ -54,6 +55,8 @@ class Evidence:
     """The id of another live case that has the same achievement, or empty."""
     parallel_stages: tuple[NominationStage, ...] = ()
     """The stages of the subject's other open or awarded cases for an award that nobody may receive twice."""
+    namesake_awards: tuple[str, ...] = ()
+    """For such an award, the ids or imported names of all awards on records that may be the same subject's."""
 
 
 @dataclass(frozen=True)
@@ -98,7 +101,25 @@ def judge_nomination_eligibility(
     claim = build_eligibility_check_input(nomination, evidence.leads_bloc, at)
     passed = sum(stage in RESERVING_STAGES for stage in evidence.parallel_stages)
     claim = replace(claim, open_cases=len(evidence.parallel_stages) - passed, passed_cases=passed)
+    if evidence.namesake_awards:
+        awards = index_awards_by_name(rulebook.awards)
+        held = {find_award_id(award, awards) for award in evidence.namesake_awards}
+        claim = replace(claim, is_held_by_namesake=claim.award_id in held)
     return Judgement(judge_eligibility(evidence.record, claim, rulebook), evidence)
+
+
+def judge_without_record(nomination: Nomination, rulebook: Rulebook, at: datetime) -> Judgement:
+    """Judge for a reader from whom the record is hidden: keep only what fails whatever the record says."""
+    empty = SubjectRecord(
+        nomination.honoured_id, nomination.subject_kind, nomination.subject_name, nomination.record_unit_id
+    )
+    judged = judge_nomination_eligibility(nomination, Evidence(empty), rulebook, at)
+    if judged.verdict.answer is Answer.NOT_ELIGIBLE:
+        failing = list_decisive_findings(judged.verdict, Answer.NOT_ELIGIBLE)
+        return replace(judged, verdict=replace(judged.verdict, findings=failing))
+    citation = rulebook.award(nomination.award_id).citation
+    hidden = Finding("record", Answer.CANNOT_TELL, citation.source, citation.confirmed, "record.hidden")
+    return replace(judged, verdict=Verdict(Answer.CANNOT_TELL, (hidden,)))
 
 
 def check_eligible_to_pass_appraisal(verdict: Verdict, rulebook: Rulebook, reason_for_passing: str) -> None:
@@ -125,6 +146,10 @@ def list_decisive_findings(verdict: Verdict, answer: Answer) -> tuple[Finding, .
     """List the findings with this answer, from the general rules and the verdict's ground."""
     relevant_grounds = {"", verdict.ground_id}
     return tuple(one for one in verdict.findings if one.answer is answer and one.ground_id in relevant_grounds)
+
+
+VERDICT_FACTS = frozenset({"verdict", "verdict_ground", "open_questions", "let_pass_by"})
+"""The audit facts that tell what stands on the nominee's record."""
 
 
 def build_verdict_audit_facts(verdict: Verdict, passed_by: str) -> dict[str, str]:

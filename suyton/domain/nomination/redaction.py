@@ -9,6 +9,7 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from suyton.domain.audit import SealedEntry
+from suyton.domain.nomination.appraisal import VERDICT_FACTS
 from suyton.domain.nomination.disclosure import ReadBy, reset_undisclosed_fields
 from suyton.domain.nomination.incidents import HoldCause, Outcome
 from suyton.domain.nomination.nomination import Nomination
@@ -63,7 +64,16 @@ def redact_entry_for_other_units(sealed_entry: SealedEntry) -> SealedEntry:
 
 def remove_hold_cause_from_entry(sealed_entry: SealedEntry) -> SealedEntry:
     """Redact an audit entry for the case's own unit: hide the cause of a hold."""
-    facts = {name: value for name, value in sealed_entry.entry.facts.items() if name != "cause"}
+    return _remove_facts_from_entry(sealed_entry, {"cause"})
+
+
+def remove_verdict_from_entry(sealed_entry: SealedEntry) -> SealedEntry:
+    """Redact an audit entry for a unit that proposed another unit's nominee, whose record it may not read."""
+    return _remove_facts_from_entry(sealed_entry, VERDICT_FACTS)
+
+
+def _remove_facts_from_entry(sealed_entry: SealedEntry, names: Collection[str]) -> SealedEntry:
+    facts = {name: value for name, value in sealed_entry.entry.facts.items() if name not in names}
     if len(facts) == len(sealed_entry.entry.facts):
         return sealed_entry
     return replace(sealed_entry, entry=replace(sealed_entry.entry, facts=facts, salt=""), is_outline=True)

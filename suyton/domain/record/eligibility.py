@@ -9,6 +9,7 @@ from functools import partial
 from itertools import groupby
 from typing import NamedTuple, Protocol, TypeVar
 
+from suyton.domain.record.award_names import recognise_imported_awards
 from suyton.domain.record.record import (
     Answer,
     Claim,
@@ -290,6 +291,7 @@ def judge_eligibility(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -
         AwardUnknown: the rulebook has no such award.
     """
     award = rulebook.award(claim.award_id)
+    record = recognise_imported_awards(record, rulebook.awards)
     claim_facts = ClaimFacts(record, claim, rulebook)
     findings = [_judge_subject_kind(record, award), *_judge_general_rules(claim_facts)]
     findings += [
@@ -715,6 +717,8 @@ def _judge_never_held(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
         return _reject_as_already_rewarded(held, ("held_in", _join_years(sorted({one.year for one in held}))))
     if claim.passed_cases:
         return RuleResult(Answer.NOT_ELIGIBLE, code="never_held.passed")
+    if claim.is_held_by_namesake:
+        return RuleResult(Answer.CANNOT_TELL, code="never_held.namesake")
     return RuleResult(Answer.CANNOT_TELL if claim.open_cases else Answer.ELIGIBLE)
 
 

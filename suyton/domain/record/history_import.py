@@ -34,6 +34,8 @@ _S, _A = ImportStage, ImportAct
 _STANDING, _PROCESS = (Role.STANDING_OFFICER,), (Role.PROCESS,)
 STARTED, UNDO_STARTED = "standing:history:started", "standing:history:undone"
 ADDED_TO_RECORD, REMOVED_FROM_RECORD = "process:history:added", "process:history:removed"
+PER_RECORD_TAGS = (ADDED_TO_RECORD, REMOVED_FROM_RECORD)
+"""A long list writes thousands of these entries, so webhooks send them only to receivers that select them."""
 
 PROCEDURE: Procedure[ImportAct, ImportStage] = Procedure(
     "history_import",

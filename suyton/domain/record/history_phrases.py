@@ -21,6 +21,9 @@ _PROVINCIAL_BODY = re.compile(
     r"((chu tich|ct) )?((ubnd|uy ban nhan dan)( (tinh|thanh pho|tp)\b.*)?|(cap )?(tinh|thanh pho)(?! (uy|doan)\b)\b.*)"
 )
 _OF_A_DISTRICT = re.compile(r"\b(cap|ubnd|uy ban nhan dan) (huyen|quan|thi xa|xa|phuong)\b")
+_DISCIPLINE = re.compile(
+    r"\W*(bi |hinh thuc |xu ly )*(ky luat|ki luat|khien trach|canh cao|ha bac luong|giang chuc|cach chuc|buoc thoi viec)\b"
+)
 
 
 def _fold(text: str) -> str:
@@ -67,6 +70,16 @@ def guess_earlier_award(text: str) -> str:
     """Guess an award's id. State orders and districts' awards have none, since their names say more than an id."""
     award_id = guess_award(text)
     return "" if award_id == "state_order" or _OF_A_DISTRICT.search(_fold(text)) else award_id
+
+
+def names_disciplinary_measure(text: str) -> bool:
+    return bool(_DISCIPLINE.match(_fold(text)))
+
+
+def is_day_before_period(day: date, period: str) -> bool:
+    """Return whether a day precedes the year, or the first year of a period such as “2022-2023”."""
+    found = re.search(r"\d{4}", period)
+    return bool(found and day.year < int(found[0]))
 
 
 def is_provincial_body(name: str) -> bool:

@@ -12,7 +12,14 @@ from suyton.domain.errors import FactInvalid
 from suyton.domain.names import canonicalize_name, is_same_name
 from suyton.domain.office_phrases import guess_award
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
-from suyton.domain.record.identity import MatchOutcome, SubjectIdentity, build_new_record, follow_joins, match_identity
+from suyton.domain.record.identity import (
+    MatchOutcome,
+    SubjectIdentity,
+    build_new_record,
+    find_named_record,
+    follow_joins,
+    match_identity,
+)
 from suyton.domain.record.record import (
     FIRST_YEAR,
     Fact,
@@ -83,6 +90,9 @@ class MatchedRecord:
     subject: Subject
     is_new: bool = False
     namesake_ids: tuple[str, ...] = ()
+    named: Subject | None = None
+    """The record that the row names, which may have been joined to `subject`. It gets the facts, and so keeps them
+    if the two are parted."""
 
 
 def list_complete_years(first: int | None, last: int | None, today: date) -> range:
@@ -135,11 +145,11 @@ def _match_or_build_record(
     records = candidates.list_for(identity)
     match = match_identity(identity, records)
     if match.outcome is MatchOutcome.SAME and match.records[0].id not in contested:
-        return MatchedRecord(match.records[0])
+        return MatchedRecord(match.records[0], named=find_named_record(identity, match.records[0], records))
     # An earlier import may have kept this very row apart, and must not be repeated.
     alike = [record for record in records if _has_exactly_these_details(record, identity)]
     if kept := next((one for one in alike if len(alike) == 1 or one.id.startswith(_KEPT_APART)), None):
-        return MatchedRecord(follow_joins(kept, records))
+        return MatchedRecord(follow_joins(kept, records), named=kept)
     record = build_new_record(identity, standing_body_id, candidates.by_id)
     if alike:
         record = replace(record, id=_KEPT_APART + record.id)
@@ -239,17 +249,21 @@ def plan_history_import(
         match = max((matches[position] for position in own), key=lambda one: one.is_new)
         # An award of this service is on record already, whichever of the namesakes it went to.
         granted = (fact for id_ in match.namesake_ids for fact in recorded.get(id_, ()) if _is_granted_here(fact))
-        known, new = KnownFacts((*recorded.get(subject_id, ()), *granted)), list[ListedFact]()
+        known = KnownFacts((*recorded.get(subject_id, ()), *granted))
+        new_by_record: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
         for position in own:
             facts = rows[position].facts
             if any(known.contradicts(fact) and not known.includes(fact) for fact in facts):
                 plan.conflicts.append(position)
-            new += known.take_new_facts(facts)
-        plan.known_fact_count += sum(len(rows[position].facts) for position in own) - len(new)
-        years = tuple(year for year in complete_years if year not in closed.get(subject_id, ()))
-        if new or (years and not match.is_new):
-            plan.new_record_count += match.is_new
-            plan.changes.append(_build_record_change(match, sorted(new, key=get_fact_year), years))
+            new = list(known.take_new_facts(facts))
+            new_by_record[matches[position].named or match.subject] += new
+            plan.known_fact_count += len(facts) - len(new)
+        for record, new in new_by_record.items():
+            years = tuple(year for year in complete_years if year not in closed.get(record.id, ()))
+            if new or (years and not match.is_new):
+                plan.new_record_count += match.is_new
+                named = replace(match, subject=record)
+                plan.changes.append(_build_record_change(named, sorted(new, key=get_fact_year), years))
     return plan
 
 

@@ -76,6 +76,19 @@ def follow_joins(record: Subject, records: Iterable[Subject]) -> Subject:
     return record
 
 
+def find_named_record(identity: SubjectIdentity, record: Subject, candidates: Collection[Subject]) -> Subject:
+    """Find the record that fits an identity best, among ``record`` and those that were joined to it."""
+    if not record.earlier_id:
+        return record
+    joined = (other for other in candidates if follow_joins(other, candidates).id == record.id)
+    return max((record, *joined), key=lambda other: _compare_with_record(identity, other))
+
+
+def do_births_agree(birth: str, other: str) -> bool:
+    """Return whether two dates or years of birth, of which either may be empty, can be one person's."""
+    return birth.startswith(other) or other.startswith(birth)
+
+
 def _compare_with_record(identity: SubjectIdentity, record: Subject) -> _Likeness:
     if not can_subject_be_both_kinds(identity.kind, record.kind):
         return _Likeness.DIFFERENT
@@ -93,7 +106,7 @@ def _compare_with_record(identity: SubjectIdentity, record: Subject) -> _Likenes
 def _compare_with_person(identity: SubjectIdentity, record: Subject) -> _Likeness:
     birth = identity.birth or _read_year_in_suffix(identity.name)
     known_birth = record.birth or _read_year_in_suffix(record.name)
-    births_agree = birth.startswith(known_birth) or known_birth.startswith(birth)
+    births_agree = do_births_agree(birth, known_birth)
     names_agree = build_name_key(identity.name) == build_name_key(record.name)
     if identity.staff_number and identity.staff_number.casefold() == record.staff_number.casefold():
         return _Likeness.SAME_STAFF_NUMBER if names_agree and births_agree else _Likeness.POSSIBLE
@@ -198,3 +211,15 @@ def may_be_same_subject(record: Subject, other: Subject) -> bool:
     """Return whether two records, of whichever units, may be duplicates."""
     said = SubjectIdentity(other.unit_id, record.kind, record.name, record.workplace, record.birth, record.staff_number)
     return record.id != other.id and _compare_with_record(said, other) is not _Likeness.DIFFERENT
+
+
+def is_namesake_worth_checking(record: Subject, other: Subject, *, is_award_once_only: bool) -> bool:
+    """Return whether an appraiser should compare a nominee's record with a possible duplicate.
+
+    Names repeat across a province, so another unit's record needs a matching birth, unless the award is given only
+    once. Sections of the same name in two units are never the same.
+    """
+    if record.unit_id == other.unit_id:
+        return True
+    is_identified = bool(record.birth and other.birth) or is_award_once_only
+    return is_identified and record.kind in NON_UNIT_SUBJECT_KINDS

@@ -10,10 +10,10 @@ from enum import StrEnum
 
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.errors import ParticularUnfit, RecordsNotJoinable, RecordStays
+from suyton.domain.errors import BirthsDiffer, ParticularUnfit, RecordsNotJoinable, RecordStays
 from suyton.domain.procedure import Act, Procedure, Step, build_audit_entry, define_transition
 from suyton.domain.record.fact_acts import Subject, build_role_scopes
-from suyton.domain.record.identity import check_personal_details
+from suyton.domain.record.identity import check_personal_details, do_births_agree, format_birth
 from suyton.domain.record.naming import can_subject_be_both_kinds
 
 
@@ -84,12 +84,15 @@ def join_duplicate_record(
         NotAuthorised, ReasonMissing.
         WrongStage: the record is already linked to another.
         RecordsNotJoinable: the kinds differ, the duplicate is a unit's own record, or a link could form a cycle.
+        BirthsDiffer: the dates of birth cannot be one person's.
     """
     require_join_permission(duplicate, act)
     step = _build_record_link_step(record, replace(record, earlier_id=duplicate.id), RecordAct.JOIN, act)
     is_same_kind = can_subject_be_both_kinds(record.kind, duplicate.kind)
     if not is_same_kind or duplicate.id in {duplicate.unit_id, record.id} or continued_ids:
         raise RecordsNotJoinable(name=duplicate.name)
+    if not do_births_agree(record.birth, duplicate.birth):
+        raise BirthsDiffer(birth=format_birth(record.birth), other=format_birth(duplicate.birth))
     return step
 
 

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import date
 
+from suyton.domain.record.award_names import recognise_imported_awards
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Claim, Finding, SubjectRecord, Verdict
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -28,6 +29,7 @@ class Prospect:
 
 def list_attainable_awards(record: SubjectRecord, year: int, rulebook: Rulebook, on: date) -> tuple[Prospect, ...]:
     """List the year's awards that the subject does not have yet, and qualifies for so far or lacks one fact."""
+    record = recognise_imported_awards(record, rulebook.awards)
     given = {one.award_id for one in record.honours if one.year == year and not one.cancelled}
     nearest: dict[str, Prospect] = {}
     for award in rulebook.awards:

@@ -192,6 +192,8 @@ class Claim:
     """The subject's other nominations for this award that have not passed appraisal yet."""
     passed_cases: int = 0
     """Those that have passed it."""
+    is_held_by_namesake: bool = False
+    """Whether a record that may be the same subject's has the award."""
 
 
 class Answer(StrEnum):

@@ -1,0 +1,40 @@
+"""Recognises imported awards that were kept by name because the rules did not have them yet.
+
+The stored facts keep their names. They are matched whenever they are read, because an award can also be created or
+named in the province's file, without any act.
+"""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from functools import lru_cache
+
+from suyton.domain.record.record import Honour, SubjectRecord
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.short_forms import canonicalize_award_name
+
+AwardIdsByName = Mapping[str, str]
+"""Award ids by the canonical form of their names."""
+
+_canonicalize = lru_cache(1024)(canonicalize_award_name)
+
+
+def index_awards_by_name(awards: Iterable[AwardRule]) -> AwardIdsByName:
+    return {_canonicalize(name): award.id for award in awards for name in (award.name_en, award.name_vi) if name}
+
+
+def find_award_id(id_or_name: str, awards: AwardIdsByName) -> str:
+    """Return the id of the award with this name, or else the text itself."""
+    return awards.get(_canonicalize(id_or_name), id_or_name)
+
+
+def recognise_honour(honour: Honour, awards: AwardIdsByName) -> Honour:
+    award_id = find_award_id(honour.award_id, awards) if honour.imported_from else honour.award_id
+    return honour if award_id == honour.award_id else replace(honour, award_id=award_id)
+
+
+def recognise_imported_awards(record: SubjectRecord, awards: Iterable[AwardRule]) -> SubjectRecord:
+    if not any(honour.imported_from for honour in record.honours):
+        return record
+    index = index_awards_by_name(awards)
+    honours = tuple(recognise_honour(honour, index) for honour in record.honours)
+    return record if honours == record.honours else replace(record, honours=honours)
