@@ -98,7 +98,9 @@ async def test_a_list_adds_nothing_twice_and_can_be_imported_again_after_its_und
     hue, records = site.find_hue(), site.database.subject_records
     struck = records.file(hue.id).facts[0]
     await site.office.do(f"/subjects/{hue.id}/facts/{struck.id}/strike", {"reason": "Ghi nhầm"})
-    assert (await site.send(*reversed(ROWS)))["facts_added"] == 0
+    repeated = await site.send(*reversed(ROWS))
+    assert repeated["facts_added"] == 0
+    await site.undo(repeated)
     overlapping = await site.send(ROWS[0].replace("12/QĐ-SYT", "Số 012"), ROWS[0].replace("2021", "2017"))
     assert (overlapping["facts_added"], overlapping["records_created"]) == (2, 0)
     await site.undo(overlapping)
@@ -196,3 +198,20 @@ async def test_a_fact_imported_while_records_are_joined_stays_with_the_one_that_
     await site.office.do(f"/subjects/{kept}/parting", {"reason": "Hai người"})
     assert [[one.year for one in records.record(id_).honours] for id_ in (kept, duplicate)] == [[2020], [2021, 2020]]
     assert [records.record(id_).known_years for id_ in (kept, duplicate)] == [set(), {2021}]
+
+
+async def test_an_undo_leaves_what_a_later_list_has_too_as_that_lists(site):
+    rows = [f"Nông Thị Huệ|1985|Sở Y tế|{year}|LĐTT||||" for year in (2019, 2020, 2021)]
+    first = await site.send(*rows, complete_from=2019, complete_to=2021)
+    records, hue = site.database.subject_records, site.find_hue()
+    wrong = next(fact for fact in records.file(hue.id).facts if fact.year == 2020)
+    later = await site.send(*rows[1:], complete_from=2021, complete_to=2021)
+    await site.office.do(f"/subjects/{hue.id}/facts/{wrong.id}/strike", {"reason": "Ghi nhầm"})
+    await site.undo(first)
+    record = records.record(hue.id)
+    assert [(one.year, one.imported_from) for one in record.honours] == [(2021, later["file_sha256"])]
+    assert record.known_years == {2021}
+    site.check_log()
+    undone = await site.undo(later)
+    assert (undone["facts_added"], records.record(hue.id).honours, records.file(hue.id).closed_years) == (1, (), ())
+    site.check_log()

@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 
+from pydantic import TypeAdapter
 from sqlalchemy import delete, func, insert, select, update
 from sqlalchemy.orm import Session
 
@@ -31,9 +32,10 @@ from suyton.domain.record.history_import import (
     apply_import_act,
     build_process_act,
 )
-from suyton.domain.record.history_plan import KnownFacts, ListedFact, RecordChange
+from suyton.domain.record.history_plan import KnownFacts, ListedFact, Overlap, RecordChange
 from suyton.domain.record.record import get_fact_kind, get_fact_year
 
+_OVERLAP = TypeAdapter(Overlap)
 _UNDONE_IMPORTS = select("history_import:" + HistoryImportRow.id).where(
     HistoryImportRow.stage.in_([ImportStage.UNDOING, ImportStage.UNDONE])
 )
@@ -86,6 +88,7 @@ def write_batch(
             "subject_id": id_,
             "is_new": id_ in created,
             "namesake_id": one.namesake_id,
+            "overlap": _OVERLAP.dump_json(one.overlap, exclude_defaults=True).decode() if one.overlap else "",
         }
         for id_, one in zip(ids, changes, strict=True)
     ]
@@ -94,18 +97,18 @@ def write_batch(
     for row_kind, rows in ((FactRow, facts), (ImportedRecordRow, links)):
         if rows:
             session.connection().execute(insert(row_kind), rows)
-    units = {change.subject.id: change.subject.unit_id for change in changes}
+    units = {change.subject.id: change.subject.unit_id for change in changes if change.facts or change.closed_years}
     counts = {subject_id: len(contents) for subject_id, contents in new_facts.items()}
     _log_record_changes(session, case, ImportAct.ADD_TO_RECORD, heads, units, counts, at)
     return BatchCounts(facts_added=len(facts), records_created=len(created))
 
 
 def _build_fact_columns(
-    case: HistoryImport, subject_id: str, number: int, content: ListedFact, at: datetime
+    case: HistoryImport, subject_id: str, suffix: int | str, content: ListedFact, at: datetime
 ) -> dict[str, object]:
     kind = get_fact_kind(content)
     return {
-        "id": f"{case.id}.{subject_id}.{number}",
+        "id": f"{case.id}.{subject_id}.{suffix}",
         "subject_id": subject_id,
         "kind": kind,
         "year": get_fact_year(content),
@@ -120,20 +123,74 @@ def _build_fact_columns(
 
 
 def undo_batch(session: Session, case: HistoryImport, batch: int, at: datetime) -> BatchCounts:
-    """Strike a batch's facts and reopen its years. Delete the records that nothing but undone imports needs."""
+    """Strike a batch's facts and reopen its years, except what other imports list too.
+
+    Delete the records that nothing but undone imports needs.
+    """
     linked = select(ImportedRecordRow.subject_id).filter_by(import_id=case.id, batch=batch)
     heads = lock_chain_heads(session, [f"subject:{id_}" for id_ in session.scalars(linked)])
     records = select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(linked)).with_for_update()
     units = dict(session.execute(records).all())
+    overlaps = _read_overlaps(session, units.keys())
+    overlapped_ids = {subject_id for _, subject_id, _ in overlaps}
+    confirmed = select(FactRow).filter_by(source=case.chain, standing=FactStanding.CONFIRMED)
+    lost: defaultdict[str, list[RecordedFact]] = defaultdict(list)
+    for row in session.scalars(confirmed.where(FactRow.subject_id.in_(overlapped_ids))):
+        lost[row.subject_id].append(build_fact_from_row(row))
     striking = update(FactRow).where(FactRow.subject_id.in_(units), FactRow.source == case.chain)
     struck = session.connection().scalars(striking.values(standing=FactStanding.STRUCK).returning(FactRow.subject_id))
     counts = Counter(struck.all())
     session.execute(delete(ClosedYearRow).where(ClosedYearRow.subject_id.in_(units)).filter_by(closed_by=case.chain))
+    _hand_over_overlaps(session, case, overlaps, lost, at)
     unused = _find_unused_imported_records(session, units.keys())
     session.execute(delete(FactRow).where(FactRow.subject_id.in_(unused)))
     session.execute(delete(SubjectRow).where(SubjectRow.id.in_(unused)))
     _log_record_changes(session, case, ImportAct.REMOVE_FROM_RECORD, heads, units, counts, at)
     return BatchCounts(records_removed=len(unused))
+
+
+def _read_overlaps(session: Session, subject_ids: Collection[str]) -> list[tuple[HistoryImport, str, Overlap]]:
+    """Read what the imports that still stand have skipped on these records, oldest import first."""
+    link, imports = ImportedRecordRow, HistoryImportRow
+    query = select(link.import_id, link.subject_id, link.overlap).where(
+        link.subject_id.in_(subject_ids),
+        link.overlap != "",
+        link.import_id == imports.id,
+        imports.stage.in_([ImportStage.IMPORTING, ImportStage.IMPORTED]),
+    )
+    rows = session.execute(query.order_by(imports.started_at)).all()
+    states = session.scalars(select(imports.state).where(imports.id.in_({row.import_id for row in rows})))
+    cases = {case.id: case for case in states}
+    return [(cases[import_id], subject_id, _OVERLAP.validate_json(text)) for import_id, subject_id, text in rows]
+
+
+def _hand_over_overlaps(
+    session: Session,
+    undone: HistoryImport,
+    overlaps: Sequence[tuple[HistoryImport, str, Overlap]],
+    lost: Mapping[str, Sequence[RecordedFact]],
+    at: datetime,
+) -> None:
+    """Add the facts and closed years that an undo has just taken, as those of the first import that skipped them."""
+    recorded = read_facts_not_undone(session, {subject_id for _, subject_id, _ in overlaps})
+    known = {subject_id: KnownFacts(recorded[subject_id]) for _, subject_id, _ in overlaps}
+    facts: list[dict[str, object]] = []
+    closers: dict[tuple[str, int], str] = {}
+    added = Counter[str]()
+    for heir, subject_id, overlap in overlaps:
+        taken = filter(KnownFacts(lost.get(subject_id, ())).includes, overlap.facts)
+        for number, content in enumerate(known[subject_id].take_new_facts(taken)):
+            facts.append(_build_fact_columns(heir, subject_id, f"{undone.id}.{number}", content, at))
+            added[heir.id] += 1
+        for year in overlap.closed_years:
+            closers.setdefault((subject_id, year), heir.chain)
+    if facts:
+        session.connection().execute(insert(FactRow), facts)
+    years = [{"subject_id": id_, "year": year, "closed_by": chain} for (id_, year), chain in closers.items()]
+    insert_missing_rows(session, ClosedYearRow, years)
+    for import_id, count in added.items():
+        counting = update(HistoryImportRow).filter_by(id=import_id)
+        session.connection().execute(counting.values(facts_added=HistoryImportRow.facts_added + count))
 
 
 def _find_unused_imported_records(session: Session, subject_ids: Collection[str]) -> set[str]:

@@ -51,6 +51,14 @@ class HistoryRow:
 
 
 @dataclass(frozen=True)
+class Overlap:
+    """What a list says about a record, and an earlier import has added. It becomes this list's if that one is undone."""
+
+    facts: tuple[ListedFact, ...] = ()
+    closed_years: tuple[int, ...] = ()
+
+
+@dataclass(frozen=True)
 class RecordChange:
     """What an import adds to one record, which it creates if need be."""
 
@@ -61,6 +69,7 @@ class RecordChange:
     closed_years: tuple[int, ...] = ()
     namesake_id: str = ""
     """A record that may be the same person's, and from which this one is kept apart."""
+    overlap: Overlap | None = None
 
     @property
     def facts(self) -> tuple[ListedFact, ...]:
@@ -251,20 +260,30 @@ def plan_history_import(
         granted = (fact for id_ in match.namesake_ids for fact in recorded.get(id_, ()) if _is_granted_here(fact))
         known = KnownFacts((*recorded.get(subject_id, ()), *granted))
         new_by_record: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
+        imported = KnownFacts(fact for fact in recorded.get(subject_id, ()) if _is_imported_and_confirmed(fact))
+        repeated: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
         for position in own:
-            facts = rows[position].facts
+            facts, record = rows[position].facts, matches[position].named or match.subject
+            repeated[record] += filter(imported.includes, facts)
             if any(known.contradicts(fact) and not known.includes(fact) for fact in facts):
                 plan.conflicts.append(position)
             new = list(known.take_new_facts(facts))
-            new_by_record[matches[position].named or match.subject] += new
+            new_by_record[record] += new
             plan.known_fact_count += len(facts) - len(new)
         for record, new in new_by_record.items():
             years = tuple(year for year in complete_years if year not in closed.get(record.id, ()))
-            if new or (years and not match.is_new):
+            closed_before = tuple(year for year in complete_years if year not in years)
+            overlap = Overlap(tuple(repeated[record]), closed_before) if repeated[record] or closed_before else None
+            if new or overlap or (years and not match.is_new):
                 plan.new_record_count += match.is_new
                 named = replace(match, subject=record)
-                plan.changes.append(_build_record_change(named, sorted(new, key=get_fact_year), years))
+                change = _build_record_change(named, sorted(new, key=get_fact_year), years)
+                plan.changes.append(replace(change, overlap=overlap))
     return plan
+
+
+def _is_imported_and_confirmed(fact: RecordedFact) -> bool:
+    return fact.standing is FactStanding.CONFIRMED and bool(get_import_file_hash(fact.content))
 
 
 def _is_granted_here(fact: RecordedFact) -> bool:

@@ -213,6 +213,17 @@ def test_titles_on_record_without_a_case_are_in_the_base_until_they_are_struck(o
     assert office.count_use(case) == [(1, 0)]
 
 
+def test_an_award_that_was_imported_by_name_takes_a_place(office):
+    office.use_rules(FIGHTER, number=2, **PER_UNIT)
+    records, unit, standing = office.database.subject_records, office.actor(UNIT), office.actor("so-noi-vu")
+    office.propose("binh", WORKER, year=YEAR - 1)  # creates the record
+    case = office.propose("an")
+    [(used, size)] = office.count_use(case)
+    records.declare("binh", "f", Honour("Chiến sỹ thi đua cấp tỉnh", YEAR), None, unit, "declare", office.now)
+    records.confirm("binh", "f", standing, "confirm", office.now)
+    assert office.count_use(case) == [(used + 1, size)]
+
+
 def test_a_cancellation_cannot_be_annulled_once_another_case_has_the_place(office):
     office.use_rules(FIGHTER, number=1, **PER_UNIT)
     first = office.recommend(office.propose("an"), "s1")

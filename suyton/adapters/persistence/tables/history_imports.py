@@ -35,3 +35,5 @@ class ImportedRecordRow(Base):
     subject_id: Mapped[str] = mapped_column(primary_key=True)
     is_new: Mapped[bool]
     namesake_id: Mapped[str]
+    overlap: Mapped[str] = mapped_column(server_default="")
+    """The JSON of the `Overlap` with earlier imports, or empty."""
