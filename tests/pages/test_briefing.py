@@ -47,7 +47,8 @@ async def test_the_card_shows_both_votes_and_says_when_one_came_from_paper(visit
         assert "của Hội đồng nhập từ biên bản giấy" in (await open_page(visitor, url)).words
 
 
-async def test_a_long_decision_begins_with_its_unusual_names_at_no_more_queries(visitor, populated):
+async def test_a_long_decision_begins_with_its_unusual_names_at_no_more_queries(visitor, populated, monkeypatch):
+    monkeypatch.setattr("suyton.adapters.rules.archived_rulebooks.CACHE_MAX_AGE_SECONDS", 3600)
     queries = []
     for decision_id, size in (("d-31", 2), ("d-32", 40)):
         store_draft(populated, decision_id, [(f"Lò Văn {nth}", "", FLOOD) for nth in range(1, size + 1)])

@@ -4,6 +4,7 @@ import asyncio
 import re
 from collections.abc import Awaitable
 from dataclasses import fields, replace
+from datetime import date
 from decimal import Decimal
 from functools import partial
 from typing import Any
@@ -14,7 +15,9 @@ from temporalio import workflow
 from activities.register import RegisterActivities
 from api.schemas.examples import EXEMPLAR, MOVEMENT
 from suyton.adapters.persistence import assignments
+from suyton.adapters.persistence.casework import build_casework_notices
 from suyton.adapters.persistence.exemplars import build_exemplar_notices, build_unit_report_reminders
+from suyton.adapters.persistence.home_unit_notices import build_home_unit_notices
 from suyton.adapters.persistence.member_notices import build_council_member_notices
 from suyton.adapters.persistence.movements import build_movement_invitations
 from suyton.adapters.persistence.signer_notices import build_signer_notices
@@ -32,7 +35,7 @@ from suyton.domain.exemplar.exemplar import ExemplarAct, Uptake, UptakeStanding
 from suyton.domain.exemplar.lifecycle import build_system_step_on_exemplar
 from suyton.domain.nomination.bodies import AWARD_CHANGING_ACTS, ENTRY_ANNULMENT_ACTS, BodyAct
 from suyton.domain.nomination.incidents import Complaint, Consultation
-from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
 from suyton.domain.nomination.requests import Consult
 from suyton.domain.person import Person, PersonStage
@@ -60,6 +63,7 @@ from tests.domain.cases import (
     sitting,
     someone,
 )
+from tests.factories.act_samples import prepare_case
 from workflows.base import notices
 from workflows.base.notices import DecisionNotices, NominationNotices, RecordedAct, RoundNotices, SittingNotices
 from workflows.base.patches import WRITES_LESS
@@ -88,7 +92,7 @@ def tally(result: LineResult) -> Tally:
 
 def some(request: type[Request[Any]]) -> Request[Any]:
     """A request with something in every field."""
-    given = {one.name: SOMETHING for one in fields(request) if one.name != "actor"}
+    given = {one.name: NOW.date() if one.type is date else SOMETHING for one in fields(request) if one.name != "actor"}
     return request(someone(Role.UNIT_OFFICER), **given)
 
 
@@ -135,8 +139,10 @@ def round_notices() -> list[Awaitable[None]]:
         *(on_round.LaunchYear, on_round.OpenScoring, AdoptScoreTable, on_round.AssignChecks),
         *(on_round.OpenBallot, on_round.TakeBackRoundAct),
     )
-    leader = someone(Role.BLOC_LEADER)
+    leader, pending = someone(Role.BLOC_LEADER), prepare_case(on_round.RefusePaperCount, round_)
     return [
+        *after(RoundNotices(lambda: pending), some(on_round.EnterPaperCount), before=round_),
+        *after(about, some(on_round.RefusePaperCount), before=pending),
         *after(about, *map(some, plain), tally(LineResult.CARRIED), before=opened),
         *after(about, on_round.CrossCheckScore(leader, UNIT, OTHER_UNIT, Decimal(89), "Bổ sung")),
         *after(about, on_round.AdoptScores(leader, (FinalScore(UNIT, Decimal(88), "Bổ sung"),))),
@@ -229,10 +235,17 @@ def substitute_notices():
     yield make_substitute_acted_notice(entry)
 
 
-def undo_notice():
+def some_entry():
     draft = replace(decision(), stage=DecisionStage.IN_SIGNING)
-    entry = strike_nomination(draft, "n", Act("k", SYSTEM_ACTOR, NOW, "Ghi nhầm")).entry
-    return make_undo_notice(entry, entry, draft.title)
+    return strike_nomination(draft, "n", Act("k", SYSTEM_ACTOR, NOW, "Ghi nhầm")).entry
+
+
+def home_unit_notices():
+    case, entry, awarded = replace(CASE, home_unit_id=OTHER_UNIT), some_entry(), NominationStage.AWARDED
+    proposed = replace(entry, tag=min(list_audit_tags(NominationAct.PROPOSE)))
+    yield from build_home_unit_notices(None, Step(case, proposed))
+    yield from build_home_unit_notices(case.stage, Step(replace(case, stage=awarded), entry))
+    yield from build_home_unit_notices(awarded, Step(case, entry))
 
 
 def test_every_notice_says_a_whole_sentence(sent):
@@ -251,7 +264,9 @@ def test_every_notice_says_a_whole_sentence(sent):
         *signer_notices(),
         *member_notices(),
         *substitute_notices(),
-        undo_notice(),
+        *home_unit_notices(),
+        *build_casework_notices(CASE, replace(some_entry(), facts={"officer": "lan", "officer_before": "mai"})),
+        make_undo_notice(some_entry(), some_entry(), decision().title),
     ]
     for notice in sent:
         for language in LANGUAGES:

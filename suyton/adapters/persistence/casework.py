@@ -51,7 +51,7 @@ class Casework(Queries):
                 # After a merger of provinces, the officer's own standing body (listed first) is not the case's.
                 office_id = officer.scopes(Role.STANDING_OFFICER, act.at)[0]
                 session.add(CaseworkRow(id=case.id, officer_id=officer.account_id, office_id=office_id, since=act.at))
-            insert_notices(session, _build_notices(case, entry))
+            insert_notices(session, build_casework_notices(case, entry))
             return append_audit_entry(session, head, entry, NO_FILTER_KEYS)
 
 
@@ -69,7 +69,7 @@ def _read_officers(session: Session, nomination_ids: Collection[str], at: dateti
     }
 
 
-def _build_notices(case: Nomination, entry: Entry) -> Iterator[Notice]:
+def build_casework_notices(case: Nomination, entry: Entry) -> Iterator[Notice]:
     """Yield notices to whoever gets the dossier and whoever loses it, unless they did it themselves."""
     after, before = entry.facts.get("officer"), entry.facts.get("officer_before")
     facts = {"by": entry.account_name, "unit": case.title, "award": case.award_id}
