@@ -2,6 +2,7 @@
 
 import json
 import logging
+import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import asdict
 from datetime import UTC, datetime
@@ -41,6 +42,9 @@ JSON_PATH_PREFIXES = ("/api/", "/health/", "/codec/")
 
 UNPARSED_BODY_MESSAGES = ("JSON decode error", "Input should be a valid dictionary")
 """FastAPI's messages for a body that is not JSON or lacks the JSON content type."""
+
+ONE_OF_MESSAGE = re.compile(r"give either (?P<first>\w+) or (?P<second>\w+)")
+"""The message of a request body that takes exactly one of two fields."""
 
 LIST_FACTS = frozenset(
     {"agencies", "allowed", "awards", "kinds", "known", "missing", "names", "packs", "roles", "subjects", "units"}
@@ -242,6 +246,8 @@ def _pick_validation_message_key(facts: Facts) -> tuple[str, Facts]:
         return "request.unread", {}
     if lacking := [name for name, why in wrong.items() if why == MISSING_FIELD_MESSAGE]:
         return "request.lacking", {"fields": ", ".join(lacking)}
+    if one_of := ONE_OF_MESSAGE.search(wrong.get("", "")):
+        return "request.one_of", one_of.groupdict()
     return "problem.request_invalid", {"fields": ", ".join(name or "body" for name in wrong)}
 
 

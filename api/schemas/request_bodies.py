@@ -227,7 +227,7 @@ class Signature(RequestBody):
     @model_validator(mode="after")
     def _require_secret_or_document(self) -> Self:
         if (self.secret is None) == (self.document is None):
-            raise ValueError("give either the secret that opens your key, or the signed document")
+            raise ValueError("give either secret or document")
         return self
 
 

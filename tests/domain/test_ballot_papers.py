@@ -66,7 +66,7 @@ def test_a_paper_answers_for_everyone_on_the_slate_and_for_nobody_else():
     assert validate_ballot_paper(SLATE, rules, whole) == whole
     with pytest.raises(PaperIncomplete) as missing:
         validate_ballot_paper(SLATE, rules, {A: Choice.YES})
-    assert missing.value.facts == {"missing": "Unit b"}
+    assert missing.value.facts == {"missing": "Unit b", "nomination_ids": B}
     rest = validate_ballot_paper(SLATE, rules, {A: Choice.NO}, default_choice=Choice.YES)
     assert rest == {A: Choice.NO, B: Choice.YES}
     with pytest.raises(PaperForeign) as foreign:

@@ -164,7 +164,7 @@ def test_adoption_waits_for_every_unit_until_the_deadline():
     adopt = of_round.AdoptScores(LEADER, finals("95", "94", "97"))
     with pytest.raises(errors.ScoreMissing) as missing:
         done(SCORING, adopt)
-    assert missing.value.facts == {"units": f"Unit {OTHER_UNIT}"}
+    assert missing.value.facts == {"units": f"Unit {OTHER_UNIT}", "unit_ids": OTHER_UNIT}
     adopted = done(SCORING, adopt, at=SCORING.scores_due_at)
     assert adopted.state.stage is RoundStage.ADOPTED
     assert adopted.state.line(OTHER_UNIT).final_score is None

@@ -28,3 +28,9 @@ async def test_a_unit_is_told_that_it_cannot_see_who_has_a_dossier(visitor, path
 async def test_a_hidden_case_stays_unknown_when_its_officer_is_asked_for(visitor):
     outsider = await sign_in_client(visitor, "so-nong-nghiep")
     assert code(await outsider.ask(f"{CASE}/officer")) == (404, "unknown")
+
+
+async def test_an_empty_signature_is_told_which_fields_to_send(visitor):
+    signer = await sign_in_client(visitor, "pho-chu-tich")
+    problem = (await signer.act("/decisions/d-1/signature", {}, language="vi")).json()
+    assert problem["detail"] == "Hãy gửi đúng một trong hai trường: “secret” hoặc “document”."

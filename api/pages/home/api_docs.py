@@ -58,6 +58,8 @@ def show_api_operation_group(group: str, ctx: AnyContext) -> Response:
 
 
 def _get_operation_title(ctx: PageContext, operation: DescribedOperation) -> str:
+    if ctx.container.wording.has_message(ctx.language, key := f"operation.{operation.id.replace('-', '_')}"):
+        return ctx.say(key)
     key = f"act.{operation.name}"
     is_act = operation.method != "GET" and ctx.container.wording.has_message(ctx.language, key)
     return ctx.say(key) if is_act and ctx.language != "en" else operation.summary

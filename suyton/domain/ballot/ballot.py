@@ -426,7 +426,10 @@ def validate_ballot_paper(
     sections = split_paper_by_award(slate, rules)
     blank = [one for part in sections for one in part.candidates if part.is_choice_missing(one, choices)]
     if blank and default_choice is None:
-        raise errors.PaperIncomplete(missing=errors.ListFact(one.unit_name for one in blank))
+        raise errors.PaperIncomplete(
+            missing=errors.ListFact(one.unit_name for one in blank),
+            nomination_ids=errors.ListFact(one.nomination_id for one in blank),
+        )
     completed |= {one.nomination_id: default_choice for one in blank if default_choice is not None}
     for part in sections:
         if part.rule.form is PaperForm.CHOOSE:

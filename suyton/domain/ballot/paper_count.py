@@ -209,6 +209,9 @@ def _check_marks(section: BallotPaperSection, votes: list[PaperVotes], cast: int
 
 def _map_votes_by_candidate(ballot: Ballot, count: PaperCount) -> dict[str, PaperVotes]:
     votes = {one.nomination_id: one for one in count.votes}
-    if missing := [one.unit_name for one in ballot.slate if one.nomination_id not in votes]:
-        raise errors.VotesMissing(missing=", ".join(missing))
+    if missing := [one for one in ballot.slate if one.nomination_id not in votes]:
+        raise errors.VotesMissing(
+            missing=errors.ListFact(one.unit_name for one in missing),
+            nomination_ids=errors.ListFact(one.nomination_id for one in missing),
+        )
     return votes

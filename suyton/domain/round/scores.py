@@ -162,7 +162,7 @@ def apply_cross_check(round_: BlocRound, scale: Scale, filled: FilledSheet, by_u
     if not may_cross_check(line, by_unit):
         raise errors.CheckedByAnother(unit=line.unit_name, by=round_.line(line.checker).unit_name)
     if line.self_score is None:
-        raise errors.ScoreMissing(units=errors.ListFact([line.unit_name]))
+        raise errors.ScoreMissing(units=errors.ListFact([line.unit_name]), unit_ids=errors.ListFact([line.unit_id]))
     scored = scale.validate_and_score(SheetKind.CROSS, line, by_unit, filled)
     checked = replace(line, cross_score=scored.total, cross_sheet=scored.sheet_hash_and_points)
     checked = replace(checked, cross_reason=filled.reason, cross_checked_by=by_unit)
@@ -187,9 +187,12 @@ def adopt_final_scores(
 ) -> ScoredChange:
     """Apply the final scores. A unit may be left unranked only after the scoring deadline."""
     given = {round_.line(final.unit_id).unit_id: final for final in finals}
-    missing = [line.unit_name for line in round_.scores if line.unit_id not in given]
+    missing = [line for line in round_.scores if line.unit_id not in given]
     if missing and at < round_.scores_due_at:
-        raise errors.ScoreMissing(units=errors.ListFact(missing))
+        raise errors.ScoreMissing(
+            units=errors.ListFact(line.unit_name for line in missing),
+            unit_ids=errors.ListFact(line.unit_id for line in missing),
+        )
     facts: dict[str, str] = {}
     sheets = []
     for line in (line for line in round_.scores if line.unit_id in given):
