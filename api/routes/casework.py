@@ -1,4 +1,4 @@
-"""Routes for which officer of the standing body works on a dossier."""
+"""Routes for the standing body's work on a dossier: which officer has it, and what to compare it with."""
 
 from functools import partial
 
@@ -6,7 +6,7 @@ from api.routes.query_params import CallerVisibility
 from api.schemas import examples
 from api.schemas.request_bodies import OfficerAssignment, OfficerRelease
 from api.schemas.responses import Listed
-from api.services.queries.casework import CaseworkStatus, get_casework_status
+from api.services.queries.casework import CaseworkStatus, CopyHint, get_casework_status, list_copy_hints
 from api.services.visibility import get_visible_nomination
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer, Container
@@ -88,3 +88,21 @@ def release_officer(
 ) -> Receipt:
     """Put the dossier back among the unassigned ones."""
     return container.acts.casework.set_officer(caller.actor, key, nomination_id, "", body.instead_of or "")
+
+
+@router.get(
+    "/{nomination_id}/possible-copies",
+    name="possible_copies",
+    **build_list_route_openapi_args(
+        "Cases with the same report or summary",
+        CopyHint(examples.NOMINATION.id, True, False),
+        "unknown",
+        "not_authorised",
+    ),
+)
+def list_possible_copies(
+    nomination_id: str, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
+) -> Listed[CopyHint]:
+    """List the duplicates in other units or years, as a hint for the appraiser. They never cause a refusal."""
+    case = get_visible_nomination(container.records, visibility, nomination_id)
+    return Listed(items=list_copy_hints(container.database, case, visibility, caller.actor, caller.at))

@@ -119,7 +119,11 @@ MULTIPART_PROPOSAL = {
                     "type": "object",
                     "required": ["award_id"],
                     "properties": {name: {"type": "string"} for name in Proposal.model_fields if name != "dossier"},
-                    "additionalProperties": {"type": "string", "format": "binary"},
+                    "additionalProperties": {
+                        "type": "string",
+                        "format": "binary",
+                        "description": "A document of the dossier, in a field named after its kind: `achievement_report`.",
+                    },
                 }
             }
         }

@@ -59,6 +59,16 @@ def describe_fields(document: Json, routes: Iterable[object]) -> None:
                 parameter["schema"].pop("description", None)  # FastAPI writes it twice
             elif text := tables[parameter["in"]].get(parameter["name"]):
                 parameter["description"] = text
+        _describe_form_fields(operation.get("requestBody", {}).get("content", {}), document["components"]["schemas"])
+
+
+def _describe_form_fields(content: Json, schemas: Json) -> None:
+    """Describe a multipart form's fields like those of the JSON body that it replaces, or else by the table ``form``."""
+    twin = content.get("application/json", {}).get("schema", {}).get("$ref", "").rpartition("/")[2]
+    twin_fields = schemas.get(twin, {}).get("properties", {})
+    for name, field in content.get("multipart/form-data", {}).get("schema", {}).get("properties", {}).items():
+        if text := twin_fields.get(name, {}).get("description") or load_description_tables()["form"].get(name):
+            field["description"] = text
 
 
 def _format_as_markdown(docstring: str) -> str:

@@ -160,7 +160,7 @@ def test_no_description_repeats_the_name_or_is_meant_for_maintainers(described):
 def test_every_table_of_descriptions_is_named_after_a_schema_or_a_class(described):
     classes = {node.name for one in sources(*PRODUCT) for node in one.walk() if isinstance(node, ast.ClassDef)}
     titles = {one.get("title", name) for name, one in described["components"]["schemas"].items()}
-    assert load_description_tables().keys() - classes - titles == {"any", "path", "query", "header"}
+    assert load_description_tables().keys() - classes - titles == {"any", "path", "query", "header", "form"}
 
 
 def test_error_responses_stand_once(described):

@@ -8,6 +8,7 @@ from sqlalchemy import text
 from suyton.adapters.persistence.copies import select_possible_copies
 from suyton.adapters.persistence.nomination_queries import EVERYTHING
 from suyton.domain.nomination.procedure import NominationAct
+from tests.api.callers import code, sign_in_client
 from tests.factories.blanks import blank_nomination
 from tests.factories.populated import MERIT, TO_REPORT
 from tests.factories.registrar import PAPER, pack_of
@@ -72,3 +73,12 @@ def copied_case(populated):
 async def test_only_the_appraiser_gets_the_hint_and_may_still_pass(visitor, copied_case, login):
     page = await open_as(visitor, login, f"/nominations/{copied_case.id}/history")
     assert (HINT in page.words) is ("pass_appraisal" in page.acts) is (login == "so-noi-vu")
+
+
+async def test_the_api_gives_the_hint_to_the_standing_body_alone(visitor, copied_case):
+    office, unit = [await sign_in_client(visitor, login) for login in ("so-noi-vu", "so-y-te")]
+    path = f"/nominations/{copied_case.id}/possible-copies"
+    (hint,) = await office.read_list(path)
+    assert "ban-dan-toc" in hint["nomination_id"]
+    assert hint["has_same_summary"]
+    assert code(await unit.ask(path)) == (403, "not_authorised")

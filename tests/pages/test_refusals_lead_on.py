@@ -34,3 +34,11 @@ async def test_an_empty_signature_is_told_which_fields_to_send(visitor):
     signer = await sign_in_client(visitor, "pho-chu-tich")
     problem = (await signer.act("/decisions/d-1/signature", {}, language="vi")).json()
     assert problem["detail"] == "Hãy gửi đúng một trong hai trường: “secret” hoặc “document”."
+
+
+def test_every_field_of_an_upload_form_is_described(app):
+    operations = (one for path in app.openapi()["paths"].values() for one in path.values())
+    forms = (one.get("requestBody", {}).get("content", {}).get("multipart/form-data") for one in operations)
+    fields = [field for form in forms if form for field in form["schema"]["properties"].items()]
+    assert fields
+    assert [name for name, field in fields if "description" not in field] == []

@@ -4,9 +4,12 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.authority import Actor, Role
+from suyton.domain.errors import NotAuthorised
 from suyton.domain.nomination.casework import CaseOfficer, needs_officer
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct
 
 
 @dataclass(frozen=True)
@@ -25,3 +28,24 @@ def get_casework_status(database: Database, case: Nomination, actor: Actor, at: 
         database.casework.find_officers([case.id], at).get(case.id),
         database.casework.list_officer_ids(actor.scopes(Role.STANDING_OFFICER, at), at) if may_assign else (),
     )
+
+
+@dataclass(frozen=True)
+class CopyHint:
+    """Another case that shares a text with the one being appraised."""
+
+    nomination_id: str
+    """The other case."""
+    has_same_report: bool
+    """Whether its achievement report is the same file."""
+    has_same_summary: bool
+    """Whether its summary has the same words."""
+
+
+def list_copy_hints(
+    database: Database, case: Nomination, visibility: Visibility, actor: Actor, at: datetime
+) -> list[CopyHint]:
+    if not actor.holds(Role.STANDING_OFFICER, case.standing_body_id, at):
+        raise NotAuthorised(act=NominationAct.PASS_APPRAISAL, roles=Role.STANDING_OFFICER)
+    copies = database.copies.list_possible_copies(case, visibility)
+    return [CopyHint(one.case.id, one.has_same_report, one.has_same_summary) for one in copies]
