@@ -1,7 +1,7 @@
 """Finds the method and URL of an act among the application's routes, so that no API client has to guess them."""
 
+import logging
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache, lru_cache
 from itertools import product
@@ -16,6 +16,7 @@ from api.web.auth.identity import get_request_language
 from api.web.container import get_app_container
 from api.web.routing import API_PREFIX
 from suyton.domain.authority import Role
+from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.errors import Unknown
 from suyton.domain.exemplar.exemplar import UptakeStanding
 from suyton.domain.nomination.procedure import NominationAct
@@ -24,6 +25,9 @@ from suyton.domain.request import get_request_name
 from suyton.domain.round.bloc_round import split_round_id
 from suyton.domain.round.sheets import SHEET_REQUESTS
 from suyton.domain.sitting.items import list_items_not_put_to_vote
+from suyton.domain.sitting.vote_entitlement import list_seats_with_scanned_opinion
+
+log = logging.getLogger("suyton.api")
 
 _ROUTES_OF_OTHER_NAME: Mapping[tuple[str, str], tuple[str, str]] = {
     ("nomination", "place_on_fresh_ballot"): ("rounds", "open_ballot"),
@@ -31,9 +35,12 @@ _ROUTES_OF_OTHER_NAME: Mapping[tuple[str, str], tuple[str, str]] = {
     ("nomination", "place_on_decision"): ("decisions", "draft"),
     ("nomination", "correct"): ("decisions", "correct"),
     ("nomination", "declare_fact"): ("subjects", "declare"),
+    ("nomination", "record_higher_refusal"): ("nominations", "record_higher_decision"),
+    ("nomination", "recover_part"): ("nominations", "record_recovery"),
     ("round", "propose"): ("nominations", "propose"),
     ("round", "rotate_bloc"): ("blocs", "rotate"),
     ("subject", "confirm_fact"): ("subjects", "confirm"),
+    ("sitting", "miss_quorum"): ("sittings", "record_presence"),
     ("sitting", "seat_council"): ("provinces", "seat_council"),
     ("decision", "assign"): ("assignments", "assign"),
 }
@@ -97,11 +104,16 @@ class ActLinks:
         return {"council_id": council_id, "nomination_ids": [case.id]}
 
     def list_hrefs(self, step: NextStep) -> Iterator[str]:
-        with suppress(Unknown):  # the URL depends on a case that does not exist yet
+        """Yield the step's URLs. A link is only a help, so one that cannot be built is left out."""
+        try:
             if route := self._find_route(step):
                 names = list(route.param_convertors)
                 for values in product(*(self._list_path_values(step, name) for name in names)):
                     yield route.path.format_map({n: quote(str(v), "") for n, v in zip(names, values, strict=True)})
+        except Unknown:
+            return  # the URL depends on a case that does not exist yet
+        except (LookupError, AttributeError):
+            log.exception("link.failed", extra={"chain": step.chain, "act": str(step.act)})
 
     def _find_route(self, step: NextStep) -> APIRoute | None:
         case_type, name = step.chain.partition(":")[0], str(step.act)
@@ -113,7 +125,7 @@ class ActLinks:
         case_type, _, case_id = step.chain.partition(":")
         if name == f"{case_type}_id":
             return [case_id]
-        if case_type == "round":
+        if case_type == "round" and name in {"year", "bloc_id"}:
             return [dict(zip(("year", "bloc_id"), split_round_id(case_id), strict=True))[name]]
         if name == "fact_id":
             facts = self._database.subject_records.file(case_id).facts
@@ -130,6 +142,10 @@ class ActLinks:
                 return [one.id for one in case.open_consultations if not is_agency or one.agency_id == step.scope_id]
             case "objection_id":
                 return [one.id for one in case.publication.open_objections]
+            case "ballot_id" if step.act in {"confirm_paper_count", "refuse_paper_count"}:
+                return [pending.ballot_id] if (pending := find_pending_count(case.paper_counts)) else []
+            case "member_id":
+                return [one.account_id for one in list_seats_with_scanned_opinion(case)]
             case "nomination_id":
                 return [one.nomination_id for one in list_items_not_put_to_vote(case)]
             case "unit_id" if step.role is Role.UNIT_OFFICER:

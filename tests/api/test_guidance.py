@@ -1,41 +1,17 @@
-"""What the API adds for its clients: links to acts, lists as arrays, and reasons in their language."""
+"""What the API adds for its clients: lists as arrays, and reasons in their language."""
 
 import pickle
-from types import SimpleNamespace
 
 import pytest
 
 from activities.failures import find_refusal_in_causes, to_application_error
-from api.routes import ROUTES
-from api.services.queries.next_steps import NextStep
-from api.web.act_links import ActLinks
 from api.web.translated_reasons import translate_reasons
-from suyton.domain.authority import Role
 from suyton.domain.errors import ListFact, ScoreMissing
 from suyton.domain.nomination.incidents import UNCOUNTED
-from suyton.domain.nomination.requests import REQUESTS
 from suyton.wording import Wording
 from tests.api.callers import API, in_days
-from tests.demo.api_route import find_route_name
 
 CULTURE = "Sở Văn hóa, Thể thao và Du lịch"
-WITHOUT_OWN_ROUTE = ("place_on_fresh_ballot", "place_on_agenda", "place_on_decision", "correct", "declare_fact")
-
-
-@pytest.mark.parametrize("act", [*(one.act for one in REQUESTS), *WITHOUT_OWN_ROUTE])
-def test_every_act_on_a_nomination_has_a_link_to_a_route(act):
-    one = SimpleNamespace(id="x/1", agency_id="so-y-te")
-    case = SimpleNamespace(
-        open_holds=[one],
-        open_consultations=[one],
-        publication=SimpleNamespace(open_objections=[one]),
-        **dict.fromkeys(("round_id", "decision_id", "honoured_id"), "other"),
-    )
-    container = SimpleNamespace(database=None, wording=None, records=SimpleNamespace(get_case=lambda chain: case))
-    app = type("App", (), {"routes": ROUTES, "state": SimpleNamespace(container=container)})
-    links = ActLinks(SimpleNamespace(app=app, cookies={}, headers={}))
-    (href,) = links.list_hrefs(NextStep("nomination:n", act, Role.STANDING_OFFICER))
-    assert find_route_name(app, {"method": "POST", "href": href}) == act or act in WITHOUT_OWN_ROUTE
 
 
 async def test_a_problem_has_its_lists_as_arrays(unit):

@@ -1,0 +1,91 @@
+"""Every act that a task or a case's next acts can name has a link, and a missing link fails no response."""
+
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+
+from api.routes import ROUTES
+from api.services.queries.next_steps import NextStep
+from api.web.act_links import ActLinks
+from suyton.adapters.persistence.ballot_box import CAST
+from suyton.domain.authority import Role
+from suyton.domain.nomination.requests import REQUESTS
+from suyton.domain.record.fact_acts import FactAct, FactStanding
+from suyton.wording import Wording
+from tests.demo.api_route import find_route_name
+from tests.domain import cases
+from tests.domain.case_types import CASE_TYPES
+from tests.domain.test_paper_counts import ENTERED
+
+TYPES_WITH_TASKS = ("nomination", "round", "sitting", "decision", "exemplar", "subscription")
+CHAINS = {"round": "round:2023.vhxh"} | {one: f"{one}:x" for one in TYPES_WITH_TASKS if one != "round"}
+STEPS_OF_PEOPLE = [
+    NextStep(CHAINS[noun], row.act, role, "so-y-te")
+    for noun in TYPES_WITH_TASKS
+    for row in CASE_TYPES[noun].procedure.transitions
+    for role in row.roles
+    if role is not Role.PROCESS
+]
+STEPS_ON_OTHER_CASES = [
+    *(
+        NextStep("nomination:x", act, Role.STANDING_OFFICER)
+        for act in ("place_on_fresh_ballot", "place_on_agenda", "place_on_decision", "correct", "declare_fact")
+    ),
+    *(NextStep(CHAINS["round"], act, Role.UNIT_OFFICER) for act in ("propose", "rotate_bloc")),
+    NextStep("sitting:x", "seat_council", Role.ADMINISTRATOR),
+    NextStep("decision:x", "assign", Role.CHAIRMAN),
+    NextStep("subject:x", FactAct.CONFIRM, Role.STANDING_OFFICER),
+    NextStep("ballot:x", CAST, Role.UNIT_OFFICER),
+]
+ITEM = SimpleNamespace(id="x/1", agency_id="so-y-te", standing=FactStanding.DECLARED)
+PENDING = ENTERED.paper_counts
+WORDING = Wording.load()
+
+
+def build_links(case):
+    container = SimpleNamespace(
+        database=SimpleNamespace(subject_records=SimpleNamespace(file=lambda _: SimpleNamespace(facts=[ITEM]))),
+        wording=WORDING,
+        records=SimpleNamespace(get_case=lambda chain: case),
+    )
+    app = type("App", (), {"routes": ROUTES, "state": SimpleNamespace(container=container)})
+    return app, ActLinks(SimpleNamespace(app=app, cookies={}, headers={}))
+
+
+def list_cases_with_everything_open(noun):
+    match noun:
+        case "round":
+            return [replace(cases.bloc_round(), paper_counts=PENDING, table=table) for table in (None, "table")]
+        case "sitting":
+            opinion = SimpleNamespace(account_id=ENTERED.voting[0].account_id, paper=ITEM)
+            return [replace(ENTERED, ballot_id="b1", opinions=(opinion,))]
+        case "exemplar":
+            return [SimpleNamespace(list_units_with_status=lambda _: ["so-y-te"])]
+    ids = dict.fromkeys(("round_id", "decision_id", "honoured_id", "province_id"), "other")
+    objected = SimpleNamespace(open_objections=[ITEM])
+    return [SimpleNamespace(open_holds=[ITEM], open_consultations=[ITEM], publication=objected, **ids)]
+
+
+@pytest.mark.parametrize("noun", [*TYPES_WITH_TASKS, "subject", "ballot"])
+def test_every_act_that_a_person_can_be_asked_for_has_a_link(noun):
+    steps = [one for one in (*STEPS_OF_PEOPLE, *STEPS_ON_OTHER_CASES) if one.chain.startswith(noun)]
+    for case in list_cases_with_everything_open(noun):
+        app, links = build_links(case)
+        hrefs = {step: list(links.list_hrefs(step)) for step in steps}
+        assert {str(step.act) for step in steps if not hrefs[step]} == set()
+        for step, href in {(step, href) for step, some in hrefs.items() for href in some}:
+            name = find_route_name(app, {"method": "POST", "href": href})
+            assert name == step.act or step.act not in {one.act for one in REQUESTS} or noun != "nomination"
+
+
+@pytest.mark.parametrize("case", [replace(cases.bloc_round(), paper_counts=PENDING), replace(ENTERED, ballot_id="b1")])
+def test_the_link_to_confirm_a_count_from_paper_names_that_count(case):
+    (act,) = build_links(case)[1].list_acts([NextStep(case.chain, "confirm_paper_count", Role.STANDING_OFFICER)])
+    assert act.href.endswith(f"/{case.id}/paper-counts/{PENDING[0].ballot_id}/confirmation")
+
+
+def test_a_step_whose_link_cannot_be_built_is_listed_without_one(caplog):
+    (act,) = build_links(object())[1].list_acts([NextStep("nomination:x", "close_hold", Role.STANDING_OFFICER)])
+    assert (act.act, act.method, act.href) == ("close_hold", None, None)
+    assert "link.failed" in caplog.text
