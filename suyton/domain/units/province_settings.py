@@ -579,7 +579,8 @@ class SetAllowance(AllowanceTerms, OnOwnRules):
     """Whether somebody checked the allowance against its source."""
     endpoint = Endpoint("/allowances", "Set a provincial allowance")
     example = {"name": "Mỗi năm", "award_id": "provincial_emulation_fighter", "per": "year", "number": 10,
-               "if_exceeded": "refuse", "source": "Quyết định 12/2026/QĐ-UBND Điều 3", "is_checked": True}  # fmt: skip
+               "other_units": False, "if_exceeded": "refuse", "source": "Quyết định 12/2026/QĐ-UBND Điều 3",
+               "is_checked": True}  # fmt: skip
     refusals = "allowance_invalid rule_value_wrong rule_below_law award_unknown already_so"
 
     @property
