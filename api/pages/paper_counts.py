@@ -31,7 +31,8 @@ SITTING_REQUESTS = (of_sitting.EnterPaperCount, of_sitting.ConfirmPaperCount, of
 
 @router.get("/rounds/{round_id}/paper-count")
 def show_round_paper_count(round_id: str, ctx: SignedIn) -> Response:
-    round_ = ctx.get_visible_round(round_id)
+    # As stored, without annulments, because the workflow counts with that.
+    round_ = ctx.container.records.get_round(ctx.get_visible_round(round_id).id)
     ballot = tally = None
     try:
         of_round.ConfirmPaperCount(ctx.actor, "").require_permission(round_, ctx.now)
@@ -50,7 +51,7 @@ def show_round_paper_count(round_id: str, ctx: SignedIn) -> Response:
 
 @router.get("/sittings/{sitting_id}/paper-count")
 def show_sitting_paper_count(sitting_id: str, ctx: SignedIn) -> Response:
-    sitting = ctx.get_visible_sitting(sitting_id)
+    sitting = ctx.container.records.get_sitting(ctx.get_visible_sitting(sitting_id).id)
     ballot = tally = None
     try:
         of_sitting.ConfirmPaperCount(ctx.actor, "").require_permission(sitting, ctx.now)

@@ -11,6 +11,7 @@ from dataclasses import replace
 from datetime import UTC, date, datetime
 from functools import partial
 
+from api.services.annulled_votes import mark_annulled_results
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import Visibility
@@ -181,13 +182,13 @@ def may_read_sitting(visibility: Visibility, sitting: Sitting) -> bool:
 def get_visible_round(records: RegisterQueries, visibility: Visibility, round_id: str) -> BlocRound:
     found = records.get_round(round_id)
     check_visible(may_read_round(visibility, found), "round", round_id)
-    return found
+    return mark_annulled_results(records, found)
 
 
 def get_visible_sitting(records: RegisterQueries, visibility: Visibility, sitting_id: str) -> Sitting:
     found = records.get_sitting(sitting_id)
     check_visible(may_read_sitting(visibility, found), "sitting", sitting_id)
-    return found
+    return mark_annulled_results(records, found)
 
 
 def get_visible_decision(records: RegisterQueries, visibility: Visibility, decision_id: str) -> Decision:

@@ -36,7 +36,7 @@ async def submit(visitor, form, **typed):
     return await visitor.post(form.action, data=form.untouched | typed)
 
 
-async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(visitor, populated):
+async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(visitor, populated, app):
     form = (await open_as(visitor, "quan-tri", "/rules/own/allowance")).form("set_allowance")
     typed = {"name": "Mỗi sở", "award_id": MERIT, "per": "unit", "if_exceeded": "reason", "is_checked": "yes"}
     typed |= {"source": "Quy chế 12", "unit_ids": UNIT, "recipients": "individuals", "review": "first"}
@@ -59,7 +59,9 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
 
     cases = populated.database.records.list_nominations(NominationFilter(text="kim van")).items
     draft = blank_decision("d-9", MERIT, "Tặng Bằng khen", populated.now, recipients=build_recipients(cases))
-    first, second = load_briefings(populated.database, None, EVERYTHING, [draft])["d-9"].unusual_first
+    first, second = load_briefings(populated.database, app.state.container.rulebooks, EVERYTHING, [draft])[
+        "d-9"
+    ].unusual_first
     assert ([(one.kind, one.text) for one in first.unusual], second.unusual) == ([("over_allowance", "Chống dịch")], ())
 
     third = {"award_id": MERIT, "year": YEAR, "subject_kind": "individual", "subject_name": "Kim Văn Ba"}

@@ -47,7 +47,7 @@ def test_no_text_that_a_case_stores_is_forgotten(module):
 
 
 def test_each_way_a_count_ends_without_the_award_has_its_text():
-    assert set(LineResult) - {LineResult.CARRIED} <= set(incidents.STORED_REASONS)
+    assert set(LineResult) - {LineResult.CARRIED, LineResult.ANNULLED} <= set(incidents.STORED_REASONS)
 
 
 @pytest.mark.parametrize(

@@ -63,6 +63,7 @@ from api.services.papers.previews import build_inline_preview, build_paper_previ
 from api.services.papers.sources import Reader
 from api.services.queries.briefings import load_briefings
 from api.services.queries.history_search import matches_search_query
+from api.services.queries.rechecks import map_unmet_conditions
 from api.services.queries.retention import find_handover_status
 from api.services.visibility import may_read_unit_data
 from api.web.files import build_page_image_response
@@ -91,6 +92,7 @@ from suyton.domain.decision.issue import PaperStage, map_files_by_stage
 from suyton.domain.errors import DomainError, NotAScan
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.openings import Cancellation, Correction, Granting
+from suyton.domain.record.record import Finding
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
 from suyton.domain.units.organisation import Province
@@ -353,9 +355,16 @@ def show_draft_form(
         awards=awards,
         chosen=chosen,
         nominations=nominations,
+        unmet=_map_unmet_conditions(ctx, nominations),
         titles=ctx.container.records.label_nominees({one.id: one.title for one in nominations}),
         signers=_list_ready_and_barred_signers(ctx, provinces, nominations[0].id) if nominations else None,
     )
+
+
+def _map_unmet_conditions(ctx: PageContext, rows: Sequence[CaseListRow]) -> dict[str, tuple[Finding, ...]]:
+    cases = ctx.container.records.find_nominations_by_id(one.id for one in rows).values()
+    readable = [one for one in cases if ctx.visibility.can_read_whole_province(one.province_id)]
+    return map_unmet_conditions(ctx.container.database, ctx.container.rulebooks, readable)
 
 
 def _list_awaiting_decision(ctx: PageContext, selected_ids: tuple[str, ...]) -> tuple[CaseListRow, ...]:

@@ -25,6 +25,7 @@ from api.pages.base.forms import AnyReceipt, Form, FormError
 from api.pages.nominations.proposal_facts import describe_fact, load_unconfirmed_facts
 from api.pages.rounds.scores import build_score_grid
 from api.services.acts.openings import derive_part_act_id
+from api.services.annulled_votes import mark_annulled_results
 from api.services.papers import of_decisions, of_nominations, previews, sources
 from api.services.queries.allowances import AllowanceStatus, list_case_allowances
 from api.services.queries.casework import CaseworkStatus, get_casework_status
@@ -182,7 +183,7 @@ class NominationView:
         if not self.nomination.round_id:
             return None
         round_ = self._records.get_round(self.nomination.round_id)
-        return round_ if may_read_round(self._ctx.visibility, round_) else None
+        return mark_annulled_results(self._records, round_) if may_read_round(self._ctx.visibility, round_) else None
 
     @cached_property
     def sitting(self) -> Sitting | None:

@@ -1,7 +1,7 @@
 """Adds database facts to requests, since a workflow cannot query the database itself."""
 
 from dataclasses import dataclass, replace
-from datetime import UTC, datetime
+from datetime import UTC, datetime, time
 from typing import Any
 
 from api.services.acts.openings import CaseOpener
@@ -91,6 +91,7 @@ class RequestEnricher:
     def _enrich_decision_request(self, act: SentAct, request: OnDecision, receipt: Receipt | None) -> OnDecision:
         if receipt is None:
             self.signing.check_signing_method_allowed(act)
+            self.signing.check_recipients(act)
         match request:
             case Reassign():
                 return self._check_and_add_new_signer(act, request, receipt)
@@ -157,6 +158,9 @@ class RequestEnricher:
         agenda = self.database.records.find_nominations_by_id(
             [one.nomination_id for one in self.sender.load_case(act).agenda]
         )
+        if isinstance(request, EnterPaperCount) and agenda:
+            first_day = max(map(day_of_receipt.get_first_day_of_achievement, agenda.values()))
+            request = replace(request, earliest=datetime.combine(first_day, time(), HANOI))
         return replace(request, places_left=self.database.allowances.count_places_for_council([*agenda.values()]))
 
     def _add_stand_in_name(self, act: SentAct, request: RecordStandIn) -> RecordStandIn:

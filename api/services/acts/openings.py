@@ -14,6 +14,7 @@ from uuid import NAMESPACE_URL, uuid5
 from api.services.acts.printable_text import check_printable
 from api.services.acts.proposal_defaults import fill_proposal_defaults
 from api.services.files import FileAccess
+from api.services.queries.rechecks import check_no_award_repeated
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
 from api.services.visibility import load_colleague_as_actor
@@ -400,6 +401,7 @@ class CaseOpener:
             state, recipients=recipients, kind=decision.choose_grant_or_forward(nominations), **opening.terms
         )
         self.get_nominations_in_order(opening.nomination_ids, state.province_id)
+        check_no_award_repeated(self._database, self._rulebooks, state)
         return self._check_draft_and_assign_signer(sent_act, state, NamedCases(tuple(nominations)))
 
     def _build_amending_decision_case(self, sent_act: SentAct, opening: Correction | Cancellation) -> DecisionCase:

@@ -22,6 +22,7 @@ from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import (
+    AwardAlreadyHeld,
     DocumentMissing,
     DocumentNotPrepared,
     KeyResting,
@@ -41,6 +42,8 @@ MAX_WRONG_SECRETS = 3
 LOCKOUT_SECONDS = 300.0
 """The wait between tries after `MAX_WRONG_SECRETS` failures, because hardware tokens lock up."""
 
+_STAGES_BEFORE_ISSUE = {DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED}
+
 log = logging.getLogger("suyton.signing")
 
 
@@ -59,6 +62,7 @@ class SigningActs:
         read_papers: ReadPapers,
         get_base_wages: Callable[[Decision], tuple[BaseWage, ...]],
         get_signing_ways: Callable[[Decision, datetime], AllowedSigningMethods],
+        check_no_award_repeated: Callable[[Decision], None],
     ) -> None:
         self._sender = sender
         self._paperwork = paperwork
@@ -66,6 +70,7 @@ class SigningActs:
         self._read_papers = read_papers
         self._wages_of = get_base_wages
         self._ways_of = get_signing_ways
+        self._check_no_award_repeated = check_no_award_repeated
         self._guesses = RateLimit(
             MAX_WRONG_SECRETS, LOCKOUT_SECONDS, refusal=lambda seconds: KeyResting(seconds=seconds)
         )
@@ -88,6 +93,18 @@ class SigningActs:
             ways.check_paper_allowed()
         else:
             ways.check_digital_allowed()
+
+    def check_recipients(self, sent_act: SentAct) -> None:
+        """Raise AwardAlreadyHeld before any step towards the issue, since records can change until then."""
+        request = sent_act.request
+        if isinstance(request, Prepare | Sign | IssueOnPaper | Number | Issue):
+            draft = self._sender.load_case(sent_act)
+            if draft.stage in _STAGES_BEFORE_ISSUE and self._sender.find_receipt(sent_act) is None:
+                try:
+                    self._check_no_award_repeated(draft)
+                except AwardAlreadyHeld:
+                    request.require_permission(draft, datetime.now(UTC))  # before revealing anything
+                    raise
 
     async def check_signing_key_usable(self, account_id: str, holder: str, secret: str, at: datetime) -> None:
         """Check that the key unlocks and its certificate is valid and bound to the holder.
@@ -127,6 +144,7 @@ class SigningActs:
         sent_act.request.require_permission(state, now)
         check_actor_is_signer(state, actor)
         await run_in_threadpool(self.check_signing_method_allowed, sent_act)
+        await run_in_threadpool(self.check_recipients, sent_act)
         await self.check_signing_key_usable(actor.account_id, actor.account_id, secret, now)
         wages = await run_in_threadpool(self._wages_of, state)
         preparing = Prepare(actor, base_wages=wages)
@@ -145,6 +163,7 @@ class SigningActs:
         await run_in_threadpool(self._check_document_stored, document)
         sent_act = SentAct(decision_id, Sign(actor, document), key)
         await run_in_threadpool(self.check_signing_method_allowed, sent_act)
+        await run_in_threadpool(self.check_recipients, sent_act)
         state: Decision = await run_in_threadpool(self._sender.load_case, sent_act)
         wages = await run_in_threadpool(self._wages_of, state)
         signing = Sign(actor, document, base_wages=wages)
@@ -166,6 +185,7 @@ class SigningActs:
         now = datetime.now(UTC)
         first = Number(actor) if state.stage is DecisionStage.SIGNED else sent_act.request
         first.require_permission(state, now)
+        await run_in_threadpool(self.check_recipients, replace(sent_act, request=first))
         holder = seal_holder_id(state.province_id)
         await self.check_signing_key_usable(actor.account_id, holder, secret, now)
         if state.numbered_paper is None:
@@ -208,7 +228,9 @@ class SigningActs:
         self, actor: Actor, key: str, decision_id: str, document: DocumentReference, publish: bool
     ) -> Receipt:
         await run_in_threadpool(self._check_document_stored, document)
-        return await self._sender.send_act(SentAct(decision_id, Issue(actor, document, publish), key))
+        sent_act = SentAct(decision_id, Issue(actor, document, publish), key)
+        await run_in_threadpool(self.check_recipients, sent_act)
+        return await self._sender.send_act(sent_act)
 
     # --- a test page ---------------------------------------------------------------------------
 

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 
 from api.services.queries.explanations import find_rulebook
+from api.services.queries.rechecks import map_unmet_conditions
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.ballot.paper_count import find_paper_count
@@ -30,6 +31,7 @@ def load_briefings(
     entries = records.map_entries_by_chain([one.chain for one in cases.values()], BRIEFING_TAGS)
     rounds = records.find_rounds_by_id({one.round_id for one in cases.values()})
     uses = database.allowances.list_uses(list(cases.values()))
+    unmet = map_unmet_conditions(database, rulebooks, cases.values())
     labels = records.label_nominees(
         {
             one.nomination_id: ", ".join(filter(None, (one.honoured_name, one.details)))
@@ -65,7 +67,12 @@ def load_briefings(
         is_over = any(case.id in use.excess_ids for use in uses[case.id])
         differing = get_sitting(case.sitting_id).differing if case.sitting_id else ()
         unusual = list_unusual_facts(
-            case, entries.get(case.chain, ()), votes, is_over_allowance=is_over, differing=differing
+            case,
+            entries.get(case.chain, ()),
+            votes,
+            is_over_allowance=is_over,
+            differing=differing,
+            unmet=unmet[case.id],
         )
         return RecipientBriefing(recipient, label, votes, unusual)
 

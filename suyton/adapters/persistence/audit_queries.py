@@ -173,6 +173,8 @@ class AuditQueries(DatedQueries):
     def map_entries_by_chain(self, chains: Collection[str], tags: Collection[str]) -> Mapping[str, Sequence[Entry]]:
         """Map these chains to their unredacted entries with these tags, in order."""
         query = select(EntryRow).where(EntryRow.chain.in_(chains), EntryRow.tag.in_(tags)).order_by(EntryRow.sequence)
+        if self.day is not None:
+            query = query.where(EntryRow.at <= end_of_day(self.day))
         found = defaultdict(list)
         for entry in self._list_as_dataclasses(Entry, query):
             found[entry.chain].append(entry)

@@ -9,9 +9,9 @@ from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import build_name_key, is_namesake_worth_checking, may_be_same_subject
 
 
-def list_joined_record_ids(session: Session, subject_id: str) -> set[str]:
-    """List a record and all that are linked to it, directly or not, in either direction."""
-    found, new = set[str](), {subject_id}
+def list_joined_record_ids(session: Session, *subject_ids: str) -> set[str]:
+    """List these records and all that are linked to them, directly or not, in either direction."""
+    found, new = set[str](), set(subject_ids)
     while new:
         found |= new
         is_linked = or_(SubjectRow.id.in_(new), SubjectRow.earlier_id.in_(new))

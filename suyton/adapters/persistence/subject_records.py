@@ -48,6 +48,7 @@ from suyton.domain.nomination.appraisal import (
 )
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.rechecks import CurrentRecord
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts as fact_keeping
 from suyton.domain.record import linking
@@ -126,6 +127,10 @@ class SqlSubjectRecords(Queries):
     def evidence(self, question: EvidenceQuestion) -> Evidence:
         with self._transactions.open_read_session() as session:
             return read_eligibility_evidence(session, question)
+
+    def load_current_records(self, cases: Collection[Nomination]) -> dict[str, CurrentRecord]:
+        with self._transactions.open_read_session() as session:
+            return _read_current_records(session, cases) if cases else {}
 
     def declare(
         self,
@@ -413,22 +418,49 @@ def _list_namesake_awards(session: Session, query: EvidenceQuestion) -> tuple[st
     return tuple(sorted({honour.award_id for honour in honours if honour.nomination_id != query.nomination_id}))
 
 
-def _list_parallel_case_stages(session: Session, query: EvidenceQuestion) -> tuple[NominationStage, ...]:
-    """List the stages of the other open or awarded cases for the same award and record, or a linked record."""
-    row = session.get(SubjectRow, query.subject.id)
-    record_ids = _list_linked_record_ids(session, from_row(row, Subject)) if row else [query.subject.id]
-    later = select(SubjectRow.id).where(SubjectRow.earlier_id != "")
-    while found := session.scalars(
-        later.where(SubjectRow.earlier_id.in_(record_ids), SubjectRow.id.not_in(record_ids))
-    ).all():
-        record_ids += found
+def _read_current_records(session: Session, cases: Collection[Nomination]) -> dict[str, CurrentRecord]:
+    """Read for each case the last of its nominee's linked records, which has the facts of them all."""
+    linked_ids = list_joined_record_ids(session, *(one.honoured_id for one in cases))
+    # While these rows are referenced, following their links costs no query.
+    rows = {row.id: row for row in session.scalars(select(SubjectRow).where(SubjectRow.id.in_(linked_ids)))}
+    later_ids = {row.earlier_id: row.id for row in rows.values() if row.earlier_id}
+
+    def find_last_record(case: Nomination) -> Subject:
+        ids = [case.honoured_id]
+        while (later_id := later_ids.get(ids[-1])) and later_id not in ids:
+            ids.append(later_id)
+        return from_row(rows[ids[-1]], Subject) if ids[-1] in rows else build_nomination_subject(case)
+
+    subjects = [find_last_record(one) for one in cases]
+    once_only = {one.award_id for one in cases if one.is_once_only}
+    stages: dict[tuple[str, str], dict[str, NominationStage]] = defaultdict(dict)
+    for other in _list_open_or_awarded_cases(session, once_only, linked_ids) if once_only else ():
+        stages[other.award_id, find_last_record(other).id][other.id] = other.stage
+    return {
+        case.id: CurrentRecord(
+            replace(record, kind=case.subject_kind),
+            {id_: stage for id_, stage in stages[case.award_id, record.subject_id].items() if id_ != case.id},
+        )
+        for case, record in zip(cases, read_subject_records(session, subjects), strict=True)
+    }
+
+
+def _list_open_or_awarded_cases(
+    session: Session, award_ids: Collection[str], record_ids: Collection[str]
+) -> list[Nomination]:
     cases = select(NominationRow.state).where(
-        NominationRow.award_id == query.once_only_award_id,
-        NominationRow.id != query.nomination_id,
+        NominationRow.award_id.in_(award_ids),
         ~NominationRow.is_closed | (NominationRow.stage == NominationStage.AWARDED),
         NominationRow.state["subject_id"].as_string().in_(record_ids) | NominationRow.unit_id.in_(record_ids),
     )
-    return tuple(sorted(one.stage for one in session.scalars(cases) if one.honoured_id in record_ids))
+    return [one for one in session.scalars(cases) if one.honoured_id in record_ids]
+
+
+def _list_parallel_case_stages(session: Session, query: EvidenceQuestion) -> tuple[NominationStage, ...]:
+    """List the stages of the other open or awarded cases for the same award and record, or a linked record."""
+    record_ids = list_joined_record_ids(session, query.subject.id)
+    cases = _list_open_or_awarded_cases(session, [query.once_only_award_id], record_ids)
+    return tuple(sorted(one.stage for one in cases if one.id != query.nomination_id))
 
 
 def _is_top_scorer_in_round(session: Session, evidence_query: EvidenceQuestion) -> bool | None:

@@ -172,6 +172,8 @@ class LineResult(StrEnum):
     TIE_LOST = "tie_lost"
     TIE_AGAIN = "tie_again"
     """Tied for the last place; a second ballot among those tied comes first."""
+    ANNULLED = "annulled"
+    """Entered from paper and annulled since. It is only shown: no count gives it."""
 
 
 @dataclass(frozen=True)

@@ -9,7 +9,7 @@ from suyton.domain.decision.decision import Recipient
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
-from suyton.domain.record.record import Answer
+from suyton.domain.record.record import Answer, Finding
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.state import DifferingOpinion
 
@@ -21,6 +21,7 @@ BRIEFING_TAGS = frozenset(_APPRAISAL_TAGS)
 class UnusualKind(StrEnum):
     """In the order in which a signer should read them."""
 
+    CONDITIONS_UNMET = "conditions_unmet"
     NEGATIVE_AFTER_COUNCIL = "negative_after_council"
     NEGATIVE_OPINION = "negative_opinion"
     OBJECTION = "objection"
@@ -48,6 +49,8 @@ class UnusualFact:
     """What they wrote."""
     answer: str = ""
     """How the standing body answered or concluded."""
+    findings: tuple[Finding, ...] = ()
+    """The conditions that the record no longer meets."""
 
 
 @dataclass(frozen=True)
@@ -110,12 +113,15 @@ def list_unusual_facts(
     *,
     is_over_allowance: bool = False,
     differing: Iterable[DifferingOpinion] = (),
+    unmet: tuple[Finding, ...] = (),
 ) -> tuple[UnusualFact, ...]:
     """List what departed from the usual course of a case, gravest first. ``entries`` are in their order."""
     found = [*_list_opinion_facts(case), *_list_dispute_facts(case)]
     found += [
         UnusualFact(_K.DIFFERING_OPINION, one.name, one.text) for one in differing if one.nomination_id in {"", case.id}
     ]
+    if unmet:
+        found.append(UnusualFact(_K.CONDITIONS_UNMET, findings=unmet))
     appraisal = next((one for one in reversed(entries) if one.tag in _APPRAISAL_TAGS), None)
     if appraisal and appraisal.facts.get("verdict", Answer.ELIGIBLE) != Answer.ELIGIBLE:
         found.append(UnusualFact(_K.CHECK_OVERRIDDEN, appraisal.account_name, appraisal.reason))

@@ -121,7 +121,7 @@ class Prepare(OnDecision):
     """The base wages known now, including any entered after the draft was made."""
     endpoint = Endpoint("/preparation", "Prepare the signing copy")
     refusals = """not_the_signer no_live_assignment prize_uncertain already_cancelled
-        document_not_prepared template_failed signs_on_paper"""
+        document_not_prepared template_failed signs_on_paper award_already_held"""
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_signer_or_drafting_office(case, act.actor, self.require_permission(case, act.at).capacity.role)
@@ -193,7 +193,7 @@ class HandInSigned(Sign):
     refusals = """not_signed document_altered signature_covers signature_locks weak_digest
         wrong_certificate certificate_expired certificate_revoked certificate_untrusted
         signs_on_paper drafter_cannot_sign not_the_signer no_live_assignment prize_uncertain
-        already_cancelled document_not_prepared template_failed"""
+        already_cancelled document_not_prepared template_failed award_already_held"""
 
     def check_actor(self, case: Decision, act: Act) -> None:
         """Allow any member of the office to hand in the signed file."""
@@ -213,7 +213,7 @@ class Number(OnDecision):
     endpoint = Endpoint("/number", "Number a signed decision")
     example = {"number": None, "golden_number": None, "remark": ""}
     refusals = """document_not_prepared number_missing number_taken wage_changed grant_changed
-        earlier_signature_invalid"""
+        earlier_signature_invalid award_already_held"""
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         dated_on = act.at.astimezone(HANOI).date()
@@ -365,7 +365,7 @@ class IssueOnPaper(OnPaper):
                "scan": example_file("paper_original", "quyet-dinh.pdf"), "publish": True,
                "print_version": 1}  # fmt: skip
     refusals = """signs_digitally dossier_incomplete already_cancelled draft_changed print_unknown
-        authority_ended_before_print drafter_cannot_issue"""
+        authority_ended_before_print drafter_cannot_issue award_already_held"""
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if self.drawn is not None:

@@ -12,11 +12,15 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Station, is_subject_within_unit
 
 
+def get_first_day_of_achievement(case: Nomination) -> date:
+    return case.achieved_from or date(case.year, 1, 1)
+
+
 def check_day_of_receipt(case: Nomination, day: date, at: datetime) -> None:
     """Raise unless the day lies between the beginning of the achievement and today."""
     if day > at.astimezone(HANOI).date():
         raise errors.DayAhead(day=f"{day:%d/%m/%Y}")
-    first = case.achieved_from or date(case.year, 1, 1)
+    first = get_first_day_of_achievement(case)
     if day < first:
         raise errors.DayTooEarly(day=day.isoformat(), first=first.isoformat())
 

@@ -501,6 +501,8 @@ class EnterPaperCount(OnSitting):
     """Nominations withdrawn since the first count."""
     places_left: Annotated[Mapping[str, int] | None, LookedUp] = None
     """See ``Sitting.places_left``."""
+    earliest: Annotated[datetime | None, LookedUp] = None
+    """When the latest of the agenda's achievements began."""
     endpoint = Endpoint("/paper-counts", "Enter a council's vote that was held on paper")
     example = {"held_at": "2024-01-15T09:00:00+07:00", "ballot_papers": 2, "present": ["uy-vien-01", "uy-vien-02"],
                "votes": [{"nomination_id": EXAMPLE_ID, "yes": 2}],
@@ -508,7 +510,8 @@ class EnterPaperCount(OnSitting):
     refusals = f"not_a_seat member_came quorum_lost {paper_count.ENTRY_REFUSALS}"
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        paper_count.check_time_of_vote(self.held_at, case.meets_at if case.stage is SittingStage.TIED else None, act.at)
+        earliest = case.meets_at if case.stage is SittingStage.TIED else self.earliest
+        paper_count.check_time_of_vote(self.held_at, earliest, act.at)
         count = PaperCount(
             f"{case.id}.paper{case.revision}",
             self.held_at,

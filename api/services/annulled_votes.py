@@ -1,0 +1,20 @@
+"""Marks annulled results from paper in the rounds and sittings that are shown."""
+
+from dataclasses import replace
+from typing import TypeVar
+
+from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.domain.nomination.annulled_votes import ANNULMENT_HISTORY_TAGS, mark_annulled_lines
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.sitting.state import Sitting
+
+VotersT = TypeVar("VotersT", BlocRound, Sitting)
+
+
+def mark_annulled_results(records: RegisterQueries, case: VotersT) -> VotersT:
+    """Return the case for display. Only one with a count from paper costs a query."""
+    if case.tally is None or not case.paper_counts:
+        return case
+    chains = [f"nomination:{line.nomination_id}" for line in case.tally.lines]
+    entries = records.map_entries_by_chain(chains, ANNULMENT_HISTORY_TAGS)
+    return replace(case, tally=mark_annulled_lines(case.tally, case.paper_counts, case.chain, entries))

@@ -1,0 +1,53 @@
+"""Results from paper that were annulled. The nomination records that; the stored tally stays as it was entered."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+
+from suyton.domain.audit import Entry
+from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
+from suyton.domain.ballot.paper_count import PaperCounts, find_paper_count
+from suyton.domain.ballot.ties import OPEN_TIE_RESULTS
+from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
+
+_A = NominationAct
+_RESULT_TAGS = {
+    tag for act in (_A.ACCLAIM, _A.NOT_ACCLAIM, _A.RECOMMEND, _A.NOT_RECOMMEND) for tag in list_audit_tags(act)
+}
+_ANNULMENT_TAGS = list_audit_tags(_A.ANNUL_PAPER_VOTE)
+ANNULMENT_HISTORY_TAGS = frozenset({*_RESULT_TAGS, *_ANNULMENT_TAGS, *list_audit_tags(_A.TAKE_BACK)})
+"""The audit entries of a nomination that `mark_annulled_lines` reads."""
+
+
+def mark_annulled_lines(
+    tally: Tally, counts: PaperCounts, voters_chain: str, entries_by_chain: Mapping[str, Sequence[Entry]]
+) -> Tally:
+    """Return the tally of a round or sitting as it is shown, given the entries of its nominations."""
+
+    def mark_line(line: TallyLine) -> TallyLine:
+        is_annulled = (
+            line.result not in OPEN_TIE_RESULTS
+            and find_paper_count(counts, line.ballot_id or tally.ballot_id) is not None
+            and _is_last_result_annulled(entries_by_chain.get(f"nomination:{line.nomination_id}", ()), voters_chain)
+        )
+        return replace(line, result=LineResult.ANNULLED) if is_annulled else line
+
+    return replace(tally, lines=tuple(map(mark_line, tally.lines)))
+
+
+def _is_last_result_annulled(entries: Iterable[Entry], voters_chain: str) -> bool:
+    # Keys and stages are read instead of facts, which are erased with a dossier.
+    is_own_result = False
+    annulment: Entry | None = None
+    for entry in entries:
+        if entry.tag in _RESULT_TAGS:
+            if is_own_result := entry.key.startswith(f"{voters_chain}:"):
+                annulment = None
+        elif is_own_result and entry.tag in _ANNULMENT_TAGS:
+            annulment = entry
+        elif (
+            is_own_result
+            and annulment
+            and (entry.stage_from, entry.stage_to) == (annulment.stage_to, annulment.stage_from)
+        ):
+            annulment = None  # it was undone
+    return annulment is not None
