@@ -1,6 +1,11 @@
 """A proposal from the two questions to the appraiser: suggestions, the citation, and declared facts."""
 
+import re
 from dataclasses import replace
+from datetime import UTC, datetime
+from html import unescape
+from io import BytesIO
+from zipfile import ZipFile
 
 import pytest
 
@@ -90,17 +95,33 @@ async def test_a_refusal_records_nothing_and_keeps_what_was_typed(visitor, propo
     assert len(again.fields["kept"]) == sum(name.startswith("paper:") for name in form.fields)
 
 
-async def test_an_unchanged_citation_follows_the_form_and_a_draft_for_another_is_announced(visitor):
+async def test_an_unchanged_citation_follows_the_form(visitor):
     url = await find_form_url(visitor, "Lò Thị Na")
     form = (await open_page(visitor, url)).form("propose")
     again = read_page((await send_form(visitor, form, {"review": "look"})).text).form("propose")
     assert again.untouched["merit"][0] == "Đã lập thành tích xuất sắc đột xuất: Cứu người"
     assert "Soạn tờ trình (Word)" in again.text
 
-    assert not any("fresh" in link for link in (await open_page(visitor, url)).links)
-    other = await open_page(visitor, await find_form_url(visitor, "Lò Thị Lê"))
-    fresh = await open_page(visitor, next(link for link in other.links if "fresh" in link))
-    assert [page.form("propose").value("subject_name") for page in (other, fresh)] == ["Lò Thị Na", "Lò Thị Lê"]
+
+async def test_each_nominee_has_a_draft_of_their_own(visitor, populated, proposed):
+    urls = {name: await find_form_url(visitor, name) for name in ("Trần Văn Một", "Lý Thị Hai")}
+    for name, url in urls.items():
+        form = (await open_page(visitor, url)).form("propose")
+        assert (form.value("subject_name"), form.untouched["summary"][0]) == (name, "")
+        await send_form(visitor, form, {"summary": f"{name} cứu người", "review": "look"})
+    for name, url in urls.items():
+        form = (await open_page(visitor, url)).form("propose")
+        assert form.untouched["summary"][0] == f"{name} cứu người"
+        paper_url = re.search(r'formaction="([^"]*docx[^"]*)"', (await visitor.get(url)).text)[1]
+        paper = await visitor.post(unescape(paper_url), data=without_papers(form.untouched) | {"review": "keep"})
+        paper = await visitor.get(paper.headers["location"])
+        assert name in ZipFile(BytesIO(paper.content)).read("word/document.xml").decode()
+
+    review = read_page((await send_form(visitor, form, {})).text)
+    assert (await visitor.post(form.action, data=review.form("propose").fields)).status_code == 303
+    drafts = populated.database.form_drafts.list_drafts(UNIT, datetime.now(UTC))
+    (left,) = (one for one in drafts if one.title.endswith(tuple(urls)))
+    assert (await open_page(visitor, left.place)).form("propose").value("subject_name") == "Trần Văn Một"
 
 
 async def test_the_api_takes_a_citation_and_a_resubmission_changes_it(visitor, populated, proposed):
@@ -130,3 +151,10 @@ async def test_a_nomination_from_a_movement_has_its_result_and_dates(visitor, po
     form = (await open_as(visitor, UNIT, url)).form("propose")
     assert (form.value("achieved_from"), form.value("achieved_to")) == ("2026-02-01", "2030-12-31")
     assert "120 thủ tục trực tuyến. Đạt 110%" in form.untouched["summary"][0]
+
+
+async def test_long_service_does_not_ask_for_a_foreigners_contribution(visitor):
+    start = await open_as(visitor, UNIT, "/proposals")
+    occasion = next(one for form in start.forms for one in form.fields.get("occasion", ()) if "long_service" in one)
+    page = await open_page(visitor, "/proposals", {"subject_name": "Lò Văn Lâu", "occasion": occasion})
+    assert "đóng góp vào sự phát triển của tỉnh" in page.words.lower()

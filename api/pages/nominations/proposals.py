@@ -4,6 +4,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
+from secrets import token_hex
 from typing import Any
 from urllib.parse import urlencode
 
@@ -276,27 +277,42 @@ def _render_form_with_saved_draft(
     ctx: PageContext, round_: BlocRound | None, form: Form, unit_id: str, award_id: str
 ) -> Response:
     candidature = parse_candidature(ctx, form, round_, unit_id, award_id)
-    _set_form_draft_url_and_title(ctx, round_, candidature)
+    draft_id = ctx.query_params.get("draft_id", "")
+    if not draft_id and (form.get_text("subject_kind") or candidature.achievement_id):
+        draft_id = _choose_draft_id(ctx, round_, candidature, is_nominee_chosen=bool(form.get_text("subject_kind")))
+    _set_form_draft_url_and_title(ctx, round_, candidature, draft_id)
     ctx.refusal = ctx.restore_form_draft()
-    if not ctx.refusal:
-        return _render_proposal_form(ctx, round_, candidature)
-    drafted = parse_candidature(ctx, ctx.submitted_form, round_, unit_id, award_id)
-    is_other_nominee = form.get_text("subject_kind") and candidature.subject_id != drafted.subject_id
-    is_other_deed = candidature.achievement_id and candidature.achievement_id != drafted.achievement_id
-    is_other_draft = bool(is_other_nominee or is_other_deed)
-    if is_other_draft and "fresh" in ctx.query_params:
-        ctx.refusal = ctx.saved_at = None
-        return _render_proposal_form(ctx, round_, candidature)
-    return _render_proposal_form(ctx, round_, drafted, is_other_draft=is_other_draft)
+    if ctx.refusal:
+        candidature = parse_candidature(ctx, ctx.submitted_form, round_, unit_id, award_id)
+    return _render_proposal_form(ctx, round_, candidature, draft_id)
+
+
+def _choose_draft_id(
+    ctx: PageContext, round_: BlocRound | None, chosen: Candidature, *, is_nominee_chosen: bool
+) -> str:
+    """Return the id of the latest draft for the chosen nominee and achievement, or else a new id."""
+    for draft in ctx.saved_form_drafts:
+        form = Form(FormData(list(draft.typed)))
+        if draft.place != _build_draft_url(round_, chosen, form.get_text("draft_id")):
+            continue
+        drafted = parse_candidature(ctx, form, round_, chosen.unit_id, chosen.award_id)
+        is_same_nominee = not is_nominee_chosen or drafted.subject_id == chosen.subject_id
+        if is_same_nominee and chosen.achievement_id in {"", drafted.achievement_id}:
+            return form.get_text("draft_id")
+    return token_hex(6)
+
+
+def _build_draft_url(round_: BlocRound | None, candidature: Candidature, draft_id: str) -> str:
+    """Build the URL under which a draft is saved. The id keeps apart the drafts for one award."""
+    url = build_proposal_form_url(round_, candidature)
+    return f"{url}&{urlencode({'draft_id': draft_id})}" if draft_id else url
 
 
 def _is_officer_of_active_unit(ctx: PageContext, unit_id: str) -> bool:
     return ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now) and ctx.name_lookup.is_unit_active(unit_id)
 
 
-def _render_proposal_form(
-    ctx: PageContext, round_: BlocRound | None, wanted: Candidature, *, is_other_draft: bool = False
-) -> Response:
+def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Candidature, draft_id: str) -> Response:
     requirements = _gather_award_requirements(ctx, round_, wanted, ctx.submitted_form)
     unit_kind = ctx.name_lookup.unit_histories.get_history(wanted.unit_id).kind
     cut_off = requirements.rule.cut_off_for(wanted.kind, unit_kind)
@@ -305,11 +321,11 @@ def _render_proposal_form(
         "nomination/proposal.html",
         round=round_,
         asked=requirements,
-        drafts=build_links_to_unsigned_papers(round_, requirements.wanted),
+        drafts=build_links_to_unsigned_papers(round_, requirements.wanted, draft_id),
         wanted=requirements.wanted,
         goes_to=get_first_reviewing_body_name(ctx, round_, requirements),
         here=build_proposal_form_url(round_, wanted).partition("?")[0],
-        is_other_draft=is_other_draft,
+        draft_id=draft_id,
         movement_summary=_find_movement_summary(ctx, wanted),
         parse_fact_code=parse_needed_fact_code,
         describe_fact=partial(proposal_facts.describe_fact, ctx),
@@ -372,12 +388,13 @@ def download_paper_to_sign(
     year: int = 0,
     kind: str = "",
     round_id: str = "",
+    draft_id: str = "",
 ) -> Response:
     """Generate the submission letter or report from the form's draft, to sign and upload."""
     check_visible(_is_officer_of_active_unit(ctx, unit_id), "unit", unit_id)
     round_ = ctx.get_visible_round(round_id) if round_id else None
     form = Form(FormData({"year": str(year or ctx.year), "kind": kind}))
-    _set_form_draft_url_and_title(ctx, round_, parse_candidature(ctx, form, round_, unit_id, award_id))
+    _set_form_draft_url_and_title(ctx, round_, parse_candidature(ctx, form, round_, unit_id, award_id), draft_id)
     if draft := ctx.restore_form_draft():
         form = draft.form
     candidature = parse_candidature(ctx, form, round_, unit_id, award_id)
@@ -387,16 +404,19 @@ def download_paper_to_sign(
     except DomainError as error:
         papers = draft.papers if draft else ()
         ctx.refusal = RedisplayedForm(ctx.format_domain_error(error), form, 422, papers=papers)
-        return _render_proposal_form(ctx, round_, candidature)
+        return _render_proposal_form(ctx, round_, candidature, draft_id)
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
     return build_paper_or_page_response(
         render_paper_for_draft_nomination(ctx.container.papers, case, paper, ending, reader)
     )
 
 
-def build_links_to_unsigned_papers(round_: BlocRound | None, candidature: Candidature) -> Mapping[str, DownloadLinks]:
+def build_links_to_unsigned_papers(
+    round_: BlocRound | None, candidature: Candidature, draft_id: str
+) -> Mapping[str, DownloadLinks]:
     """Return download links by kind of paper. Each link first saves the form as a draft."""
     params = {"unit_id": candidature.unit_id, "award_id": candidature.award_id, "year": candidature.year}
+    params |= {"draft_id": draft_id} if draft_id else {}
     route_params = {"round_id": round_.id} if round_ else {"kind": candidature.kind.value}
     form_url = build_proposal_form_url(round_, candidature).partition("?")[0]
 
@@ -430,8 +450,8 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
     candidature = await run_in_threadpool(
         parse_candidature, ctx, posted, round_, posted.get_text("unit_id"), posted.get_text("award_id")
     )
-
-    _set_form_draft_url_and_title(ctx, round_, candidature)
+    draft_id = posted.get_text("draft_id")
+    _set_form_draft_url_and_title(ctx, round_, candidature, draft_id)
 
     async def validate_and_propose(form: Form) -> AnyReceipt:
         uploads = await store_uploaded_files(ctx, form)
@@ -473,7 +493,7 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
         ctx,
         validate_and_propose,
         redirect_to=build_case_url(f"nomination:{candidature.nomination_id}"),
-        render_form=partial(_render_proposal_form, ctx, round_, candidature),
+        render_form=partial(_render_proposal_form, ctx, round_, candidature, draft_id),
     )
 
 
@@ -506,10 +526,12 @@ def require_state_order_field(candidature: Candidature, rule: AwardRule) -> None
         raise FormError("missing", "state_order")
 
 
-def _set_form_draft_url_and_title(ctx: PageContext, round_: BlocRound | None, candidature: Candidature) -> None:
+def _set_form_draft_url_and_title(
+    ctx: PageContext, round_: BlocRound | None, candidature: Candidature, draft_id: str
+) -> None:
     """Set the URL and the title under which the form's draft is saved."""
     nominee = candidature.subject_name or ctx.name_lookup.get_unit_name(candidature.unit_id)
-    ctx.form_draft_path = build_proposal_form_url(round_, candidature)
+    ctx.form_draft_path = _build_draft_url(round_, candidature, draft_id)
     ctx.about = f"{ctx.get_label('award_short', candidature.award_id)}, {nominee}"
 
 
