@@ -38,3 +38,8 @@ def test_an_award_that_is_held_or_ruled_out_is_not_suggested():
 def test_an_award_is_suggested_by_its_rules_whatever_its_id():
     own = replace(RULES.award(CERTIFICATE), id="own_star", grounds=(), is_own=True)
     assert next(iter(suggest(record(), rules=replace(RULES, awards=(*RULES.awards, own))))) == "own_star"
+
+
+def test_a_movement_is_the_ground_only_if_it_was_asked_for():
+    assert suggest(record())[CERTIFICATE].claim.ground_id == "person_achievements"
+    assert suggest(record(), CommendationKind.MOVEMENT)[CERTIFICATE].claim.ground_id == "person_movement"

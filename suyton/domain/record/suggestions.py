@@ -27,10 +27,7 @@ class AwardFit:
 
 def suggest_awards(record: SubjectRecord, claims: Iterable[tuple[Claim, Rulebook]]) -> list[AwardFit]:
     """Return the best few of the claims, each on its best ground. Among equals the given order holds."""
-    fits = (
-        min(_list_fitting_grounds(record, claim, rulebook), key=lambda fit: fit.rank, default=None)
-        for claim, rulebook in claims
-    )
+    fits = (_choose_ground(record, claim, rulebook) for claim, rulebook in claims)
     return sorted(filter(None, fits), key=lambda fit: fit.rank)[:MAX_SUGGESTIONS]
 
 
@@ -51,6 +48,21 @@ def list_missing_facts(findings: Iterable[Finding]) -> list[tuple[str, ...]]:
 
 def _get_needed_fact_year(code: str) -> int:
     return int(parse_needed_fact_code(code)[1].get("year", 0))
+
+
+def _choose_ground(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> AwardFit | None:
+    """Choose the best ground, and among equals the first in the rules.
+
+    A ground for movements may serve other kinds too, but comes last for them: the user said that it is no movement.
+    The number of open conditions is ignored, since a short ground is not more likely to be true.
+    """
+    grounds = rulebook.award(claim.award_id).grounds
+    for_movements = {one.id for one in grounds if CommendationKind.MOVEMENT in one.kinds}
+    return min(
+        _list_fitting_grounds(record, claim, rulebook),
+        key=lambda fit: (fit.claim.ground_id in for_movements, fit.rank[:-1]),
+        default=None,
+    )
 
 
 def _list_fitting_grounds(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> Iterator[AwardFit]:
