@@ -14,9 +14,10 @@ from suyton.adapters.documents.templates_folder import BUILT_IN_TEMPLATES_DIR
 from suyton.domain.documents import DocumentKind
 from suyton.domain.merit import MAX_MERIT_LENGTH
 from suyton.papers.certificate import build_certificate_pages
+from suyton.papers.merits import format_merit_citation
 from tests.adapters.documents.pictures import DOTS_ALLOWED, REFERENCE_DIR, assert_matches_reference, dots_apart, pages
 from tests.adapters.documents.samples import render_paper, sample_pdf
-from tests.papers.decision_contents import DRAWN
+from tests.papers.decision_contents import DRAWN, NOT_AWARDED
 from tests.papers.samples import CORRECT, GRANT, ISSUED, OFFICE, ON, RULES, long_grant, paper_content
 from tests.support.not_run import needs_pdfsig
 
@@ -214,3 +215,22 @@ def test_every_template_has_a_picture():
     """A template without a reference image would render a paper that nobody has reviewed."""
     there = {kind.value for kind in DocumentKind if (BUILT_IN_TEMPLATES_DIR / f"{kind.value}.typ").exists()}
     assert {name for name in there if not (REFERENCE_DIR / f"{name}-1.png").exists()} == set()
+
+
+@pytest.mark.parametrize(
+    ("merits", "printed"),
+    [
+        (["Đã cứu người.", "Đã chở đò."], ["đã cứu người;", "đã chở đò.Điều 2"]),
+        (["Đã cứu người."] * 2, ["đã cứu người, có tên"]),
+        (["Đã cứu người."], ["đã cứu người.Điều 2"]),
+    ],
+)
+def test_a_units_sentence_loses_its_full_stop_inside_the_decisions_sentence(merits, printed):
+    recipients = tuple(
+        replace(
+            GRANT.standing[0], nomination_id=str(number), merit=format_merit_citation(replace(NOT_AWARDED, merit=merit))
+        )
+        for number, merit in enumerate(merits)
+    )
+    text = by_pypdf(render_paper(paper_content(replace(GRANT, recipients=recipients))).pdf)
+    assert [one for one in printed if squeezed(one) not in text] == []

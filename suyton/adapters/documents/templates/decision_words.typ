@@ -21,18 +21,21 @@
   if said.len() == 1 { said.first() } else { "" }
 }
 
+// A citation inside a sentence, which supplies its own punctuation.
+#let merit-clause(merit) = lowered(merit.trim(regex("[.,; ]"), at: end))
+
 #let alone = facts.recipients.len() == 1
 
 #let honoured = {
   if alone { in-sentence(recipient-name(facts.recipients.first())) } else { counted(facts.counts) }
-  if shared-merit != "" { if alone { ", " } else { " " } + lowered(shared-merit) }
+  if shared-merit != "" { if alone { ", " } else { " " } + merit-clause(shared-merit) }
   if alone { "." } else if facts.listed { ", có tên sau đây:" } else { " (có danh sách kèm theo)." }
 }
 
 #let recipient-lines = if facts.listed and not alone {
   let line(one) = {
     recipient-name(one)
-    if shared-merit == "" and one.merit != "" { ", " + lowered(one.merit) }
+    if shared-merit == "" and one.merit != "" { ", " + merit-clause(one.merit) }
   }
   let groups = grouped(facts.recipients)
   for (nth, (subject, those)) in groups.enumerate() {
