@@ -131,3 +131,5 @@ class AuditException:
     """The number of places in the exceeded allowance."""
     allowance_used: int | None = None
     """The number of nominations that hold one."""
+    allowance_per: str = ""
+    """Who shares those places: `year`, `unit`, `bloc`, `movement` or `sitting`."""

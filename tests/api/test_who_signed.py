@@ -1,5 +1,7 @@
 """Every view names the signer of a paper as its signer, and the clerk as who entered it."""
 
+import csv
+import re
 from dataclasses import dataclass
 from datetime import datetime
 from itertools import count
@@ -108,7 +110,14 @@ async def test_after_a_correction_the_corrected_signer_is_named_once(caller, ser
     assert history.count(f"{CHAIRMAN} ký, {old + 1}/QĐ-UBND; người ghi: {paper.clerk_name}") == 2
     assert f"{paper.clerk_name} ký" not in history
     own = (await open_page(caller, f"/decisions/{paper.id}/history")).text
-    assert f"ghi người ký là {SIGNER}; thông tin này đã được sửa" in own
+    assert f"ghi người ký là {SIGNER}; lần ghi này sau đó có sửa đổi" in own
+    exceptions = [
+        row
+        for row in csv.reader((await caller.get("/exceptions.csv")).text.splitlines())
+        if f"{old + 1}/QĐ-UBND" in row[2]
+    ]
+    assert {row[4] for row in exceptions} == {paper.clerk_name}
+    assert any(re.search(r"Ngày văn bản: \d\d/", row[5]) for row in exceptions)
     by_number = await caller.get("/search", params={"q": f"{old}/QĐ-UBND"})
     assert by_number.headers["location"] == f"/decisions/{paper.id}"
     assert f"/decisions/{paper.id}" in (await open_page(caller, "/search", {"q": old})).links

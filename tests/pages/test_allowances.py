@@ -81,7 +81,7 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
     (over,) = (await visitor.get("/api/v1/allowances/exceeded", params={"year": YEAR})).json()["items"]
     assert over["reason"]["text"] == "Chống dịch"
     exceptions = (await open_page(visitor, f"/exceptions?kind=over_allowance&year={YEAR}")).words
-    assert all(text in exceptions for text in ("Kim Văn Hai", "2 đề nghị, hạn mức là 1", "Chống dịch"))
+    assert all(text in exceptions for text in ("Kim Văn Hai", "2 đề nghị, hạn mức của đơn vị là 1", "Chống dịch"))
     assert "Kim Văn Một" not in exceptions
     case = await open_page(visitor, f"/nominations/{over['nomination_id']}")
     assert all(text in case.words for text in ("Vượt hạn mức.", "đã dùng 2/1", "Chống dịch"))

@@ -225,6 +225,20 @@ async def test_a_question_leads_to_the_page_that_answers_it(visitor, login, answ
     assert {one: split_url(url) for one, url in found.items()} == {one: split_url(url) for one, url in answers.items()}
 
 
+async def test_an_english_question_is_understood_on_a_vietnamese_page(visitor):
+    page = await open_as(visitor, "kiem-toan", "/exceptions?kind=late&question=what+was+late")
+    assert "Chưa hiểu" not in page.words
+
+
+async def test_a_council_member_reads_only_entries_that_the_audit_log_shows_them(visitor):
+    await sign_in(visitor, "uy-vien-01")
+    items = (await visitor.get(f"/api/v1/exceptions?year={YEAR}")).json()["items"]
+    assert any(one["entry"] for one in items)
+    for one in items:
+        log = (await visitor.get("/api/v1/history", params={"chain": one["chain"]})).json()["items"]
+        assert one["entry"] in log if one["entry"] else log
+
+
 async def test_the_auditors_home_leads_to_the_exceptions(visitor):
     await sign_in(visitor, "kiem-toan")
     assert 'href="/exceptions?kind=undone"' in (await visitor.get("/tasks")).text

@@ -60,6 +60,7 @@ DATE_FACTS = frozenset(
         "conference_on",
         "day_of_receipt",
         "day_of_receipt_before",
+        "dated_on",
         "effective_on",
         "begins_on",
         "ends_on",

@@ -1,7 +1,7 @@
 """The page of a year's exceptions, and its export."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
 
@@ -18,6 +18,7 @@ from api.web.routing import create_page_router
 from suyton.adapters.persistence.audit_exceptions import ExceptionFilter, YearExceptions
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.domain.audit import SealedEntry
 from suyton.domain.audit_exceptions import AuditException, ExceptionKind, ExceptionSource
 
 router = create_page_router()
@@ -97,7 +98,7 @@ def _build_rows(ctx: PageContext, exceptions: Sequence[AuditException]) -> list[
             one,
             titles.format_case_title(one.chain),
             ctx.get_label("tag", one.entry.entry.tag) if one.entry else ctx.get_label("exception_source", one.source),
-            ctx.format_actor_and_capacity(one.entry) if one.entry else one.by,
+            _format_author(ctx, one.entry) if one.entry else one.by,
             tuple(_describe_details(ctx, one)),
             ctx.format_undone_by(one.undone_by),
         )
@@ -105,7 +106,16 @@ def _build_rows(ctx: PageContext, exceptions: Sequence[AuditException]) -> list[
     ]
 
 
+def _format_author(ctx: PageContext, sealed: SealedEntry) -> str:
+    """Name who did the act. For a signature entered from paper, that is not the signer."""
+    if sealed.signature and sealed.signature.entered_by and not sealed.caused_by:
+        sealed = replace(sealed, signature=None, entry=replace(sealed.entry, on_behalf_of=""))
+    return ctx.format_actor_and_capacity(sealed)
+
+
 def _describe_details(ctx: PageContext, one: AuditException) -> Iterator[str]:
+    if one.entry and one.entry.signature and one.entry.signature.entered_by:
+        yield ctx.say("page.exceptions.signer", name=one.entry.signature.name)
     if one.undoes:
         yield ctx.format_undone_act(one.undoes)
     for name, value in one.details.items():
@@ -117,7 +127,9 @@ def _describe_details(ctx: PageContext, one: AuditException) -> Iterator[str]:
         case ExceptionSource.MISSED_DEADLINE, _:
             yield from _describe_missed_deadline(ctx, one)
         case ExceptionSource.ALLOWANCE, _:
-            yield ctx.say("page.exceptions.allowance", used=one.allowance_used, size=one.allowance_size)
+            yield ctx.say(
+                "page.exceptions.allowance", used=one.allowance_used, size=one.allowance_size, per=one.allowance_per
+            )
             if not one.reason:
                 yield ctx.say("page.allowances.no_reason")
 

@@ -155,7 +155,13 @@ def convert_question_to_filters(ctx: PageContext, question: str) -> dict[str, st
 
 
 def list_unknown_words(ctx: PageContext, question: str) -> tuple[str, ...]:
-    return _parse_search_question(ctx, question).unknown if question else ()
+    """List the words that were not understood, except the filler words of any language."""
+    if not question:
+        return ()
+    lists = (ctx.container.wording.format_message(language, "page.history.passed_over") for language in LANGUAGES)
+    fillers = {word for words in lists for word in words.split(", ")}
+    unknown = _parse_search_question(ctx, question).unknown
+    return tuple(phrase for phrase in unknown if not fillers.issuperset(phrase.lower().split()))
 
 
 def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:

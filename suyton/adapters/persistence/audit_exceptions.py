@@ -147,6 +147,7 @@ def _find_excesses(session: Session, scope: SearchScope) -> Iterator[AuditExcept
             reason=given.text if given else "",
             allowance_size=excess.use.size,
             allowance_used=excess.use.used,
+            allowance_per=excess.use.pool.allowance.per.value,
         )
 
 
