@@ -25,7 +25,9 @@ LISTS = {
 }
 FEW, MANY = 1, 30
 MOST = 24
-"""No page needs more questions than this."""
+"""No page needs more statements than this, apart from the signer's card."""
+FOR_SIGNERS_CARD = {"/signing": 12}
+"""The card reads the votes, allowances and current records of a decision's recipients."""
 
 
 def judged(step: Step[CaseT]) -> Step[CaseT]:
@@ -75,4 +77,4 @@ async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(sqlite_
                     assert sum("own_papers" not in one for one in requests) == 1, path
                 counts.setdefault(path, []).append(len(sent))
     assert {path: many for path, (few, many) in counts.items() if many > few} == {}
-    assert max(many for _, many in counts.values()) <= MOST, counts
+    assert max(many - FOR_SIGNERS_CARD.get(path, 0) for path, (_, many) in counts.items()) <= MOST, counts

@@ -7,6 +7,7 @@ would not notice if that guard were lost.
 import os
 import sys
 from collections.abc import Callable
+from contextlib import ExitStack
 from dataclasses import dataclass
 from unittest.mock import patch
 
@@ -14,6 +15,7 @@ import uvloop
 
 from suyton.domain.invariants import Invariant
 from tests.simulation.director import FIGHTER, Director, id_of
+from tests.simulation.forms import NAMES, OWN_AWARD
 from tests.simulation.games import Game, Opening, explore
 from tests.simulation.openings import changing_attendance
 from tests.simulation.world import OUTSIDER, PROVINCE, UNITS
@@ -87,6 +89,17 @@ async def two_awards_for_one_place(d: Director) -> None:
             await d.draft(case)
 
 
+async def once_in_a_life_twice(d: Director) -> None:
+    await d.do("province.set_award", advised_by="nobody", begins_in_bloc=False, award_id="")
+    person = {"subject_id": f"{UNIT}-0", "subject_name": NAMES[0]}
+    cases = [await d.propose(UNIT, OWN_AWARD, "merit", year=year, **person) for year in (2025, 2026)]
+    for case in cases:
+        await d.attempt("nomination.pass_appraisal", case)
+    for case in cases:
+        if d.states[case].stage == "awaiting_decision":
+            await d.issue(case)
+
+
 def _find_nothing(*_, **__) -> set:
     return set()
 
@@ -96,6 +109,8 @@ class Guard:
     function: str
     story: Opening
     replacement: Callable = _find_nothing
+    other_functions: tuple[str, ...] = ()
+    """Further checks of the same rule, which are removed too."""
 
 
 GUARDS = {
@@ -119,6 +134,14 @@ GUARDS = {
     Invariant.UNIQUE_NUMBERS: Guard(
         "suyton.adapters.persistence.signing.allocate_number", one_number_twice, lambda *given: given[-1]
     ),
+    Invariant.ONCE_ONLY: Guard(
+        "suyton.domain.nomination.appraisal._iter_reservations",
+        once_in_a_life_twice,
+        other_functions=(
+            "suyton.adapters.persistence.subject_records._list_parallel_case_stages",
+            "api.services.queries.rechecks.check_not_already_held",
+        ),
+    ),
     Invariant.NO_DEAD_END: Guard("suyton.domain.nomination.tasks._list_complaint_tasks", complaint_about_a_refusal),
     Invariant.OUTCOME_ANNOUNCED: Guard(
         "suyton.adapters.persistence.member_notices._list_notice_codes_and_members", sitting_is_cancelled
@@ -137,7 +160,10 @@ async def try_guard(invariant: Invariant) -> bool:
     guard = GUARDS[invariant]
     game = Game(opening=guard.story)
     guarded = [str(one) for one, _ in (await explore(game)).findings.values()]
-    with patch(guard.function, guard.replacement):
+    with ExitStack() as removed:
+        removed.enter_context(patch(guard.function, guard.replacement))
+        for function in guard.other_functions:
+            removed.enter_context(patch(function, lambda *_: ()))
         found = [one for one, _ in (await explore(game)).findings.values()]
     print(f"{invariant} without {guard.function}: {[one.kind for one in found]}", flush=True)
     if guarded:
