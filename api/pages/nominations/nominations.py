@@ -229,7 +229,7 @@ class NominationView:
 
     @property
     def may_justify_excess(self) -> bool:
-        """Whether an allowance needs a reason that this user can give."""
+        """True if an allowance needs a reason that this user can give."""
         case, ctx = self.nomination, self._ctx
         acts = PROCEDURE.open_acts(case.stage, ctx.actor, build_role_scopes(case), ctx.now)
         return NominationAct.JUSTIFY_EXCESS in acts and any(one.needs_reason for one in self.allowances)

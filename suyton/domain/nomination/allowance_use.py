@@ -89,7 +89,7 @@ class Pool:
 
     @property
     def counts_outside_awards(self) -> bool:
-        """Whether awards that were decided outside this service count. Their movement, round or sitting is unknown."""
+        """True if awards that were decided outside this service count. Their movement, round or sitting is unknown."""
         return bool(self.year)
 
     def is_held_by(self, claim: PlaceClaim) -> bool:

@@ -60,7 +60,7 @@ class Candidature:
 
     @property
     def is_within_unit(self) -> bool:
-        """Whether the nominee is a person or group in a unit, as opposed to a whole unit."""
+        """True if the nominee is a person or group in a unit, as opposed to a whole unit."""
         is_named_at_home = bool(self.home_unit_id) and not self.is_other_unit_itself
         return is_named_at_home or is_subject_within_unit(self.subject_kind, self.subject_id, self.record_unit_id)
 

@@ -151,12 +151,12 @@ class Allowance(AllowanceTerms):
 
     @property
     def is_binding(self) -> bool:
-        """Whether it can refuse an act. Those of the packs cannot, since clients older than them must keep working."""
+        """True if it can refuse an act. Those of the packs cannot, since clients older than them must keep working."""
         return self.if_exceeded is not IfExceeded.WARN
 
     @property
     def is_within_movement(self) -> bool:
-        """Whether its places are counted for each movement, instead of each year."""
+        """True if its places are counted for each movement, instead of each year."""
         is_for_movements = self.commendation is CommendationKind.MOVEMENT
         return self.per is AllowanceScope.MOVEMENT or (self.per is AllowanceScope.UNIT and is_for_movements)
 
