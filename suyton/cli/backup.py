@@ -165,7 +165,10 @@ def print_copied_stores(heading: str, stores: Stores, damaged: Iterable[str]) ->
     names = [*stores.databases, *([DOCUMENTS] if stores.documents else [])]
     click.echo(f"{heading}: {', '.join(names)}.")
     if len(stores.databases) == 1:
-        click.echo("Temporal's database is not among them: SUYTON_ENGINE_DATABASE_URLS.")
+        click.echo(
+            "Temporal's database is not among them, so run `suyton repair` after a restore, once the service "
+            "has started. To include it in backups, set SUYTON_ENGINE_DATABASE_URLS."
+        )
     for sha256 in damaged:
         click.echo(f"✗ document {sha256} is damaged and was left out.")
     return int(bool(damaged))

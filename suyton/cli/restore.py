@@ -35,7 +35,7 @@ class RestoreOptions:
     keep_schema: bool = False
 
     @property
-    def may_ask(self) -> bool:
+    def is_interactive(self) -> bool:
         return not self.is_confirmed and sys.stdin.isatty()
 
 
@@ -68,7 +68,7 @@ def restore_backup(stores: Stores, folder: Path, options: RestoreOptions = Resto
         for url in set(stores.databases.values()) - set(missing):
             copying.check_no_connections(url)
         click.echo(f"Replaces {describe_main_database(stores)},\nby {source.read_description()}.")
-        if options.may_ask:
+        if not options.is_confirmed:
             _require_yes("go_on")
         saved = _save_current_data(replace(stores, databases=filled), options.save_to or source.path.parent, options)
         last_event = _read_last_event_position(filled[MAIN_DATABASE]) if MAIN_DATABASE in filled else None
@@ -93,10 +93,15 @@ def _check_backup(stores: Stores, source: BackupFolder, *, without_temporal: boo
 
 
 def _require_yes(question: str) -> None:
-    with suppress(EOFError):
-        if input(f"{format_console_message(f'console.backup.{question}')} ").strip().lower() in YES:
-            return
-    raise CannotStart(cause="nothing_changed")
+    """Raise CannotStart unless the answer is yes, or a script gives no input at all."""
+    try:
+        is_agreed = input(f"{format_console_message(f'console.backup.{question}')} ").strip().lower() in YES
+    except (EOFError, OSError):  # nohup makes the input unreadable
+        is_agreed = not sys.stdin.isatty()
+    if not sys.stdin.isatty():
+        click.echo()  # no terminal has echoed the end of the line
+    if not is_agreed:
+        raise CannotStart(cause="nothing_changed")
 
 
 def _save_current_data(current: Stores, folder: Path, options: RestoreOptions) -> Path | None:
@@ -108,7 +113,7 @@ def _save_current_data(current: Stores, folder: Path, options: RestoreOptions) -
     if len(current.databases) > 1 and MAIN_DATABASE in current.databases:
         # Only Temporal's data may be damaged, and the database alone has every act.
         saved = _try_saving(replace(current, databases={MAIN_DATABASE: current.databases[MAIN_DATABASE]}), folder)
-    if not options.may_ask:
+    if not options.is_interactive:
         raise CannotStart(cause="not_saved")
     _require_yes("go_on_unsaved")
     return saved

@@ -66,6 +66,23 @@ def test_neither_a_refused_restore_nor_a_check_changes_the_backup(home, taken, m
     assert read_files(taken) == before
 
 
+@pytest.mark.parametrize(("piped", "status"), [("no\n", 2), ("\n", 2), ("yes\n", 0), ("", 0)])
+def test_a_piped_answer_counts_and_empty_input_goes_on(home, taken, monkeypatch, piped, status):
+    monkeypatch.setattr("sys.stdin", io.StringIO(piped))
+    assert restore(home, taken) == status
+    assert said(home / "suyton.db") == (["before", "after"] if status else ["before"])
+
+
+def test_the_end_of_a_terminals_input_is_no_consent(home, taken, monkeypatch):
+    type_answers(monkeypatch)
+    assert restore(home, taken) == 2
+
+
+def test_a_restore_without_temporal_says_what_to_do_about_it(home, taken, capsys):
+    assert restore(home, taken, "--without-engine") == 0
+    assert "run `suyton repair`" in capsys.readouterr().out
+
+
 def test_files_that_an_earlier_version_left_in_a_backup_are_no_parts(home, taken):
     (taken / "register-wal").touch()
     assert restore(home, taken) == 0
