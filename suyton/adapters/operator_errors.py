@@ -12,6 +12,7 @@ from temporalio.service import RPCError
 
 from suyton.adapters.documents.store import DISK_FULL_ERRNOS
 from suyton.adapters.payloads.cipher import PayloadUnreadable
+from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.errors import DomainError
 from suyton.process import CannotStart
@@ -96,7 +97,7 @@ def _classify_error(error: BaseException) -> str | None:
         case _ if isinstance(error, InvalidURL) or str(error).startswith("invalid target URL"):
             return "address"
         case PayloadUnreadable():
-            return "payload_unreadable"
+            return "rules_missing" if isinstance(error, RulesMissingFromDatabase) else "payload_unreadable"
         case UnicodeDecodeError():
             return "file_encoding"
         case OSError():

@@ -31,6 +31,8 @@ GAP_DESCRIPTIONS = {
     Gap.REMEMBERED: "Temporal has lost acts that a worker still has in its cache",
     Gap.UNHEARD: "a nomination on it has missed the signal with its outcome",
     Gap.AHEAD: "its workflow knows of {known} acts, of which the database has lost all but {registered}",
+    Gap.CASE_LOST: "the database lacks this case; --by-register ends its workflow, and users must enter it again",
+    Gap.RULES_LOST: "the database lacks its rules, so no worker can run its workflow",
     Gap.SILENT: "its workflow does not answer",
 }
 UNREPAIRED_ADVICE = """Restarting the others would lose acts that the database lacks. Restore a later backup of the
@@ -122,7 +124,10 @@ def format_workflow_mismatch_report(
     if dry_run:
         yield f"{len(found)} cases differ; `suyton repair` starts {lost} of them again."
     else:
-        yield f"{len(found)} cases differ, {len(repaired)} of them were started again."
+        ended = sum(one.gap is Gap.CASE_LOST for one in repaired)
+        yield f"{len(found)} cases differ, {len(repaired) - ended} of them were started again."
+        if ended:
+            yield f"{ended} workflows were ended, because the database lacks their cases."
     if len(found) > max(lost, len(repaired)):
         yield UNREPAIRED_ADVICE
     for one in found:

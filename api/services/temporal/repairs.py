@@ -24,6 +24,8 @@ from temporalio.service import RPCStatusCode
 
 from api.services.temporal.errors import NotRunning, translate_temporal_errors, translate_workflow_not_found
 from api.services.temporal.starts import StartOptions, StartOptionsBuilder, WorkflowStart, build_workflow_start
+from suyton.adapters.payloads.cipher import PayloadUnreadable
+from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
 from suyton.adapters.persistence.audit_log import build_receipt
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
@@ -55,6 +57,10 @@ class Gap(StrEnum):
     """Temporal was restored; a worker with newer cached state ignores events until the history catches up."""
     AHEAD = "ahead"
     """The workflow knows acts that the database has lost."""
+    CASE_LOST = "case_lost"
+    """Temporal has a case of which the database has nothing."""
+    RULES_LOST = "rules_lost"
+    """The database has the case, but not the rules that its workflow names by hash."""
     SILENT = "silent"
     """The workflow runs but does not answer: there is no worker, or none can run it."""
     UNHEARD = "unheard"
@@ -113,7 +119,10 @@ class WorkflowRepairer:
 
         async def find_gap_in_slot(chain: str) -> CaseGap | None:
             async with slots:
-                return await self.find_sync_gap(chain)
+                found = await self.find_sync_gap(chain)
+                if found and found.gap is Gap.SILENT and await self._are_rules_lost(found):
+                    return replace(found, gap=Gap.RULES_LOST)
+                return found
 
         gaps = await asyncio.gather(*map(find_gap_in_slot, chains))
         found = {one.chain: one for one in gaps if one is not None}
@@ -123,6 +132,17 @@ class WorkflowRepairer:
                 standing = await run_in_threadpool(self._registered.get_revision_and_closed_flag, chain)
                 found[chain] = CaseGap(chain, Gap.UNHEARD, standing.revision, standing.revision)
         return tuple(found.values())
+
+    async def _are_rules_lost(self, case_gap: CaseGap) -> bool:
+        """Return whether the database lacks the rules in the input of the inspected run."""
+        handle = self._client.get_workflow_handle(case_gap.chain, run_id=case_gap.run_id)
+        try:
+            started = await anext(handle.fetch_history_events(page_size=1, rpc_timeout=RPC_LIMIT))
+            if codec := self._client.data_converter.payload_codec:
+                await codec.decode(started.workflow_execution_started_event_attributes.input.payloads)
+        except (PayloadUnreadable, RPCError) as error:
+            return isinstance(error, RulesMissingFromDatabase)
+        return False
 
     async def _is_workflow_running(self, chain: str) -> bool:
         with suppress(NotRunning), translate_workflow_not_found():
@@ -154,11 +174,11 @@ class WorkflowRepairer:
         standing = await run_in_threadpool(self._registered.get_revision_and_closed_flag, chain)
         gap: Gap | None
         if known is not None and known.revision > standing.revision:
-            gap = Gap.AHEAD
+            gap = Gap.AHEAD if standing.revision else Gap.CASE_LOST
         elif not is_running:
             gap = None if standing.is_closed else Gap.GONE
         elif known is None:
-            gap = Gap.SILENT
+            gap = Gap.SILENT if standing.revision else Gap.CASE_LOST
         elif known.run_id == run_id and known.events > run.history_length:
             gap = Gap.REMEMBERED
         else:

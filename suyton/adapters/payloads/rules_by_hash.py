@@ -27,6 +27,10 @@ RunQuery = Callable[[Callable[[], Payload]], Awaitable[Payload]]
 """Runs a conversion that needs the database, outside the event loop."""
 
 
+class RulesMissingFromDatabase(PayloadUnreadable):
+    """A payload names rules that the database lacks, usually after a restore. The log shows only this class's name."""
+
+
 class RulesByHashCodec(PayloadCodec):
     """Replaces rules by their hash before `next_codec` encodes, and restores them after decoding."""
 
@@ -73,7 +77,7 @@ class RulesByHashCodec(PayloadCodec):
     def _read_verified_rules_by_hash(self, sha256: str) -> bytes:
         rules = (self._archive.find_rules_by_hash(sha256) or "").encode()
         if hashlib.sha256(rules).hexdigest() != sha256:
-            raise PayloadUnreadable(
+            raise RulesMissingFromDatabase(
                 f"A case names the rules {sha256}, which the database has lost or changed. Restore "
                 "it, or start the case again: suyton repair --by-register"
             )
