@@ -28,9 +28,10 @@ trap 'rm -rf "$tools"' EXIT
 "$target/bin/pip" install --require-hashes --no-deps -r requirements.lock
 "$target/bin/pip" install --no-deps "$tools"/dist/*.whl
 
+# First, because systemd-sysusers does not create a missing etc below DESTDIR.
+mkdir -p "$(dirname "$settings")" "$units/suyton@worker.service.d"
 systemd-sysusers ${root:+"--root=$root"} "$PWD/deploy/users.conf"
 systemd-tmpfiles ${root:+"--root=$root"} --create "$PWD/deploy/folders.conf"
-mkdir -p "$(dirname "$settings")" "$units/suyton@worker.service.d"
 [ -e "$settings" ] || install -m 600 deploy/env "$settings"
 install -m 644 deploy/*.service deploy/*.timer "$units"
 install -m 644 deploy/worker/suyton-worker.conf "$units/suyton@worker.service.d"

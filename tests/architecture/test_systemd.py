@@ -57,8 +57,9 @@ def run_install(tmp_path):
     tools.mkdir()
     (tools / "python3").write_text(FAKE_PYTHON)
     (tools / "python3").chmod(0o755)
-    for name in ("systemd-sysusers", "systemd-tmpfiles"):
-        (tools / name).symlink_to(str(shutil.which("true")))
+    (tools / "systemd-sysusers").write_text('#!/bin/sh\ntouch "${1#--root=}/etc/.pwd.lock"\n')
+    (tools / "systemd-sysusers").chmod(0o755)
+    (tools / "systemd-tmpfiles").symlink_to(str(shutil.which("true")))
     environment = {"PATH": f"{tools}:{os.environ['PATH']}", "DESTDIR": str(tmp_path)}
     return lambda **more: subprocess.run(["sh", DEPLOY / "install.sh"], env=environment | more, capture_output=True)
 
