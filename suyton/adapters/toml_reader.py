@@ -27,7 +27,7 @@ class Section:
 
     @classmethod
     def from_toml_file(cls, file: Path) -> "Section":
-        name = f"{file.parent.name}/{file.name}"
+        name = Path(file.parent.name, file.name).as_posix()
         try:
             values = tomllib.loads(file.read_text("utf-8-sig"))
         except (tomllib.TOMLDecodeError, UnicodeDecodeError) as error:

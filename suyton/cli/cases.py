@@ -28,8 +28,12 @@ def verify_case(file: Path, log_keys: Sequence[str], language: Language) -> int:
         keys = [Verifier.parse_public_key(one) for one in log_keys]
         with file.open("rb") as stream:
             report = verify_case_file(stream, keys)
-    except (NoCaseFile, OSError, ProofFault) as error:
-        return print_error(say("case_file.unreadable", file=file, why=error))
+    except ProofFault:
+        return print_error(say("case_file.invalid_key"))
+    except OSError:
+        return print_error(say("case_file.cannot_open", file=file))
+    except NoCaseFile:
+        return print_error(say("case_file.unreadable", file=file))
     lines = [*_format_audit_entries(report, wording, language)]
     lines += [f"✗ {say(f'case_file.fault.{one.code}', **one.facts)}" for one in report.faults]
     if not keys:

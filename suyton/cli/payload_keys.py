@@ -18,6 +18,7 @@ from suyton.adapters.payloads.keys import (
     KeysFault,
     append_new_key_to_file,
     create_key_file,
+    list_unpromoted_key_ids,
     promote_newest_key,
     read_payload_keys,
 )
@@ -62,12 +63,19 @@ def promote_payload_key(file: Path) -> None:
 def report_uses_of_older_keys(environ: Mapping[str, str], home: Path) -> int:
     """Show what still needs an older key. Exit with 1 if anything does."""
     try:
-        usage = asyncio.run(_count_uses_of_older_keys(read_running_service_settings(environ, home)))
+        settings = read_running_service_settings(environ, home)
+        usage = asyncio.run(_count_uses_of_older_keys(settings))
     except (*TEMPORAL_UNAVAILABLE_ERRORS, SQLAlchemyError) as error:
         return print_error(f"Temporal or the database did not answer. Keep every key ({error}).")
+    unpromoted = list_unpromoted_key_ids(settings.payload_keys_file) if settings.payload_keys_file else []
     for key_id, uses in usage.items():
         needs = ", ".join(f"{what}: {count}" for what, count in sorted(uses.items()))
-        verdict = f"is still needed ({needs})" if uses else "can be removed; keep a copy for backups"
+        if uses:
+            verdict = f"is still needed ({needs})"
+        elif key_id in unpromoted:
+            verdict = "awaits `suyton payload-keys promote`; keep it"
+        else:
+            verdict = "can be removed; keep a copy for backups"
         sys.stdout.write(f"Key {key_id} {verdict}.\n")
     if not usage:
         sys.stdout.write("The key file holds only the key in use.\n")

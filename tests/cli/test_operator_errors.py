@@ -11,7 +11,7 @@ from temporalio.service import RPCError, RPCStatusCode
 
 from suyton.__main__ import run
 from suyton.adapters.payloads.cipher import PayloadUnreadable
-from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, create_key_file
+from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, append_new_key_to_file, create_key_file
 from suyton.cli import serve
 from suyton.cli.service_settings import share_embedded_settings
 from suyton.process import CannotStart, StateFolder, find_free_port
@@ -76,6 +76,7 @@ def test_a_malformed_address_or_an_owner_on_sqlite_names_the_setting(sqlite_url,
 def test_a_key_file_keeps_its_owner_its_mode_and_its_link(command, tmp_path):
     file, link = tmp_path / "payload.keys", tmp_path / "link"
     create_key_file(file)
+    append_new_key_to_file(file)
     link.symlink_to(file)
     file.chmod(0o640)
     owner = (12345, 12346) if os.geteuid() == 0 else (os.geteuid(), os.getegid())  # only root gives files away
@@ -140,3 +141,17 @@ def test_submit_names_what_a_file_lacks(text, status, message, tmp_path, monkeyp
     (tmp_path / "one.toml").write_text(text)
     assert run(["submit", str(tmp_path / "one.toml"), "--lang", "en"], {}) == status
     assert message in "".join(capsys.readouterr())
+
+
+def test_a_relative_path_is_named_as_it_was_given(sqlite_database, sqlite_url, tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    assert run(["province", "load", "etc"], {"SUYTON_DATABASE_URL": sqlite_url}) == 2
+    assert capsys.readouterr().err.startswith("etc: ")
+
+
+@pytest.mark.parametrize("arguments", [[__file__], [f"{__file__}.zip"], [__file__, "--log", "x"]])
+def test_an_unusable_case_file_or_key_is_explained_in_one_language(arguments, capsys):
+    assert run(["verify", "case", *arguments], {}) == 2
+    message = capsys.readouterr().err.replace(__file__, "")
+    assert "Hãy" in message
+    assert not {"is", "file"} & set(message.split())

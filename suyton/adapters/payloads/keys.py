@@ -8,7 +8,7 @@ of it.
 import base64
 import binascii
 import secrets
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -18,6 +18,8 @@ from suyton.settings import Settings, SettingsFault
 KEY_BYTES = 32
 """AES-256 (NIST FIPS 197)."""
 FILE_HEADER = "# Keys of Suy Tôn's Temporal payloads. Keep a copy apart: without them no case can go on.\n"
+USED_KEYS_COMMENT = "# Keys that have encrypted:"
+"""Tells replaced keys from added ones, which their order cannot. Earlier releases neither wrote nor read it."""
 
 
 class KeysFault(SettingsFault):
@@ -74,21 +76,50 @@ def create_key_file(file: Path) -> str:
 
 def append_new_key_to_file(file: Path) -> str:
     """Append a new encryption key to the key file and return its id; until promoted, it only decrypts."""
-    PayloadKeys.read(file)
+    keys, used = PayloadKeys.read(file).keys, _read_used_key_ids(file)
     key_id, line = _generate_key_line()
-    text = file.read_text(encoding="utf-8")
-    secret_file.replace_file_atomically(file, text + ("" if text.endswith("\n") else "\n") + line)
+    _rewrite_key_file(file, [*_read_key_lines(file).values(), line.strip()], used or keys)
     return key_id
 
 
+def list_unpromoted_key_ids(file: Path) -> list[str]:
+    """List the keys that are known to await promotion."""
+    _current, *others = PayloadKeys.read(file).keys
+    used = _read_used_key_ids(file)
+    return [key_id for key_id in others if key_id not in used] if used else []
+
+
 def promote_newest_key(file: Path) -> str:
-    """Move the last key to the top and return its id. It encrypts from the next start on."""
-    PayloadKeys.read(file)
+    """Move the last added key to the top and return its id; raise KeysFault if none awaits promotion."""
+    current, *others = PayloadKeys.read(file).keys
+    used = _read_used_key_ids(file)
+    added = [key_id for key_id in others if key_id not in used]
+    if not added:
+        raise KeysFault(
+            f"{file} has no key to promote; {current} stays in use. First run: suyton payload-keys add {file}"
+        )
+    lines = _read_key_lines(file)
+    newest = lines.pop(added[-1])
+    _rewrite_key_file(file, [newest, *lines.values()], [*(used or others), current, added[-1]])
+    return added[-1]
+
+
+def _read_key_lines(file: Path) -> dict[str, str]:
     lines = file.read_text(encoding="utf-8").splitlines()
-    comments = [line for line in lines if line.startswith("#")]
-    *older, newest = [line for line in lines if line.strip() and not line.startswith("#")]
-    secret_file.replace_file_atomically(file, "\n".join((*comments, newest, *older)) + "\n")
-    return newest.split()[0]
+    return {line.split()[0]: line for line in lines if line.strip() and not line.startswith("#")}
+
+
+def _read_used_key_ids(file: Path) -> list[str]:
+    lines = file.read_text(encoding="ascii", errors="replace").splitlines()
+    comment = next((line for line in lines if line.startswith(USED_KEYS_COMMENT)), "")
+    return comment.removeprefix(USED_KEYS_COMMENT).split()
+
+
+def _rewrite_key_file(file: Path, key_lines: Iterable[str], used_ids: Iterable[str]) -> None:
+    lines = file.read_text(encoding="utf-8").splitlines()
+    comments = [line for line in lines if line.startswith("#") and not line.startswith(USED_KEYS_COMMENT)]
+    used = " ".join((USED_KEYS_COMMENT, *dict.fromkeys(used_ids)))
+    secret_file.replace_file_atomically(file, "\n".join((*comments, used, *key_lines)) + "\n")
 
 
 def _generate_key_line() -> tuple[str, str]:

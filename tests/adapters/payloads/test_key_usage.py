@@ -2,6 +2,7 @@
 
 import asyncio
 from datetime import UTC, datetime
+from unittest.mock import AsyncMock, MagicMock
 
 import pytest
 from temporalio.client import Schedule, ScheduleActionStartWorkflow, ScheduleSpec
@@ -75,3 +76,16 @@ def test_no_key_is_called_unused_while_temporal_is_unavailable(sqlite_url, tmp_p
     assert run(["payload-keys", "check"], environment(tmp_path, sqlite_url, NO_SERVER)) == 2
     output = capsys.readouterr()
     assert (output.out, "Keep every key" in output.err) == ("", True)
+
+
+def test_an_added_key_is_not_offered_for_removal(sqlite_database, sqlite_url, tmp_path, monkeypatch, capsys):
+    empty_temporal = MagicMock(list_schedules=AsyncMock(return_value=MagicMock()))
+    monkeypatch.setattr("suyton.cli.payload_keys.connect_from_settings", AsyncMock(return_value=empty_temporal))
+    old = create_key_file(tmp_path / "keys")
+    append_new_key_to_file(tmp_path / "keys")
+    promote_newest_key(tmp_path / "keys")
+    added = append_new_key_to_file(tmp_path / "keys")
+    assert run(["payload-keys", "check"], environment(tmp_path, sqlite_url, NO_SERVER)) == 0
+    output = capsys.readouterr().out
+    assert f"Key {old} can be removed" in output
+    assert f"Key {added} awaits `suyton payload-keys promote`" in output

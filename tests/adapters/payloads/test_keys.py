@@ -80,3 +80,19 @@ def test_a_missing_file_is_reported_with_how_to_make_one(file):
     settings = Settings.read(NEEDED | {"SUYTON_PAYLOAD_KEYS_FILE": str(file)})
     with pytest.raises(KeysFault, match="payload-keys new"):
         read_payload_keys(settings)
+
+
+def test_only_an_added_key_is_promoted_and_only_once(file):
+    create_key_file(file)
+    with pytest.raises(KeysFault, match="payload-keys add"):
+        promote_newest_key(file)
+    added = append_new_key_to_file(file)
+    promote_newest_key(file)
+    with pytest.raises(KeysFault, match="payload-keys add"):
+        promote_newest_key(file)
+    assert PayloadKeys.read(file).current[0] == added
+
+
+def test_a_key_that_an_earlier_release_added_is_promoted(file):
+    file.write_text(f"old {'A' * 43}=\nnew {'B' * 42}A=\n", encoding="utf-8")
+    assert promote_newest_key(file) == "new"
