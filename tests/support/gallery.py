@@ -36,12 +36,18 @@ QUESTIONS = {
 TAKEN = (
     ("office", "so-noi-vu", "/tasks", SCREEN),
     ("appraisal", "so-noi-vu", "a[href^='/nominations/2024.noi-chinh.so-tu-phap']", SCREEN),
-    ("proposal", "so-giao-duc", "/proposals", SCREEN),
+    (
+        "proposal",
+        "so-giao-duc",
+        "/proposals?subject_kind=individual&subject_name=Lý Thị Lan&occasion=merit:{year}",
+        SCREEN,
+    ),
     ("scores", "so-giao-duc", "/rounds/2023.vhxh/scores", SCREEN),
     ("ballot", "uy-vien-01", "a[href^='/ballots/']", PHONE),
     ("sitting", "thu-ky", "a[href^='/sittings/']", SCREEN),
     ("signing", "pho-chu-tich", "/signing", SCREEN),
     ("history", "kiem-toan", "/history?q={question}", SCREEN),
+    ("exceptions", "kiem-toan", "/exceptions", SCREEN),
     ("statistics", "kiem-toan", "/statistics", SCREEN),
     ("verification", "", "/published", PHONE),
 )
@@ -54,7 +60,7 @@ async def take_all(site: str) -> None:
         for language, locale in LANGUAGES.items():
             (FOLDER / language).mkdir(parents=True, exist_ok=True)
             for name, login, where, window in TAKEN:
-                url = where.replace("{question}", QUESTIONS[language])
+                url = where.format(question=QUESTIONS[language], year=time.localtime().tm_year)
                 picture = await take(chromium, site, locale, login, url, window)
                 keep(FOLDER / language / f"{name}.png", picture)
         await chromium.close()
