@@ -39,7 +39,8 @@ def test_a_former_path_works_as_the_first_import_of_a_program():
 
 def test_our_own_code_imports_no_former_path():
     former = re.compile(rf"^\s*(?:from|import) (?:{'|'.join(map(re.escape, MOVED_MODULES))})\b", re.M)
-    assert [source.path for source in sources(*EVERYTHING) if former.search(source.text)] == []
+    runs_on_the_release = "tests/compatibility/released_users.py"
+    assert [source.path for source in sources(*EVERYTHING) if former.search(source.text)] == [runs_on_the_release]
 
 
 def test_the_released_methods_of_a_request_still_work():

@@ -57,7 +57,7 @@ class CaseRow(StateRow):
 
     @hybrid_property
     def needs_derivation(self) -> bool:
-        """True if anything but this version derived the columns from the present state."""
+        """Tell whether anything but this version derived the columns from the present state."""
         return self.drawn_revision != self.revision or self.derived_by != f"{VERSION}:{self.revision}"
 
     @needs_derivation.inplace.expression
