@@ -24,6 +24,7 @@ OPEN = {
     _S.IN_APPRAISAL: "pass_appraisal",
     _S.AWAITING_COUNCIL: "place_on_agenda",
     _S.IN_COUNCIL: "cast",
+    _S.AWAITING_OPINIONS: "conclude_opinions",
     _S.AWAITING_DECISION: "place_on_decision",
     _S.IN_SIGNING: "sign",
     _S.RETURNED: "resubmit",
@@ -61,7 +62,9 @@ def _further(there: Registrar) -> list[Nomination]:
     alone = replace(third, id="alone", route=(Station.UNIT_DECISION,), stage=_S.NEW, revision=0)
     lost = replace(third, id="lost", stage=_S.NOT_ACCLAIMED, revision=0)
     made = there.done(lost, Complain(there.actor(lost.unit_id), "Kiểm phiếu sai"))
+    asked = replace(third, id="asked", route=(Station.COUNCIL, Station.OPINIONS), stage=_S.IN_COUNCIL, revision=0)
     return [
+        there.process(asked, _A.RECOMMEND),
         there.done(made, AnswerComplaint(there.actor("so-noi-vu"), upheld=True, reason="Đúng")),
         acclaimed,
         recommended,
