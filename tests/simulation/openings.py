@@ -217,6 +217,8 @@ async def who_is_meant(d: Director) -> None:
     await d.do("record.correct_details", f"subject:{kept}")
     await d.do_all(await d.draft(await d.do("nomination.pass_appraisal", case)), "sign", "number", "issue")
     await d.do("record.part", f"subject:{kept}")
+    await d.do("fact.declare", f"subject:{kept}", by=child)
+    await d.do("fact.confirm", f"subject:{kept}", by="so-noi-vu")
 
 
 async def small_matters(d: Director) -> None:
