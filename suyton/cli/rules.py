@@ -3,6 +3,7 @@
 import os
 import sys
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from datetime import datetime
 from functools import wraps
 from pathlib import Path
@@ -47,14 +48,25 @@ class RulePrinter:
     def __init__(self, language: Language, packs: tuple[Pack, ...]) -> None:
         self._wording = load_wording_with_awards(language, packs)
         self._language = language
+        self._packs = packs
 
     def format_provision(self, one: Stated) -> str:
         """Format a provision; for a threshold or quorum, add example numbers of votes."""
-        words = format_provision(self._wording, self._language, one)
+        words = format_provision(self._wording, self._language, self._name_excepted_ground(one))
         if one.key not in {"threshold", "quorum"}:
             return words
         share = Ratio.parse(dict(one.facts)["value"])
         return f"{words} ({'; '.join(f'N = {n}: {share.least_of(n)}' for n in EXAMPLES)})"
+
+    def _name_excepted_ground(self, allowance: Stated) -> Stated:
+        facts = dict(allowance.facts)
+        if "except_ground" not in facts:
+            return allowance
+        path = f"{allowance.path.partition('.allowance.')[0]}.ground.{facts['except_ground']}"
+        provisions = (one for pack in self._packs for one in describe_edition(pack).provisions)
+        ground = next(one for one in provisions if one.path == path)
+        facts["except_ground"] = ground.name_vi if self._language == "vi" else ground.name_en
+        return replace(allowance, facts=tuple(facts.items()))
 
     def format_citation_with_status(self, source: str, confirmed: bool) -> str:
         """Format a citation, and whether it was checked against the legal text."""

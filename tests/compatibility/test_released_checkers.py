@@ -54,7 +54,9 @@ def list_keys_and_values(schema):
 
 def test_a_count_has_nothing_new_but_what_raises_its_format(release):
     released = list_keys_and_values(json.loads(run_released(release, "-c", PRINT_COUNT_SCHEMA).stdout))
-    assert list_keys_and_values(TypeAdapter(PublishedCount).json_schema()) - released <= {"quorum_by_votes"}
+    today = list_keys_and_values(TypeAdapter(PublishedCount).json_schema())
+    only_for_votes_on_paper = {"annulled"}  # which have no published count
+    assert today - released - only_for_votes_on_paper <= {"quorum_by_votes"}
 
 
 def test_a_count_is_read_or_refused_for_its_format(release, tmp_path):

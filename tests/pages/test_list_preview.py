@@ -22,11 +22,13 @@ def told(app):
 
 
 @pytest.fixture
-async def clerk(app, told, monkeypatch):
+async def clerk(app, told):
     """A client of the whole application, whose proposals are noted instead of being sent."""
-    monkeypatch.setattr(app.state, "container", with_recorded_acts(app, told).state.container)
+    container = app.state.container  # monkeypatch would delete it afterwards, not restore it
+    app.state.container = with_recorded_acts(app, told).state.container
     async with visit(app) as client:
         yield client
+    app.state.container = container
 
 
 def list_short_names(database):
