@@ -100,12 +100,14 @@ class AllowanceReader:
             self._uses[pool] = AllowanceUse(pool, size, tuple(dict.fromkeys((*earlier, *later))), outside)
         return self._uses[pool]
 
-    def list_excesses(self, *where: ColumnElement[bool]) -> Iterator[Excess]:
+    def list_excesses(self, *where: ColumnElement[bool], only_binding: bool = False) -> Iterator[Excess]:
         """Yield each matching case that is over one of its allowances, once for each."""
         found = [
             (claim.id, use)
             for claim in self._read_claims(NominationRow.stage.in_(LIVE_STAGES), *where)
-            for use in map(self.read_use, self.list_pools(claim))
+            for pool in self.list_pools(claim)
+            if pool.allowance.is_binding or not only_binding
+            for use in [self.read_use(pool)]
             if claim.id in use.excess_ids
         ]
         query = select(NominationRow.state).where(NominationRow.id.in_({case_id for case_id, _ in found}))
@@ -233,9 +235,9 @@ def _lock_award_allowances(session: Session, award_id: str) -> None:
 
 def list_unjustified_excesses(session: Session, *where: ColumnElement[bool]) -> Iterator[Excess]:
     """Yield the decided cases that are over a binding allowance without a reason, even by its largest size."""
-    found = AllowanceReader(session, at_most=True).list_excesses(NominationRow.stage.in_(DECIDED_STAGES), *where)
-    binding = (one for one in found if one.use.pool.allowance.is_binding)
-    return (one for one in binding if one.case.allowance_reason is None and one.case.destroyed_at is None)
+    reader = AllowanceReader(session, at_most=True)
+    found = reader.list_excesses(NominationRow.stage.in_(DECIDED_STAGES), *where, only_binding=True)
+    return (one for one in found if one.case.allowance_reason is None and one.case.destroyed_at is None)
 
 
 def save_movement_within_allowances(session: Session, movement: Movement) -> None:

@@ -445,7 +445,7 @@ def test_the_number_of_queries_does_not_grow_with_the_cases_of_a_page(awards):
         return len(queries)
 
     awards.correct(awards.grant(), NAME)
-    awards.correct(awards.grant("n20", 20), NAME, 21)  # over the bloc's quota, which costs one query once
+    count_queries()  # a process reads a pack's allowances once
     few = count_queries()
     for number in range(10, 20, 2):
         awards.correct(awards.grant(f"n{number}", number), NAME, number + 1)
