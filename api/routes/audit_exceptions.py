@@ -22,7 +22,7 @@ router = create_json_router("/exceptions", tags=["exceptions"])
 
 @dataclass(frozen=True)
 class ExceptionCounts:
-    """How many exceptions a year has."""
+    """The number of exceptions in a year."""
 
     year: int
     """The year that was counted."""

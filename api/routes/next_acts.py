@@ -23,7 +23,7 @@ from suyton.domain.sitting.state import Sitting
 @dataclass(frozen=True)
 class WithNextActs:
     next_acts: tuple[ActLink, ...] = field(default=(), kw_only=True)
-    """What the caller can do now, beginning with what the case waits for. Empty for a past day."""
+    """The acts that the caller can do now, first those that the case waits for. Empty for a past day."""
 
 
 @dataclass(frozen=True)

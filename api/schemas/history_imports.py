@@ -42,7 +42,7 @@ class HistoryImportStatus:
     id: str
     """The part of the receipt's `chain` after the colon."""
     stage: ImportStage
-    """Whether it is being imported, imported, being undone or undone."""
+    """The state of the import: running, finished, being undone or undone."""
     file_sha256: str
     """The hash of the list, which each imported fact has as `imported_from`."""
     is_finished: bool

@@ -188,7 +188,7 @@ class AssignmentRevocation(Explained):
 
 
 class OfficerRelease(RequestBody):
-    """Whose dossier becomes unassigned."""
+    """The officer whose dossier becomes unassigned."""
 
     instead_of: Annotated[
         Id | None, Field(description="The account of the colleague who has the dossier now, if one does.")

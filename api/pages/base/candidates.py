@@ -32,7 +32,7 @@ class CandidateProfile:
     bloc_of: int = 0
     """How many in the bloc were entitled to vote on it; 0 if the bloc has not voted."""
     distinction: str = ""
-    """What follows the name, such as `` (1985)``, if a namesake has the same details."""
+    """A suffix for the name, such as `` (1985)``, if a namesake has the same details."""
 
 
 def load_candidate_profiles(records: RegisterQueries, candidates: Iterable[Candidate]) -> dict[str, CandidateProfile]:

@@ -30,7 +30,7 @@ from suyton.domain.rules.terms import CommendationKind, SubjectKind
 
 @dataclass(frozen=True)
 class Nominee:
-    """Whom the answers mean."""
+    """The person or collective that the answers on the start page name."""
 
     id: str
     """Empty for the unit itself."""
