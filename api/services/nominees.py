@@ -146,10 +146,14 @@ class NomineeFinder:
         if candidature.record_unit_id not in self._readable_unit_ids:
             raise SubjectElsewhere(subject=candidature.subject_id)
         record = self._find_record(candidature.subject_id)
-        if record is None or record.unit_id != candidature.record_unit_id:
+        if record is None or not self._is_kept_by(record, candidature.record_unit_id):
             return candidature
         completed = candidature if candidature.workplace else NomineeMatch(candidature).use_record(record)
         return replace(completed, subject_name=candidature.subject_name or record.name)
+
+    def _is_kept_by(self, record: Subject, unit_id: str) -> bool:
+        is_inherited = self._units.resolve_active_unit_id(record.unit_id, self._today) == unit_id
+        return record.unit_id == unit_id or (is_inherited and record.id != record.unit_id)
 
     def _find_record(self, subject_id: str) -> Subject | None:
         with suppress(Unknown):

@@ -31,6 +31,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.redaction import hide_complaint_as_hold_cause, redact_for_other_units, redact_for_own_unit
 from suyton.domain.person import Person
 from suyton.domain.record.fact_acts import RecordedFact
+from suyton.domain.record.linked_records import SubjectFile
 from suyton.domain.record.record import FactKind, RecordedHold, SubjectRecord
 from suyton.domain.round.bloc_round import BlocRound, RoundStage, build_round_id
 from suyton.domain.rules.terms import VoteBy
@@ -38,7 +39,7 @@ from suyton.domain.sitting.items import find_open_item_vote
 from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.domain.subscription import Subscription
 from suyton.domain.units.organisation import Province, UnitHistories
-from suyton.ports import Certificates, SubjectFile, SubjectRecords
+from suyton.ports import Certificates, SubjectRecords
 
 CENTRAL_ROLES = (
     Role.STANDING_OFFICER,
@@ -334,7 +335,7 @@ def get_own_signing_batch(batches: SigningBatches, actor: Actor, batch_id: str) 
 def get_visible_subject_record(records: SubjectRecords, subject_id: str, visibility: Visibility) -> SubjectRecord:
     """Load a subject's record with only the facts that count; raise Unknown if the user may not read it."""
     check_visible(may_read_unit_data(visibility, records.subject(subject_id).unit_id), "subject", subject_id)
-    return redact_holds_in_subject_record(records.record(subject_id), visibility)
+    return redact_holds_in_subject_record(records.record(subject_id, None, visibility.record_unit_ids), visibility)
 
 
 def load_subject_record_and_log_read(
@@ -362,7 +363,7 @@ def read_nominee_record(
     if not may_read_unit_data(visibility, unit_id):
         return empty
     try:
-        record = records.record(subject_id, until)
+        record = records.record(subject_id, until, visibility.record_unit_ids)
     except Unknown:
         return empty
     if record.unit_id != unit_id:
@@ -379,7 +380,7 @@ def redact_holds_in_subject_record(record: SubjectRecord, visibility: Visibility
 
 def get_visible_subject_facts(records: SubjectRecords, subject_id: str, visibility: Visibility) -> SubjectFile:
     """Load all facts about a person or unit, confirmed or not; raise Unknown if the user may not read them."""
-    file = records.file(subject_id)
+    file = records.file(subject_id, visibility.record_unit_ids)
     check_visible(may_read_unit_data(visibility, file.subject.unit_id), "subject", subject_id)
     if visibility.is_provincial_staff:
         return file

@@ -46,14 +46,18 @@ _STATEMENTS = {
         "No decision is dated in the future, before its draft, or before what it rewards or changes."
     ),
     Invariant.MONEY_FOLLOWS_DATE: (
-        "A prize is calculated from the base wage of its decision's day, as known at the signature."
+        "A prize is calculated from the base wage of its decision's day, as known at the signature. Of a person's "
+        "titles of one day, only the highest is paid."
     ),
     Invariant.ONE_SOURCE: (
         "Case, record and decisions agree on the standing, number, day and name of an award, and its kind of nominee."
     ),
     Invariant.PAPER_MATCHES_PRINT: ("A decision entered from paper says what the print that was signed said."),
     Invariant.UNIQUE_NUMBERS: ("No decision number and no golden-book number is given twice in a province and year."),
-    Invariant.ONCE_ONLY: "Nobody is granted twice an award that is given only once.",
+    Invariant.ONCE_ONLY: (
+        "On all their records together, nobody has two awards for one achievement or one year's merit, two from one "
+        "decision, or two of an award that is given only once."
+    ),
     Invariant.NO_DEAD_END: "Every open case awaits somebody, and every task can be done.",
     Invariant.OUTCOME_ANNOUNCED: "Every outcome and every cancelled sitting has its notice.",
     Invariant.VISIBILITY: "No view shows what its reader may not read at the source.",

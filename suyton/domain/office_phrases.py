@@ -4,7 +4,7 @@ Each guess is shown to the user, who can correct it. A function returns "" if th
 """
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from suyton.domain.authority import Role
@@ -93,6 +93,19 @@ def guess_award(text: str) -> str:
     if words.startswith("bang khen") and "thu tuong" in _normalize_phrase(text):
         return "prime_minister_certificate_of_merit"
     return _find_first_matching_key(_AWARDS, words)
+
+
+_HEAD = (
+    r"((pho |quyen )?(tong )?giam doc|thu truong|(hieu|cuc|chi cuc|vien) truong|truong|chanh|chu tich)"
+    r"( (so|ban|don vi|co quan))?"
+)
+
+
+def is_head_of_unit(body: str, unit_names: Iterable[str]) -> bool:
+    """Return whether a deciding body such as “Giám đốc Sở Y tế”, or just “Giám đốc”, is the unit with these names."""
+    names = "|".join(re.escape(_normalize_phrase(name)) for name in unit_names if name)
+    unit = rf"(uy ban nhan dan )?({names})( (tinh|thanh pho)\b.*)?"
+    return bool(re.fullmatch(rf"{_HEAD}|so|don vi|co quan|({_HEAD} )?{unit}", _normalize_phrase(body)))
 
 
 def get_label_if_names_award(label: str) -> str:

@@ -160,7 +160,8 @@ class Granting(Drafting):
     example = {"award_id": "provincial_emulation_flag",
                "title": "Tặng Cờ thi đua của UBND tỉnh năm 2023", "nomination_ids": [EXAMPLE_ID],
                "signer_id": "pho-chu-tich"}  # fmt: skip
-    refusals = "case_held mixed_rules rules_missing mixed_awards mixed_destinations award_already_held"
+    refusals = """case_held mixed_rules rules_missing mixed_awards mixed_destinations award_already_held award_repeated
+        allowance_used_up allowance_reason_needed"""
 
     @property
     def terms(self) -> dict[str, Any]:

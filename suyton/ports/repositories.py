@@ -1,6 +1,6 @@
 """Protocols for the database of cases, the audit log, the document store and the rules."""
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from typing import BinaryIO, Protocol
@@ -13,7 +13,8 @@ from suyton.domain.errors import DomainError
 from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Step
-from suyton.domain.record.fact_acts import ClosedYear, RecordedFact, Subject
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.linked_records import SubjectFile
 from suyton.domain.record.record import Fact, SubjectRecord
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreSheet
@@ -270,21 +271,13 @@ class Rulebooks(Protocol):
         ...
 
 
-@dataclass(frozen=True)
-class SubjectFile:
-    """All stored facts of a subject, whatever their status, latest year first."""
-
-    subject: Subject
-    facts: tuple[RecordedFact, ...]
-    closed_years: tuple[ClosedYear, ...]
-
-
 class SubjectRecords(Protocol):
     """Stores facts about subjects; each act is one transaction with its audit entry.
 
     Repeating an act (same subject and key) changes nothing and returns the same receipt. A unit is
     always a subject; a person or household becomes one with its first nomination. A missing subject
-    raises `Unknown`.
+    raises `Unknown`. Reading a subject gives the facts of all records of its person or, with
+    ``reader_units``, of those that these units may read.
     """
 
     def subject(self, subject_id: str) -> Subject: ...
@@ -299,17 +292,21 @@ class SubjectRecords(Protocol):
     def current_names(self, cases: Collection[Nomination]) -> dict[str, str]:
         """Find the names that a decision prints in place of those proposed, by nomination id."""
 
-    def file(self, subject_id: str) -> SubjectFile: ...
+    def file(self, subject_id: str, reader_units: Container[str] | None = None) -> SubjectFile: ...
 
-    def record(self, subject_id: str, until: datetime | None = None) -> SubjectRecord:
+    def record(
+        self, subject_id: str, until: datetime | None = None, reader_units: Container[str] | None = None
+    ) -> SubjectRecord:
         """Return a subject's confirmed facts and decided honours, leaving out anything recorded after `until`."""
         ...
 
-    def records(self, unit_ids: Collection[str], *, with_people: bool) -> tuple[SubjectRecord, ...]:
-        """Return the existing records of these units, and optionally of their people."""
+    def records(
+        self, unit_ids: Collection[str], *, with_people: bool, reader_units: Container[str] | None = None
+    ) -> tuple[SubjectRecord, ...]:
+        """Return the existing records of these units, and optionally of their people, each person once."""
         ...
 
-    def evidence(self, question: EvidenceQuestion) -> Evidence:
+    def evidence(self, question: EvidenceQuestion, reader_units: Container[str] | None = None) -> Evidence:
         """Return the recorded evidence for a question; empty for a subject without a record."""
         ...
 
@@ -339,7 +336,7 @@ class SubjectRecords(Protocol):
         """Make a person's record count at the unit to which they moved.
 
         The audit entry goes on the chain of their record at that unit. Raises Unknown,
-        NotAuthorised, RecordStays, WrongStage.
+        NotAuthorised, RecordStays, BirthsDiffer, RatingsDiffer.
         """
         ...
 

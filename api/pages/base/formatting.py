@@ -11,12 +11,25 @@ from functools import cached_property, partial
 from api.pages.base.forms import PAPER_FIELD_PREFIX, FieldError, FormError
 from api.services.queries.case_names import replace_ids_with_names
 from api.services.queries.display_names import DisplayNames
-from api.services.queries.finding_text import format_entry_actor, format_refusal_facts, format_what_would_change_finding
+from api.services.queries.finding_text import (
+    format_entry_actor,
+    format_findings,
+    format_refusal_facts,
+    format_what_would_change_finding,
+)
 from api.web.container import Container
 from suyton.adapters.persistence.decision_queries import DecisionLine
 from suyton.adapters.rules.describing import describe_allowance
 from suyton.domain.alphabet import vietnamese_sort_key
-from suyton.domain.audit import IN_PLACE_OF_FACT, INPUT_HASH_FACT, Cause, Entry, SealedEntry, SignatureStatus
+from suyton.domain.audit import (
+    IN_PLACE_OF_FACT,
+    INPUT_HASH_FACT,
+    UNMET_CONDITIONS_FACT,
+    Cause,
+    Entry,
+    SealedEntry,
+    SignatureStatus,
+)
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision.decision import Decision, DecisionKind
@@ -419,6 +432,9 @@ class PageFormatter:
             **dict.fromkeys(("vice_chairs", "committee"), make_list_formatter(self.resolve_id_to_name)),
             "open_questions": make_list_formatter(
                 partial(format_what_would_change_finding, self.container.wording, self.language)
+            ),
+            UNMET_CONDITIONS_FACT: lambda value: " ".join(
+                format_findings(self.container.wording, self.language, value)
             ),
             "published": self._format_publish_time_or_hash,
             "own_rule": self.get_rule_label,

@@ -63,7 +63,6 @@ from api.services.papers.previews import build_inline_preview, build_paper_previ
 from api.services.papers.sources import Reader
 from api.services.queries.briefings import load_briefings
 from api.services.queries.history_search import matches_search_query
-from api.services.queries.rechecks import map_unmet_conditions
 from api.services.queries.retention import find_handover_status
 from api.services.visibility import may_read_unit_data
 from api.web.files import build_page_image_response
@@ -364,7 +363,7 @@ def show_draft_form(
 def _map_unmet_conditions(ctx: PageContext, rows: Sequence[CaseListRow]) -> dict[str, tuple[Finding, ...]]:
     cases = ctx.container.records.find_nominations_by_id(one.id for one in rows).values()
     readable = [one for one in cases if ctx.visibility.can_read_whole_province(one.province_id)]
-    return map_unmet_conditions(ctx.container.database, ctx.container.rulebooks, readable)
+    return ctx.container.database.final_checks.map_findings(readable, ctx.now)
 
 
 def _list_awaiting_decision(ctx: PageContext, selected_ids: tuple[str, ...]) -> tuple[CaseListRow, ...]:

@@ -43,7 +43,12 @@ def show_attainable_awards(ctx: SignedIn, year: int = 0, unit_id: str = "", awar
         ctx.visibility, ctx.actor, ctx.name_lookup.unit_histories, unit_id, ctx.now
     )
     records = list_nominable_records(
-        ctx.container.database, ctx.name_lookup.unit_histories, units, ctx.today, with_people=with_people
+        ctx.container.database,
+        ctx.visibility,
+        ctx.name_lookup.unit_histories,
+        units,
+        ctx.today,
+        with_people=with_people,
     )
     found = [*_list_attainable_award_rows(ctx, year, records)]
     return ctx.render_page(

@@ -22,6 +22,7 @@ from api.services.visibility import (
     get_visible_subject_record,
     load_subject_record_and_log_read,
     log_sensitive_record_read,
+    may_read_unit_data,
 )
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
@@ -356,7 +357,8 @@ def show_subject_record(subject_id: str, ctx: SignedIn) -> Response:
     subject = file.subject
     log_sensitive_record_read(ctx.container.database, file, ctx.actor, ctx.now)
     waiting = [one for one in file.facts if one.standing is FactStanding.DECLARED]
-    others = [one for one in records.subjects_of(subject.unit_id) if one.id != subject.id]
+    others = [one for one in records.subjects_of(subject.unit_id) if one.id not in file.linked.ids]
+    is_central = ctx.visibility.is_provincial_staff and not file.is_partial
     status = linking.get_record_link_status(subject)
     record_acts = linking.PROCEDURE.open_acts(status, ctx.actor, build_role_scopes(subject), ctx.now)
     return ctx.render_page(
@@ -367,16 +369,26 @@ def show_subject_record(subject_id: str, ctx: SignedIn) -> Response:
         waiting=waiting,
         closed=[one.year for one in file.closed_years],
         others=others,
-        later=next((other for other in others if other.earlier_id == subject.id), None),
+        linked=[
+            (one, may_read_unit_data(ctx.visibility, one.unit_id))
+            for one in file.linked.records
+            if one.id != subject.id
+        ],
+        differing_births=list(map(format_birth, linking.list_differing_births(file.linked))),
+        differing_years=linking.list_years_rated_differently(file.facts),
+        conflicts=records.list_case_conflicts(file.linked) if is_central else [],
         birth=format_birth(subject.birth),
         may_correct=subject.id != subject.unit_id and RecordAct.CORRECT in record_acts,
         may_part=RecordAct.PART in record_acts,
-        duplicates=_list_duplicate_options(ctx, subject, others) if RecordAct.JOIN in record_acts else [],
+        duplicates=_list_duplicate_options(ctx, subject, others) if _may_link(ctx, subject, RecordAct.JOIN) else [],
         may=partial(_can_act_on_fact, ctx, subject),
         may_close=_can_close_record_year(ctx, subject),
-        may_carry=_can_transfer_record(ctx, subject),
-        units=[one for one in ctx.unit_choices if one[0] != subject.unit_id and ctx.name_lookup.is_unit_active(one[0])],
-        earlier=records.subject(subject.earlier_id) if subject.earlier_id else None,
+        may_carry=subject.id != subject.unit_id and _may_link(ctx, subject, RecordAct.CARRY),
+        units=[
+            one
+            for one in ctx.unit_choices
+            if one[0] != file.linked.newest.unit_id and ctx.name_lookup.is_unit_active(one[0])
+        ],
         fields=FACT_FORM_FIELDS,
         words=partial(format_fact, ctx),
         entries=ctx.container.records.list_chain_entries(subject.chain),
@@ -416,10 +428,8 @@ def _can_close_record_year(ctx: PageContext, subject: Subject) -> bool:
     return YearAct.CLOSE in open_acts
 
 
-def _can_transfer_record(ctx: PageContext, subject: Subject) -> bool:
-    """Return whether the user may move the record to another unit; a unit's own record cannot move."""
-    open_acts = linking.PROCEDURE.open_acts(RecordStanding.ALONE, ctx.actor, build_role_scopes(subject), ctx.now)
-    return subject.id != subject.unit_id and RecordAct.CARRY in open_acts
+def _may_link(ctx: PageContext, subject: Subject, act: RecordAct) -> bool:
+    return act in linking.PROCEDURE.open_acts(RecordStanding.ALONE, ctx.actor, build_role_scopes(subject), ctx.now)
 
 
 @router.post("/{subject_id}/facts")

@@ -25,7 +25,6 @@ from api.services.acts.workflow_cases import WORKFLOW_CASE_TYPES, WorkflowActs
 from api.services.background.history_imports import HistoryImportStarter
 from api.services.files import FileAccess
 from api.services.papers.sources import PaperSources
-from api.services.queries.rechecks import check_no_award_repeated
 from api.services.temporal.repairs import WorkflowRepairer
 from api.services.temporal.sender import ActSender, SentAct
 from suyton.adapters.documents.signing.binding import CertificateBinder
@@ -70,7 +69,7 @@ class Acts:
             database.read_papers,
             partial(list_base_wages, rulebooks),
             database.laid_drafts.get_signing_options,
-            partial(check_no_award_repeated, database, rulebooks),
+            database.final_checks.check_next_step,
         )
         self.enricher = RequestEnricher(database, rulebooks, file_access, papers, sender, self.openings, self.signing)
         self.accounts = AccountActs(database, rulebooks, papers.renderer.check_name_printable)

@@ -14,7 +14,6 @@ from uuid import NAMESPACE_URL, uuid5
 from api.services.acts.printable_text import check_printable
 from api.services.acts.proposal_defaults import fill_proposal_defaults
 from api.services.files import FileAccess
-from api.services.queries.rechecks import check_no_award_repeated
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
 from api.services.visibility import load_colleague_as_actor
@@ -258,8 +257,7 @@ class CaseOpener:
         self._check_nominee(candidature, rulebook.award(candidature.award_id), units, now)
         if round_ is not None:
             bloc_round.check_may_propose(round_, candidature.unit_id)
-        self._database.subject_records.check_name(draft)
-        draft = replace(draft, unit_name=name, route=route)
+        draft = self._check_nominee_record(replace(draft, unit_name=name, route=route))
         unit_kind = units.get_history(candidature.unit_id).kind
         draft = replace(
             draft,
@@ -268,6 +266,15 @@ class CaseOpener:
             movement_last_day=self._database.movements.find_last_day(candidature),
         )
         return NominationCase(draft, rulebook.only([candidature.award_id]))
+
+    def _check_nominee_record(self, draft: Nomination) -> Nomination:
+        """Check the draft against its nominee's record, and note if a merged unit keeps that."""
+        records = self._database.subject_records
+        if draft.subject_id:
+            draft = replace(draft, merged_unit_id=records.find_merged_unit_id(draft.subject_id, draft.record_unit_id))
+        records.check_name(draft)
+        self._database.final_checks.check_proposal(draft)
+        return draft
 
     def _check_nominee(self, candidature: Candidature, rule: AwardRule, units: UnitHistories, now: datetime) -> None:
         """Check the nominee's personal details, and that its own unit can have the award from this proposer."""
@@ -401,8 +408,9 @@ class CaseOpener:
             state, recipients=recipients, kind=decision.choose_grant_or_forward(nominations), **opening.terms
         )
         self.get_nominations_in_order(opening.nomination_ids, state.province_id)
-        check_no_award_repeated(self._database, self._rulebooks, state)
-        return self._check_draft_and_assign_signer(sent_act, state, NamedCases(tuple(nominations)))
+        case = self._check_draft_and_assign_signer(sent_act, state, NamedCases(tuple(nominations)))
+        self._database.final_checks.check_next_step(state)
+        return case
 
     def _build_amending_decision_case(self, sent_act: SentAct, opening: Correction | Cancellation) -> DecisionCase:
         issued = self._records.get_decision(opening.decision_id)

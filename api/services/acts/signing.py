@@ -22,9 +22,9 @@ from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import (
-    AwardAlreadyHeld,
     DocumentMissing,
     DocumentNotPrepared,
+    DomainError,
     KeyResting,
     Unsettled,
     WrongCertificate,
@@ -62,7 +62,7 @@ class SigningActs:
         read_papers: ReadPapers,
         get_base_wages: Callable[[Decision], tuple[BaseWage, ...]],
         get_signing_ways: Callable[[Decision, datetime], AllowedSigningMethods],
-        check_no_award_repeated: Callable[[Decision], None],
+        run_final_check: Callable[[Decision], None],
     ) -> None:
         self._sender = sender
         self._paperwork = paperwork
@@ -70,7 +70,7 @@ class SigningActs:
         self._read_papers = read_papers
         self._wages_of = get_base_wages
         self._ways_of = get_signing_ways
-        self._check_no_award_repeated = check_no_award_repeated
+        self._run_final_check = run_final_check
         self._guesses = RateLimit(
             MAX_WRONG_SECRETS, LOCKOUT_SECONDS, refusal=lambda seconds: KeyResting(seconds=seconds)
         )
@@ -95,14 +95,14 @@ class SigningActs:
             ways.check_digital_allowed()
 
     def check_recipients(self, sent_act: SentAct) -> None:
-        """Raise AwardAlreadyHeld before any step towards the issue, since records can change until then."""
+        """Run the final check before a step towards the issue, so that no signature or number is wasted."""
         request = sent_act.request
-        if isinstance(request, Prepare | Sign | IssueOnPaper | Number | Issue):
+        if isinstance(request, Prepare | Sign | Number | Issue):
             draft = self._sender.load_case(sent_act)
             if draft.stage in _STAGES_BEFORE_ISSUE and self._sender.find_receipt(sent_act) is None:
                 try:
-                    self._check_no_award_repeated(draft)
-                except AwardAlreadyHeld:
+                    self._run_final_check(draft)
+                except DomainError:
                     request.require_permission(draft, datetime.now(UTC))  # before revealing anything
                     raise
 

@@ -146,7 +146,7 @@ def list_subject_template_rows(ctx: ImportContext, offer: BulkProposalOffer) -> 
 
 
 def _build_subject_template_row(ctx: ImportContext, subject: Subject) -> dict[str, str]:
-    initiatives = ctx.database.subject_records.record(subject.id).initiatives
+    initiatives = ctx.database.subject_records.record(subject.id, None, ctx.visibility.record_unit_ids).initiatives
     return {
         "subject_name": subject.name,
         "address": subject.workplace,
@@ -393,7 +393,7 @@ def _find_initiative_ids(ctx: ImportContext, candidature: Candidature, text: str
     honoured = candidature.subject_id or candidature.unit_id
     unit_id = candidature.record_unit_id
     known = may_read_unit_data(ctx.visibility, unit_id) and honoured in {one.id for one in records.subjects_of(unit_id)}
-    on_record = records.record(honoured).initiatives if known else ()
+    on_record = records.record(honoured, None, ctx.visibility.record_unit_ids).initiatives if known else ()
     by_name = {canonicalize_name(one.name): one.id for one in on_record}
     return {name: by_name.get(canonicalize_name(name), "") for name in text.splitlines()}
 

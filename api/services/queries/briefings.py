@@ -1,10 +1,10 @@
 """Loads the signer's briefing on draft decisions. Cases, rounds and entries are read in bulk."""
 
 from collections.abc import Iterator, Sequence
+from datetime import UTC, datetime
 from functools import cache
 
 from api.services.queries.explanations import find_rulebook
-from api.services.queries.rechecks import map_unmet_conditions
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.ballot.paper_count import find_paper_count
@@ -31,7 +31,7 @@ def load_briefings(
     entries = records.map_entries_by_chain([one.chain for one in cases.values()], BRIEFING_TAGS)
     rounds = records.find_rounds_by_id({one.round_id for one in cases.values()})
     uses = database.allowances.list_uses(list(cases.values()))
-    unmet = map_unmet_conditions(database, rulebooks, cases.values())
+    unmet = database.final_checks.map_findings(cases.values(), datetime.now(UTC), decisions)
     labels = records.label_nominees(
         {
             one.nomination_id: ", ".join(filter(None, (one.honoured_name, one.details)))

@@ -65,5 +65,5 @@ def _get_initiative_name(database: Database, facts: Mapping[str, str], visibilit
     nomination = database.records.get_nomination(facts["nomination"])
     if not may_read_unit_data(visibility, nomination.record_unit_id):
         return code
-    record = database.subject_records.record(nomination.honoured_id)
+    record = database.subject_records.record(nomination.honoured_id, None, visibility.record_unit_ids)
     return next((one.name for one in record.initiatives if one.id == code), code)

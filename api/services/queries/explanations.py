@@ -155,7 +155,7 @@ def judge_eligibility_for_reader(
     """Judge eligibility from the subject's record as redacted for this reader."""
     if nomination.home_unit_id and not may_read_unit_data(visibility, nomination.home_unit_id):
         return judge_without_record(nomination, rulebook, at)
-    evidence = records.evidence(build_evidence_query(nomination))
+    evidence = records.evidence(build_evidence_query(nomination), visibility.record_unit_ids)
     visible = replace(evidence, record=redact_holds_in_subject_record(evidence.record, visibility))
     if not visibility.can_read_whole_province(nomination.province_id):
         visible = replace(visible, namesake_awards=())

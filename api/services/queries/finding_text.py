@@ -22,9 +22,7 @@ def format_refusal_facts(wording: Wording, language: Language, facts: Mapping[st
         # An earlier version's certificate_untrusted names no cause.
         formatted |= {"cause": "unspecified", "authority": facts["issuer"]}
     if "findings" in facts:
-        found = json.loads(facts["findings"])
-        first = (format_finding(wording, language, one["code"], one["facts"]) for one in found[:1])
-        formatted["findings"] = "".join(first)
+        formatted["findings"] = "".join(format_findings(wording, language, facts["findings"])[:1])
     if "cells" in facts:
         formatted["cells"] = "; ".join(format_cell_errors(wording, language, facts["cells"]))
     if "changes" in facts:
@@ -52,6 +50,10 @@ def format_cell_errors(wording: Wording, language: Language, errors_json: str) -
         )
         for one in json.loads(errors_json)
     ]
+
+
+def format_findings(wording: Wording, language: Language, findings_json: str) -> list[str]:
+    return [format_finding(wording, language, one["code"], one["facts"]) for one in json.loads(findings_json)]
 
 
 def format_finding(wording: Wording, language: Language, code: str, facts: Mapping[str, str]) -> str:

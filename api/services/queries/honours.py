@@ -35,7 +35,9 @@ def list_subjects_with_awards(
     units, today = database.records.get_unit_histories(), at.astimezone(HANOI).date()
     unit_ids, with_people = select_units_to_search(visibility, actor, units, unit_id, at)
     names = {one: units.get_history(one).name_on(today) for one in unit_ids}
-    stored = _load_subject_records(database, unit_ids, with_people=with_people)
+    stored = database.subject_records.records(
+        unit_ids, with_people=with_people, reader_units=visibility.record_unit_ids
+    )
     awards = _list_awards(rulebooks, get_user_province_id(database.records, actor, at))
     records = [recognise_imported_awards(record, awards) for record in stored]
     known = {one.subject_id for one in records}
@@ -54,23 +56,21 @@ def _list_awards(rulebooks: Rulebooks, province_id: str) -> list[AwardRule]:
 
 
 def list_nominable_records(
-    database: Database, units: UnitHistories, unit_ids: Collection[str], day: date, *, with_people: bool
+    database: Database,
+    visibility: Visibility,
+    units: UnitHistories,
+    unit_ids: Collection[str],
+    day: date,
+    *,
+    with_people: bool,
 ) -> tuple[SubjectRecord, ...]:
     """List the records of active units and their people, and of people whose ended unit has a successor."""
+    stored = database.subject_records.records(
+        unit_ids, with_people=with_people, reader_units=visibility.record_unit_ids
+    )
     return tuple(
         one
-        for one in _load_subject_records(database, unit_ids, with_people=with_people)
+        for one in stored
         if (successor := units.resolve_active_unit_id(one.unit_id, day))
         if one.subject_id != one.unit_id or successor == one.unit_id
     )
-
-
-def _load_subject_records(
-    database: Database, unit_ids: Collection[str], *, with_people: bool
-) -> tuple[SubjectRecord, ...]:
-    """Load the units' subject records; of a person who moved between them, only the newer one."""
-    stored = database.subject_records
-    subjects = (one for unit in unit_ids if with_people for one in stored.subjects_of(unit))
-    moved = {one.earlier_id for one in subjects}
-    records = stored.records(unit_ids, with_people=with_people)
-    return tuple(one for one in records if one.subject_id not in moved)

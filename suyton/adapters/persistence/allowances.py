@@ -2,20 +2,24 @@
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from datetime import datetime
 from functools import cached_property
-from typing import Any
-from weakref import WeakKeyDictionary
+from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Engine, and_, func, select
+from sqlalchemy import ColumnElement, and_, func, select
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.record_links import lock_people, map_person_ids
+from suyton.adapters.persistence.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.subject_files import find_copied_honour_ids
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import MovementRow, ProvinceRow, UnitRow
-from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, ReservationRow, RoundRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
-from suyton.adapters.persistence.tables.rules import RulebookRow
 from suyton.adapters.persistence.transactions import Queries
+from suyton.adapters.persistence.unit_histories import read_unit_histories
 from suyton.domain.authority import Role
+from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.errors import AllowanceBelowUse
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import allowance_use
@@ -30,18 +34,15 @@ from suyton.domain.nomination.allowance_use import (
 )
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.office_phrases import is_head_of_unit
 from suyton.domain.procedure import Step
-from suyton.domain.record.award_names import AwardIdsByName, find_award_id, index_awards_by_name
+from suyton.domain.record.award_names import find_award_id, index_awards_by_name
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.record import FactKind
 from suyton.domain.rules.allowance import Allowance, Milestone, ShareBase, select_allowances_for_unit
+from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
-
-AllowancesByAward = Mapping[str, tuple[Allowance, ...]]
-
-_ALLOWANCES_BY_EDITION: WeakKeyDictionary[Engine, dict[tuple[str, str], AllowancesByAward]] = WeakKeyDictionary()
-"""A cache of the archived rulebooks' allowances, which never change."""
-_AWARD_NAMES_BY_EDITION: WeakKeyDictionary[Engine, dict[tuple[str, str], AwardIdsByName]] = WeakKeyDictionary()
+from suyton.domain.units.organisation import UnitHistories
 
 _CLAIM_COLUMNS: dict[str, Any] = {
     name: getattr(NominationRow, name) if hasattr(NominationRow, name) else NominationRow.state[name].as_string()
@@ -53,12 +54,20 @@ def _match_movement(movement_id: str) -> ColumnElement[bool]:
     return and_(NominationRow.kind == CommendationKind.MOVEMENT, _CLAIM_COLUMNS["achievement_id"] == movement_id)
 
 
+class _OutsideAward(NamedTuple):
+    subject_id: str
+    subject_kind: SubjectKind
+    kind: CommendationKind
+    standing: FactStanding
+    recorded_at: datetime
+
+
 class AllowanceReader:
     """Reads allowances and their use within one transaction.
 
     ``pending`` cases count as if they were stored, and take their places in the given order. With ``at_most``, a share
-    of nominees has the largest size that it can ever have had, and awards without a case take no place, since they can
-    be imported at any time.
+    of nominees has the largest size that it can ever have had, and an award without a case takes no place from a case
+    that was decided before it was put on record.
     """
 
     def __init__(self, session: Session, pending: Iterable[Nomination] = (), *, at_most: bool = False) -> None:
@@ -66,16 +75,16 @@ class AllowanceReader:
         self._pending = {one.id: PlaceClaim.from_nomination(one) for one in pending}
         self._at_most = at_most
         self._uses: dict[Pool, AllowanceUse] = {}
+        self._outside: dict[Pool, list[datetime]] = {}
         self._movements: dict[str, Movement | None] = {}
-        self._editions_read: set[tuple[str, str]] = set()
-        self._award_ids_by_name: dict[str, str] = {}
+        self._rulebooks: dict[tuple[str, str], Rulebook | None] = {}
 
     def list_pools(self, claim: PlaceClaim) -> list[Pool]:
         """List the pools in which a case needs a place, by its own rules and by its movement's."""
         movement = self._find_movement(claim.movement_id)
         of_movement = tuple(one for one in (movement.allowances if movement else ()) if one.award_id == claim.award_id)
         found: list[Allowance] = []
-        for source in (self._read_rule_allowances(claim).get(claim.award_id, ()), of_movement):
+        for source in (self._list_rule_allowances(claim), of_movement):
             names_kinds = any(one.unit_kind for one in source)
             kind = self._kinds_by_unit_id.get(claim.unit_id) if names_kinds else None
             found += select_allowances_for_unit(source, claim.unit_id, kind)
@@ -91,7 +100,7 @@ class AllowanceReader:
             claims = {key: one for key, one in (stored | self._pending).items() if one.award_id in awards}
             in_scope = [*filter(pool.includes, claims.values())]
             size = pool.allowance.compute_size(self._count_base(pool, in_scope))
-            outside = self._count_places_taken_outside(pool, in_scope)
+            outside = len(self._list_places_taken_outside(pool))
             holders = {key for key, one in claims.items() if pool.is_held_by(one)}
             earlier = [key for key, one in stored.items() if key in holders and pool.is_held_by(one)]
             if outside + len(holders) > size:
@@ -112,23 +121,31 @@ class AllowanceReader:
         ]
         query = select(NominationRow.state).where(NominationRow.id.in_({case_id for case_id, _ in found}))
         cases = {case.id: case for case in self._session.scalars(query)} if found else {}
-        return (Excess(cases[case_id], use) for case_id, use in found)
+        excesses = (Excess(cases[case_id], use) for case_id, use in found)
+        return filter(self._was_excess_when_decided, excesses) if self._at_most else excesses
+
+    def _was_excess_when_decided(self, excess: Excess) -> bool:
+        case, use = excess.case, excess.use
+        is_granted = case.stage is not NominationStage.IN_SIGNING
+        earlier = sum(is_granted and at < case.stage_since for at in self._list_places_taken_outside(use.pool))
+        return case.id in replace(use, taken_outside=earlier).excess_ids
+
+    @cached_property
+    def _person_ids(self) -> dict[str, str]:
+        """Map the id of each linked record to that of its person."""
+        links = select(SubjectRow.id, SubjectRow.earlier_id).where(SubjectRow.earlier_id > "")
+        return map_person_ids(self._session, (id_ for link in self._session.execute(links) for id_ in link))
 
     @cached_property
     def _kinds_by_unit_id(self) -> dict[str, Any]:
         return dict(self._session.execute(select(UnitRow.id, UnitRow.kind)).all())
 
-    def _read_rule_allowances(self, claim: PlaceClaim) -> AllowancesByAward:
-        cache = _ALLOWANCES_BY_EDITION.setdefault(self._session.get_bind().engine, {})
-        names = _AWARD_NAMES_BY_EDITION.setdefault(self._session.get_bind().engine, {})
+    def _list_rule_allowances(self, claim: PlaceClaim) -> tuple[Allowance, ...]:
         key = claim.pack_id, claim.pack_sha256
-        if key not in cache and key not in self._editions_read:
-            self._editions_read.add(key)
-            if row := self._session.get(RulebookRow, key):
-                names[key] = index_awards_by_name(row.content.awards)
-                cache[key] = {rule.id: rule.list_allowances() for rule in row.content.awards}
-        self._award_ids_by_name |= names.get(key, {})
-        return cache.get(key, {})
+        if key not in self._rulebooks:
+            self._rulebooks[key] = find_archived_rulebook(self._session, *key)
+        rules = rulebook.awards if (rulebook := self._rulebooks[key]) else ()
+        return next((rule.list_allowances() for rule in rules if rule.id == claim.award_id), ())
 
     def _find_movement(self, movement_id: str) -> Movement | None:
         if movement_id and movement_id not in self._movements:
@@ -151,44 +168,66 @@ class AllowanceReader:
         if pool.movement_id:
             yield _match_movement(pool.movement_id)
 
-    def _read_outside_holders(self, pool: Pool, *award_ids: str) -> list[tuple[str, SubjectKind, CommendationKind]]:
-        """List who has these awards on record in the pool's year without a case, such as by an import."""
+    def _read_outside_awards(self, pool: Pool, *award_ids: str) -> list[_OutsideAward]:
+        """List these awards of the pool's year that are on record without a case, such as by an import, each once."""
         if not pool.counts_outside_awards:
             return []
+        rules = [rule for rulebook in self._rulebooks.values() if rulebook for rule in rulebook.awards]
         standings = {FactStanding.CONFIRMED, FactStanding.STRUCK} if self._at_most else {FactStanding.CONFIRMED}
         standing_body = select(ProvinceRow.standing_body_id).filter_by(id=pool.province_id).scalar_subquery()
+        where = [
+            SubjectRow.unit_id == pool.unit_id if pool.unit_id else SubjectRow.standing_body_id == standing_body,
+            FactRow.year == pool.year,
+            FactRow.kind == FactKind.HONOUR,
+            FactRow.standing.in_(standings),
+        ]
         award = FactRow.content["award_id"].as_string()
-        honours = (
-            select(SubjectRow.id, SubjectRow.kind, FactRow.content)
-            .join(FactRow, FactRow.subject_id == SubjectRow.id)
-            .where(SubjectRow.unit_id == pool.unit_id if pool.unit_id else SubjectRow.standing_body_id == standing_body)
-            .where(FactRow.year == pool.year, FactRow.kind == FactKind.HONOUR, FactRow.standing.in_(standings))
-        )
-        on_record = self._session.scalars(honours.with_only_columns(award, maintain_column_froms=True).distinct())
-        wanted = [one for one in on_record if find_award_id(one, self._award_ids_by_name) in award_ids]
-        rows = self._session.execute(honours.where(award.in_(wanted))).all() if wanted else []
+        honours = select(SubjectRow, FactRow).join(FactRow, FactRow.subject_id == SubjectRow.id).where(*where)
+        on_record = self._session.scalars(honours.with_only_columns(award, maintain_column_froms=True).distinct()).all()
+        index = index_awards_by_name(rules) if on_record else {}
+        wanted = {name: id_ for name in on_record if (id_ := find_award_id(name, index)) in award_ids}
+        if not wanted:
+            return []
+        copy_ids = find_copied_honour_ids(self._session, *where, award.in_(wanted))
+        of_units = {rule.id for rule in rules if rule.is_decided_by_unit}
         return [
-            (subject_id, subject_kind, CommendationKind(honour["kind"]))
-            for subject_id, subject_kind, honour in rows
-            if not honour.get("cancelled")
+            _OutsideAward(
+                record.id, record.kind, CommendationKind(fact.content["kind"]), fact.standing, fact.declared_at
+            )
+            for record, fact in self._session.execute(honours.where(award.in_(wanted)))
+            if fact.id not in copy_ids and not fact.content.get("cancelled")
+            if wanted[fact.content["award_id"]] not in of_units or self._is_units_own(record.unit_id, fact.content)
         ]
 
-    def _count_places_taken_outside(self, pool: Pool, claims: Collection[PlaceClaim]) -> int:
-        """Count the awards without a case. Their ground is unknown, so none counts where a ground is excepted."""
+    def _is_units_own(self, unit_id: str, honour: Mapping[str, Any]) -> bool:
+        """Return whether a unit gave this award itself. A trade union or a ward gives awards of the same name."""
+        body = honour.get("decided_by")
+        return not body or (
+            unit_id in self._units.by_id and is_head_of_unit(body, self._units.by_id[unit_id].all_names)
+        )
+
+    @cached_property
+    def _units(self) -> UnitHistories:
+        return read_unit_histories(self._session)
+
+    def _list_places_taken_outside(self, pool: Pool) -> list[datetime]:
+        """List when each award without a case was put on record. None counts where a ground is excepted."""
         rule = pool.allowance
-        if self._at_most or rule.except_ground:
-            return 0
-        holders = self._read_outside_holders(pool, rule.award_id)
-        counted = {subject_id for subject_id, subject_kind, kind in holders if rule.counts(kind, subject_kind, "")}
-        return len(counted - {one.nominee_id for one in claims if pool.is_held_by(one)})
+        if pool not in self._outside:
+            awards = [] if rule.except_ground else self._read_outside_awards(pool, rule.award_id)
+            counted = (one for one in awards if rule.counts(one.kind, one.subject_kind, ""))
+            self._outside[pool] = [one.recorded_at for one in counted if one.standing is FactStanding.CONFIRMED]
+        return self._outside[pool]
 
     def _count_base(self, pool: Pool, claims: Collection[PlaceClaim]) -> int:
         movement = self._find_movement(pool.movement_id)
         match pool.allowance.share_of:
             case ShareBase.AWARD_NOMINEES:
-                holders = self._read_outside_holders(pool, pool.allowance.award_id, pool.allowance.of_award)
-                ids = {subject_id for subject_id, _, _ in holders}
-                return allowance_use.count_award_nominees(pool.allowance, claims, ids, at_most=self._at_most)
+                outside = self._read_outside_awards(pool, pool.allowance.award_id, pool.allowance.of_award)
+                ids = {one.subject_id for one in outside}
+                # A join may have made two nominees one since a case took its place.
+                people = {} if self._at_most else self._person_ids
+                return allowance_use.count_award_nominees(pool.allowance, claims, ids, people, at_most=self._at_most)
             case ShareBase.BLOC_MEMBERS:
                 return len(self._session.scalars(select(RoundRow.state).filter_by(id=pool.round_id)).one().scores)
             case ShareBase.MOVEMENT_UNITS if movement:
@@ -198,7 +237,10 @@ class AllowanceReader:
         return 0
 
     def _sort_by_time_of_taking(self, ids: Sequence[str], milestone: Milestone) -> list[str]:
-        """Sort cases by the audit entry with which each last took its place."""
+        """Sort cases by the audit entry with which each last took its place.
+
+        Awards that were granted without a reason come first, since they cannot give their places back.
+        """
         stages = HOLDING_STAGES[milestone]
         takings = select(EntryRow.chain, func.max(EntryRow.id)).where(
             EntryRow.chain.in_([f"nomination:{one}" for one in ids]),
@@ -206,31 +248,34 @@ class AllowanceReader:
             EntryRow.stage_to.in_(stages - {NominationStage.RETURNED}),
         )
         taken_at = dict(self._session.execute(takings.group_by(EntryRow.chain)).all())
-        return sorted(ids, key=lambda one: taken_at.get(f"nomination:{one}", 0))
+        issued = select(ReservationRow.nomination_id).where(
+            ReservationRow.holder == "decision:" + DecisionRow.id, DecisionRow.stage == DecisionStage.ISSUED
+        )
+        is_granted = NominationRow.stage.in_(DECIDED_STAGES - {NominationStage.IN_SIGNING}) | NominationRow.id.in_(
+            issued
+        )
+        has_no_reason = NominationRow.state["allowance_reason", "text"].as_string().is_(None)
+        granted = select(NominationRow.id).where(NominationRow.id.in_(ids), is_granted, has_no_reason)
+        granted_ids = set(self._session.scalars(granted))
+        return sorted(ids, key=lambda one: (one not in granted_ids, taken_at.get(f"nomination:{one}", 0)))
 
 
-def check_step_within_allowances(session: Session, before: Nomination | None, step: Step[Nomination]) -> None:
-    """Raise AllowanceUsedUp or AllowanceReasonNeeded for a user's act. A vote's result is never refused."""
+def list_uses_to_check(session: Session, before: Nomination | None, step: Step[Nomination]) -> list[AllowanceUse]:
+    """List the allowances in which a user's act needs a place. A vote's result is never refused."""
     if step.entry.role == Role.PROCESS or step.state.stage not in LIVE_STAGES:
-        return
+        return []
     reader = AllowanceReader(session, [step.state])
     pools = reader.list_pools(PlaceClaim.from_nomination(step.state))
     if checked := list(allowance_use.list_pools_to_check(before, step, pools)):
-        _lock_award_allowances(session, step.state.award_id)
-        allowance_use.check_within_allowances(step.state, map(reader.read_use, checked))
+        lock_people(session)
+    return list(map(reader.read_use, checked))
 
 
-def check_may_be_decided(session: Session, cases: Collection[Nomination]) -> None:
-    """Raise as `check_within_allowances` does unless all these cases may have their award."""
+def list_uses_if_decided(session: Session, cases: Collection[Nomination]) -> dict[str, list[AllowanceUse]]:
+    """Map each case's id to the use of its binding allowances, if all these cases had their award."""
     reader = AllowanceReader(session, [replace(one, stage=NominationStage.AWARDED) for one in cases])
-    for case in cases:
-        allowance_use.check_within_allowances(case, reader.list_uses(case))
-
-
-def _lock_award_allowances(session: Session, award_id: str) -> None:
-    """Keep two acts from both taking the last place. SQLite has only one writer anyway."""
-    if session.get_bind().dialect.name == "postgresql":
-        session.execute(select(func.pg_advisory_xact_lock(func.hashtext(f"allowance:{award_id}"))))
+    pools = {case.id: reader.list_pools(PlaceClaim.from_nomination(case)) for case in cases}
+    return {id_: [reader.read_use(one) for one in own if one.allowance.is_binding] for id_, own in pools.items()}
 
 
 def list_unjustified_excesses(session: Session, *where: ColumnElement[bool]) -> Iterator[Excess]:

@@ -1,13 +1,13 @@
 """The case repository. Each write stores a state, its audit entry and its tasks atomically."""
 
 from collections.abc import Iterable, Sequence
+from contextlib import nullcontext, suppress
 from datetime import date, datetime
 
 from sqlalchemy import bindparam, delete, insert, select, type_coerce
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence import signing
-from suyton.adapters.persistence.allowances import check_may_be_decided, check_step_within_allowances
 from suyton.adapters.persistence.audit_log import (
     NO_FILTER_KEYS,
     AuditFilterKeys,
@@ -24,6 +24,7 @@ from suyton.adapters.persistence.decision_queries import record_decision_files
 from suyton.adapters.persistence.drafters import check_signer_is_not_drafter
 from suyton.adapters.persistence.erasure import FILES_TO_DESTROY, erase_dossier_personal_data
 from suyton.adapters.persistence.exemplars import sync_exemplar_with_nomination, sync_exemplars_with_decision
+from suyton.adapters.persistence.final_checks import check_decision_step, check_nomination_step, is_decided_elsewhere
 from suyton.adapters.persistence.golden_book import assign_or_free_golden_numbers
 from suyton.adapters.persistence.home_unit_notices import build_home_unit_notices
 from suyton.adapters.persistence.mapping import (
@@ -36,7 +37,7 @@ from suyton.adapters.persistence.mapping import (
 from suyton.adapters.persistence.member_notices import build_council_member_notices
 from suyton.adapters.persistence.movements import complete_movement_dossier_task
 from suyton.adapters.persistence.paper_entries import check_paper_entry_step, list_decision_nominations
-from suyton.adapters.persistence.record_links import list_joined_record_ids
+from suyton.adapters.persistence.record_links import lock_people
 from suyton.adapters.persistence.rulebooks import read_case_rulebook
 from suyton.adapters.persistence.score_keeping import store_score_sheets, store_score_table
 from suyton.adapters.persistence.signer_notices import build_signer_notices
@@ -59,7 +60,15 @@ from suyton.domain.audit import Receipt
 from suyton.domain.authority import SYSTEM_ACTOR, Assignment
 from suyton.domain.decision.annulment import STAGE_AFTER_ISSUE
 from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
-from suyton.domain.errors import ActedOnSince, NominationNotReady, SubjectElsewhere, Unknown
+from suyton.domain.errors import (
+    AchievementRewarded,
+    ActedOnSince,
+    AwardHeldOnce,
+    InitiativeUsed,
+    NominationNotReady,
+    SubjectElsewhere,
+    Unknown,
+)
 from suyton.domain.event import UNDO_TAGS
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination import procedure as nomination_procedure
@@ -98,12 +107,12 @@ class SqlCaseRepository(Queries):
             stored = writer.stored_state
             before = stored.stage if stored else None
             _check_undo_not_reserved(session, before, step)
-            check_step_within_allowances(session, stored, step)
             notify_author_of_undone_act(session, step, after.title)
             if stored is not None:
                 check_undo_keeps_corrections(session, stored, after)
             release_nomination_reservations(session, before, after)
             sync_subject_with_nomination(session, stored, step)
+            writer.add_facts(check_nomination_step(session, stored, step))
             if after.destroyed_at is not None:
                 erase_dossier_personal_data(session, step)
             if after.last_act is not None:
@@ -185,6 +194,7 @@ class SqlCaseRepository(Queries):
                 release_case_reservations(session, "decision", after.chain)
             if earlier.stage.has_number and not after.stage.has_number:
                 _free_number_and_reserve_again(session, earlier)
+            check_decision_step(session, stored.state if stored else None, after)
             insert_notices(session, (*build_signer_notices(earlier, step), *notices))
             row = stored or DecisionRow(drafted_at=step.entry.at)
             row.state = after
@@ -284,7 +294,6 @@ def reserve_nominations(session: Session, case_type: str, holder_chain: str, nom
         Unknown: there is no such nomination.
         NominationNotReady: it is at another stage, or another open list has it.
         CaseHeld: it is on hold.
-        AllowanceUsedUp, AllowanceReasonNeeded: a draft would put it over an allowance.
     """
     required_stage, listed_stage, _ = LISTING_STAGES[case_type]
     if not (ids := sorted(nomination_ids)):
@@ -304,8 +313,6 @@ def reserve_nominations(session: Session, case_type: str, holder_chain: str, nom
         if nomination_id in taken:
             raise NominationNotReady(nomination=nomination_id, stage=listed_stage, wanted=required_stage)
         taken.add(nomination_id)
-    if case_type == "decision":
-        check_may_be_decided(session, cases.values())
     # Other reservers hold the same locks. Failing that, the primary key forces a retry.
     rows = [{"nomination_id": one, "noun": case_type, "holder": holder_chain} for one in ids]
     session.execute(insert(ReservationRow), rows)
@@ -316,14 +323,11 @@ def _free_number_and_reserve_again(session: Session, numbered: Decision) -> None
 
     Raises:
         AchievementRewarded, InitiativeUsed: another case took what a cancelled award had used.
-        AllowanceUsedUp, AllowanceReasonNeeded: another case took its place.
     """
     signing.release_decision_number(session, numbered)
     session.execute(delete(ReservationRow).filter_by(holder=numbered.chain))
-    cases = list_decision_nominations(session, numbered)
-    if numbered.kind is DecisionKind.CANCEL:
-        check_may_be_decided(session, cases)
-    for case in cases:
+    lock_people(session)
+    for case in list_decision_nominations(session, numbered):
         if numbered.kind.takes_from_lists:
             insert_if_absent(session, ReservationRow, nomination_id=case.id, noun="decision", holder=numbered.chain)
         elif numbered.kind is DecisionKind.CANCEL:
@@ -370,6 +374,9 @@ def release_nomination_reservations(session: Session, before: NominationStage | 
             session.connection().execute(_DELETE_RESERVATION, {"case": after.id, "list": case_type})
 
 
+_ALREADY_USED = AchievementRewarded, AwardHeldOnce, InitiativeUsed
+
+
 def sync_subject_with_nomination(session: Session, stored: Nomination | None, step: Step[Nomination]) -> None:
     """Update the subject's name, honour, and claims on achievements and initiatives.
 
@@ -378,6 +385,8 @@ def sync_subject_with_nomination(session: Session, stored: Nomination | None, st
     """
     after, before = step.state, stored.stage if stored else None
     is_proposal = step.entry.tag in list_audit_tags(NominationAct.PROPOSE)
+    if appraisal.enters_reserving_stage(before, after.stage):
+        lock_people(session)
     if before is None and after.subject_id:
         # From here on the person or household has a record of their own.
         _insert_subject_of_own_unit(session, appraisal.build_nomination_subject(after))
@@ -387,11 +396,9 @@ def sync_subject_with_nomination(session: Session, stored: Nomination | None, st
     if stored and after.subject_id and not after.is_other_unit_itself and after.subject_name != stored.subject_name:
         _update_subject_name(session, stored, step)
     if appraisal.enters_reserving_stage(before, after.stage):
-        # Lock the subject, so that two of its cases cannot check for each other concurrently.
-        session.execute(select(SubjectRow.id).filter_by(id=after.honoured_id).with_for_update())
         for use in appraisal.list_reserved_achievements(after):
-            _check_unclaimed_on_joined_records(session, use, after)
-            _reserve_award_ground(session, use, after.id)
+            with suppress(*_ALREADY_USED) if is_decided_elsewhere(step) else nullcontext():
+                _reserve_award_ground(session, use, after.id)
     if after.stage in appraisal.RELEASING_STAGES:
         session.execute(delete(ClaimedAchievementRow).where(ClaimedAchievementRow.nomination_id == after.id))
     if after.stage is NominationStage.AWARDED and before is not NominationStage.AWARDED:
@@ -415,7 +422,7 @@ def _correct_subject_kind(session: Session, proposed: Nomination) -> None:
     row = session.get(SubjectRow, proposed.subject_id)
     if (
         row is not None
-        and row.unit_id == proposed.unit_id
+        and row.unit_id == proposed.record_unit_id
         and not can_subject_be_both_kinds(row.kind, proposed.subject_kind)
     ):
         row.kind = proposed.subject_kind
@@ -424,7 +431,7 @@ def _correct_subject_kind(session: Session, proposed: Nomination) -> None:
 def _complete_subject_details(session: Session, proposed: Nomination) -> None:
     """Add to the record what its own unit now states. Only correcting the record replaces a birth or staff number."""
     row = session.get(SubjectRow, proposed.subject_id)
-    if row is not None and row.unit_id == proposed.unit_id != row.id:
+    if row is not None and row.unit_id == proposed.record_unit_id != row.id:
         row.workplace = proposed.workplace or row.workplace
         row.birth = proposed.birth if proposed.birth.startswith(row.birth) else row.birth
         row.staff_number = row.staff_number or proposed.staff_number
@@ -437,17 +444,6 @@ def _insert_subject_of_own_unit(session: Session, subject: Subject) -> None:
     is_other_unit = subject.id != subject.unit_id and session.get(UnitRow, subject.id) is not None
     if is_other_unit or (row is not None and row.unit_id != subject.unit_id):
         raise SubjectElsewhere(subject=subject.id)
-
-
-def _check_unclaimed_on_joined_records(session: Session, use: Reservation, case: Nomination) -> None:
-    """Raise AchievementRewarded if a case on another record of the same subject claims this achievement or year."""
-    if use.what == "initiative":  # claimed by its own id, whichever record has it
-        return
-    claimed = use.key.removeprefix(case.honoured_id)
-    for record_id in list_joined_record_ids(session, case.honoured_id) - {case.honoured_id}:
-        if claim := session.get(ClaimedAchievementRow, (use.what, record_id + claimed)):
-            holder = claim.nomination_id
-            raise appraisal.build_already_used_error(use, holder, _find_decision_number(session, holder))
 
 
 def _reserve_award_ground(session: Session, use: Reservation, nomination_id: str) -> None:

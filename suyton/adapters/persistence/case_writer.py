@@ -4,7 +4,7 @@ It runs several times for each nomination, so it uses SQLAlchemy Core with state
 once. Objects that the session has loaded do not show these writes.
 """
 
-from collections.abc import Hashable, Iterable
+from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from functools import cache
 from typing import Any, Generic, cast
@@ -61,6 +61,11 @@ class CaseWriter(Generic[CaseT]):
 
     def check_next_revision(self) -> None:
         check_next_revision(self._step.state, self._stored["revision"] if self._stored else 0)
+
+    def add_facts(self, facts: Mapping[str, str]) -> None:
+        """Add to the audit entry what only this transaction could find out."""
+        entry = self._step.entry
+        self._step = Step(self._step.state, replace(entry, facts={**entry.facts, **facts}))
 
     def save_state_for_undo(self) -> None:
         copy = _build_undo_state_upsert(self._session.get_bind().dialect.name, self._kind)

@@ -12,6 +12,7 @@ from pydantic import ValidationError
 from sqlalchemy import JSON, ColumnElement, Select, and_, or_, select, type_coerce
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence import people_consistency
 from suyton.adapters.persistence.accounts import add_derived_appointments
 from suyton.adapters.persistence.allowances import list_unjustified_excesses
 from suyton.adapters.persistence.decision_changes import is_change_obsolete
@@ -37,6 +38,7 @@ from suyton.adapters.persistence.tables.cases import (
 )
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.adapters.persistence.tables.rules import RulebookRow
+from suyton.adapters.persistence.title_prizes import map_nominees
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.consistency import decisions, nominations, records, remedies, votes
@@ -116,6 +118,7 @@ class ConsistencyChecks(Queries):
         yield from pages(select(NominationRow.id), PAGE_SIZE, _find_nomination_violations)
         yield from pages(select(NominationRow.id), PAGE_SIZE, _find_allowance_violations)
         yield from pages(_SELECT_RENAMED_SUBJECTS, PAGE_SIZE, _find_subject_name_violations)
+        yield from pages(people_consistency.SELECT_LINKED_RECORDS, PAGE_SIZE, _find_linked_record_violations)
 
     def _run_check_in_batches(
         self, settling: timedelta, ids: Select[str], size: int, check: Check
@@ -259,7 +262,8 @@ def _find_decision_violations(
             yield from decisions.verify_decision_date(one, log, grants.get(one.refers_to))
             yield from decisions.verify_paper_matches_print(one, log, prints.get((one.id, one.print_version)))
         yield from decisions.verify_prize_base_wage(one, wage_tables, changes[one.id])
-    yield from _find_wrong_prize_deductions(session, issued, cases)
+    yield from _find_wrong_prize_deductions(session, issued)
+    yield from people_consistency.find_prizes_paid_twice(session, issued)
 
 
 def _list_idle_decision_nominations(
@@ -269,9 +273,7 @@ def _list_idle_decision_nominations(
     return [case for case in named if case and snapshot.has_no_recent_acts(case.chain)]
 
 
-def _find_wrong_prize_deductions(
-    session: Session, issued: Sequence[Decision], cases: Mapping[str, Nomination]
-) -> Iterator[Violation]:
+def _find_wrong_prize_deductions(session: Session, issued: Sequence[Decision]) -> Iterator[Violation]:
     """Check prize deductions against the other titles awarded on the same day."""
     deducting = [one for one in issued if any(name.paid_before_vnd for name in one.standing)]
     if not deducting:
@@ -282,11 +284,9 @@ def _find_wrong_prize_deductions(
     is_title = row.state["is_title"].as_boolean()
     signed = row.kind == DecisionKind.GRANT, row.stage.in_(SIGNED_STAGES), around, is_title
     titles = [one for one in _read_case_states(session, Decision, *signed) if get_decision_date(one) in days]
-    units = {name.unit_id for one in deducting for name in one.standing if name.paid_before_vnd}
-    named = {name.nomination_id for one in titles for name in one.standing if name.unit_id in units}
-    everyone = {**cases, **read_cases_by_id(session, Nomination, named - cases.keys())}
+    nominees = map_nominees(session, [*deducting, *titles])
     for one in deducting:
-        yield from decisions.verify_prize_deductions(one, titles, everyone)
+        yield from decisions.verify_prize_deductions(one, titles, nominees)
 
 
 # --- nominations and records ---------------------------------------------------------------------
@@ -309,19 +309,15 @@ def _find_nomination_violations(snapshot: Snapshot, ids: Sequence[str]) -> Itera
         if snapshot.has_no_recent_acts(case.chain, nominations.find_awaited_chain_id(case)):
             yield from nominations.verify_awaited_case_lists_it(case, is_listed=is_listed(case))
             yield from nominations.verify_outcome_notified(case, notices[case.chain])
-    yield from _find_repeated_once_only_awards(session, cases)
+    yield from people_consistency.find_repeated_awards(session, cases)
     for case, names in list_name_mismatches(session, cases):
         yield from records.verify_nominee_name_on_record(case, names)
     for case, kind in list_kinds_on_record(session, cases):
         yield from records.verify_nominee_kind_on_record(case, kind)
 
 
-def _find_repeated_once_only_awards(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
-    if once_only := [case for case in cases if case.is_once_only and case.stage is NominationStage.AWARDED]:
-        of_awards = NominationRow.award_id.in_({case.award_id for case in once_only})
-        awarded = _read_case_states(session, Nomination, of_awards, NominationRow.stage == NominationStage.AWARDED)
-        for case in once_only:
-            yield from records.verify_granted_once(case, awarded)
+def _find_linked_record_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violation]:
+    return people_consistency.find_conflicting_records(snapshot.session, ids)
 
 
 def _find_allowance_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violation]:

@@ -30,13 +30,13 @@ from suyton.adapters.persistence.consistency import (
 from suyton.adapters.persistence.mapping import build_fact_row, dataclass_to_columns, fact_content_to_json
 from suyton.adapters.persistence.member_notices import build_council_member_notices
 from suyton.adapters.persistence.rulebooks import read_case_rulebook
-from suyton.adapters.persistence.signing import sum_prizes_of_same_day_titles
 from suyton.adapters.persistence.stalled_drafts import update_decision_tasks
 from suyton.adapters.persistence.state_hashes import compute_state_hashes
 from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow
 from suyton.adapters.persistence.tables.bodies import AssignmentRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
+from suyton.adapters.persistence.title_prizes import sum_prizes_of_same_day_titles
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import Entry
 from suyton.domain.authority import SYSTEM_ACTOR, Role

@@ -29,6 +29,7 @@ from suyton.adapters.persistence.derived_columns import backfill_stale_columns
 from suyton.adapters.persistence.documents import UploadRecords
 from suyton.adapters.persistence.email_store import EmailStore
 from suyton.adapters.persistence.exemplars import Exemplars
+from suyton.adapters.persistence.final_checks import FinalChecks
 from suyton.adapters.persistence.form_drafts import FormDrafts
 from suyton.adapters.persistence.history_imports import SqlHistoryImports
 from suyton.adapters.persistence.list_mappings import ListMappings
@@ -86,6 +87,7 @@ class Database:
         self.data_repairs: DataRepairs = DataRepairs(transactions, self.register)
         self.registered: ProgressQueries = ProgressQueries(transactions)
         self.subject_records = SqlSubjectRecords(transactions)
+        self.final_checks: FinalChecks = FinalChecks(transactions)
         passwords = Passwords(hasher)
         self.accounts: Accounts = Accounts(transactions, passwords)
         self.credentials: Credentials = Credentials(transactions, passwords)

@@ -12,8 +12,9 @@ from suyton.adapters.persistence.as_of import DatedQueries, build_state_column_a
 from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility, build_visibility_conditions
-from suyton.adapters.persistence.signing import NumberSeries, peek_next_number, sum_prizes_of_same_day_titles
+from suyton.adapters.persistence.signing import NumberSeries, peek_next_number
 from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionRow
+from suyton.adapters.persistence.title_prizes import sum_prizes_of_same_day_titles
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page, require_found
 from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, format_decision_number

@@ -17,6 +17,8 @@ from suyton.adapters.persistence.audit_log import (
     lock_chain_heads,
 )
 from suyton.adapters.persistence.mapping import build_fact_from_row, dataclass_to_columns, fact_content_to_json
+from suyton.adapters.persistence.record_links import lock_people, read_linked_records
+from suyton.adapters.persistence.subject_files import read_facts_by_record
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow
@@ -49,12 +51,13 @@ class BatchCounts:
 
 
 def read_facts_not_undone(session: Session, subject_ids: Collection[str]) -> dict[str, list[RecordedFact]]:
-    """Read the records' facts in any standing, except those of undone imports."""
-    query = select(FactRow).where(FactRow.subject_id.in_(subject_ids), FactRow.source.not_in(_UNDONE_IMPORTS))
-    found: defaultdict[str, list[RecordedFact]] = defaultdict(list)
-    for row in session.scalars(query):
-        found[row.subject_id].append(build_fact_from_row(row))
-    return found
+    """Read for each record its whole person's facts in any standing, except those of undone imports."""
+    linked = read_linked_records(session, subject_ids)
+    facts = read_facts_by_record(session, {*subject_ids, *linked}, FactRow.source.not_in(_UNDONE_IMPORTS))
+    return {
+        id_: [fact for one in (linked[id_].ids if id_ in linked else [id_]) for fact in facts[one]]
+        for id_ in subject_ids
+    }
 
 
 def write_batch(
@@ -62,6 +65,7 @@ def write_batch(
 ) -> BatchCounts:
     """Add a batch's records, facts and closed years, except what others have added since it was planned."""
     ids = [change.subject.id for change in changes]
+    lock_people(session)
     heads = lock_chain_heads(session, [change.subject.chain for change in changes])
     stored = set(session.scalars(select(SubjectRow.id).where(SubjectRow.id.in_(ids))))
     recorded = read_facts_not_undone(session, ids)
@@ -128,6 +132,7 @@ def undo_batch(session: Session, case: HistoryImport, batch: int, at: datetime) 
     Delete the records that nothing but undone imports needs.
     """
     linked = select(ImportedRecordRow.subject_id).filter_by(import_id=case.id, batch=batch)
+    lock_people(session)
     heads = lock_chain_heads(session, [f"subject:{id_}" for id_ in session.scalars(linked)])
     records = select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(linked)).with_for_update()
     units = dict(session.execute(records).all())

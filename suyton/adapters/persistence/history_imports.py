@@ -1,7 +1,7 @@
 """Imports of earlier awards: planning, starting, undoing, and advancing by one batch."""
 
 import gzip
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
@@ -22,7 +22,8 @@ from suyton.adapters.persistence.history_batches import read_facts_not_undone, u
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.record_candidates import load_record_candidates
-from suyton.adapters.persistence.record_links import list_possible_duplicates
+from suyton.adapters.persistence.record_links import list_possible_duplicates, split_for_queries
+from suyton.adapters.persistence.subject_files import find_copied_honour_ids
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.bodies import ProvinceRow
 from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow
@@ -60,7 +61,6 @@ from suyton.domain.units.organisation import Province
 from suyton.ports import DocumentStore
 
 _BATCH = TypeAdapter(list[RecordChange])
-_RECORDS_PER_QUERY = 2000
 
 
 @dataclass(frozen=True)
@@ -88,7 +88,7 @@ class SqlHistoryImports(Queries):
             matches = match_rows_to_records(rows, candidates, standing_body_id)
             stored = {one.subject.id for one in matches if not one.is_new}
             ids = stored.union(*(one.namesake_ids for one in matches), (one.named.id for one in matches if one.named))
-            recorded, closed = _read_facts_and_closed_years(session, ids)
+            recorded, closed = read_facts_not_undone(session, ids), _read_closed_years(session, ids)
         index = index_awards_by_name(awards)
 
         def recognise_fact(fact: RecordedFact) -> RecordedFact:
@@ -205,9 +205,9 @@ class SqlHistoryImports(Queries):
             return found
 
     def count_imported_awards(self, year: int, visibility: Visibility, unit_id: str = "") -> dict[str, int]:
-        """Count a year's imported awards on the records that the reader may see, by award id or name."""
+        """Count a year's imported awards on the records that the reader may see, by award id or name, each once."""
         award = FactRow.content["award_id"].as_string().label("award")
-        query = select(award, func.count()).where(
+        where = [
             FactRow.year == year,
             FactRow.kind == FactKind.HONOUR,
             FactRow.standing == FactStanding.CONFIRMED,
@@ -215,32 +215,22 @@ class SqlHistoryImports(Queries):
             FactRow.subject_id == SubjectRow.id,
             *([SubjectRow.unit_id == unit_id] if unit_id else []),
             *([] if visibility.everything else [SubjectRow.unit_id.in_(visibility.unit_ids + visibility.province_ids)]),
-        )
-        return dict(sorted(map(tuple, self._list_rows(query.group_by(award))), key=lambda pair: (-pair[1], pair[0])))
+        ]
+        counting = select(award, func.count()).where(*where).group_by(award)
+        with self._transactions.open_read_session() as session:
+            counts = Counter[str](dict(session.execute(counting).all()))
+            for ids in split_for_queries(find_copied_honour_ids(session, *where) if counts else ()):
+                counts -= Counter(dict(session.execute(counting.where(FactRow.id.in_(ids))).all()))
+        return dict(sorted(counts.items(), key=lambda pair: (-pair[1], pair[0])))
 
 
-def _read_facts_and_closed_years(
-    session: Session, subject_ids: Iterable[str]
-) -> tuple[dict[str, list[RecordedFact]], dict[str, set[int]]]:
-    """Read each record's facts, with those of the records that it continues, and its own closed years."""
-    earlier = dict(
-        session.execute(select(SubjectRow.id, SubjectRow.earlier_id).where(SubjectRow.earlier_id != "")).all()
-    )
-    linked: dict[str, list[str]] = {}
-    for subject_id in subject_ids:
-        own = linked[subject_id] = [subject_id]
-        while own[-1] in earlier and earlier[own[-1]] not in own:
-            own.append(earlier[own[-1]])
-    ids = sorted({id_ for own in linked.values() for id_ in own})
-    facts: dict[str, list[RecordedFact]] = {}
+def _read_closed_years(session: Session, subject_ids: Iterable[str]) -> dict[str, set[int]]:
     closed: defaultdict[str, set[int]] = defaultdict(set)
-    for start in range(0, len(ids), _RECORDS_PER_QUERY):
-        portion = ids[start : start + _RECORDS_PER_QUERY]
-        facts |= read_facts_not_undone(session, portion)
-        years = select(ClosedYearRow.subject_id, ClosedYearRow.year).where(ClosedYearRow.subject_id.in_(portion))
+    for ids in split_for_queries(subject_ids):
+        years = select(ClosedYearRow.subject_id, ClosedYearRow.year).where(ClosedYearRow.subject_id.in_(ids))
         for subject_id, year in session.execute(years):
             closed[subject_id].add(year)
-    return {key: [fact for id_ in own for fact in facts.get(id_, ())] for key, own in linked.items()}, closed
+    return closed
 
 
 def _get_import_row(session: Session, import_id: str) -> HistoryImportRow:

@@ -58,6 +58,11 @@ class Visibility:
         """Whether the actor may read the provincial-level records of some province."""
         return self.everything or self.province_ids != ()
 
+    @property
+    def record_unit_ids(self) -> frozenset[str] | None:
+        """The units whose people's records the actor may read; None for all. A province keeps those without a unit."""
+        return None if self.everything else frozenset((*self.unit_ids, *self.province_ids))
+
     def can_read_whole_province(self, province_id: str) -> bool:
         return self.everything or province_id in self.province_ids
 

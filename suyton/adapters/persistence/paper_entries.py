@@ -11,10 +11,10 @@ from suyton.adapters.persistence.audit_log import lock_audit_chain
 from suyton.adapters.persistence.decision_changes import list_changes_to_grants
 from suyton.adapters.persistence.drafters import check_signer_is_not_drafter, find_drafter_account_id
 from suyton.adapters.persistence.mapping import from_row
-from suyton.adapters.persistence.signing import sum_prizes_of_same_day_titles
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, AssignmentRow
 from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionPrintRow, DecisionRow, NominationRow
+from suyton.adapters.persistence.title_prizes import sum_prizes_of_same_day_titles
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision import prints

@@ -1,50 +1,104 @@
 """Queries on the links between records of one subject."""
 
-from sqlalchemy import or_, select
+from collections.abc import Iterable, Iterator
+from typing import TypeVar
+
+from sqlalchemy import func, or_, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.mapping import from_row
+from suyton.adapters.persistence.mapping import list_columns
 from suyton.adapters.persistence.tables.records import SubjectRow
+from suyton.adapters.persistence.unit_histories import read_merged_units
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import build_name_key, is_namesake_worth_checking, may_be_same_subject
+from suyton.domain.record.linked_records import LinkedRecords, group_linked_records
+
+T = TypeVar("T")
+
+SELECT_SUBJECTS = select(*list_columns(Subject, SubjectRow)).order_by(SubjectRow.id)
+_IDS_PER_QUERY = 2000
+
+
+def split_for_queries(values: Iterable[T]) -> Iterator[list[T]]:
+    """Split values into lists that are short enough for the parameters of one statement."""
+    values = list(values)
+    return (values[start : start + _IDS_PER_QUERY] for start in range(0, len(values), _IDS_PER_QUERY))
+
+
+def lock_people(session: Session) -> None:
+    """Let one transaction at a time run the final check, or change whom or what it finds. SQLite has one writer anyway.
+
+    One lock serves all people, because a join changes which records a person has. Take it after the audit chains of
+    cases, and before those of records.
+    """
+    if session.get_bind().dialect.name == "postgresql":
+        session.execute(select(func.pg_advisory_xact_lock(func.hashtext("people"))))
+
+
+def read_linked_records(session: Session, subject_ids: Iterable[str]) -> dict[str, LinkedRecords]:
+    """Map the ids of these records, and of all that are linked to them, to all records of their person.
+
+    An id without a stored record is left out.
+    """
+    found: dict[str, Subject] = {}
+    asked, new = set[str](), set(subject_ids)
+    while new:
+        asked |= new
+        for ids in split_for_queries(new):
+            linked = SELECT_SUBJECTS.where(or_(SubjectRow.id.in_(ids), SubjectRow.earlier_id.in_(ids)))
+            found |= {row.id: Subject(*row) for row in session.execute(linked)}
+        new = {id_ for record in found.values() for id_ in (record.id, record.earlier_id) if id_} - asked
+    return group_linked_records(found.values())
 
 
 def list_joined_record_ids(session: Session, *subject_ids: str) -> set[str]:
     """List these records and all that are linked to them, directly or not, in either direction."""
-    found, new = set[str](), set(subject_ids)
-    while new:
-        found |= new
-        is_linked = or_(SubjectRow.id.in_(new), SubjectRow.earlier_id.in_(new))
-        links = session.execute(select(SubjectRow.id, SubjectRow.earlier_id).where(is_linked))
-        new = {id_ for link in links for id_ in link if id_} - found
-    return found
+    return {*subject_ids, *read_linked_records(session, subject_ids)}
 
 
-def find_continuing_record_id(session: Session, record: SubjectRow) -> str:
-    """Return the id of the record of the same unit to which this one was joined, or else its own."""
-    ids = [record.id]
-    at_unit = select(SubjectRow.id).filter_by(unit_id=record.unit_id)
-    while (later_id := session.scalar(at_unit.filter_by(earlier_id=ids[-1]).limit(1))) and later_id not in ids:
-        ids.append(later_id)
-    return ids[-1]
+def map_person_ids(session: Session, subject_ids: Iterable[str]) -> dict[str, str]:
+    """Map each record's id to one that is the same for all records of its person."""
+    ids = set(subject_ids)
+    linked = read_linked_records(session, ids)
+    return {id_: linked[id_].newest.id if id_ in linked else id_ for id_ in ids}
+
+
+def find_record_of_unit(session: Session, subject_id: str, unit_id: str) -> Subject | None:
+    """Find a record, unless it belongs neither to this unit nor to one that was merged into it."""
+    row = session.execute(SELECT_SUBJECTS.where(SubjectRow.id == subject_id)).first()
+    if row is None:
+        return None
+    is_own = row.unit_id == unit_id or (
+        row.id != row.unit_id and read_merged_units(session).get(row.unit_id) == unit_id
+    )
+    return Subject(*row) if is_own else None
 
 
 def list_possible_duplicates(session: Session, record: Subject) -> list[Subject]:
-    """List the standing body's other records that may be about the same subject, and are not linked to it."""
-    namesakes = select(SubjectRow).filter_by(
+    """List the standing body's other people who may be this one, each by their newest record of this name."""
+    namesakes = SELECT_SUBJECTS.filter_by(
         name_key=build_name_key(record.name), standing_body_id=record.standing_body_id
     )
-    others = [from_row(row, Subject) for row in session.scalars(namesakes.order_by(SubjectRow.unit_id, SubjectRow.id))]
-    excluded_ids = list_joined_record_ids(session, record.id) | {other.earlier_id for other in others}
-    return [other for other in others if other.id not in excluded_ids and may_be_same_subject(record, other)]
+    ids = {row.id for row in session.execute(namesakes)} - {record.id}
+    linked = read_linked_records(session, [record.id, *ids]) if ids else {}
+    others = {linked[id_] for id_ in ids} - {linked.get(record.id)}
+    newest = (next(one for one in person.records if one.id in ids) for person in others)
+    return sorted((one for one in newest if may_be_same_subject(record, one)), key=lambda one: (one.unit_id, one.id))
 
 
 def list_nominee_namesakes(session: Session, nominee: Subject, *, is_award_once_only: bool) -> list[Subject]:
     """List the possible duplicates of a nominee's record, in any unit or none, that its appraiser should check."""
-    row = session.get(SubjectRow, nominee.id)
-    record = from_row(row, Subject) if row and row.unit_id == nominee.unit_id else nominee
+    record = find_record_of_unit(session, nominee.id, nominee.unit_id) or nominee
+    others = list_possible_duplicates(session, record)
+    successors = read_merged_units(session) if others else {}
+    unit_id = successors.get(record.unit_id, record.unit_id)
     return [
         other
-        for other in list_possible_duplicates(session, record)
-        if is_namesake_worth_checking(record, other, is_award_once_only=is_award_once_only)
+        for other in others
+        if is_namesake_worth_checking(
+            record,
+            other,
+            is_same_unit=successors.get(other.unit_id, other.unit_id) == unit_id,
+            is_award_once_only=is_award_once_only,
+        )
     ]

@@ -25,6 +25,7 @@ from suyton.adapters.persistence.nomination_queries import (
 )
 from suyton.adapters.persistence.organisation_queries import OrganisationQueries
 from suyton.adapters.persistence.placing import count_nominations_awaiting_update, get_nomination_update_progress
+from suyton.adapters.persistence.record_links import list_joined_record_ids
 from suyton.adapters.persistence.schema_revision import is_schema_usable
 from suyton.adapters.persistence.score_keeping import read_current_score_sheets
 from suyton.adapters.persistence.search import Search
@@ -176,11 +177,8 @@ class RegisterQueries(OrganisationQueries, DecisionQueries, AuditQueries, CaseLi
             wheres = [row.year == case.year, row.stage.not_in(RELEASING_STAGES)]
         sort_name = vietnamese_sort_key(case.honoured_name, is_person=is_person)
         alike = select(row.state).where(row.sort_name == sort_name, *wheres)
-        own, record = case.honoured_id, SubjectRow
-        joined = or_(record.id == own, record.earlier_id == own)
         with self._transactions.open_read_session() as session:
-            records = session.execute(select(record.id, record.earlier_id).where(joined))
-            known = {own, *(id_ for pair in records for id_ in pair)}
+            known = list_joined_record_ids(session, case.honoured_id)
             found = {
                 one.honoured_id: one
                 for one in session.scalars(alike.order_by(row.proposed_at))

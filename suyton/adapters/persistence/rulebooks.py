@@ -2,8 +2,9 @@
 
 from collections.abc import Iterable
 from datetime import datetime
+from weakref import WeakKeyDictionary
 
-from sqlalchemy import bindparam, select
+from sqlalchemy import Engine, bindparam, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit_log import insert_if_absent
@@ -16,6 +17,8 @@ from suyton.domain.rules.edition import Edition
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 
+_MAX_CACHED_RULEBOOKS = 64
+_CACHES: WeakKeyDictionary[Engine, dict[tuple[str, str], Rulebook]] = WeakKeyDictionary()
 _SELECT_STORED_HASH = select(CarriedRulesRow.sha256).where(CarriedRulesRow.sha256 == bindparam("sha256"))
 
 
@@ -71,7 +74,17 @@ class SqlRulebookArchive(Queries):
 
 
 def read_case_rulebook(session: Session, case: Nomination) -> Rulebook:
-    row = session.get(RulebookRow, (case.pack_id, case.pack_sha256))
-    if row is None:
+    rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
+    if rulebook is None:
         raise RulesMissing(date=case.pack_id)
-    return row.content
+    return rulebook
+
+
+def find_archived_rulebook(session: Session, edition: str, sha256: str) -> Rulebook | None:
+    """Find an archived rulebook. These never change, so the most recently loaded ones are cached."""
+    cache = _CACHES.setdefault(session.get_bind().engine, {})
+    if (rulebook := cache.get((edition, sha256))) is None and (row := session.get(RulebookRow, (edition, sha256))):
+        if len(cache) >= _MAX_CACHED_RULEBOOKS:
+            cache.clear()
+        rulebook = cache[edition, sha256] = row.content
+    return rulebook

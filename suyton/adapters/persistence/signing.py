@@ -1,9 +1,9 @@
 """Signing: authority checks, decision numbers, certificates, batches and papers read."""
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import asdict, dataclass, replace
-from datetime import date, datetime, time
+from datetime import date, datetime
 from itertools import count
 
 from sqlalchemy import Update, delete, func, select, update
@@ -18,11 +18,11 @@ from suyton.adapters.persistence.audit_log import (
     lock_audit_chain,
     read_chain_entries,
 )
-from suyton.adapters.persistence.decision_changes import list_changes_to_grants, refresh_cited_grant_details
+from suyton.adapters.persistence.decision_changes import refresh_cited_grant_details
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, to_row
 from suyton.adapters.persistence.subject_names import find_current_nominee_names
 from suyton.adapters.persistence.tables.bodies import AssignmentRow, OwnPapersRow
-from suyton.adapters.persistence.tables.cases import DecisionNumberRow, DecisionRow, NominationRow, NumberGivenRow
+from suyton.adapters.persistence.tables.cases import DecisionNumberRow, NominationRow, NumberGivenRow
 from suyton.adapters.persistence.tables.signing import (
     CertificateFileRow,
     CertificateRow,
@@ -30,6 +30,7 @@ from suyton.adapters.persistence.tables.signing import (
     SigningBatchItemRow,
     SigningBatchRow,
 )
+from suyton.adapters.persistence.title_prizes import sum_prizes_of_same_day_titles
 from suyton.adapters.persistence.transactions import Queries
 from suyton.adapters.persistence.unit_histories import read_unit_histories
 from suyton.domain.audit import Receipt, hash_user_input
@@ -37,14 +38,11 @@ from suyton.domain.authority import Actor, Assignment
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import certificates
 from suyton.domain.decision.certificates import BoundCertificate, Certificate
-from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.decision import (
     ENTRY_CORRECTED,
     NUMBER_RELEASED,
     RENUMBERED,
-    SIGNED_STAGES,
     Decision,
-    DecisionKind,
     DecisionStage,
     Recipient,
     format_decision_number,
@@ -107,36 +105,6 @@ def list_recipients_as_of(session: Session, decision: Decision, at: datetime) ->
         return named
     paid = sum_prizes_of_same_day_titles(session, [decision], day)
     return tuple(deduct_prize_already_paid(one, paid.get(one.nomination_id, 0)) for one in named)
-
-
-def sum_prizes_of_same_day_titles(session: Session, decisions: Collection[Decision], day: date) -> Mapping[str, int]:
-    """Return, by nomination, what other signed titles pay to these decisions' recipients.
-
-    Only titles for the same year and of the same day count. A cancelled title pays nothing.
-    """
-    if not decisions:
-        return {}
-    since = datetime.combine(day, time.min, HANOI)
-    signed = select(DecisionRow.state).where(
-        DecisionRow.province_id.in_({one.province_id for one in decisions}),
-        DecisionRow.kind == DecisionKind.GRANT,
-        DecisionRow.stage.in_(SIGNED_STAGES),
-        DecisionRow.stage_since >= since,
-        DecisionRow.id.not_in([one.id for one in decisions]),
-    )
-    others = [one for one in session.scalars(signed) if one.is_title and get_decision_date(one) == day]
-    changes = list_changes_to_grants(session, *(one.id for one in others)) if others else ()
-    in_force = (apply_later_decisions(other, (one for one in changes if one.refers_to == other.id)) for other in others)
-    paid = {one.nomination_id: one.prize_vnd for other in in_force for one in other.standing}
-    if not paid:
-        return {}
-    listed_ids = [one.nomination_id for decision in decisions for one in decision.standing]
-    query = select(NominationRow.state).where(NominationRow.id.in_([*listed_ids, *paid]))
-    recipient_of = {one.id: (one.honoured_id, one.year) for one in session.scalars(query)}
-    totals: dict[tuple[str, int], int] = defaultdict(int)
-    for nomination_id, vnd in paid.items():
-        totals[recipient_of[nomination_id]] += vnd
-    return {one: totals.get(recipient_of[one], 0) for one in listed_ids}
 
 
 def _check_assignment_live(session: Session, decision: Decision, at: datetime) -> None:

@@ -1,10 +1,13 @@
 """Reads the history of units: their names over time, and their mergers or dissolutions."""
 
+from datetime import datetime
+
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.mapping import list_columns
 from suyton.adapters.persistence.tables.bodies import UnitEndingRow, UnitNameRow, UnitRow
+from suyton.domain.calendar import HANOI
 from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory, UnitName
 
 # Nearly every page names units, so these are built once and create no ORM objects.
@@ -29,3 +32,11 @@ def read_unit_histories(session: Session) -> UnitHistories:
 def read_unit_endings(session: Session) -> dict[str, UnitEnding]:
     """Read mergers and dissolutions by unit id, future ones included."""
     return {unit_id: UnitEnding(*ending) for unit_id, *ending in session.execute(_ENDINGS)}
+
+
+def read_merged_units(session: Session) -> dict[str, str]:
+    """Map each unit that has been merged by today to the active unit that succeeds it."""
+    ended = UnitHistories({id_: UnitHistory(id_, "", ending=one) for id_, one in read_unit_endings(session).items()})
+    today = datetime.now(HANOI).date()
+    successors = {unit_id: ended.resolve_active_unit_id(unit_id, today) for unit_id in ended.by_id}
+    return {unit_id: successor_id for unit_id, successor_id in successors.items() if successor_id not in {"", unit_id}}

@@ -1,7 +1,7 @@
 """Check a decision against its history, its print, the base wages and the cases that it names."""
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 
@@ -132,24 +132,24 @@ def verify_prize_base_wage(
 
 
 def verify_prize_deductions(
-    decision: Decision, title_decisions: Collection[Decision], cases: Mapping[str, Nomination]
+    decision: Decision, title_decisions: Collection[Decision], nominees: Mapping[str, Hashable]
 ) -> Iterator[Violation]:
     """Check that a prize's deduction is at most what the subject's other titles of that year paid that day.
 
-    An earlier grant of the same nomination was cancelled, and does not count.
+    An earlier grant of the same nomination was cancelled, and does not count. ``nominees`` has the person and year of
+    each nomination.
     """
-    paid: defaultdict[tuple[str, int], list[Recipient]] = defaultdict(list)
+    paid: defaultdict[Hashable, list[Recipient]] = defaultdict(list)
     for title in title_decisions:
         for one in title.standing if get_decision_date(title) == get_decision_date(decision) else ():
-            if case := cases.get(one.nomination_id):
-                paid[case.honoured_id, case.year].append(one)
+            if nominee := nominees.get(one.nomination_id):
+                paid[nominee].append(one)
     for one in decision.standing:
-        if case := cases.get(one.nomination_id):
-            same = paid[case.honoured_id, case.year]
-            others = sum(other.prize_vnd for other in same if other.nomination_id != case.id)
+        if nominee := nominees.get(one.nomination_id):
+            others = sum(other.prize_vnd for other in paid[nominee] if other.nomination_id != one.nomination_id)
             if one.paid_before_vnd > others:
                 detail = (
-                    f"{one.paid_before_vnd} was deducted from the prize of {case.id}, "
+                    f"{one.paid_before_vnd} was deducted from the prize of {one.nomination_id}, "
                     f"but other titles of that day paid {others}"
                 )
                 chain = decision.chain

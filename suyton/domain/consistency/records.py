@@ -49,15 +49,6 @@ def verify_recorded_honour(case: Nomination, fact: RecordedFact | None, *, was_c
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REPAIR_DATA)
 
 
-def verify_granted_once(case: Nomination, awarded: Collection[Nomination]) -> Iterator[Violation]:
-    """Check that no earlier case in ``awarded`` gave this case's subject the same once-only award."""
-    for other in awarded:
-        is_same = (other.award_id, other.honoured_id) == (case.award_id, case.honoured_id)
-        if is_same and other.id != case.id and other.stage_since <= case.stage_since:
-            detail = f"its award is given only once, and {other.id} gave it already"
-            yield Violation(Invariant.ONCE_ONLY, case.chain, detail, remedies.REVIEW)
-
-
 def _describe_honour_fact(fact: RecordedFact | None) -> str:
     if fact is None or not isinstance(fact.content, Honour):
         return "missing"

@@ -1,6 +1,8 @@
 """The commands and acts that repair violations, as an operator reads them."""
 
 REPAIR_DATA = "run `suyton repair data`"
+LINK_AGAIN = "the standing body separates these records, and joins or moves them again"
+CORRECT_RECORD = "the standing body corrects the wrong fact on the record's page, or separates the records"
 RESEND = "run `suyton repair`"
 CORRECT_ENTRY = "the records clerk corrects the paper entry"
 REENTER_DECISION = (
@@ -19,6 +21,8 @@ JUSTIFY_EXCESS = "the standing body gives its reason on the case's page, or has 
 
 REMEDY_CODES = {
     REPAIR_DATA: "repair_data",
+    LINK_AGAIN: "link_again",
+    CORRECT_RECORD: "correct_record",
     RESEND: "resend",
     CORRECT_ENTRY: "correct_entry",
     REENTER_DECISION: "reenter_decision",

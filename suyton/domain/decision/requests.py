@@ -48,6 +48,8 @@ from suyton.domain.request import File, Files, LookedUp, Reason, Remark, Request
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import BaseWage
 
+FINAL_CHECK_REFUSALS = "award_already_held award_repeated prize_already_paid allowance_used_up allowance_reason_needed"
+
 
 class OnDecision(Request[Decision]):
     """Base class of the acts on a decision."""
@@ -120,8 +122,9 @@ class Prepare(OnDecision):
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
     """The base wages known now, including any entered after the draft was made."""
     endpoint = Endpoint("/preparation", "Prepare the signing copy")
-    refusals = """not_the_signer no_live_assignment prize_uncertain already_cancelled
-        document_not_prepared template_failed signs_on_paper award_already_held"""
+    refusals = f"""not_the_signer no_live_assignment prize_uncertain already_cancelled
+        document_not_prepared template_failed signs_on_paper
+        {FINAL_CHECK_REFUSALS}"""
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_signer_or_drafting_office(case, act.actor, self.require_permission(case, act.at).capacity.role)
@@ -190,10 +193,11 @@ class HandInSigned(Sign):
 
     endpoint = Endpoint("/signed-file", "Hand in what the signer has signed elsewhere")
     example = {"document": example_file("signed_paper", "quyet-dinh-da-ky.pdf")}
-    refusals = """not_signed document_altered signature_covers signature_locks weak_digest
+    refusals = f"""not_signed document_altered signature_covers signature_locks weak_digest
         wrong_certificate certificate_expired certificate_revoked certificate_untrusted
         signs_on_paper drafter_cannot_sign not_the_signer no_live_assignment prize_uncertain
-        already_cancelled document_not_prepared template_failed award_already_held"""
+        already_cancelled document_not_prepared template_failed
+        {FINAL_CHECK_REFUSALS}"""
 
     def check_actor(self, case: Decision, act: Act) -> None:
         """Allow any member of the office to hand in the signed file."""
@@ -212,8 +216,9 @@ class Number(OnDecision):
     remark: Remark = ""
     endpoint = Endpoint("/number", "Number a signed decision")
     example = {"number": None, "golden_number": None, "remark": ""}
-    refusals = """document_not_prepared number_missing number_taken wage_changed grant_changed
-        earlier_signature_invalid award_already_held"""
+    refusals = f"""document_not_prepared number_missing number_taken wage_changed grant_changed
+        earlier_signature_invalid
+        {FINAL_CHECK_REFUSALS}"""
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         dated_on = act.at.astimezone(HANOI).date()
@@ -365,7 +370,7 @@ class IssueOnPaper(OnPaper):
                "scan": example_file("paper_original", "quyet-dinh.pdf"), "publish": True,
                "print_version": 1}  # fmt: skip
     refusals = """signs_digitally dossier_incomplete already_cancelled draft_changed print_unknown
-        authority_ended_before_print drafter_cannot_issue award_already_held"""
+        authority_ended_before_print drafter_cannot_issue"""
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if self.drawn is not None:

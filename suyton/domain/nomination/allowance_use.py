@@ -2,10 +2,10 @@
 
 Cases hold places in the order in which they took them, and those beyond the allowance's size are over it. A user's act
 that would take a place of a full, refusing allowance is refused. A vote's result cannot be refused, so an excess is
-also checked when a case passes appraisal, and before it is decided.
+also checked when a case passes appraisal, and by the final check of its decision.
 """
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from suyton.domain.errors import AllowanceReasonNeeded, AllowanceUsedUp
@@ -113,16 +113,27 @@ def find_pool(allowance: Allowance, claim: PlaceClaim) -> Pool | None:
 
 
 def count_award_nominees(
-    allowance: Allowance, claims: Collection[PlaceClaim], holder_ids: Collection[str] = (), *, at_most: bool = False
+    allowance: Allowance,
+    claims: Collection[PlaceClaim],
+    holder_ids: Collection[str] = (),
+    person_ids: Mapping[str, str] | None = None,
+    *,
+    at_most: bool = False,
 ) -> int:
     """Count the base of a share of ``award_nominees``; with ``at_most``, the largest that it can ever have been.
 
-    ``holder_ids`` are the records that have one of the two awards without a case here.
+    ``holder_ids`` are the records that have one of the two awards without a case here. Records that ``person_ids`` maps
+    to one id count once.
     """
     live = [one for one in claims if at_most or one.has_reached(Milestone.PROPOSAL)]
     ground = "" if at_most else allowance.except_ground
     excepted = (one for one in live if ground and (one.award_id, one.ground_id) == (allowance.award_id, ground))
-    return len({*holder_ids, *(one.nominee_id for one in live)} - {one.nominee_id for one in excepted})
+
+    def find_people(record_ids: Iterable[str]) -> set[str]:
+        return {(person_ids or {}).get(id_, id_) for id_ in record_ids}
+
+    everybody = find_people((*holder_ids, *(one.nominee_id for one in live)))
+    return len(everybody - find_people(one.nominee_id for one in excepted))
 
 
 @dataclass(frozen=True)
@@ -181,6 +192,7 @@ def check_within_allowances(case: Nomination, uses: Iterable[AllowanceUse]) -> N
 
 
 _PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
+_UNIT_DECISION_TAGS = list_audit_tags(NominationAct.RECORD_UNIT_DECISION)
 _APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
 
 
@@ -196,7 +208,10 @@ def list_pools_to_check(before: Nomination | None, step: Step[Nomination], pools
     for pool in (one for one in pools if one.allowance.is_binding and one.is_held_by(now)):
         takes_place = was is None or not pool.is_held_by(was)
         is_proposed = step.entry.tag in _PROPOSAL_TAGS and pool.allowance.milestone is Milestone.PROPOSAL
-        if checks_all or is_proposed or (takes_place and is_excess_refused(pool.allowance, after)):
+        is_refusing = is_excess_refused(pool.allowance, after)
+        if step.entry.tag in _UNIT_DECISION_TAGS and is_refusing and not takes_place:
+            continue  # the paper is signed, and the case had its place when it was proposed
+        if checks_all or is_proposed or (takes_place and is_refusing):
             yield pool
 
 

@@ -24,7 +24,7 @@ from suyton.domain.nomination.procedure import (
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts
 from suyton.domain.record.award_names import find_award_id, index_awards_by_name
-from suyton.domain.record.eligibility import judge_eligibility
+from suyton.domain.record.eligibility import combine_answers_with_and, judge_eligibility
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.record import Answer, Claim, Finding, Honour, SubjectRecord, Verdict
 from suyton.domain.rules.rulebook import Rulebook
@@ -57,6 +57,8 @@ class Evidence:
     """The stages of the subject's other open or awarded cases for an award that nobody may receive twice."""
     namesake_awards: tuple[str, ...] = ()
     """For such an award, the ids or imported names of all awards on records that may be the same subject's."""
+    is_partial: bool = False
+    """Whether the subject has later records, which were left out because the reader may not read them."""
 
 
 @dataclass(frozen=True)
@@ -105,7 +107,12 @@ def judge_nomination_eligibility(
         awards = index_awards_by_name(rulebook.awards)
         held = {find_award_id(award, awards) for award in evidence.namesake_awards}
         claim = replace(claim, is_held_by_namesake=claim.award_id in held)
-    return Judgement(judge_eligibility(evidence.record, claim, rulebook), evidence)
+    verdict = judge_eligibility(evidence.record, claim, rulebook)
+    if evidence.is_partial:
+        hidden = _build_hidden_record_finding(nomination, rulebook, "record.partly_hidden")
+        answer = combine_answers_with_and((verdict.answer, hidden.answer))
+        verdict = replace(verdict, answer=answer, findings=(hidden, *verdict.findings))
+    return Judgement(verdict, evidence)
 
 
 def judge_without_record(nomination: Nomination, rulebook: Rulebook, at: datetime) -> Judgement:
@@ -117,9 +124,13 @@ def judge_without_record(nomination: Nomination, rulebook: Rulebook, at: datetim
     if judged.verdict.answer is Answer.NOT_ELIGIBLE:
         failing = list_decisive_findings(judged.verdict, Answer.NOT_ELIGIBLE)
         return replace(judged, verdict=replace(judged.verdict, findings=failing))
-    citation = rulebook.award(nomination.award_id).citation
-    hidden = Finding("record", Answer.CANNOT_TELL, citation.source, citation.confirmed, "record.hidden")
+    hidden = _build_hidden_record_finding(nomination, rulebook, "record.hidden")
     return replace(judged, verdict=Verdict(Answer.CANNOT_TELL, (hidden,)))
+
+
+def _build_hidden_record_finding(nomination: Nomination, rulebook: Rulebook, code: str) -> Finding:
+    citation = rulebook.award(nomination.award_id).citation
+    return Finding("record", Answer.CANNOT_TELL, citation.source, citation.confirmed, code)
 
 
 def check_eligible_to_pass_appraisal(verdict: Verdict, rulebook: Rulebook, reason_for_passing: str) -> None:

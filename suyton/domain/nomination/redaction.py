@@ -8,7 +8,7 @@ was said in the bloc. The unit itself sees more, but not the cause of a hold.
 from collections.abc import Collection
 from dataclasses import replace
 
-from suyton.domain.audit import SealedEntry
+from suyton.domain.audit import UNMET_CONDITIONS_FACT, SealedEntry
 from suyton.domain.nomination.appraisal import VERDICT_FACTS
 from suyton.domain.nomination.disclosure import ReadBy, reset_undisclosed_fields
 from suyton.domain.nomination.incidents import HoldCause, Outcome
@@ -63,8 +63,8 @@ def redact_entry_for_other_units(sealed_entry: SealedEntry) -> SealedEntry:
 
 
 def remove_hold_cause_from_entry(sealed_entry: SealedEntry) -> SealedEntry:
-    """Redact an audit entry for the case's own unit: hide the cause of a hold."""
-    return _remove_facts_from_entry(sealed_entry, {"cause"})
+    """Redact an audit entry for the case's own unit: hide the cause of a hold, and what other records say."""
+    return _remove_facts_from_entry(sealed_entry, {"cause", UNMET_CONDITIONS_FACT})
 
 
 def remove_verdict_from_entry(sealed_entry: SealedEntry) -> SealedEntry:

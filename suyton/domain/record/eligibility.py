@@ -9,6 +9,7 @@ from functools import partial
 from itertools import groupby
 from typing import NamedTuple, Protocol, TypeVar
 
+from suyton.domain.names import canonicalize_name
 from suyton.domain.record.award_names import recognise_imported_awards
 from suyton.domain.record.record import (
     Answer,
@@ -189,7 +190,10 @@ class ClaimFacts:
             if self.is_other_nomination(honour.nomination_id) and honour.award_id not in shared
             for initiative in honour.initiatives
         }
-        return frozenset(reserved | honoured)
+        # Two units of one person may each have recorded an initiative, under ids of their own.
+        names = {one.id: canonicalize_name(one.name) for one in self.record.initiatives}
+        spent_names = {names[id_] for id_ in (reserved | honoured) & names.keys()}
+        return frozenset(honoured.union(id_ for id_, name in names.items() if name in spent_names))
 
 
 def is_discipline_in_year(discipline: Discipline, year: int) -> bool:
@@ -546,8 +550,11 @@ RATING_LEVELS = frozenset(level.value for level in RatingLevel)
 def _judge_rating_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
     rated = claim_facts.ratings.get(year, [])
     used = tuple(map(describe_rating, rated))
-    if any(rating.level in condition.any_of for rating in rated):
+    accepted = {rating.level in condition.any_of for rating in rated}
+    if accepted == {True}:
         return RuleResult(Answer.ELIGIBLE, used)
+    if True in accepted:  # two ratings contradict each other until one is struck
+        return RuleResult(Answer.CANNOT_TELL, used, (f"rating:{year}",))
     # There is one official rating a year, so a rating once given is final.
     answer = Answer.NOT_ELIGIBLE if rated else claim_facts.judge_missing_fact(year)
     return RuleResult(answer, used, (f"rating:{year}",))
@@ -668,11 +675,11 @@ def _judge_year_rule_and_discipline(
 def _judge_initiative_condition(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
     years = claim_facts.list_years_up_to_award_year(condition.years)
     # What is recognised after the year, but before the day of judging, still belongs to it.
-    found = [
-        one
-        for one in claim_facts.list_usable_initiatives()
+    found = {
+        canonicalize_name(one.name): one
+        for one in sorted(claim_facts.list_usable_initiatives(), key=lambda one: (one.id, one.scope, one.recognised_on))
         if one.scope in condition.any_of and one.recognised_on.year >= years.start
-    ]
+    }.values()
     used = tuple(
         sorted(f"initiative {one.id}: {one.scope} {one.recognised_on}{_describe_import(one)}" for one in found)
     )

@@ -6,7 +6,7 @@ each act is applied at once, as one entry in the audit chain ``subject:<id>``.
 """
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from enum import StrEnum
 
@@ -107,7 +107,7 @@ class Subject:
     unit_id: str
     standing_body_id: str
     earlier_id: str = ""
-    """The same subject's record at a previous unit, or a duplicate. Its facts count here too."""
+    """The same subject's record at a previous unit, or a duplicate. All linked records share their facts."""
     workplace: str = ""
     """Where the subject works, lives or belongs, if not directly with the unit."""
     birth: str = ""
@@ -135,6 +135,8 @@ class RecordedFact:
     """SHA-256 (hex) of the paper that proves it, or empty."""
     source: str = ""
     """The external system that supplied the fact, and its id there; empty if a user declared it."""
+    declared_at: datetime | None = field(default=None, compare=False)
+    """When it was put on record; None until it is stored."""
 
     @property
     def kind(self) -> FactKind:

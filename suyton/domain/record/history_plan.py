@@ -1,17 +1,15 @@
 """Plans an import of earlier awards: whose record each row belongs to, and which of its facts are new."""
 
-import re
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
-from functools import lru_cache
 from typing import Protocol
 
 from suyton.domain.errors import FactInvalid
 from suyton.domain.names import canonicalize_name, is_same_name
-from suyton.domain.office_phrases import guess_award
-from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
+from suyton.domain.record.fact_acts import JUDGED_FACT_STATUSES, FactStanding, RecordedFact, Subject
+from suyton.domain.record.fact_copies import build_fact_key, is_same_award
 from suyton.domain.record.identity import (
     MatchOutcome,
     SubjectIdentity,
@@ -30,7 +28,6 @@ from suyton.domain.record.record import (
     get_import_file_hash,
 )
 from suyton.domain.rules.terms import SubjectKind
-from suyton.domain.short_forms import canonicalize_award_name
 
 ListedFact = Honour | Rating | Initiative
 
@@ -173,39 +170,35 @@ _KEPT_APART = "listed-"
 def _has_exactly_these_details(record: Subject, identity: SubjectIdentity) -> bool:
     return (
         (record.kind, record.birth, record.staff_number) == (identity.kind, identity.birth, identity.staff_number)
+        and record.unit_id == identity.unit_id
         and is_same_name(record.name, identity.name)
         and is_same_name(record.workplace, identity.workplace or "")
     )
 
 
 class KnownFacts:
-    """The facts of one record, to which a list can add nothing twice."""
+    """The facts of one person, to which a list can add nothing twice."""
 
     def __init__(self, recorded: Iterable[RecordedFact]) -> None:
-        """Index the facts. Pass none of an undone import, since those may be imported again."""
-        self._numbers: defaultdict[tuple[int, str], set[str]] = defaultdict(set)
+        """Index the facts that count. Pass none of an undone import, since those may be imported again."""
+        self._known: defaultdict[Hashable, list[Fact]] = defaultdict(list)
         self._levels: dict[int, str] = {}
         for fact in recorded:
-            if fact.standing is not FactStanding.STRUCK:
+            if fact.standing in JUDGED_FACT_STATUSES:
                 self.add(fact.content)
             elif get_import_file_hash(fact.content):  # the standing body found that row wrong
-                self._add_key(fact.content)
+                self._known[_build_key(fact.content)].append(fact.content)
 
     def add(self, content: Fact) -> None:
-        self._add_key(content)
+        self._known[_build_key(content)].append(content)
         if isinstance(content, Rating):
             self._levels[content.year] = content.level
 
-    def _add_key(self, content: Fact) -> None:
-        if isinstance(content, ListedFact):
-            self._numbers[_build_fact_key(content)].add(_read_decision_digits(content))
-
     def includes(self, content: ListedFact) -> bool:
-        """Return whether the fact is known. Equal awards of one year differ only if their decisions' numbers do."""
-        number, known = _read_decision_digits(content), self._numbers.get(_build_fact_key(content), set())
-        if isinstance(content, Honour) and number:  # this service knows a State order only as `state_order`
-            known = known | (self._numbers.get((content.year, _guess_award_key(content.award_id)), set()) - {""})
-        return bool(known) and (not number or "" in known or number in known)
+        alike = self._known.get(_build_key(content), ())
+        if isinstance(content, Honour):
+            return any(isinstance(one, Honour) and is_same_award(content, one) for one in alike)
+        return bool(alike)
 
     def contradicts(self, content: ListedFact) -> bool:
         return isinstance(content, Rating) and self._levels.get(content.year, content.level) != content.level
@@ -218,28 +211,9 @@ class KnownFacts:
                 yield content
 
 
-def _build_fact_key(content: ListedFact) -> tuple[int, str]:
-    if isinstance(content, Honour):
-        return content.year, _build_award_key(content.award_id)
-    if isinstance(content, Rating):
-        return content.year, f"rating {content.level}"
-    return 0, f"initiative {canonicalize_name(content.name)}"  # it counts once, whatever its year
-
-
-@lru_cache(1024)
-def _build_award_key(award: str) -> str:
-    return f"honour {canonicalize_award_name(award)}"
-
-
-@lru_cache(1024)
-def _guess_award_key(award: str) -> str:
-    return _build_award_key(guess_award(award))
-
-
-def _read_decision_digits(content: ListedFact) -> str:
-    """Return the number in “Số 0123/QĐ-UBND”, which lists write in many ways, or ""."""
-    found = re.search(r"[1-9]\d*", content.decision_number) if isinstance(content, Honour) else None
-    return found[0] if found else ""
+def _build_key(content: Fact) -> Hashable:
+    """Build a fact's key. An initiative is known by its name, since its id depends on the unit that recorded it."""
+    return (Initiative, canonicalize_name(content.name)) if isinstance(content, Initiative) else build_fact_key(content)
 
 
 def plan_history_import(
@@ -249,7 +223,7 @@ def plan_history_import(
     closed: Mapping[str, Collection[int]],
     complete_years: range,
 ) -> HistoryPlan:
-    """Plan what the rows add to their records. ``recorded`` and ``closed`` are what each record has, by its id."""
+    """Plan what the rows add to their records. ``recorded`` has the whole person's facts, by each record's id."""
     plan = HistoryPlan()
     positions: defaultdict[str, list[int]] = defaultdict(list)
     for position, match in enumerate(matches):

@@ -56,10 +56,11 @@ class _Likeness(IntEnum):
 def match_identity(identity: SubjectIdentity, candidates: Collection[Subject]) -> RecordMatch:
     """Decide whether an identity means one of the candidates, a new record, or needs a person's answer.
 
-    Only records of the identity's unit count. A record that was joined to another there stands for that other.
+    The candidates are records of the identity's unit and of the units that were merged into it. A record that another
+    of them continues stands for that other.
     """
-    own = [record for record in candidates if record.unit_id == identity.unit_id != record.id]
-    likeness = {record: _compare_with_record(identity, record) for record in own}
+    own = [record for record in candidates if record.id != record.unit_id]
+    likeness = {record: _compare_across_merger(identity, record) for record in own}
     best = max(likeness.values(), default=_Likeness.DIFFERENT)
     if best is _Likeness.DIFFERENT:
         return RecordMatch(MatchOutcome.NEW)
@@ -87,6 +88,13 @@ def find_named_record(identity: SubjectIdentity, record: Subject, candidates: Co
 def do_births_agree(birth: str, other: str) -> bool:
     """Return whether two dates or years of birth, of which either may be empty, can be one person's."""
     return birth.startswith(other) or other.startswith(birth)
+
+
+def _compare_across_merger(identity: SubjectIdentity, record: Subject) -> _Likeness:
+    """Compare, allowing for each of two merged units having had somebody of this name at its head office."""
+    likeness = _compare_with_record(identity, record)
+    is_by_name_alone = likeness is _Likeness.SAME_WORKPLACE and record.unit_id != identity.unit_id
+    return _Likeness.POSSIBLE if is_by_name_alone else likeness
 
 
 def _compare_with_record(identity: SubjectIdentity, record: Subject) -> _Likeness:
@@ -213,13 +221,15 @@ def may_be_same_subject(record: Subject, other: Subject) -> bool:
     return record.id != other.id and _compare_with_record(said, other) is not _Likeness.DIFFERENT
 
 
-def is_namesake_worth_checking(record: Subject, other: Subject, *, is_award_once_only: bool) -> bool:
+def is_namesake_worth_checking(
+    record: Subject, other: Subject, *, is_same_unit: bool, is_award_once_only: bool
+) -> bool:
     """Return whether an appraiser should compare a nominee's record with a possible duplicate.
 
     Names repeat across a province, so another unit's record needs a matching birth, unless the award is given only
     once. Sections of the same name in two units are never the same.
     """
-    if record.unit_id == other.unit_id:
+    if is_same_unit:
         return True
     is_identified = bool(record.birth and other.birth) or is_award_once_only
     return is_identified and record.kind in NON_UNIT_SUBJECT_KINDS

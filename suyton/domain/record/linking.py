@@ -2,19 +2,24 @@
 
 Each unit has its own records, so that no unit reads another's. The standing body links a record to
 the one at the previous unit, or to a duplicate, and unlinks it after a mistake. No fact moves.
+Conflicting cases do not prevent a link, since only the link lets the final check see them.
 """
 
-from collections.abc import Collection
+from collections import Counter
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from itertools import product
 
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.errors import BirthsDiffer, ParticularUnfit, RecordsNotJoinable, RecordStays
+from suyton.domain.errors import BirthsDiffer, ListFact, ParticularUnfit, RatingsDiffer, RecordsNotJoinable, RecordStays
 from suyton.domain.procedure import Act, Procedure, Step, build_audit_entry, define_transition
-from suyton.domain.record.fact_acts import Subject, build_role_scopes
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject, build_role_scopes
 from suyton.domain.record.identity import check_personal_details, do_births_agree, format_birth
+from suyton.domain.record.linked_records import LinkedRecords, SubjectFile
 from suyton.domain.record.naming import can_subject_be_both_kinds
+from suyton.domain.record.record import Rating
 
 
 class RecordStanding(StrEnum):
@@ -57,43 +62,68 @@ def get_record_link_status(subject: Subject) -> RecordStanding:
     return RecordStanding.JOINED if subject.earlier_id else RecordStanding.ALONE
 
 
-def link_to_earlier_record(earlier: Subject, current: Subject, act: Act) -> Step[Subject]:
-    """Link a person's record at the new unit to their record at the previous one.
+def require_move_permission(record: Subject, act: Act) -> None:
+    PROCEDURE.permit(RecordAct.CARRY, RecordStanding.ALONE, act.actor, build_role_scopes(record), act.at)
+
+
+def move_to_unit(person: SubjectFile, target: SubjectFile, act: Act) -> Step[Subject]:
+    """Let a record at the person's new unit continue their newest record.
 
     Raises:
         NotAuthorised: the actor does not act for the standing body of both units.
         RecordStays: it is the record of a unit, or the person is already at that unit.
-        WrongStage: the new record is already linked to another.
+        BirthsDiffer, RatingsDiffer: the records cannot be one person's.
     """
-    PROCEDURE.permit(RecordAct.CARRY, RecordStanding.ALONE, act.actor, build_role_scopes(earlier), act.at)
-    if earlier.id == earlier.unit_id or earlier.unit_id == current.unit_id:
-        raise RecordStays(name=earlier.name)
-    return _build_record_link_step(current, replace(current, earlier_id=earlier.id), RecordAct.CARRY, act)
+    newest = person.linked.newest
+    require_move_permission(person.subject, act)
+    if newest.id == newest.unit_id or newest.unit_id == target.subject.unit_id:
+        raise RecordStays(name=newest.name)
+    return _link_people(target, person, RecordAct.CARRY, act)
 
 
 def require_join_permission(record: Subject, act: Act) -> None:
     PROCEDURE.permit(RecordAct.JOIN, RecordStanding.ALONE, act.actor, build_role_scopes(record), act.at, act.reason)
 
 
-def join_duplicate_record(
-    duplicate: Subject, record: Subject, continued_ids: Collection[str], act: Act
-) -> Step[Subject]:
-    """Link a record to a duplicate. ``continued_ids`` are those of the two that another record already continues.
+def join_duplicate_record(duplicate: SubjectFile, person: SubjectFile, act: Act) -> Step[Subject]:
+    """Make a duplicate, with all records that are linked to it, the earlier records of a person.
 
     Raises:
         NotAuthorised, ReasonMissing.
-        WrongStage: the record is already linked to another.
-        RecordsNotJoinable: the kinds differ, the duplicate is a unit's own record, or a link could form a cycle.
-        BirthsDiffer: the dates of birth cannot be one person's.
+        RecordsNotJoinable: the kinds differ, the duplicate is a unit's own record, or the two are linked already.
+        BirthsDiffer, RatingsDiffer: the records cannot be one person's.
     """
-    require_join_permission(duplicate, act)
-    step = _build_record_link_step(record, replace(record, earlier_id=duplicate.id), RecordAct.JOIN, act)
-    is_same_kind = can_subject_be_both_kinds(record.kind, duplicate.kind)
-    if not is_same_kind or duplicate.id in {duplicate.unit_id, record.id} or continued_ids:
-        raise RecordsNotJoinable(name=duplicate.name)
-    if not do_births_agree(record.birth, duplicate.birth):
-        raise BirthsDiffer(birth=format_birth(record.birth), other=format_birth(duplicate.birth))
+    require_join_permission(duplicate.subject, act)
+    is_same_kind = can_subject_be_both_kinds(person.subject.kind, duplicate.subject.kind)
+    is_unit = any(record.id == record.unit_id for record in duplicate.linked.records)
+    if not is_same_kind or is_unit or duplicate.subject.id in person.linked.ids:
+        raise RecordsNotJoinable(name=duplicate.subject.name)
+    return _link_people(person, duplicate, RecordAct.JOIN, act)
+
+
+def _link_people(later: SubjectFile, earlier: SubjectFile, record_act: RecordAct, act: Act) -> Step[Subject]:
+    """Link the two ends, so that a person's records always form one line and cannot fork."""
+    first = replace(later.linked.oldest, earlier_id="")
+    step = _build_record_link_step(first, replace(first, earlier_id=earlier.linked.newest.id), record_act, act)
+    for record, other in product(later.linked.records, earlier.linked.records):
+        if not do_births_agree(record.birth, other.birth):
+            raise BirthsDiffer(birth=format_birth(record.birth), other=format_birth(other.birth))
+    if years := list_years_rated_differently((*later.facts, *earlier.facts)):
+        raise RatingsDiffer(years=ListFact(map(str, years)))
     return step
+
+
+def list_years_rated_differently(facts: Iterable[RecordedFact]) -> list[int]:
+    """List the years with two different confirmed ratings. A person gets one rating a year."""
+    confirmed = (fact.content for fact in facts if fact.standing is FactStanding.CONFIRMED)
+    levels = {(rating.year, rating.level) for rating in confirmed if isinstance(rating, Rating)}
+    return sorted(year for year, count in Counter(year for year, _ in levels).items() if count > 1)
+
+
+def list_differing_births(linked: LinkedRecords) -> list[str]:
+    """List the dates of birth on a person's records, if they cannot all be right."""
+    births = sorted({record.birth for record in linked.records} - {""})
+    return [] if all(do_births_agree(birth, linked.birth) for birth in births) else births
 
 
 def correct_record_details(record: Subject, details: RecordDetails, act: Act) -> Step[Subject]:

@@ -225,6 +225,11 @@ class AwardRule:
         """Whether one of its routes begins in a bloc."""
         return any(route[0] is Station.BLOC for kind in CommendationKind for route in self.ways(kind).values())
 
+    @property
+    def is_decided_by_unit(self) -> bool:
+        """Whether the head of each unit gives it, without the province."""
+        return any(Station.UNIT_DECISION in route for kind in CommendationKind for route in self.ways(kind).values())
+
     def papers(self, kind: CommendationKind, ground_id: str = "") -> tuple[str, ...]:
         """List the kinds of paper that the dossier and the claimed ground require."""
         needed = next((one.dossier for one in self.routes if one.kind is kind), ()) or self.dossier

@@ -114,6 +114,7 @@ class NominationRow(NominationListColumns, CaseRow):
     )
 
     home_unit_id: Mapped[str] = mapped_column(server_default="", index=True)
+    merged_unit_id: Mapped[str] = mapped_column(server_default="", index=True)
     unit_name: Mapped[str]
     honoured_name: Mapped[str]
     title: Mapped[str]

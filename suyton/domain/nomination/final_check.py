@@ -1,0 +1,214 @@
+"""The final check: whether a case may have its award, by all that is known of its nominee now.
+
+Imports, joins, new facts and other cases change the answer until the decision is issued, so the same check runs at every
+step towards it. It forbids a repeated award, a second prize and an excess over a binding allowance. Any other condition
+that is no longer met is the signer's to judge.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime
+from enum import IntEnum, StrEnum
+
+from suyton.domain import errors
+from suyton.domain.decision.decision import Recipient
+from suyton.domain.nomination import appraisal
+from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
+from suyton.domain.nomination.appraisal import Evidence, Reservation
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.record.award_names import recognise_imported_awards
+from suyton.domain.record.record import Answer, Finding, Honour, SubjectRecord
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import GeneralRuleId, Measure
+
+
+class Progress(IntEnum):
+    """How far a case has come. Of two cases for one deed, the first to take a step keeps the other from taking it."""
+
+    PROPOSED = 0
+    PASSED = 1
+    DRAFTED = 2
+    SIGNED = 3
+    GRANTED = 4
+
+
+class Repeated(StrEnum):
+    """What a nominee can be given only once. The first three are the kinds of `Reservation`."""
+
+    ACHIEVEMENT = "achievement"
+    YEAR = "year"
+    AWARD = "award"
+    DECISION = "decision"
+    PRIZE = "prize"
+
+
+@dataclass(frozen=True)
+class Repeat:
+    """An award or another case of the nominee, beside which this case would reward them twice."""
+
+    what: Repeated
+    progress: Progress
+    """How far the other has come."""
+    nomination_id: str = ""
+    """Empty for an award that was imported or declared."""
+    decision_number: str = ""
+    is_on_same_decision: bool = False
+    """Whether the two cases take each step together."""
+
+
+@dataclass(frozen=True)
+class SameDayPrizes:
+    """What the nominee's titles of one year and one day pay together, this one included, and the highest prize."""
+
+    paid_vnd: int = 0
+    highest_vnd: int = 0
+
+    @classmethod
+    def add_up(cls, titles: Sequence[Recipient]) -> "SameDayPrizes":
+        return cls(sum(one.prize_vnd for one in titles), max(one.prize_vnd + one.paid_before_vnd for one in titles))
+
+    @property
+    def is_overpaid(self) -> bool:
+        return self.paid_vnd > self.highest_vnd
+
+
+@dataclass(frozen=True)
+class FinalEvidence:
+    """What is known now of a case's nominee, on all their records."""
+
+    record: SubjectRecord
+    rivals: tuple[Repeat, ...] = ()
+    """Their other cases that have reserved the same achievement, year or once-only award, or share the decision."""
+    uses: Sequence[AllowanceUse] = ()
+    prizes: SameDayPrizes = SameDayPrizes()
+    leads_bloc: bool | None = None
+    appraisal_facts: Mapping[str, str] = field(default_factory=dict)
+    """The audit facts of the appraisal that passed the case; empty if its route has none."""
+
+
+@dataclass(frozen=True)
+class FinalCheck:
+    case: Nomination
+    evidence: FinalEvidence
+    rulebook: Rulebook | None
+    """None if the case's rules are lost. Its conditions are then not judged again."""
+
+    def list_repeats(self) -> list[Repeat]:
+        held = list_repeated_honours(self.case, self.evidence.record, self.rulebook)
+        prize = [Repeat(Repeated.PRIZE, Progress.GRANTED)] if self.evidence.prizes.is_overpaid else []
+        return [*held, *self.evidence.rivals, *prize]
+
+    def check_may_reach(self, step: Progress) -> None:
+        """Raise unless the case may take this step. Only an award that was granted stops a proposal.
+
+        Raises:
+            AchievementRewarded, AwardHeldOnce: at the appraisal, another case has the achievement or the award.
+            AwardAlreadyHeld, AwardRepeated, PrizeAlreadyPaid: the nominee would be rewarded twice.
+            AllowanceUsedUp, AllowanceReasonNeeded: the case lacks a place.
+        """
+        blocking = Progress.GRANTED if step is Progress.PROPOSED else step
+        for repeat in self.list_repeats():
+            if repeat.progress >= blocking or repeat.is_on_same_decision:
+                raise self._build_refusal(repeat, step)
+        check_within_allowances(self.case, self.evidence.uses)
+
+    def list_findings(self, at: datetime, reached: Progress = Progress.PASSED) -> tuple[Finding, ...]:
+        """List what speaks against the award: repeats that have ``reached`` this far, and unmet conditions."""
+        repeats = (self.describe(repeat) for repeat in self.list_repeats() if repeat.progress >= reached)
+        return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at))))
+
+    def describe(self, repeat: Repeat) -> Finding:
+        case, state = self.case, "granted" if repeat.progress is Progress.GRANTED else "pending"
+        facts = {
+            "achievement": case.achievement_name or case.achievement_id,
+            "year": str(case.year),
+            "award": case.award_id,
+            "decision": repeat.decision_number or "–",
+        }
+        code = f"repeat.{repeat.what}_{state}" if repeat.what in _RESERVED else f"repeat.{repeat.what}"
+        return Finding(f"repeat_{repeat.what}", Answer.NOT_ELIGIBLE, "", True, code, tuple(facts.items()))
+
+    def _build_refusal(self, repeat: Repeat, step: Progress) -> errors.DomainError:
+        case = self.case
+        if step is Progress.PASSED and repeat.nomination_id and repeat.what in _RESERVED:
+            reservation = _map_reservations(case)[repeat.what]
+            return appraisal.build_already_used_error(reservation, repeat.nomination_id, repeat.decision_number)
+        if repeat.what is Repeated.PRIZE:
+            return errors.PrizeAlreadyPaid(name=case.honoured_name, nomination=case.id, variant=step.name.lower())
+        if repeat.what is Repeated.AWARD and step >= Progress.DRAFTED:
+            return errors.AwardAlreadyHeld(name=case.honoured_name, award=case.award_id, nomination=case.id)
+        findings = appraisal.findings_to_json([self.describe(repeat)])
+        variant = "same_decision" if repeat.what is Repeated.DECISION else step.name.lower()
+        return errors.AwardRepeated(name=case.honoured_name, findings=findings, nomination=case.id, variant=variant)
+
+    def _list_unmet_conditions(self, at: datetime) -> Iterator[Finding]:
+        """List each condition that fails now, or that is open although the appraisal found it proven."""
+        evidence, passed = self.evidence, self.evidence.appraisal_facts
+        if self.rulebook is None:
+            return
+        known = Evidence(evidence.record, evidence.leads_bloc)
+        verdict = appraisal.judge_nomination_eligibility(self.case, known, self.rulebook, at).verdict
+        if verdict.answer is Answer.ELIGIBLE:
+            return
+        grounds = {"", passed.get("verdict_ground") or verdict.ground_id}
+        was_open = set(passed.get("open_questions", "").split(", "))
+        for finding in verdict.findings:
+            if finding.ground_id not in grounds or _is_about_repeat(finding):
+                continue
+            was_proven = passed.get("verdict") == Answer.ELIGIBLE or (
+                "verdict" in passed and not was_open.issuperset(finding.would_change)
+            )
+            if finding.answer is Answer.NOT_ELIGIBLE or (finding.answer is Answer.CANNOT_TELL and was_proven):
+                yield finding
+
+
+_RESERVED = frozenset({Repeated.ACHIEVEMENT, Repeated.YEAR, Repeated.AWARD})
+
+
+def _is_about_repeat(finding: Finding) -> bool:
+    rules = GeneralRuleId.ONE_REWARD, GeneralRuleId.ONE_REWARD_A_YEAR, Measure.NEVER_HELD
+    return finding.code.partition(".")[0] in rules
+
+
+def _map_reservations(case: Nomination) -> dict[Repeated, Reservation]:
+    return {Repeated(one.what): one for one in appraisal.list_reserved_achievements(case) if one.what in _RESERVED}
+
+
+def list_claim_keys(case: Nomination, record_ids: Iterable[str]) -> Iterator[tuple[Repeated, str]]:
+    """Yield the keys under which a case on any of these records would have reserved what this case needs."""
+    for record_id in record_ids:
+        for what, reservation in _map_reservations(case).items():
+            yield what, record_id + reservation.key.removeprefix(case.honoured_id)
+
+
+def list_open_rivals(case: Nomination, nominee_cases: Iterable[Nomination]) -> Iterator[Repeat]:
+    """Yield the nominee's other cases that need what this one needs, whether or not they have reserved it yet."""
+    own = set(list_claim_keys(case, [""]))
+    for other in nominee_cases:
+        if other.id != case.id:
+            shared = own.intersection(list_claim_keys(other, [""]))
+            yield from (Repeat(what, Progress.PROPOSED, other.id) for what, _ in sorted(shared))
+
+
+def list_repeated_honours(case: Nomination, record: SubjectRecord, rulebook: Rulebook | None) -> Iterator[Repeat]:
+    """Yield the nominee's awards that this case would repeat, whether granted here, imported or declared."""
+    honours = recognise_imported_awards(record, rulebook.awards if rulebook else ()).honours
+    own = next((one for one in honours if one.nomination_id == case.id and not one.cancelled), None)
+    for honour in honours:
+        if not honour.cancelled and honour.nomination_id != case.id:
+            for what in _list_shared_grounds(case, own, honour, rulebook):
+                yield Repeat(what, Progress.GRANTED, honour.nomination_id, honour.decision_number)
+
+
+def _list_shared_grounds(
+    case: Nomination, own: Honour | None, other: Honour, rulebook: Rulebook | None
+) -> Iterator[Repeated]:
+    if case.achievement_id and other.achievement_id == case.achievement_id:
+        yield Repeated.ACHIEVEMENT
+    if case.rewards_year and other.year == case.year and rulebook and rulebook.rewards_year(other.award_id, other.kind):
+        yield Repeated.YEAR
+    if case.is_once_only and other.award_id == case.award_id:
+        yield Repeated.AWARD
+    decisions = {(one.award_id, one.decision_number, one.decided_on) for one in (own, other) if one}
+    if own and len(decisions) == 1:
+        yield Repeated.DECISION

@@ -1,0 +1,113 @@
+"""When two entries on a person's records state one fact, and which of them stands for both."""
+
+import re
+from collections import defaultdict
+from collections.abc import Hashable, Iterable
+from dataclasses import replace
+from functools import lru_cache
+
+from suyton.domain.calendar import HANOI
+from suyton.domain.names import fold_for_search
+from suyton.domain.office_phrases import guess_award
+from suyton.domain.record.fact_acts import JUDGED_FACT_STATUSES, FactStanding, RecordedFact
+from suyton.domain.record.record import Attestation, Fact, Honour, Initiative, Rating
+from suyton.domain.short_forms import canonicalize_award_name
+
+
+def drop_copies(facts: Iterable[RecordedFact]) -> list[RecordedFact]:
+    """Keep each fact that counts once, and all that do not count, in the given order."""
+    facts = list(facts)
+    copy_ids = map_copies(facts)
+    return [fact for fact in facts if fact.id not in copy_ids]
+
+
+def map_copies(facts: Iterable[RecordedFact]) -> dict[str, str]:
+    """Map the id of each copy to that of the fact which stands for it.
+
+    An award that was granted here stands for its imported copy, also after it was cancelled. A fact that is only
+    declared stands for no other.
+    """
+    kept: defaultdict[Hashable, list[RecordedFact]] = defaultdict(list)
+    copies = {}
+    for fact in sorted((one for one in facts if one.standing in JUDGED_FACT_STATUSES), key=_rank_by_reliability):
+        alike = kept[build_fact_key(fact.content)]
+        if original := next((one for one in alike if _is_copy_of(fact, one)), None):
+            copies[fact.id] = original.id
+        else:
+            alike.append(fact)
+    return copies
+
+
+def _rank_by_reliability(fact: RecordedFact) -> tuple[bool, bool, bool, str]:
+    lacks_number = isinstance(fact.content, Honour) and not fact.content.decision_number
+    return fact.standing is FactStanding.CONFIRMED, lacks_number, not fact.evidence, fact.id
+
+
+def _is_copy_of(fact: RecordedFact, original: RecordedFact) -> bool:
+    if fact.standing is not FactStanding.CONFIRMED:  # each case has its own award
+        return False
+    copy, award = fact.content, original.content
+    if not (isinstance(copy, Honour) and isinstance(award, Honour)):
+        return True
+    if award.nomination_id and award.decided_on and fact.declared_at and not copy.decision_number:
+        is_older = fact.declared_at.astimezone(HANOI).date() < award.decided_on
+        return not is_older and is_same_award(copy, award)
+    return is_same_award(copy, award)
+
+
+def build_fact_key(content: Fact) -> Hashable:
+    """Build a key that two entries of one fact share. Only for honours is it not enough: see `is_same_award`."""
+    match content:
+        case Honour():
+            return _build_award_family_key(content.award_id)
+        case Rating():
+            return content.year, content.level
+        case Initiative():
+            return content.id, content.scope
+        case Attestation():
+            return replace(content, evidence="")
+    return content
+
+
+@lru_cache(1024)
+def _build_award_family_key(award: str) -> str:
+    """Build one key for an award's id and its names. This service knows every State order only as `state_order`."""
+    return _build_award_key(guess_award(award) or award)
+
+
+_build_award_key = lru_cache(1024)(canonicalize_award_name)
+
+
+def is_same_award(one: Honour, other: Honour) -> bool:
+    """Return whether two honours with the same `build_fact_key` come from one decision, or nothing tells them apart."""
+    if one.decided_on and other.decided_on and one.decided_on != other.decided_on and not _share_number(one, other):
+        return False
+    has_same_name = _build_award_key(one.award_id) == _build_award_key(other.award_id)
+    if _split_number(one.decision_number)[0] and _split_number(other.decision_number)[0]:
+        is_named_alike = has_same_name or bool(one.nomination_id or other.nomination_id)
+        return is_named_alike and _share_number(one, other) and _share_year(one, other)
+    deeds = {one.achievement_id, other.achievement_id} - {""}
+    is_listed = bool(one.imported_from or other.imported_from)  # a list seldom says for what an award was given
+    return has_same_name and one.year == other.year and len(deeds) < 2 and (one.kind is other.kind or is_listed)
+
+
+def _share_number(one: Honour, other: Honour) -> bool:
+    (digits, symbol), (other_digits, other_symbol) = map(_split_number, (one.decision_number, other.decision_number))
+    return digits == other_digits != "" and (symbol.startswith(other_symbol) or other_symbol.startswith(symbol))
+
+
+def _share_year(one: Honour, other: Honour) -> bool:
+    """Return whether the years agree. Some lists give the year of the decision instead of that of the achievement."""
+    if one.year == other.year:
+        return True
+    if one.imported_from == other.imported_from and not (one.nomination_id or other.nomination_id):
+        return False  # one list keeps to one kind of year
+    days = [honour.decided_on for honour in (one, other) if honour.decided_on]
+    return bool(days) and all(day.year == max(one.year, other.year) for day in days)
+
+
+@lru_cache(4096)
+def _split_number(number: str) -> tuple[str, str]:
+    """Split “Số 0123/QĐ-UBND”, which lists write in many ways, into ``123`` and ``ubnd``."""
+    found = re.search(r"([1-9]\d*)(?:.*?\bqd\W*([a-z]+))?", fold_for_search(number))
+    return (found[1], found[2] or "") if found else ("", "")

@@ -1,0 +1,230 @@
+"""The final check runs in the transaction of every step towards an award, on all records of the nominee."""
+
+from dataclasses import replace
+from datetime import date
+from functools import partial
+
+import pytest
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.audit import UNMET_CONDITIONS_FACT
+from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.issue import with_recipients
+from suyton.domain.decision.requests import AnnulEntry, Number
+from suyton.domain.errors import (
+    AchievementRewarded,
+    AllowanceUsedUp,
+    AwardAlreadyHeld,
+    AwardHeldOnce,
+    AwardRepeated,
+    PrizeAlreadyPaid,
+)
+from suyton.domain.invariants import Invariant
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.requests import RecordUnitDecision
+from suyton.domain.record.record import Discipline, Honour
+from suyton.domain.rules.allowance import AllowanceScope
+from tests.adapters.persistence.racing import race
+from tests.factories.blanks import MERIT
+from tests.factories.people_office import YEAR, PeopleOffice
+from tests.support.not_run import needs_postgresql
+
+PRAISE, OTHER_NAME = "letter_of_praise", "Vũ Văn Cường"
+
+
+@pytest.fixture
+def office(sqlite_database):
+    return PeopleOffice.open(sqlite_database)
+
+
+def read_unmet(office, case):
+    return office.database.records.list_chain_entries(case.chain)[-1].entry.facts.get(UNMET_CONDITIONS_FACT, "")
+
+
+def test_a_granted_deed_is_not_proposed_again_but_an_open_case_stops_no_proposal(office):
+    first = office.passed("a", "flood")
+    office.propose("b", "other")
+    office.join("b", "a")
+    second = office.propose("b", "flood")
+    with pytest.raises(AchievementRewarded):
+        office.appraise(second)
+    office.awarded(first, 1)
+    with pytest.raises(AwardRepeated, match="achievement_granted"):
+        office.propose("b", "flood", award_id=PRAISE)
+
+
+def test_a_refused_proposal_tells_a_unit_nothing_of_a_later_record(office):
+    office.propose("a")
+    office.confirmed(office.move("a", "ban-dan-toc"), Honour(MERIT, 2019))
+    case = office.propose("a", "flood", is_once_only=True)
+    with pytest.raises(AwardRepeated, match="award_granted"):
+        office.appraise(case)
+
+
+def test_a_join_names_two_cases_for_one_deed_and_only_one_is_drafted(office):
+    cases = office.passed("a", "flood"), office.passed("b", "flood")
+    office.join("a", "b")
+    records = office.database.subject_records
+    conflicts = records.list_case_conflicts(records.file("a").linked)
+    assert [(case.id, one.code) for case, one in conflicts] == [(one.id, "repeat.achievement_pending") for one in cases]
+    notices = office.database.records.list_notices(office.actor("so-noi-vu"), office.now).items
+    assert [one.facts["count"] for one in notices if one.code == "cases_conflict"] == ["2"]
+    with pytest.raises(AwardRepeated):
+        office.drafted(*cases)
+    office.drafted(cases[1])
+    with pytest.raises(AwardRepeated):
+        office.drafted(cases[0])
+
+
+def test_one_decision_does_not_name_a_person_twice(office):
+    with pytest.raises(AwardRepeated, match="same_decision"):
+        office.drafted(office.passed("a", "flood"), office.passed("a", "fire"))
+
+
+def test_of_two_drafts_for_one_person_the_first_to_be_signed_goes_on(office):
+    first, second = (office.drafted(office.passed(one, is_once_only=True)) for one in "ab")
+    office.join("a", "b")
+    numbered = office.numbered(second)
+    with pytest.raises(AwardAlreadyHeld):
+        office.signed(first)
+    assert office.record_and_reload(office.build_issue(numbered)).stage is DecisionStage.ISSUED
+
+
+def test_an_import_after_the_number_stops_the_issue(office):
+    numbered = office.numbered(office.drafted(office.passed("a", is_once_only=True)))
+    office.import_facts(Honour(MERIT, 2019))
+    with pytest.raises(AwardAlreadyHeld):
+        office.record_and_reload(office.build_issue(numbered))
+
+
+def test_a_cancellation_is_not_annulled_if_that_would_restore_a_second_award(office):
+    first, second = (office.passed(one, is_once_only=True) for one in "ab")
+    office.join("a", "b")
+    cancellation = office.cancel(office.awarded(first, 1), 2)
+    office.awarded(second, 3)
+    with pytest.raises(AwardHeldOnce):
+        office.done(cancellation, AnnulEntry(office.actor("pho-chu-tich"), "Nhập nhầm"))
+
+
+def test_a_paper_that_was_signed_is_entered_and_says_what_spoke_against_it(office):
+    first, second = (office.drafted(office.passed(one, "flood")) for one in "ab")
+    office.join("a", "b")
+    (usual,) = office.signal_award(office.entered(first, 1))
+    (repeated,) = office.signal_award(office.entered(second, 2))
+    assert read_unmet(office, usual) == ""
+    assert "repeat.achievement_granted" in read_unmet(office, repeated)
+    assert office.list_violations(Invariant.ONCE_ONLY) == [repeated.chain]
+
+
+def test_a_units_award_to_somebody_under_discipline_is_noted(office):
+    case = office.propose("a", award_id=PRAISE)
+    office.confirmed("a", Discipline("warning", date(YEAR, 1, 1)))
+    case = office.done(case, RecordUnitDecision(office.actor(case.unit_id), "7/QĐ-SYT", date(YEAR, 12, 1)))
+    assert "discipline_period.not_eligible" in read_unmet(office, case)
+
+
+def draft_title(office, record_id):
+    """Draft a title that pays 5, as the workflow would have calculated it."""
+    draft = office.drafted(office.passed(record_id))
+    return with_recipients(replace(draft, is_title=True), [replace(draft.recipients[0], prize_vnd=5)])
+
+
+def test_titles_of_one_day_pay_a_person_once_whenever_the_records_are_joined(office):
+    first, second = (office.numbered(draft_title(office, one)) for one in "ab")
+    third = draft_title(office, "c")
+    office.join("a", "b")
+    office.join("c", "a")
+    assert [one.prize_vnd for one in office.database.register.recipients_on(third, first.signed_at)] == [0]
+    office.record_and_reload(office.build_issue(first))
+    with pytest.raises(PrizeAlreadyPaid):
+        office.record_and_reload(office.build_issue(second))
+
+
+def test_two_prizes_that_turn_out_to_be_one_persons_are_reported(office):
+    issued = [office.record_and_reload(office.build_issue(office.numbered(draft_title(office, one)))) for one in "ab"]
+    assert office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == []
+    office.join("a", "b")
+    assert office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == [issued[1].chain]
+
+
+def test_an_import_that_takes_the_last_place_stops_signature_and_number(office):
+    office.limit(MERIT, per=AllowanceScope.YEAR, number=2)
+    draft, signed = office.drafted(office.passed("a")), office.signed(office.drafted(office.passed("b")))
+    for name in (OTHER_NAME, "Hà Văn Dũng"):
+        office.import_facts(Honour(MERIT, YEAR), name=name)
+    with pytest.raises(AllowanceUsedUp):
+        office.signed(draft)
+    with pytest.raises(AllowanceUsedUp):
+        office.done(signed, Number(office.actor("van-thu")))
+
+
+def test_a_granted_award_keeps_its_place_although_a_draft_took_one_before_it(office):
+    office.limit(MERIT, per=AllowanceScope.YEAR, number=2)
+    draft = office.drafted(office.passed("a"))
+    office.awarded(office.passed("b"), 1)
+    office.import_facts(Honour(MERIT, YEAR), name=OTHER_NAME)
+    with pytest.raises(AllowanceUsedUp):
+        office.signed(draft)
+    assert office.list_violations(Invariant.WITHIN_ALLOWANCE) == []
+
+
+def test_an_award_that_went_over_a_place_which_an_earlier_award_had_is_reported(office):
+    office.limit(MERIT, per=AllowanceScope.YEAR, number=1)
+    draft = office.drafted(office.passed("a"))
+    office.propose("b", subject_name=OTHER_NAME)
+    office.confirmed("b", Honour(MERIT, YEAR))
+    (case,) = office.signal_award(office.entered(draft, 1))
+    assert office.list_violations(Invariant.WITHIN_ALLOWANCE) == [case.chain]
+
+
+@pytest.mark.parametrize(
+    ("body", "used"),
+    [("", 2), ("Giám đốc Sở Y tế", 2), ("Giám đốc", 2), ("Công đoàn Sở Y tế", 1), ("Chủ tịch UBND phường Sông Cầu", 1)],
+)
+def test_only_a_units_own_awards_use_its_allowance(office, body, used):
+    office.limit(PRAISE, per=AllowanceScope.UNIT, number=2)
+    office.import_facts(Honour(PRAISE, YEAR, decided_by=body), name=OTHER_NAME)
+    case = office.propose("a", award_id=PRAISE)
+    assert [one.used for one in office.database.allowances.list_uses([case])[case.id]] == [used]
+
+
+@pytest.fixture
+def postgres_office(postgres_url):
+    with Database.connect(postgres_url) as database:
+        yield PeopleOffice.open(database)
+
+
+def race_to_issue(office, numbered):
+    record = office.database.register.record_decision
+    issued, refusals = race([partial(record, office.build_issue(one)) for one in numbered])
+    return len(issued), [type(one) for one in refusals]
+
+
+@needs_postgresql
+def test_of_several_issues_for_one_person_at_once_one_succeeds(postgres_office):
+    office = postgres_office
+    numbered = [office.numbered(office.drafted(office.passed(one, is_once_only=True))) for one in "abcd"]
+    for duplicate_id in "bcd":
+        office.join("a", duplicate_id)
+    assert race_to_issue(office, numbered) == (1, [AwardAlreadyHeld] * 3)
+
+
+@needs_postgresql
+def test_of_several_issues_for_the_last_place_at_once_one_succeeds(postgres_office):
+    office = postgres_office
+    office.limit(MERIT, per=AllowanceScope.YEAR, number=3)
+    numbered = [office.numbered(office.drafted(office.passed(one))) for one in "abc"]
+    for name in (OTHER_NAME, "Hà Văn Dũng"):
+        office.import_facts(Honour(MERIT, YEAR), name=name)
+    assert race_to_issue(office, numbered) == (1, [AllowanceUsedUp] * 2)
+
+
+@needs_postgresql
+def test_of_several_appraisals_of_one_deed_on_linked_records_at_once_one_succeeds(postgres_office):
+    office = postgres_office
+    cases = [office.propose(one, "flood") for one in "abcd"]
+    for duplicate_id in "bcd":
+        office.join("a", duplicate_id)
+    acts = [office.act(office.actor("so-noi-vu")) for _ in cases]
+    passed, refusals = race([partial(office.moved, *pair) for pair in zip(cases, [NominationAct.PASS_APPRAISAL] * 4, acts, strict=True)])
+    assert (len(passed), [type(one) for one in refusals]) == (1, [AchievementRewarded] * 3)

@@ -1,0 +1,147 @@
+"""An office that gives awards to people with several records, directly in the database."""
+
+from dataclasses import replace
+from datetime import timedelta
+from io import BytesIO
+from datetime import datetime
+from typing import Any
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Actor
+from suyton.domain.decision.decision import Decision
+from suyton.domain.invariants import Invariant
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.procedure import Step
+from suyton.domain.record.history_plan import ListedFact
+from suyton.domain.record.record import Fact
+
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.rules import RulePacks
+from suyton.demo import province
+from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import DecisionKind
+from suyton.domain.decision.issue import record_numbered_paper
+from suyton.domain.decision.requests import Issue, IssueOnPaper, Number
+from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.requests import Propose
+from suyton.domain.record.history_plan import HistoryRow
+from suyton.domain.record.identity import SubjectIdentity
+from suyton.domain.rules.allowance import IfExceeded
+from suyton.domain.rules.own import OwnRules
+from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.units.province_settings import SetAllowance
+from tests.factories.blanks import MERIT, blank_nomination, pack_of
+from tests.factories.history_imports import finish_running_imports
+from tests.factories.registrar import FILE, PAPER, Registrar
+from tests.support.plain_papers import HeldFiles
+
+NAME, UNIT, YEAR = "Lê Thị Hạnh", "so-y-te", 2025
+
+
+class PeopleOffice(Registrar):
+    @classmethod
+    def open(cls, database: Database) -> "PeopleOffice":
+        office = cls.begin(database)
+        office.use_rules(OwnRules())
+        return office
+
+    def use_rules(self, own: OwnRules) -> None:
+        self.rulebook = RulePacks.load().apply_province_rules(own).select_rulebook_for_year(2026)
+        self.database.rulebooks.save_rulebooks([self.rulebook], self.now)
+
+    def limit(self, award_id: str, **terms: Any) -> None:
+        request = SetAllowance(self.actor("quan-tri"), "a", award_id, "Quy chế", True, **terms)
+        self.use_rules(replace(request, if_exceeded=IfExceeded.REFUSE).change_rules(OwnRules()).state)
+
+    @property
+    def stamp(self) -> tuple[Actor, str, datetime]:
+        """The standing body's officer, a new idempotency key and the time."""
+        act = self.act(self.actor("so-noi-vu"))
+        return act.actor, act.key, act.at
+
+    def propose(self, record_id: str, deed: str = "", award_id: str = MERIT, unit_id: str = UNIT, **fields: Any) -> Nomination:
+        """Propose the person of a record for a sudden deed, which by default is their own."""
+        kind, rule, deed = CommendationKind.SUDDEN, self.rulebook.award(award_id), deed or record_id
+        known = {
+            "id": f"{award_id}.{record_id}.{deed}",
+            **{"subject_id": record_id, "subject_name": NAME, "subject_kind": SubjectKind.INDIVIDUAL},
+            **{"kind": kind, "achievement_id": deed, "route": rule.route(kind, within=True)},
+            **{"round_id": "", "bloc_id": "", **pack_of(self.rulebook)},
+        }
+        draft = blank_nomination(f"{YEAR}.", unit_id, award_id, self.now, **known | fields)
+        dossier = tuple(replace(PAPER, kind=one) for one in rule.papers(kind, ""))
+        return self.done(draft, Propose(self.actor(unit_id), "Thành tích", dossier))
+
+    def passed(self, record_id: str, deed: str = "", **fields: Any) -> Nomination:
+        return self.appraise(self.propose(record_id, deed, **fields))
+
+    def drafted(self, *cases: Nomination) -> Decision:
+        draft = self.decision(next(self._keys), cases)
+        for case in cases:
+            self.process(case, NominationAct.PLACE_ON_DECISION, decision_id=draft.id)
+        return draft
+
+    def numbered(self, draft: Decision) -> Decision:
+        numbered = self.done(self.signed(draft), Number(self.actor("van-thu")))
+        return self.record_and_reload(record_numbered_paper(numbered, FILE, self.act(SYSTEM_ACTOR)))
+
+    def build_issue(self, numbered: Decision) -> Step[Decision]:
+        request = Issue(self.actor("van-thu"), FILE)
+        return request.validate_and_apply(numbered, self.act(request.actor), self.rulebook)
+
+    def entered(self, draft: Decision, number: int) -> Decision:
+        """Enter a paper that was signed by hand."""
+        clerk, assignment = self.actor("van-thu"), self.database.register.assignment_for(draft.signer_id, "bac-kan", self.now)
+        day, scan = self.act(clerk).at.astimezone(HANOI).date(), replace(FILE, sha256=f"{number:064}")
+        return self.done(draft, IssueOnPaper(clerk, number, day, "", scan, None, assignment))
+
+    def signal_award(self, grant: Decision) -> list[Nomination]:
+        decided = {"decision_number": grant.number, "decided_at": grant.signed_at}
+        cases = (self.database.records.get_nomination(one.nomination_id) for one in grant.standing)
+        return [self.process(case, NominationAct.AWARD, **decided) for case in cases]
+
+    def awarded(self, case: Nomination, number: int) -> Nomination:
+        return self.signal_award(self.entered(self.drafted(case), number))[0]
+
+    def cancel(self, case: Nomination, number: int) -> Decision:
+        terms = {"kind": DecisionKind.CANCEL, "ground": CancellationGround.UNLAWFUL, "explanation": "Sai"}
+        draft = self.changing(next(self._keys), case.decision_id, (case,), {}, is_on_paper=False, dated_on=None, **terms)
+        cancellation = self.entered(draft, number)
+        self.process(case, NominationAct.CANCEL)
+        return cancellation
+
+    def join(self, record_id: str, duplicate_id: str) -> Receipt:
+        return self.database.subject_records.join(record_id, duplicate_id, "Cùng một người", *self.stamp)
+
+    def move(self, record_id: str, unit_id: str) -> str:
+        return self.database.subject_records.carry(record_id, unit_id, *self.stamp).id
+
+    def declare(self, record_id: str, fact: Fact) -> str:
+        actor, key, at = self.stamp
+        self.database.subject_records.declare(record_id, key, fact, None, actor, key, at)
+        return key
+
+    def confirmed(self, record_id: str, fact: Fact) -> str:
+        fact_id = self.declare(record_id, fact)
+        self.database.subject_records.confirm(record_id, fact_id, *self.stamp)
+        return fact_id
+
+    def import_facts(self, *facts: ListedFact, name: str = NAME, unit_id: str = UNIT, **details: str) -> str:
+        """Import one row, and return the import's id."""
+        imports, store, act = self.database.history_imports, HeldFiles(), self.act(self.actor("so-noi-vu"))
+        row = HistoryRow(SubjectIdentity(unit_id, SubjectKind.INDIVIDUAL, name, **details), facts)
+        plan = imports.plan_import([row], "so-noi-vu", range(0))
+        file = store.put(BytesIO(act.key.encode()), "text/csv", "list.csv", "history_list")
+        imports.start_import(act.key, self.database.records.get_province("bac-kan"), file, plan.changes, store, act)
+        finish_running_imports(self.database, store)
+        return act.key
+
+    def list_awards(self, record_id: str) -> list[tuple[int, str]]:
+        """List the year and decision number of each award that a person holds."""
+        honours = self.database.subject_records.record(record_id).honours
+        return sorted((one.year, one.decision_number) for one in honours if not one.cancelled)
+
+    def list_violations(self, invariant: Invariant) -> list[str]:
+        found = self.database.consistency.find_violations(timedelta())
+        return [one.subject for one in found if one.invariant is invariant]
