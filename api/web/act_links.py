@@ -129,7 +129,7 @@ class ActLinks:
             return [dict(zip(("year", "bloc_id"), split_round_id(case_id), strict=True))[name]]
         if name == "fact_id":
             facts = self._database.subject_records.file(case_id).facts
-            return [one.id for one in facts if one.standing is FactStanding.DECLARED and one.subject_id == case_id]
+            return [one.id for one in facts if one.standing is FactStanding.DECLARED]
         return self._list_ids_in_case(self._load_case(step.chain), step, name)
 
     @staticmethod

@@ -38,7 +38,7 @@ def plan(rows, records, *facts):
         (MERIT, "decided", replace(MERIT, decision_number="Số 012"), False),
         (MERIT, "decided", replace(MERIT, decision_number=""), False),
         (MERIT, "annulled", MERIT, False),
-        (MERIT, "declared", MERIT, False),
+        (MERIT, "declared", MERIT, True),
         (MERIT, "struck", MERIT, True),
         (replace(MERIT, imported_from="9f"), "struck", MERIT, False),
         (MERIT, "decided", replace(MERIT, decision_number="13/QĐ-UBND"), True),

@@ -20,7 +20,7 @@ SECTION = {"kind": SubjectKind.COLLECTIVE, "name": "Khoa Dược"}
         ({"birth": "1985"}, {"birth": "1985-03-08"}, "same"),
         ({"birth": "1985"}, {"birth": "1990"}, "new"),
         ({"name": "Nguyễn Thị Lân"}, {}, "new"),
-        ({"unit_id": "so-van-hoa"}, {}, "new"),
+        ({"unit_id": "successor"}, {}, "possible_namesake"),
         ({"workplace": "Trạm B"}, {}, "possible_namesake"),
         ({"workplace": None}, {}, "possible_namesake"),
         ({"workplace": "Trạm B", "birth": "1985"}, {"birth": "1985"}, "possible_namesake"),

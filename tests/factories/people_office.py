@@ -1,32 +1,27 @@
 """An office that gives awards to people with several records, directly in the database."""
 
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 from io import BytesIO
-from datetime import datetime
 from typing import Any
-from suyton.domain.audit import Receipt
-from suyton.domain.authority import Actor
-from suyton.domain.decision.decision import Decision
-from suyton.domain.invariants import Invariant
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.procedure import Step
-from suyton.domain.record.history_plan import ListedFact
-from suyton.domain.record.record import Fact
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
-from suyton.demo import province
-from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import SYSTEM_ACTOR, Actor
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import DecisionKind
+from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.issue import record_numbered_paper
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number
+from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import Propose
-from suyton.domain.record.history_plan import HistoryRow
+from suyton.domain.procedure import Step
+from suyton.domain.record.history_plan import HistoryRow, ListedFact
 from suyton.domain.record.identity import SubjectIdentity
+from suyton.domain.record.record import Fact
 from suyton.domain.rules.allowance import IfExceeded
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
@@ -40,9 +35,12 @@ NAME, UNIT, YEAR = "Lê Thị Hạnh", "so-y-te", 2025
 
 
 class PeopleOffice(Registrar):
+    draft_ids: list[str]
+
     @classmethod
     def open(cls, database: Database) -> "PeopleOffice":
         office = cls.begin(database)
+        office.draft_ids = []
         office.use_rules(OwnRules())
         return office
 
@@ -51,8 +49,10 @@ class PeopleOffice(Registrar):
         self.database.rulebooks.save_rulebooks([self.rulebook], self.now)
 
     def limit(self, award_id: str, **terms: Any) -> None:
-        request = SetAllowance(self.actor("quan-tri"), "a", award_id, "Quy chế", True, **terms)
-        self.use_rules(replace(request, if_exceeded=IfExceeded.REFUSE).change_rules(OwnRules()).state)
+        request = SetAllowance(
+            self.actor("quan-tri"), "a", award_id, "Quy chế", True, if_exceeded=IfExceeded.REFUSE, **terms
+        )
+        self.use_rules(request.change_rules(OwnRules()).state)
 
     @property
     def stamp(self) -> tuple[Actor, str, datetime]:
@@ -60,14 +60,23 @@ class PeopleOffice(Registrar):
         act = self.act(self.actor("so-noi-vu"))
         return act.actor, act.key, act.at
 
-    def propose(self, record_id: str, deed: str = "", award_id: str = MERIT, unit_id: str = UNIT, **fields: Any) -> Nomination:
+    def propose(
+        self, record_id: str, deed: str = "", award_id: str = MERIT, unit_id: str = UNIT, **fields: Any
+    ) -> Nomination:
         """Propose the person of a record for a sudden deed, which by default is their own."""
         kind, rule, deed = CommendationKind.SUDDEN, self.rulebook.award(award_id), deed or record_id
         known = {
             "id": f"{award_id}.{record_id}.{deed}",
-            **{"subject_id": record_id, "subject_name": NAME, "subject_kind": SubjectKind.INDIVIDUAL},
-            **{"kind": kind, "achievement_id": deed, "route": rule.route(kind, within=True)},
-            **{"round_id": "", "bloc_id": "", **pack_of(self.rulebook)},
+            "subject_id": record_id,
+            "subject_name": NAME,
+            "subject_kind": SubjectKind.INDIVIDUAL,
+            "kind": kind,
+            "achievement_id": deed,
+            "route": rule.route(kind, within=True),
+            "unit_name": self.database.records.get_unit(unit_id).name,
+            "round_id": "",
+            "bloc_id": "",
+            **pack_of(self.rulebook),
         }
         draft = blank_nomination(f"{YEAR}.", unit_id, award_id, self.now, **known | fields)
         dossier = tuple(replace(PAPER, kind=one) for one in rule.papers(kind, ""))
@@ -77,7 +86,8 @@ class PeopleOffice(Registrar):
         return self.appraise(self.propose(record_id, deed, **fields))
 
     def drafted(self, *cases: Nomination) -> Decision:
-        draft = self.decision(next(self._keys), cases)
+        draft = self.decision(f"d-{len(self.draft_ids)}", cases)
+        self.draft_ids.append(draft.id)
         for case in cases:
             self.process(case, NominationAct.PLACE_ON_DECISION, decision_id=draft.id)
         return draft
@@ -92,7 +102,10 @@ class PeopleOffice(Registrar):
 
     def entered(self, draft: Decision, number: int) -> Decision:
         """Enter a paper that was signed by hand."""
-        clerk, assignment = self.actor("van-thu"), self.database.register.assignment_for(draft.signer_id, "bac-kan", self.now)
+        clerk, assignment = (
+            self.actor("van-thu"),
+            self.database.register.assignment_for(draft.signer_id, "bac-kan", self.now),
+        )
         day, scan = self.act(clerk).at.astimezone(HANOI).date(), replace(FILE, sha256=f"{number:064}")
         return self.done(draft, IssueOnPaper(clerk, number, day, "", scan, None, assignment))
 
@@ -105,8 +118,10 @@ class PeopleOffice(Registrar):
         return self.signal_award(self.entered(self.drafted(case), number))[0]
 
     def cancel(self, case: Nomination, number: int) -> Decision:
-        terms = {"kind": DecisionKind.CANCEL, "ground": CancellationGround.UNLAWFUL, "explanation": "Sai"}
-        draft = self.changing(next(self._keys), case.decision_id, (case,), {}, is_on_paper=False, dated_on=None, **terms)
+        terms = {"kind": DecisionKind.CANCEL, "ground": CancellationGround.UNLAWFUL_APPRAISAL, "explanation": "Sai"}
+        draft = self.changing(
+            next(self._keys), case.decision_id, (case,), {}, is_on_paper=False, dated_on=None, **terms
+        )
         cancellation = self.entered(draft, number)
         self.process(case, NominationAct.CANCEL)
         return cancellation

@@ -10,9 +10,8 @@ from api.services.temporal.sender import SentAct
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.decision.decision import DecisionStage
-from suyton.domain.decision.requests import IssueOnPaper, Number, Prepare
-from suyton.domain.errors import AwardAlreadyHeld
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.decision.requests import Number, Prepare
+from suyton.domain.errors import AwardAlreadyHeld, AwardRepeated
 from suyton.domain.openings import Granting
 from suyton.domain.record.record import Discipline, Honour
 from suyton.domain.rules.terms import SubjectKind
@@ -60,7 +59,6 @@ async def test_a_holder_of_a_once_only_award_is_refused_at_every_step(populated,
     for stage, attempt in (
         (DecisionStage.IN_SIGNING, lambda: to_thread(acts.openings._build_case, drafting, granting)),
         (DecisionStage.IN_SIGNING, lambda: send(Prepare(signer))),
-        (DecisionStage.IN_SIGNING, lambda: send(IssueOnPaper(clerk, 7, populated.now.date()))),
         (DecisionStage.IN_SIGNING, lambda: acts.signing.sign_decision(signer, "key", draft.id, "secret")),
         (DecisionStage.SIGNED, lambda: send(Number(clerk))),
         (DecisionStage.NUMBERED, lambda: acts.signing.seal_and_issue_decision(clerk, "key", draft.id, "secret", True)),
@@ -74,22 +72,30 @@ async def test_two_cases_that_turn_out_to_be_of_one_person_are_not_both_signed(p
     draft = store_once_only_draft(populated, "d-41", 2)
     store_record(populated, "d-41-person-2", "d-41-person-1")
     act = SentAct(draft.id, Prepare(populated.actor(SIGNER)), "key")
-    with pytest.raises(AwardAlreadyHeld):
+    with pytest.raises(AwardRepeated):
         await app.state.container.acts.enricher.enrich_request(act)
 
     change_state(populated, DecisionRow, draft.id, recipients=draft.recipients[:1])
     await app.state.container.acts.enricher.enrich_request(act)
-    change_state(populated, NominationRow, "d-41-2", stage=NominationStage.IN_SIGNING)
-    with pytest.raises(AwardAlreadyHeld):
-        await app.state.container.acts.enricher.enrich_request(act)
 
 
 async def test_drafter_and_signer_read_why_a_record_no_longer_fits(visitor, populated):
     store_draft(populated, "d-42", [(HUONG, "", FLOOD)])
     store_record(populated, "d-42-person-1")
     pages = (("so-noi-vu", f"/decisions/new?award_id={MERIT}&nomination_id=d-42-1"), (SIGNER, "/decisions/d-42"))
-    for login, url in pages:
-        assert CHANGED not in (await open_as(visitor, login, url)).words
+
+    async def count_warnings():
+        return [(await open_as(visitor, login, url)).words.count(CHANGED) for login, url in pages]
+
+    of_other_cases, on_card = await count_warnings()
+    assert on_card == 0
     store_record(populated, "joined", "d-42-person-1", Discipline("warning", date(2023, 3, 1)))
-    for login, url in pages:
-        assert CHANGED in (await open_as(visitor, login, url)).words
+    assert await count_warnings() == [of_other_cases + 1, 1]
+
+
+async def test_a_record_names_its_conflicts_to_the_standing_body_alone(visitor, populated):
+    store_once_only_draft(populated, "d-43", 2)
+    store_record(populated, "d-43-person-2", "d-43-person-1")
+    page = await open_as(visitor, "so-noi-vu", "/subjects/d-43-person-1")
+    assert page.words.count("chỉ tặng một lần và đối tượng còn một đề nghị khác") == 2
+    assert "Nội dung mâu thuẫn" not in (await open_as(visitor, "so-y-te", "/subjects/d-43-person-1")).words

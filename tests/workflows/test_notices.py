@@ -20,6 +20,7 @@ from suyton.adapters.persistence.exemplars import build_exemplar_notices, build_
 from suyton.adapters.persistence.home_unit_notices import build_home_unit_notices
 from suyton.adapters.persistence.member_notices import build_council_member_notices
 from suyton.adapters.persistence.movements import build_movement_invitations
+from suyton.adapters.persistence.record_conflicts import make_conflict_notice
 from suyton.adapters.persistence.signer_notices import build_signer_notices
 from suyton.adapters.persistence.stalled_drafts import make_clerk_print_request_notice, make_signer_unable_notice
 from suyton.adapters.persistence.substitute_notices import build_absence_notices, make_substitute_acted_notice
@@ -33,6 +34,7 @@ from suyton.domain.decision.requests import StrikeRecipient
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, TooManyVotes
 from suyton.domain.exemplar.exemplar import ExemplarAct, Uptake, UptakeStanding
 from suyton.domain.exemplar.lifecycle import build_system_step_on_exemplar
+from suyton.domain.nomination.appraisal import build_nomination_subject
 from suyton.domain.nomination.bodies import AWARD_CHANGING_ACTS, ENTRY_ANNULMENT_ACTS, BodyAct
 from suyton.domain.nomination.incidents import Complaint, Consultation
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
@@ -265,6 +267,7 @@ def test_every_notice_says_a_whole_sentence(sent):
         *member_notices(),
         *substitute_notices(),
         *home_unit_notices(),
+        make_conflict_notice(Step(build_nomination_subject(CASE), some_entry()), 2),
         *build_casework_notices(CASE, replace(some_entry(), facts={"officer": "lan", "officer_before": "mai"})),
         make_undo_notice(some_entry(), some_entry(), decision().title),
     ]

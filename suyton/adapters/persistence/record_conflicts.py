@@ -46,9 +46,14 @@ def list_case_conflicts(session: Session, person: LinkedRecords) -> list[tuple[N
 
 
 def build_conflict_notices(session: Session, link: Step[Subject]) -> Iterator[Notice]:
+    conflicts = list_case_conflicts(session, read_linked_records(session, [link.state.id])[link.state.id])
+    if conflicts:
+        yield make_conflict_notice(link, len({case.id for case, _ in conflicts}))
+
+
+def make_conflict_notice(link: Step[Subject], case_count: int) -> Notice:
     record, entry = link.state, link.entry
-    conflicts = list_case_conflicts(session, read_linked_records(session, [record.id])[record.id])
-    if count := len({case.id for case, _ in conflicts}):
-        facts = {"name": record.name, "count": str(count)}
-        key, role, code = f"{record.chain}:{entry.key}:conflicts", Role.STANDING_OFFICER, "cases_conflict"
-        yield Notice(key, role, record.standing_body_id, record.chain, code, entry.at, facts=facts)
+    key, facts = f"{record.chain}:{entry.key}:conflicts", {"name": record.name, "count": str(case_count)}
+    return Notice(
+        key, Role.STANDING_OFFICER, record.standing_body_id, record.chain, "cases_conflict", entry.at, facts=facts
+    )

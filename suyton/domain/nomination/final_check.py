@@ -148,8 +148,6 @@ class FinalCheck:
             return
         known = Evidence(evidence.record, evidence.leads_bloc)
         verdict = appraisal.judge_nomination_eligibility(self.case, known, self.rulebook, at).verdict
-        if verdict.answer is Answer.ELIGIBLE:
-            return
         grounds = {"", passed.get("verdict_ground") or verdict.ground_id}
         was_open = set(passed.get("open_questions", "").split(", "))
         for finding in verdict.findings:

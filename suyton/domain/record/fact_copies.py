@@ -72,7 +72,7 @@ def build_fact_key(content: Fact) -> Hashable:
 @lru_cache(1024)
 def _build_award_family_key(award: str) -> str:
     """Build one key for an award's id and its names. This service knows every State order only as `state_order`."""
-    return _build_award_key(guess_award(award) or award)
+    return guess_award(award) or _build_award_key(award)
 
 
 _build_award_key = lru_cache(1024)(canonicalize_award_name)
@@ -84,7 +84,8 @@ def is_same_award(one: Honour, other: Honour) -> bool:
         return False
     has_same_name = _build_award_key(one.award_id) == _build_award_key(other.award_id)
     if _split_number(one.decision_number)[0] and _split_number(other.decision_number)[0]:
-        is_named_alike = has_same_name or bool(one.nomination_id or other.nomination_id)
+        # Two orders of one decision differ by name, unless one has only the id that all orders share.
+        is_named_alike = has_same_name or build_fact_key(one) in {one.award_id, other.award_id}
         return is_named_alike and _share_number(one, other) and _share_year(one, other)
     deeds = {one.achievement_id, other.achievement_id} - {""}
     is_listed = bool(one.imported_from or other.imported_from)  # a list seldom says for what an award was given

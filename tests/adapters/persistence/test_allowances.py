@@ -259,7 +259,7 @@ def test_a_units_reason_does_not_stand_for_the_offices(office):
 def test_an_award_over_its_allowance_is_a_violation_until_a_reason_is_given_for_good(office, monkeypatch):
     office.use_rules(WORKER, number=0, **PER_UNIT | {"if_exceeded": IfExceeded.REASON})
     with monkeypatch.context() as unguarded:
-        unguarded.setattr(allowance_use, "check_within_allowances", lambda *_: None)
+        unguarded.setattr(allowance_use, "list_pools_to_check", lambda *_: ())
         case = office.by_unit(office.propose("an", WORKER), RecordUnitDecision, "1/QĐ", date(YEAR, 12, 1))
     assert office.list_violations() == [case.chain]
     justified = office.by_office(case, JustifyExcess, "Đã rà soát")

@@ -226,5 +226,7 @@ def test_of_several_appraisals_of_one_deed_on_linked_records_at_once_one_succeed
     for duplicate_id in "bcd":
         office.join("a", duplicate_id)
     acts = [office.act(office.actor("so-noi-vu")) for _ in cases]
-    passed, refusals = race([partial(office.moved, *pair) for pair in zip(cases, [NominationAct.PASS_APPRAISAL] * 4, acts, strict=True)])
+    passed, refusals = race(
+        [partial(office.moved, *pair) for pair in zip(cases, [NominationAct.PASS_APPRAISAL] * 4, acts, strict=True)]
+    )
     assert (len(passed), [type(one) for one in refusals]) == (1, [AchievementRewarded] * 3)

@@ -1,15 +1,16 @@
 """A province's own awards, from its file or its page, and their conditions."""
 
 from dataclasses import replace
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
 
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain import errors
-from suyton.domain.consistency.records import verify_granted_once
+from suyton.domain.consistency.people import verify_awarded_once
 from suyton.domain.decision.issue import calculate_prize
+from suyton.domain.nomination.final_check import Progress, Repeat, Repeated
 from suyton.domain.nomination.particulars import Particulars
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Attestation, Claim, Discipline, Honour, SubjectRecord
@@ -167,7 +168,8 @@ def test_a_proposal_that_no_evidence_can_mend_is_refused_at_once(rulebook, parti
         particulars.check(PERSON, rulebook.award(CITIZEN.id))
 
 
-def test_a_second_grant_of_a_once_only_award_is_a_violation():
-    first = cases.nomination()
-    assert not list(verify_granted_once(first, [first, replace(first, id="b", subject_id="another")]))
-    assert [one.invariant for one in verify_granted_once(first, [replace(first, id="b")])] == ["once_only"]
+def test_a_second_grant_of_a_once_only_award_is_a_violation_of_the_later_case():
+    case, repeats = cases.nomination(), [Repeat(Repeated.AWARD, Progress.GRANTED, "b")]
+    day = timedelta(days=1)
+    assert not list(verify_awarded_once(case, repeats, {"b": case.stage_since + day}))
+    assert [one.invariant for one in verify_awarded_once(case, repeats, {"b": case.stage_since - day})] == ["once_only"]
