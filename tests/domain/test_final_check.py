@@ -14,15 +14,15 @@ from suyton.domain.record.record import Answer, Honour, Initiative, Rating, Rati
 from suyton.domain.rules.terms import SubjectKind
 from tests.factories.blanks import MERIT, blank_nomination
 
-NOW, RULES = datetime(2026, 12, 1, tzinfo=UTC), RulePacks.load().select_rulebook_for_year(2026)
-CASE = blank_nomination("2026.", "so-y-te", MERIT, NOW, subject_id="a", subject_kind=SubjectKind.INDIVIDUAL)
+NOW, RULES = datetime(2024, 12, 1, tzinfo=UTC), RulePacks.load().select_rulebook_for_year(2024)
+CASE = blank_nomination("2024.", "so-y-te", MERIT, NOW, subject_id="a", subject_kind=SubjectKind.INDIVIDUAL)
 RECORD = SubjectRecord(
     "a",
     SubjectKind.INDIVIDUAL,
     "Lê Thị Hạnh",
     "so-y-te",
-    ratings=tuple(Rating(year, RatingLevel.EXCELLENT) for year in (2025, 2026)),
-    initiatives=tuple(Initiative(name, name, "grassroots", date(2026, 3, 1)) for name in "xy"),
+    ratings=tuple(Rating(year, RatingLevel.EXCELLENT) for year in (2023, 2024)),
+    initiatives=tuple(Initiative(name, name, "grassroots", date(2024, 3, 1)) for name in "xy"),
 )
 
 
@@ -39,7 +39,7 @@ def test_a_condition_that_was_open_at_the_appraisal_hides_none_that_was_proven()
 
 
 def test_contradicting_ratings_prove_nothing():
-    ratings = (*RECORD.ratings, Rating(2026, RatingLevel.NOT_COMPLETED))
+    ratings = (*RECORD.ratings, Rating(2024, RatingLevel.NOT_COMPLETED))
     assert list_unmet(replace(RECORD, ratings=ratings)) == ["rating.cannot_tell"]
 
 

@@ -80,6 +80,7 @@ async def test_two_cases_that_turn_out_to_be_of_one_person_are_not_both_signed(p
 
 
 async def test_drafter_and_signer_read_why_a_record_no_longer_fits(visitor, populated):
+    populated.database.rulebooks.save_rulebooks([populated.rulebook], populated.now)
     store_draft(populated, "d-42", [(HUONG, "", FLOOD)])
     store_record(populated, "d-42-person-1")
     pages = (("so-noi-vu", f"/decisions/new?award_id={MERIT}&nomination_id=d-42-1"), (SIGNER, "/decisions/d-42"))

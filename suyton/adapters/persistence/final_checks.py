@@ -19,6 +19,7 @@ from suyton.adapters.persistence.title_prizes import read_same_day_prizes
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import UNMET_CONDITIONS_FACT
 from suyton.domain.authority import Role
+from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.decision import SIGNED_STAGES, Decision, DecisionKind, DecisionStage
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
@@ -89,7 +90,7 @@ def check_nomination_step(session: Session, before: Nomination | None, step: Ste
     if after.stage not in _GRANTED_STAGES or after.stage is stage_before:
         return {}
     (check,) = _add_conditions(session, read_final_checks(session, [after]))
-    findings = check.list_findings(step.entry.at, Progress.GRANTED)
+    findings = _add_prizes(session, check).list_findings(step.entry.at, Progress.GRANTED)
     return {UNMET_CONDITIONS_FACT: appraisal.findings_to_json(findings)} if findings else {}
 
 
@@ -252,3 +253,14 @@ def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
         return replace(check, evidence=evidence)
 
     return list(map(complete, checks))
+
+
+def _add_prizes(session: Session, check: FinalCheck) -> FinalCheck:
+    """Add the prizes of an award's day, if the nominee got another award on it. Only then is its decision read."""
+    case, honours = check.case, check.evidence.record.honours
+    day = find_decision_date(case)
+    if not (case.decision_id and any(one.decided_on == day and one.nomination_id != case.id for one in honours)):
+        return check
+    grant = session.scalar(select(DecisionRow.state).filter_by(id=case.decision_id))
+    prizes = read_same_day_prizes(session, grant, {DecisionStage.ISSUED}) if grant else {}
+    return replace(check, evidence=replace(check.evidence, prizes=prizes.get(case.id, check.evidence.prizes)))

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.audit_log import lock_audit_chain
 from suyton.adapters.persistence.decision_changes import list_changes_to_grants
 from suyton.adapters.persistence.drafters import check_signer_is_not_drafter, find_drafter_account_id
+from suyton.adapters.persistence.final_checks import check_recipients
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, AssignmentRow
@@ -29,6 +30,7 @@ from suyton.domain.decision.decision import (
 from suyton.domain.decision.issue import PaperStage, deduct_other_title_prizes, get_decision_date, map_files_by_stage
 from suyton.domain.decision.prints import Print
 from suyton.domain.errors import DrafterCannotIssue, ScanIsDraft, ScanTaken
+from suyton.domain.nomination.final_check import Progress
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Step
 
@@ -40,6 +42,8 @@ class PaperEntries(Queries):
         """Record a print of the draft and return its version, which is new only if the content has changed."""
         content = prints.extract_print_content(decision)
         with self._transactions.open_write_session() as session:
+            if shows_version:  # the sheet for signing, which cannot be refused once it is signed
+                check_recipients(session, decision, Progress.SIGNED)
             lock_audit_chain(session, decision.chain)
             query = select(DecisionPrintRow).filter_by(decision_id=decision.id)
             row = session.scalars(query.order_by(DecisionPrintRow.version.desc())).first()
@@ -118,12 +122,15 @@ def _check_against_printed_version(session: Session, step: Step[Decision], draft
     printed = prints.find_print(_list_prints(session, entered.id), entered.print_version)
     if printed is None:
         return step
+    entered = prints.with_undeducted_prizes_as_printed(entered, printed)
     # The sheet names the draft's signer, although another may have signed in their place.
     as_drafted = replace(entered, signer_id=draft.signer_id, signer_name=draft.signer_name)
     prints.check_unchanged_since_print(printed, prints.extract_print_content(as_drafted))
     if assignment := session.get(AssignmentRow, entered.assignment_id):
         prints.check_authority_at_print(from_row(assignment, Assignment), printed, entered)
     facts = {**step.entry.facts, "print_version": str(printed.version)}
+    if "total_vnd" in facts:
+        facts["total_vnd"] = str(entered.total_vnd)
     return Step(replace(entered, print_version=printed.version), replace(step.entry, facts=facts))
 
 

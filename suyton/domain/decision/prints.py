@@ -16,7 +16,12 @@ from suyton.domain import errors
 from suyton.domain.authority import Assignment
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import PROCEDURE, Decision, DecisionAct, Recipient
-from suyton.domain.decision.issue import LOOKUP_CODE_LENGTH, format_lookup_code
+from suyton.domain.decision.issue import (
+    LOOKUP_CODE_LENGTH,
+    deduct_prize_already_paid,
+    format_lookup_code,
+    with_recipients,
+)
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 
@@ -131,6 +136,15 @@ def list_changes_since_print(printed: PrintContent, current: PrintContent) -> It
         ):
             if old != new:
                 yield DraftChange(changed_part, before.name, old, new)
+
+
+def with_undeducted_prizes_as_printed(entered: Decision, printed: Print) -> Decision:
+    """Keep a full prize that the signed sheet states, although another title of that day has paid its nominee since."""
+    on_sheet = {one.nomination_id: one.prize_vnd for one in printed.content.names}
+    in_full = (deduct_prize_already_paid(one, 0) for one in entered.recipients)
+    pairs = zip(in_full, entered.recipients, strict=True)
+    recipients = tuple(full if on_sheet.get(one.nomination_id) == full.prize_vnd else one for full, one in pairs)
+    return entered if recipients == entered.recipients else with_recipients(entered, recipients)
 
 
 def check_unchanged_since_print(printed: Print, current: PrintContent) -> None:

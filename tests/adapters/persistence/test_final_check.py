@@ -9,7 +9,7 @@ import pytest
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import UNMET_CONDITIONS_FACT
 from suyton.domain.decision.decision import DecisionStage
-from suyton.domain.decision.issue import with_recipients
+from suyton.domain.decision.issue import deduct_other_title_prizes, with_recipients
 from suyton.domain.decision.requests import AnnulEntry, Number
 from suyton.domain.errors import (
     AchievementRewarded,
@@ -138,6 +138,23 @@ def test_titles_of_one_day_pay_a_person_once_whenever_the_records_are_joined(off
     office.record_and_reload(office.build_issue(first))
     with pytest.raises(PrizeAlreadyPaid):
         office.record_and_reload(office.build_issue(second))
+
+
+def test_a_sheet_that_was_signed_with_the_full_prize_is_entered_and_noted(office):
+    first, second = (draft_title(office, one) for one in "ab")
+    office.database.paper_entries.record_print(second, office.now, shows_version=True)
+    office.signal_award(office.entered(first, 1))
+    office.join("a", "b")
+    entered = office.entered(deduct_other_title_prizes(second, {second.recipients[0].nomination_id: 5}), 2)
+    assert entered.total_vnd == 5
+    assert "repeat.prize" in read_unmet(office, office.signal_award(entered)[0])
+
+
+def test_a_forbidden_draft_is_not_printed_for_signing(office):
+    draft = office.drafted(office.passed("a", is_once_only=True))
+    office.import_facts(Honour(MERIT, 2019))
+    with pytest.raises(AwardAlreadyHeld):
+        office.database.paper_entries.record_print(draft, office.now, shows_version=True)
 
 
 def test_two_prizes_that_turn_out_to_be_one_persons_are_reported(office):
