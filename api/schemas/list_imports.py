@@ -87,7 +87,9 @@ class ListBody(ListSourceBody):
     )
 
     unit_id: Line = Field("", description="Proposals only. By default, the caller's unit.")
-    year: Year | None = Field(None, description="Proposals only. By default, the first open year.")
+    year: Year | None = Field(
+        None, description="Proposals only. By default, the achievement's year, or the first open year."
+    )
     kind: CommendationKind = Field(CommendationKind.MERIT, description="Proposals only.")
     achievement_name: Line = Field("", description="Proposals only, shared by all rows.")
     achieved_from: Day | None = None

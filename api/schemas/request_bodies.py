@@ -37,7 +37,12 @@ class Proposal(RequestBody):
         str, Field(max_length=200, description="Left out: the bloc's round now, if the award needs one."), CleanText
     ] = ""
     year: Annotated[
-        int, Field(ge=0, le=9000, description="The emulation year. Left out: the round's, or this one.")
+        int,
+        Field(
+            ge=0,
+            le=9000,
+            description="The emulation year. Left out: the round's, the one in which the achievement ended, or this one.",
+        ),
     ] = 0
     kind: Annotated[CommendationKind, Field(description="Left out: merit, or the only one that the award is for.")] = (
         CommendationKind.MERIT
@@ -74,7 +79,9 @@ class Proposal(RequestBody):
     occupation: Occupation | None = None
     """A person's occupation, for the yearly statistics."""
     ground_id: Slug = ""
-    achievement_id: Annotated[Slug, Field(description="An achievement that the unit has put forward before.")] = ""
+    achievement_id: Annotated[
+        Slug, Field(description="A movement, or an achievement that the unit has put forward before.")
+    ] = ""
     achievement: Annotated[Line, Field(description="What is rewarded, by name, where it is one achievement.")] = ""
     initiatives: Annotated[tuple[Slug, ...], Field(max_length=20)] = ()
     achieved_from: Day | None = None

@@ -2,12 +2,18 @@
 
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from datetime import date
 from enum import StrEnum
 from typing import TypeVar
 
 from suyton.adapters.persistence.database import Database
+from suyton.domain.movement.matching import check_movement_identified
 from suyton.domain.names import fix_all_caps, strip_namesake_suffix
-from suyton.domain.nomination.candidature import Candidature, match_or_create_achievement_id
+from suyton.domain.nomination.candidature import (
+    Candidature,
+    check_year_follows_achievement,
+    match_or_create_achievement_id,
+)
 from suyton.domain.nomination.particulars import Honorific, Particulars, requires_state_order
 from suyton.domain.record.identity import read_typed_birth
 from suyton.domain.rules.rulebook import AwardRule
@@ -37,10 +43,27 @@ def fill_candidature_from_form(database: Database, base: Candidature, fields: Ma
         birth=read_typed_birth(personal.get("birth", "")),
         staff_number=personal.get("staff_number", ""),
         ground_id=fields.get("ground_id", ""),
+        achievement_id="",
         achievement_name=fields.get("achievement", ""),
     )
-    known = database.records.list_unit_achievements(base.unit_id) if candidature.achievement_name else ()
-    return match_or_create_achievement_id(candidature, known)
+    return match_achievement(database, candidature)
+
+
+def match_achievement(database: Database, candidature: Candidature) -> Candidature:
+    """Identify the achievement among the unit's deeds and the movements, and take omitted dates from it."""
+    if not (candidature.achievement_id or candidature.achievement_name):
+        return candidature
+    return match_or_create_achievement_id(candidature, database.records.list_unit_achievements(candidature.unit_id))
+
+
+def check_movement_and_year(database: Database, candidature: Candidature, rule: AwardRule, today: date) -> None:
+    """Check that neither the movement's name nor the year takes the proposal out of its allowances."""
+    if candidature.kind is CommendationKind.MOVEMENT:
+        records, movements = database.records, database.movements.list_movements()
+        province_id = records.get_province_of_unit(candidature.unit_id).id
+        own_ids = {id_ for id_ in {one.province_id for one in movements} if records.get_province(id_).id == province_id}
+        check_movement_identified(candidature, [one for one in movements if one.province_id in own_ids])
+    check_year_follows_achievement(candidature, rule, today)
 
 
 def _find_enum_member(members: Iterable[EnumT], text: str | None) -> EnumT | None:

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from datetime import date
 from functools import partial
 from secrets import token_hex
 from typing import Any
@@ -44,6 +45,7 @@ from api.services.queries.open_awards import (
     list_awards_proposable_today,
 )
 from api.services.typed_proposals import (
+    check_movement_and_year,
     fill_candidature_from_form,
     is_state_order_name_missing,
     lacks_occupation,
@@ -65,6 +67,8 @@ from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
     check_candidature_dates,
+    derive_achievement_year,
+    fill_in_year,
     match_or_create_achievement_id,
     validate_candidature_get_route,
 )
@@ -242,7 +246,7 @@ def show_open_awards_or_form(
     """Help to choose an award, or with unit and award show the proposal form, prefilled from query parameters."""
     if not award_id or not _is_officer_of_active_unit(ctx, unit_id):
         return render_proposal_start(ctx, list_proposable_awards(ctx), build_proposal_form_url)
-    typed = FormData({**ctx.query_params, "year": str(year or ctx.year), "kind": kind})
+    typed = FormData({**ctx.query_params, "year": str(year), "kind": kind})
     return _render_form_with_saved_draft(ctx, None, Form(typed), unit_id, award_id)
 
 
@@ -334,6 +338,8 @@ def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Ca
         occupations=tuple(Occupation),
         honorifics=tuple(Honorific),
         for_foreigners=requirements.rule.requires(Measure.FOREIGNER),
+        asks_for_year=wanted.kind is not CommendationKind.MERIT
+        and wanted.year != derive_achievement_year(wanted.kind, wanted.stated_last_day, ctx.today),
         asks_for_order=requires_state_order(requirements.rule),
         state_orders=[(one, one) for one in requirements.rule.orders],
         namesakes=_list_namesake_options(ctx, round_, wanted),
@@ -474,14 +480,13 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
         if form.asks_for_review:
             readers["papers"] = lambda: _check_required_papers(ctx, round_, papers, candidature)
         values = await run_in_threadpool(read_fields_collecting_errors, readers)
-        dated = replace(candidature, achieved_from=values["achieved_from"], achieved_to=values["achieved_to"])
         facts = values["facts"]
-        dated = proposal_facts.add_declared_initiatives(dated, facts)
-        await require_review_confirmed(ctx, form, partial(_validate_and_build_review, ctx, round_, dated, form, facts))
+        wanted = proposal_facts.add_declared_initiatives(candidature, facts)
+        await require_review_confirmed(ctx, form, partial(_validate_and_build_review, ctx, round_, wanted, form, facts))
         return await ctx.container.acts.openings.propose_nomination(
             ctx.actor,
             form.idempotency_key,
-            dated,
+            wanted,
             values["summary"],
             papers,
             allowance_reason=form.get_text("allowance_reason"),
@@ -507,6 +512,7 @@ def _validate_and_build_review(
     check_candidature_dates(wanted, ctx.today)
     check_personal_details(wanted.subject_kind, wanted.birth, wanted.staff_number, ctx.today)
     validate_candidature_get_route(wanted, requirements.rule)
+    check_movement_and_year(ctx.container.database, wanted, requirements.rule, ctx.today)
     return Review(tuple(_list_review_rows(ctx, round_, wanted, requirements, summary, facts)))
 
 
@@ -634,10 +640,18 @@ def parse_candidature(
         year=round_.year if round_ else parse_year(form.get_text("year")),
         round_id=round_.id if round_ else "",
         initiatives=form.get_all_values("initiatives"),
+        achieved_from=_read_day_if_valid(form, "achieved_from"),
+        achieved_to=_read_day_if_valid(form, "achieved_to"),
         merit=_read_own_merit(form),
     )
     match = _match_nominee(ctx, round_, base, form.get_fields_with_prefix(""))
     return match.apply_answer(form.get_text("same_as")) or match.as_new
+
+
+def _read_day_if_valid(form: Form, field: str) -> date | None:
+    with suppress(FormError):  # submitting the form reports it
+        return form.parse_optional_date(field)
+    return None
 
 
 def _read_own_merit(form: Form) -> str:
@@ -651,6 +665,7 @@ def _match_nominee(
 ) -> NomineeMatch:
     database = ctx.container.database
     typed = fill_candidature_from_form(database, replace(base, subject_id="", home_unit_id=""), fields)
+    typed = fill_in_year(typed, ctx.today)
     if not typed.subject_name:
         return NomineeMatch(typed)
     finder = NomineeFinder(

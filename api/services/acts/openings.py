@@ -16,6 +16,7 @@ from api.services.acts.proposal_defaults import fill_proposal_defaults
 from api.services.files import FileAccess
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
+from api.services.typed_proposals import check_movement_and_year, match_achievement
 from api.services.visibility import load_colleague_as_actor
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
@@ -41,7 +42,6 @@ from suyton.domain.merit import normalize_merit
 from suyton.domain.nomination.candidature import (
     Candidature,
     check_candidature_dates,
-    match_or_create_achievement_id,
     validate_candidature_get_route,
 )
 from suyton.domain.nomination.home_unit import check_may_propose_for_home_unit
@@ -211,12 +211,10 @@ class CaseOpener:
 
         Raises AchievementUnknown, NoAchievementYet, and as :func:`fill_proposal_defaults` does.
         """
-        if omitted:
-            with self._database.read_snapshot():
-                candidature = fill_proposal_defaults(self._database, self._rulebooks, actor, candidature, omitted)
-        if not candidature.achievement_id and not candidature.achievement_name:
-            return candidature
-        return match_or_create_achievement_id(candidature, self._records.list_unit_achievements(candidature.unit_id))
+        if not omitted:
+            return match_achievement(self._database, candidature)
+        with self._database.read_snapshot():
+            return fill_proposal_defaults(self._database, self._rulebooks, actor, candidature, omitted)
 
     def _build_case_with_dossier(self, request: Propose, candidature: Candidature) -> NominationCase:
         case = self.build_nomination_case(request, candidature)
@@ -250,6 +248,7 @@ class CaseOpener:
         draft = build_initial_nomination(candidature, venue, rulebook, now)
         request.require_permission(draft, now)
         route = validate_candidature_get_route(candidature, rulebook.award(candidature.award_id))
+        check_movement_and_year(self._database, candidature, rulebook.award(candidature.award_id), received_on)
         self._check_not_proposed(draft.id, request, now)
         units = self._records.get_unit_histories()
         units.check_active(candidature.unit_id, received_on)

@@ -5,12 +5,18 @@ from dataclasses import replace
 from datetime import UTC, datetime
 
 from api.services.nominees import NomineeFinder, TypedNominee
+from api.services.typed_proposals import match_achievement
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import BlocTakesNone, ListFact, PossibleNamesake, UnitNeeded
 from suyton.domain.names import is_same_name
-from suyton.domain.nomination.candidature import Candidature, fill_in_only_allowed_kinds, route_begins_in_bloc
+from suyton.domain.nomination.candidature import (
+    Candidature,
+    fill_in_only_allowed_kinds,
+    fill_in_year,
+    route_begins_in_bloc,
+)
 from suyton.domain.record.identity import describe_record
 from suyton.domain.round.bloc_round import STAGES_TAKING_NOMINATIONS, build_round_id
 from suyton.ports import Rulebooks
@@ -27,9 +33,9 @@ def fill_proposal_defaults(
 ) -> Candidature:
     """Fill in omitted fields; raise UnitNeeded, BlocTakesNone, PossibleNamesake, AwardUnknown, RouteUnknown or UnitsAlone.
 
-    The defaults are the actor's only unit, the current year or the bloc's open round, the award's only options, and the
-    subject with the given name in the unit's records. With ``doubt_new_details``, a record that lacks the given birth
-    or staff number counts as a possible namesake.
+    The defaults are the actor's only unit, the achievement's year or the bloc's open round, the award's only options,
+    and the subject with the given name in the unit's records. With ``doubt_new_details``, a record that lacks the given
+    birth or staff number counts as a possible namesake.
     """
     now = datetime.now(UTC)
     today = now.astimezone(HANOI).date()
@@ -39,22 +45,28 @@ def fill_proposal_defaults(
         if len(own_units) != 1:
             raise UnitNeeded(units=", ".join(own_units))
         candidature = replace(candidature, unit_id=own_units[0])
-    year = candidature.year or today.year
-    if candidature.unit_id not in units or candidature.round_id:
-        return replace(candidature, year=year)  # reveal nothing to an unauthorised user
-    records = database.records
-    rules = rulebooks.in_force(records.get_province_of_unit(candidature.unit_id).id)
-    rule = rules.select_rulebook_for_case(candidature.kind, year, today).award(candidature.award_id)
+    if candidature.unit_id not in units:
+        return fill_in_year(candidature, today)  # reveal nothing to an unauthorised user
+    records, candidature = database.records, match_achievement(database, candidature)
+    year = fill_in_year(candidature, today).year
+    if not candidature.round_id:
+        rules = rulebooks.in_force(records.get_province_of_unit(candidature.unit_id).id)
+        rule = rules.select_rulebook_for_case(candidature.kind, year, today).award(candidature.award_id)
+    elif candidature.subject_name and not candidature.subject_id:
+        rule = rulebooks.of(records.get_round(candidature.round_id)).award(candidature.award_id)
+    else:
+        return replace(candidature, year=year)
     histories = records.get_unit_histories()
     unit_name = histories.get_history(candidature.unit_id).name_on(today)
     finder = NomineeFinder(database, histories, actor, candidature.unit_id, {rule.id: rule}, now)
     candidature = _fill_nominee(
         finder, fill_in_only_allowed_kinds(candidature, rule, omitted), omitted, doubt_new_details
     )
-    if candidature.home_unit_id or not route_begins_in_bloc(candidature, rule):
-        return replace(candidature, year=year)
+    if candidature.round_id or candidature.home_unit_id or not route_begins_in_bloc(candidature, rule):
+        return fill_in_year(candidature, today)  # the kind, which is known only now, says which day is the last
+    wanted_year = year if candidature.stated_last_day else candidature.year
     for one in records.list_open_rounds(records.list_round_ids_of_units_or_blocs([candidature.unit_id])):
-        if one.stage in STAGES_TAKING_NOMINATIONS and candidature.year in {0, one.year}:
+        if one.stage in STAGES_TAKING_NOMINATIONS and wanted_year in {0, one.year}:
             return replace(candidature, round_id=one.id, year=one.year)
     raise BlocTakesNone(unit=unit_name, award=candidature.award_id, **_name_round(database, candidature.unit_id, year))
 

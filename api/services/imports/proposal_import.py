@@ -28,6 +28,7 @@ from api.services.typed_proposals import (
     fill_candidature_from_form,
     is_state_order_name_missing,
     lacks_occupation,
+    match_achievement,
     suggest_fix_for_all_caps_name,
 )
 from api.services.visibility import may_read_unit_data
@@ -50,7 +51,7 @@ from suyton.domain.errors import (
 )
 from suyton.domain.names import canonicalize_name, has_visible_text
 from suyton.domain.nomination.appraisal import list_decisive_findings
-from suyton.domain.nomination.candidature import Candidature, route_begins_in_bloc
+from suyton.domain.nomination.candidature import Candidature, derive_achievement_year, route_begins_in_bloc
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.office_phrases import read_title_years
@@ -162,6 +163,22 @@ class SharedAchievement:
     name: str = ""
     first_day: date | None = None
     last_day: date | None = None
+
+    def build_candidature(self, offer: BulkProposalOffer, award_id: str = "") -> Candidature:
+        return Candidature(
+            offer.unit_id,
+            award_id,
+            offer.year,
+            kind=offer.kind,
+            achievement_name=self.name,
+            achieved_from=self.first_day,
+            achieved_to=self.last_day,
+        )
+
+    def derive_year(self, ctx: ImportContext, offer: BulkProposalOffer) -> int:
+        """Return the year that follows from the achievement's dates, or the offer's if it has none."""
+        last_day = match_achievement(ctx.database, self.build_candidature(offer)).stated_last_day
+        return derive_achievement_year(offer.kind, last_day, ctx.today) if last_day else offer.year
 
 
 @dataclass(frozen=True)
@@ -348,10 +365,8 @@ def _read_row_nominee(
         "achievement": shared.name,
         "birth": parse_birth(row.values.get("birth", "")),
     }
-    base = Candidature(offer.unit_id, rule.id, offer.year, kind=offer.kind)
-    candidature = fill_candidature_from_form(ctx.database, base, typed)
-    dated = replace(candidature, achieved_from=shared.first_day, achieved_to=shared.last_day)
-    return TypedNominee(dated, states_workplace="address" not in row.lacking)
+    candidature = fill_candidature_from_form(ctx.database, shared.build_candidature(offer, rule.id), typed)
+    return TypedNominee(candidature, states_workplace="address" not in row.lacking)
 
 
 def _find_candidature_cell_errors(rule: AwardRule, candidature: Candidature, row: ListEntry) -> Iterator[CellError]:

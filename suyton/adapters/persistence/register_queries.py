@@ -50,7 +50,7 @@ from suyton.domain.exemplar.exemplar import Exemplar
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination import tasks as nomination_tasks
 from suyton.domain.nomination.appraisal import RELEASING_STAGES
-from suyton.domain.nomination.candidature import Achievement
+from suyton.domain.nomination.candidature import Achievement, get_stated_period
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CONSULTING_STAGES
 from suyton.domain.placing import PlacingProgress
@@ -209,13 +209,17 @@ class RegisterQueries(OrganisationQueries, DecisionQueries, AuditQueries, CaseLi
         with self._transactions.open_read_session() as session:
             honours = session.scalars(facts.where(SubjectRow.unit_id == unit_id, named))
             contents = [build_fact_from_row(one).content for one in honours]
-            deeds = [*session.scalars(cases), *(one for one in contents if isinstance(one, Honour))]
+            proposed = sorted(session.scalars(cases), key=lambda one: one.proposed_at or one.stage_since)
+            deeds = [*proposed, *(one for one in contents if isinstance(one, Honour))]
             movements = session.scalars(select(MovementRow.state)).all()
+        periods = {one.achievement_id: get_stated_period(one) for one in proposed}
         by_id = {
-            one.achievement_id: Achievement(one.achievement_id, one.achievement_name)
+            one.achievement_id: Achievement(
+                one.achievement_id, one.achievement_name, *periods.get(one.achievement_id, (None, None))
+            )
             for one in deeds
             if one.achievement_id
-        } | {one.id: Achievement(one.id, one.name, one.begins_on, one.ends_on) for one in movements}
+        } | {one.id: Achievement(one.id, one.name, one.begins_on, one.ends_on, is_movement=True) for one in movements}
         return tuple(by_id[one] for one in sorted(by_id))
 
     def list_open_to_objections(self, at: datetime) -> tuple[Nomination, ...]:

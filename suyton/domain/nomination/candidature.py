@@ -7,8 +7,9 @@ from datetime import date
 from suyton.domain import errors
 from suyton.domain.merit import check_merit_length, normalize_merit
 from suyton.domain.names import slugify_name
-from suyton.domain.nomination.nomination import build_nomination_id
+from suyton.domain.nomination.nomination import Nomination, build_nomination_id
 from suyton.domain.nomination.particulars import Particulars
+from suyton.domain.rules.allowance import Allowance, AllowanceScope
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import (
     NON_UNIT_SUBJECT_KINDS,
@@ -18,6 +19,9 @@ from suyton.domain.rules.terms import (
     SubjectKind,
     is_subject_within_unit,
 )
+
+KINDS_DATED_BY_LAST_DAY = frozenset({CommendationKind.MERIT, CommendationKind.SUDDEN, CommendationKind.MOVEMENT})
+"""The other kinds reward a career, which may also count in the year of its proposal."""
 
 
 @dataclass(frozen=True)
@@ -83,6 +87,11 @@ class Candidature:
         return f"{base_id}.{suffix}" if suffix else base_id
 
     @property
+    def stated_last_day(self) -> date | None:
+        """The achievement's last day, unless it is only the default of `achievement_period`."""
+        return self.achieved_to or (self.achieved_from if self.kind is CommendationKind.SUDDEN else None)
+
+    @property
     def achievement_period(self) -> tuple[date, date]:
         """The first and last day: by default the emulation year; one day for a sudden deed with one date."""
         day = self.achieved_from or self.achieved_to
@@ -99,8 +108,10 @@ class Achievement:
     id: str
     name: str
     first: date | None = None
-    """The first day of a movement."""
+    """The first day of the movement, or of the deed as it was last proposed."""
     last: date | None = None
+    is_movement: bool = False
+    """Whether it is a movement that the standing body has entered."""
 
     @property
     def display_name(self) -> str:
@@ -110,12 +121,12 @@ class Achievement:
 def match_or_create_achievement_id(candidature: Candidature, known: Iterable[Achievement]) -> Candidature:
     """Match the candidature's achievement to a known one, or derive a new id from its name.
 
-    Users cannot invent ids, because two ids would let one deed be rewarded twice. Raises
-    AchievementUnknown or NoAchievementYet for an id that is not on record.
+    Users cannot invent ids, because two ids would let one deed be rewarded twice. A movement's id counts, whatever
+    name comes with it. Raises AchievementUnknown or NoAchievementYet for an id that is not on record.
     """
     by_id = {one.id: one for one in known}
     name, code = candidature.achievement_name, candidature.achievement_id
-    if name:
+    if name and not (code in by_id and by_id[code].is_movement):
         code = slugify_name(name)
         code = next((one.id for one in by_id.values() if slugify_name(one.display_name) == code), code)
     elif code and code not in by_id:
@@ -124,6 +135,8 @@ def match_or_create_achievement_id(candidature: Candidature, known: Iterable[Ach
         names = errors.ListFact((one.display_name for one in by_id.values()), "; ")
         raise errors.AchievementUnknown(achievement=code, known=names)
     deed = by_id.get(code, Achievement(code, name))
+    if not deed.is_movement and (candidature.achieved_from or candidature.achieved_to):
+        deed = replace(deed, first=None, last=None)  # new dates correct the earlier ones
     return replace(
         candidature,
         achievement_id=code,
@@ -131,6 +144,49 @@ def match_or_create_achievement_id(candidature: Candidature, known: Iterable[Ach
         achieved_from=candidature.achieved_from or deed.first,
         achieved_to=candidature.achieved_to or deed.last,
     )
+
+
+def get_stated_period(case: Nomination) -> tuple[date | None, date | None]:
+    """Return the case's period, or no dates if it is the whole year, which a proposal without dates gets."""
+    period = case.achieved_from, case.achieved_to
+    return (None, None) if period == (date(case.year, 1, 1), date(case.year, 12, 31)) else period
+
+
+def derive_achievement_year(kind: CommendationKind, last_day: date | None, today: date) -> int:
+    """Return the year of the achievement's last day; this year if it has none, or is a movement that goes on."""
+    if last_day is None:
+        return today.year
+    return last_day.year if kind is CommendationKind.MERIT else min(last_day.year, today.year)
+
+
+def fill_in_year(candidature: Candidature, today: date) -> Candidature:
+    year = candidature.year or derive_achievement_year(candidature.kind, candidature.stated_last_day, today)
+    return replace(candidature, year=year)
+
+
+def check_year_follows_achievement(candidature: Candidature, rule: AwardRule, today: date) -> None:
+    """Check that the year is not chosen freely, since it decides which allowance the case uses.
+
+    Raises:
+        YearContradictsDates: the merit, deed or movement ended in another year.
+        EarlierYearNeedsDate: no date shows that it belongs to an earlier year, and a yearly allowance binds the award.
+    """
+    kind, last = candidature.kind, candidature.stated_last_day
+    year = derive_achievement_year(kind, last, today)
+    if candidature.year == year:
+        return
+    if last and kind in KINDS_DATED_BY_LAST_DAY:
+        raise errors.YearContradictsDates(year=candidature.year, right=year, last=last.isoformat())
+    # Merit is that of its year, and is judged by that year's ratings.
+    is_free_choice = kind is not CommendationKind.MERIT and candidature.year != today.year
+    if is_free_choice and any(_is_binding_by_year(one, candidature) for one in rule.allowances):
+        raise errors.EarlierYearNeedsDate(year=candidature.year, this_year=today.year)
+
+
+def _is_binding_by_year(allowance: Allowance, candidature: Candidature) -> bool:
+    is_yearly = allowance.per in {AllowanceScope.YEAR, AllowanceScope.UNIT} and not allowance.is_within_movement
+    counts = allowance.counts(candidature.kind, candidature.subject_kind, candidature.ground_id)
+    return allowance.is_binding and is_yearly and counts
 
 
 def check_candidature_dates(candidature: Candidature, today: date) -> None:

@@ -1,0 +1,60 @@
+"""Keep a proposal from escaping a movement's allowances and last day by giving the movement another name."""
+
+from collections.abc import Collection
+from datetime import date
+
+from suyton.domain.errors import ListFact, MovementNotEntered, PeriodOutsideMovement
+from suyton.domain.movement.movement import Movement
+from suyton.domain.names import slugify_name
+from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.rules.terms import CommendationKind
+
+_GENERIC_PHRASES = ("phong-trao", "thi-dua", "giai-doan")
+
+
+def check_movement_identified(candidature: Candidature, movements: Collection[Movement]) -> None:
+    """Check a proposal for a movement against the movements of its province.
+
+    A movement that was never entered here, such as a national one, may be named freely unless it could be one that was.
+
+    Raises:
+        PeriodOutsideMovement: its dates are not within those of the movement that it names.
+        MovementNotEntered: it names none of them, although one of that time has a similar name, a last day for
+            dossiers, or an allowance for the award.
+    """
+    if candidature.kind is not CommendationKind.MOVEMENT:
+        return
+    first, last = candidature.achieved_from, candidature.achieved_to
+    if named := next((one for one in movements if one.id == candidature.achievement_id), None):
+        if not all(named.begins_on <= day <= named.ends_on for day in (first, last) if day):
+            raise PeriodOutsideMovement(first=named.begins_on.isoformat(), last=named.ends_on.isoformat())
+        return
+    possible = [
+        one.name
+        for one in movements
+        if overlaps_movement(one, first, last)
+        and (has_similar_name(one, candidature.achievement_id) or _restricts_award(one, candidature.award_id))
+    ]
+    if possible:
+        raise MovementNotEntered(known=ListFact(possible, "; "))
+
+
+def overlaps_movement(movement: Movement, first: date | None, last: date | None) -> bool:
+    return (first or date.min) <= movement.ends_on and movement.begins_on <= (last or date.max)
+
+
+def has_similar_name(movement: Movement, achievement_id: str) -> bool:
+    """Return whether one name has all the words of the other, apart from numbers and words such as “movement”."""
+    own, given = _list_telling_words(slugify_name(movement.name)), _list_telling_words(achievement_id)
+    return bool(own and given) and (own <= given or given <= own)
+
+
+def _list_telling_words(slug: str) -> set[str]:
+    for phrase in _GENERIC_PHRASES:
+        slug = slug.replace(phrase, "")
+    return {word for word in slug.split("-") if word and not word.isdigit()}
+
+
+def _restricts_award(movement: Movement, award_id: str) -> bool:
+    is_limited = any(one.award_id == award_id and one.is_binding for one in movement.allowances)
+    return is_limited or movement.dossiers_due_on is not None
