@@ -60,5 +60,16 @@ class BulkAct:
         result = BulkActResult(refusal.code, refusal.facts) if refusal else BulkActResult()
         return replace(self, beat_at=at, results={**self.results, case_id: result})
 
+    def without_personal_data(self, case_id: str) -> "BulkAct":
+        """Remove a case's name, and its refusal, which may repeat the name."""
+        if case_id not in self.case_ids:
+            return self
+        return replace(
+            self,
+            case_ids=tuple(one for one in self.case_ids if one != case_id or one in self.done_case_ids),
+            results={one: result for one, result in self.results.items() if one != case_id or not result.error},
+            names={one: name for one, name in self.names.items() if one != case_id},
+        )
+
     def mark_ended(self, at: datetime) -> "BulkAct":
         return replace(self, beat_at=at, ended_at=at)

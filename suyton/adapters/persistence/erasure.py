@@ -3,7 +3,8 @@
 from dataclasses import replace
 from typing import cast
 
-from sqlalchemy import Select, Table, bindparam, delete, exists, or_, select, union, update
+from sqlalchemy import Select, Table, Text, bindparam, delete, exists, or_, select, union, update
+from sqlalchemy import cast as sql_cast
 from sqlalchemy.orm import Session, aliased
 
 from suyton.adapters.persistence.audit_log import (
@@ -13,16 +14,20 @@ from suyton.adapters.persistence.audit_log import (
     lock_audit_chain,
     replace_tasks,
 )
+from suyton.adapters.persistence.record_links import list_joined_record_ids
 from suyton.adapters.persistence.subject_names import build_record_unit_filter
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow
 from suyton.adapters.persistence.tables.bodies import ExemplarRow
 from suyton.adapters.persistence.tables.cases import NominationRow, StateBeforeRow
 from suyton.adapters.persistence.tables.documents import DocumentUseRow, UploadRow
-from suyton.adapters.persistence.tables.personal import RecordReaderRow
+from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow
+from suyton.adapters.persistence.tables.personal import BulkActRow, RecordReaderRow
 from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow
 from suyton.domain.exemplar.exemplar import ExemplarStage
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Step
+from suyton.domain.record.fact_acts import FactStanding
+from suyton.domain.record.history_import import ImportStage
 from suyton.domain.record.record import FactKind
 
 _REDACT_ENTRIES = (
@@ -35,12 +40,14 @@ _REDACT_ENTRIES = (
 def erase_dossier_personal_data(session: Session, step: Step[Nomination]) -> None:
     """Erase a dossier's personal data from the audit log, notices and upload records.
 
-    Its subject's record is deleted too, unless something else depends on it. All hashes in the
-    audit log stay valid.
+    All records of its subject are deleted too, unless something else depends on one of them. All
+    hashes in the audit log stay valid.
     """
     case = step.state
-    if case.subject_id and not case.is_other_unit_itself and not _is_subject_record_needed(session, case):
-        _delete_subject_record(session, step)
+    if case.subject_id and not case.is_other_unit_itself:
+        for id_ in _list_unneeded_record_ids(session, case):
+            _delete_subject_record(session, id_, step)
+    _remove_name_from_bulk_acts(session, case.id)
     erase_chain_data(session, case.chain)
 
 
@@ -83,26 +90,47 @@ def _redact_chain(session: Session, chain: str) -> None:
     session.execute(delete(StateBeforeRow).where(StateBeforeRow.chain == chain))
 
 
-def _is_subject_record_needed(session: Session, case: Nomination) -> bool:
-    """Return whether another dossier, honour, later year or record needs the subject's record."""
+def _remove_name_from_bulk_acts(session: Session, case_id: str) -> None:
+    naming = select(BulkActRow).where(sql_cast(BulkActRow.state, Text).contains(case_id, autoescape=True))
+    for row in session.scalars(naming):
+        row.state = row.state.without_personal_data(case_id)
+
+
+def _list_unneeded_record_ids(session: Session, case: Nomination) -> list[str]:
+    """List all records of the dossier's subject, or none if anything still needs one of them."""
+    ids = sorted(list_joined_record_ids(session, case.subject_id))
+    # The lock keeps two last dossiers, destroyed at once, from each leaving the records to the other.
+    locked = select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(ids)).order_by(SubjectRow.id)
+    unit_by_record = dict(session.execute(locked.with_for_update()).all())
     state = NominationRow.state
-    dossier = select(NominationRow.id).where(
-        build_record_unit_filter([case.record_unit_id]),
+    others = select(NominationRow.year, state["destroyed_at"].as_string()).where(
+        build_record_unit_filter({case.record_unit_id, *unit_by_record.values()}),
         NominationRow.id != case.id,
-        state["subject_id"].as_string() == case.subject_id,
-        state["destroyed_at"].as_string().is_(None),
+        state["subject_id"].as_string().in_(ids),
     )
+    dossiers = session.execute(others).all()
+    has_units_own_record = any(id_ == unit_id for id_, unit_id in unit_by_record.items())
+    if has_units_own_record or not all(destroyed_at for _, destroyed_at in dossiers):
+        return []
+    last_year = max([case.year, *(year for year, _ in dossiers)])
     fact = select(FactRow.id).where(
-        FactRow.subject_id == case.subject_id, or_(FactRow.kind == FactKind.HONOUR, FactRow.year > case.year)
+        FactRow.subject_id.in_(ids),
+        FactRow.standing != FactStanding.STRUCK,
+        or_(FactRow.kind == FactKind.HONOUR, FactRow.year > last_year),
     )
-    carried = select(SubjectRow.id).where(SubjectRow.earlier_id == case.subject_id)
-    return any(session.scalar(one.limit(1)) is not None for one in (dossier, fact, carried))
+    standing_import = select(ImportedRecordRow.import_id).where(
+        ImportedRecordRow.subject_id.in_(ids),
+        ImportedRecordRow.import_id == HistoryImportRow.id,
+        HistoryImportRow.stage.not_in([ImportStage.UNDOING, ImportStage.UNDONE]),
+    )
+    return [] if any(session.scalar(one.limit(1)) for one in (fact, standing_import)) else ids
 
 
-def _delete_subject_record(session: Session, step: Step[Nomination]) -> None:
-    """Delete the record of a dossier's subject. Its files are destroyed with the dossier's."""
-    id_, chain = step.state.subject_id, f"subject:{step.state.subject_id}"
-    for row in (FactRow, ClosedYearRow, RecordReaderRow):
+def _delete_subject_record(session: Session, id_: str, step: Step[Nomination]) -> None:
+    """Delete a record of a dossier's subject. Its files are destroyed with the dossier's."""
+    chain = f"subject:{id_}"
+    unit_id = session.scalar(select(SubjectRow.unit_id).filter_by(id=id_)) or step.state.record_unit_id
+    for row in (FactRow, ClosedYearRow, RecordReaderRow, ImportedRecordRow):
         session.execute(delete(row).where(row.subject_id == id_))
     session.execute(delete(SubjectRow).where(SubjectRow.id == id_))
     uses = DocumentUseRow.chain == chain
@@ -112,4 +140,4 @@ def _delete_subject_record(session: Session, step: Step[Nomination]) -> None:
     replace_tasks(session, chain, ())
     _redact_chain(session, chain)
     entry = replace(step.entry, chain=chain, stage_from="", stage_to="")
-    append_audit_entry(session, lock_audit_chain(session, chain), entry, AuditFilterKeys(step.state.unit_id))
+    append_audit_entry(session, lock_audit_chain(session, chain), entry, AuditFilterKeys(unit_id))

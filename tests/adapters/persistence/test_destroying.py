@@ -5,19 +5,25 @@ from dataclasses import replace
 from datetime import date, timedelta
 
 import pytest
-from sqlalchemy import inspect, text
+from sqlalchemy import inspect, select, text
 from sqlalchemy.exc import DatabaseError
+from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow
+from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.adapters.rules.retention import load_retention_periods
 from suyton.domain.authority import Role
-from suyton.domain.bulk_acts import BulkAct
+from suyton.domain.bulk_acts import BulkAct, BulkActResult
 from suyton.domain.errors import DossierDestroyed, KeptForGood, StillKept, Unknown
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import Complain, DestroyDossier, KeepDossier
 from suyton.domain.procedure import Act
-from suyton.domain.record.record import Discipline
+from suyton.domain.record.fact_acts import FactStanding
+from suyton.domain.record.history_import import HistoryImport, ImportStage
+from suyton.domain.record.record import Discipline, FactKind
+from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.adapters.persistence.samples import NOW, done
@@ -95,6 +101,83 @@ def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     assert named(sqlite_database) == []
     assert repository.documents_of(case.chain) == (paper.sha256, proof.sha256)
     assert list(sqlite_database.records.find_broken_audit_links()) == []
+
+
+def store_refused(database, subject_id, unit_id="ban-dan-toc", year=2023):
+    person = {"subject_id": subject_id, "subject_name": NAME, "subject_kind": SubjectKind.INDIVIDUAL}
+    return samples.store(database, NominationStage.REFUSED, unit_id, id=f"n-{subject_id}", year=year, **person)
+
+
+def destroy(database, case):
+    database.register.record_nomination(done(case, DestroyDossier(CLERK, WHY, date.min), "destroy"))
+
+
+def add_fact(database, subject_id, kind, standing, year=2020, source=""):
+    declared = {"declared_by": "a", "declared_at": NOW, "confirmed_by": "a", "evidence": "", "source": source}
+    with Session(database.engine) as session, session.begin():
+        session.add(
+            FactRow(id="f", subject_id=subject_id, kind=kind, year=year, content={}, standing=standing, **declared)
+        )
+
+
+def store_joined_cases(database):
+    cases = store_refused(database, "earlier", year=2022), store_refused(database, "later", "so-y-te")
+    run_sql(database, "UPDATE subjects SET earlier_id = 'earlier' WHERE id = 'later'")
+    return cases
+
+
+def list_records(database):
+    with Session(database.engine) as session:
+        return session.execute(select(SubjectRow.id, SubjectRow.earlier_id).order_by(SubjectRow.id)).all()
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_all_records_of_a_person_stay_until_the_last_dossier_goes(sqlite_database, order):
+    first, last = store_joined_cases(sqlite_database)[::order]
+    add_fact(sqlite_database, "earlier", FactKind.RATING, FactStanding.CONFIRMED, 2023)
+    destroy(sqlite_database, first)
+    assert list_records(sqlite_database) == [("earlier", ""), ("later", "earlier")]
+    destroy(sqlite_database, last)
+    assert (list_records(sqlite_database), named(sqlite_database)) == ([], [])
+
+
+def test_an_award_on_one_record_keeps_all_records_and_their_link(database):
+    cases = store_joined_cases(database)
+    add_fact(database, "earlier", FactKind.HONOUR, FactStanding.DECIDED)
+    for case in cases:
+        destroy(database, case)
+    assert list_records(database) == [("earlier", ""), ("later", "earlier")]
+
+
+@pytest.mark.parametrize(
+    ("stage", "kind", "standing", "left"),
+    [
+        (ImportStage.IMPORTED, FactKind.RATING, FactStanding.CONFIRMED, [("p", "")]),
+        (ImportStage.UNDONE, FactKind.HONOUR, FactStanding.STRUCK, []),
+    ],
+)
+def test_an_import_keeps_a_record_only_while_it_stands(database, stage, kind, standing, left):
+    case = store_refused(database, "p")
+    add_fact(database, "p", kind, standing, source="history_import:i")
+    with Session(database.engine) as session, session.begin():
+        session.add(
+            HistoryImportRow(state=HistoryImport("i", "bac-kan", "so-noi-vu", samples.PAPER, (), "a", NOW, stage))
+        )
+        session.add(ImportedRecordRow(import_id="i", batch=0, subject_id="p", is_new=False, namesake_id=""))
+    destroy(database, case)
+    assert list_records(database) == left
+
+
+def test_a_destroyed_dossiers_name_leaves_the_list_that_proposed_it(database):
+    case = store_refused(database, "p")
+    names, results = (
+        {case.id: NAME, "n-p2": "Lý Văn Khác"},
+        {case.id: BulkActResult("already_proposed", {"name": NAME})},
+    )
+    database.personal.begin_bulk_act(BulkAct("b", "a", "propose", tuple(names), "/", NOW, results, names=names))
+    destroy(database, case)
+    left = database.personal.get_bulk_act("a", "b")
+    assert (left.names, left.results, left.case_ids) == ({"n-p2": "Lý Văn Khác"}, {}, ("n-p2",))
 
 
 def test_what_came_of_many_acts_is_forgotten_after_two_months(database):
