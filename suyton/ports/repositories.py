@@ -192,6 +192,10 @@ class RulebookArchive(Protocol):
         """Return the newest edition, or an empty one if the province has none."""
         ...
 
+    def list_province_rules(self, province_id: str) -> tuple[OwnRules, ...]:
+        """List every edition, oldest first."""
+        ...
+
     def save_rulebooks(self, rulebooks: Iterable[Rulebook], at: datetime, editions: Iterable[Edition] = ()) -> None:
         """Store the rulebooks and editions, leaving those that are already stored unchanged."""
         ...
@@ -260,6 +264,10 @@ class Rulebooks(Protocol):
 
     def of(self, nomination: Nomination | BlocRound) -> Rulebook:
         """Return the rulebook that the case was opened under; raise RulesMissing."""
+        ...
+
+    def select_for_day_of_receipt(self, begun: Nomination, received_on: date) -> Rulebook:
+        """Return that day's national rules with the province's own rules that the case has; raise OwnRulesNotKept."""
         ...
 
     def read(self, province_id: str, edition_id: str) -> tuple[Edition, Rulebook]:

@@ -1,14 +1,18 @@
-"""The real day of receipt decides whether a dossier is late."""
+"""The real day of receipt decides whether a dossier is late, and when its appraisal is due."""
 
 from dataclasses import replace
 from datetime import timedelta
 
 from suyton.domain.authority import Role
 from suyton.domain.nomination.bodies import record_dossier_arrival
+from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.requests import SetDayOfReceipt
-from suyton.domain.rules.terms import CutOff
-from tests.domain.cases import NOW, done, nomination, rulebook, someone
+from suyton.domain.nomination.receipt import Beginning, read_beginning
+from suyton.domain.nomination.requests import CloseHold, OpenHold, SetDayOfReceipt
+from suyton.domain.rules.terms import CommendationKind, CutOff
+from tests.domain.cases import DAY, NOW, done, nomination, rulebook, someone
+from tests.factories.blanks import MERIT, pack_of
+from tests.fixtures.province import rule_packs
 
 
 def test_a_dossier_is_in_time_on_its_last_day_and_late_on_the_next():
@@ -21,3 +25,34 @@ def test_a_dossier_is_in_time_on_its_last_day_and_late_on_the_next():
     assert in_time.entry.facts["day_of_receipt_before"] == NOW.date().isoformat()
     late = done(in_time.state, replace(request, received_on=last_day + timedelta(days=1)), rules).state
     assert (late.lateness.last_day.date(), late.outcome) == (last_day, "late")
+
+
+def test_a_deadline_that_is_counted_from_the_day_of_receipt_keeps_its_pauses():
+    office, rules = someone(Role.STANDING_OFFICER), rulebook()
+    arrived = replace(nomination(NominationStage.IN_APPRAISAL), stage_since=NOW)
+    day = NOW.date() - timedelta(days=7)
+    beginning = Beginning(arrived.pack_id, arrived.pack_sha256, "", NOW)
+    receiving = SetDayOfReceipt(office, day, "Sổ văn bản đến", beginning=beginning)
+    holding, closing = (
+        OpenHold(office, HoldCause.INSPECTION, "Thanh tra"),
+        CloseHold(office, "h1", HoldConclusion.NO_FAULT, "Xong"),
+    )
+    in_order = done(done(arrived, receiving).state, holding, at=NOW + DAY).state
+    held = done(arrived, holding, at=NOW + DAY).state
+    assert done(held, receiving, at=NOW + 2 * DAY).state.clock == in_order.clock != held.clock
+    resumed = done(held, closing, rules, NOW + 14 * DAY).state
+    assert (
+        done(resumed, receiving, at=NOW + 15 * DAY).state.due_at
+        == done(in_order, closing, at=NOW + 14 * DAY).state.due_at
+    )
+
+
+def test_a_ground_that_the_other_rules_lack_comes_back_with_the_old_day():
+    rules = rule_packs().packs()[-1]
+    bare = replace(rules, pack_id="bare", pack_sha256="1" * 64, awards=(replace(rules.award(MERIT), grounds=()),))
+    sudden = {"award_id": MERIT, "kind": CommendationKind.SUDDEN, "ground_id": "collective_sudden"}
+    case = replace(nomination(NominationStage.IN_APPRAISAL), **sudden, **pack_of(rules))
+    request = SetDayOfReceipt(someone(Role.STANDING_OFFICER), NOW.date(), "Sổ văn bản đến", bare)
+    moved = done(case, request, rules)
+    back = replace(request, rules=rules, beginning=read_beginning(moved.state, [moved.entry]))
+    assert (moved.state.ground_id, done(moved.state, back, bare).state.ground_id) == ("", "collective_sudden")

@@ -9,7 +9,7 @@ from suyton.domain.calendar import HANOI
 from tests.api.callers import KINDS, in_days, sign_in_client
 from tests.api.test_wages import settled
 from tests.pages.files import text_of
-from tests.support.plain_papers import SECRET
+from tests.support.plain_papers import SECRET, pdf
 
 FILES = Path(__file__).with_name("files")
 YEAR = datetime.now(HANOI).year
@@ -88,7 +88,8 @@ class Province:
         """Enter the agreement of each body that is asked now, and return their names."""
         awaited = [one for one in (await self.office.read(case))["consultations"] if one["answer"] == "pending"]
         for one in awaited:
-            body = {"agrees": True, "paper": await self.office.hand_in("written_opinion")}
+            letter = await self.office.upload("y-kien.pdf", "written_opinion", pdf(one["agency_name"].encode().hex()))
+            body = {"agrees": True, "paper": letter.json()}
             await self.act(f"{case}/consultations/{one['id']}/answer", body)
         return [one["agency_name"] for one in awaited]
 

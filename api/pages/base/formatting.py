@@ -73,6 +73,7 @@ DATE_FACTS = frozenset(
         "conference_on",
         "day_of_receipt",
         "day_of_receipt_before",
+        "limit_from",
         "dated_on",
         "effective_on",
         "begins_on",
@@ -441,6 +442,7 @@ class PageFormatter:
             "own_value": make_list_formatter(self._format_rule_value),
             "checked": partial(self.get_label, "provision.source"),
             "verdict_ground": self._get_award_ground_name,
+            "ground_before": self._get_award_ground_name,
         }
 
     def _format_publish_time_or_hash(self, value: str) -> str:

@@ -32,13 +32,16 @@ from suyton.domain.errors import NobodyAnswers
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination import receipt as day_of_receipt
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.opinions import ANSWER_TAGS, ScanUse
 from suyton.domain.nomination.requests import (
+    AnswerConsultation,
     Consult,
     DestroyDossier,
     RecordHigherDecision,
     ReturnForSupplement,
     SetDayOfReceipt,
 )
+from suyton.domain.nomination.vote_order import VOTE_ORDER_TAGS, find_earliest_council_day
 from suyton.domain.request import Request
 from suyton.domain.round.requests import Register
 from suyton.domain.rules.terms import BaseWage
@@ -72,12 +75,13 @@ class RequestEnricher:
                 return replace(request, reason=reason)
             case SetDayOfReceipt() as request if await self.sender.find_receipt_async(act) is None:
                 return await run_in_threadpool(self._add_rules_for_day_of_receipt, act, request)
+            case AnswerConsultation() as request:
+                return await run_in_threadpool(self._add_earlier_uses_of_scan, request)
             case Consult() as request:
                 receipt = await self.sender.find_receipt_async(act)
                 return await run_in_threadpool(self._resolve_consulted_agency, act, request, receipt)
-            case Register() as request:
-                if await self.sender.find_receipt_async(act) is None:
-                    await run_in_threadpool(self._check_awards_open_to_unit, act, request)
+            case Register() as request if await self.sender.find_receipt_async(act) is None:
+                await run_in_threadpool(self._check_awards_open_to_unit, act, request)
             case RecordStandIn() | RecordPresence() | EnterPaperCount() | ConfirmPaperCount() as request:
                 return await run_in_threadpool(self._enrich_sitting_request, act, request)
             case AddItems() as request:
@@ -115,18 +119,24 @@ class RequestEnricher:
         return replace(request, forwarded_on=letter.dated_on if letter else None)
 
     def _add_rules_for_day_of_receipt(self, act: SentAct, request: SetDayOfReceipt) -> SetDayOfReceipt:
-        """Add the rules of that day. Unless it crosses into another pack, the case keeps its own edition."""
+        """Add how the case began, and that day's national rules with the own rules that it began under."""
         case, now = self.sender.load_case(act), datetime.now(UTC)
         request.require_permission(case, now)  # before revealing anything
         day_of_receipt.check_day_of_receipt(case, request.received_on, now)
+        entries = self.database.records.map_entries_by_chain([case.chain], day_of_receipt.RECEIPT_HISTORY_TAGS)
+        beginning = day_of_receipt.read_beginning(case, entries.get(case.chain, ()))
         if case.round_id:
+            return replace(request, beginning=beginning)
+        sha256 = beginning.pack_sha256 or self.rulebooks.read(case.province_id, beginning.pack_id)[0].sha256
+        begun = replace(case, pack_id=beginning.pack_id, pack_sha256=sha256)
+        rules = self.rulebooks.select_for_day_of_receipt(begun, request.received_on)
+        return replace(request, beginning=beginning, rules=rules.only([case.award_id]))
+
+    def _add_earlier_uses_of_scan(self, request: AnswerConsultation) -> AnswerConsultation:
+        if request.paper is None:
             return request
-        select = self.rulebooks.in_force(case.province_id).select_rulebook_for_case
-        before = select(case.kind, case.year, (case.received_at or now).astimezone(HANOI).date())
-        rules = select(case.kind, case.year, request.received_on)
-        if rules.pack_id == before.pack_id:
-            rules = replace(self.rulebooks.of(case), chosen_because=rules.chosen_because)
-        return replace(request, rules=rules.only([case.award_id]))
+        entries = self.database.records.list_entries_with_file(request.paper.sha256, ANSWER_TAGS)
+        return replace(request, scan_uses=tuple(dict.fromkeys(map(ScanUse.from_entry, entries))))
 
     def _resolve_consulted_agency(self, act: SentAct, request: Consult, receipt: Receipt | None) -> Consult:
         """Resolve the agency by id or name; an unknown agency keeps the given name."""
@@ -158,9 +168,12 @@ class RequestEnricher:
         agenda = self.database.records.find_nominations_by_id(
             [one.nomination_id for one in self.sender.load_case(act).agenda]
         )
-        if isinstance(request, EnterPaperCount) and agenda:
-            first_day = max(map(day_of_receipt.get_first_day_of_achievement, agenda.values()))
-            request = replace(request, earliest=datetime.combine(first_day, time(), HANOI))
+        if isinstance(request, EnterPaperCount | ConfirmPaperCount) and agenda:
+            entries = self.database.records.map_entries_by_chain(
+                [one.chain for one in agenda.values()], VOTE_ORDER_TAGS
+            )
+            first = max(find_earliest_council_day(one, entries.get(one.chain, ())) for one in agenda.values())
+            request = replace(request, earliest=datetime.combine(first.day, time(), HANOI), earliest_cause=first.cause)
         return replace(request, places_left=self.database.allowances.count_places_for_council([*agenda.values()]))
 
     def _add_stand_in_name(self, act: SentAct, request: RecordStandIn) -> RecordStandIn:

@@ -46,6 +46,7 @@ from suyton.adapters.persistence.tables.audit_log import ON_BEHALF_OF_ANOTHER, C
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.adapters.persistence.tables.bodies import AssignmentRow, ExemplarRow, MovementRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
+from suyton.adapters.persistence.tables.documents import DocumentUseRow
 from suyton.adapters.persistence.tables.history_imports import HistoryImportRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
 from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow
@@ -179,6 +180,12 @@ class AuditQueries(DatedQueries):
         for entry in self._list_as_dataclasses(Entry, query):
             found[entry.chain].append(entry)
         return dict(found)
+
+    def list_entries_with_file(self, sha256: str, tags: Collection[str]) -> list[Entry]:
+        chains = select(DocumentUseRow.chain).filter_by(sha256=sha256)
+        query = select(EntryRow).where(EntryRow.chain.in_(chains), EntryRow.tag.in_(tags)).order_by(EntryRow.id)
+        entries = self._list_as_dataclasses(Entry, query)
+        return [entry for entry in entries if any(one.sha256 == sha256 for one in entry.attachments)]
 
     def find_act_receipt(self, chain: str, key: str) -> Receipt | None:
         for sequence, previous_hash, hash_, *entry in self._fetch_rows(_SELECT_RECEIPT, chain=chain, key=key):

@@ -17,6 +17,7 @@ from suyton.adapters.persistence.accounts import add_derived_appointments
 from suyton.adapters.persistence.allowances import list_unjustified_excesses
 from suyton.adapters.persistence.decision_changes import is_change_obsolete
 from suyton.adapters.persistence.history_batches import find_import_violations
+from suyton.adapters.persistence.input_consistency import find_input_violations
 from suyton.adapters.persistence.mapping import build_fact_from_row, bundle_columns, from_row
 from suyton.adapters.persistence.organisation_queries import read_provinces
 from suyton.adapters.persistence.subject_names import (
@@ -309,6 +310,7 @@ def _find_nomination_violations(snapshot: Snapshot, ids: Sequence[str]) -> Itera
         if snapshot.has_no_recent_acts(case.chain, nominations.find_awaited_chain_id(case)):
             yield from nominations.verify_awaited_case_lists_it(case, is_listed=is_listed(case))
             yield from nominations.verify_outcome_notified(case, notices[case.chain])
+    yield from find_input_violations(session, cases)
     yield from people_consistency.find_repeated_awards(session, cases)
     for case, names in list_name_mismatches(session, cases):
         yield from records.verify_nominee_name_on_record(case, names)

@@ -210,7 +210,7 @@ class RegisterQueries(OrganisationQueries, DecisionQueries, AuditQueries, CaseLi
             honours = session.scalars(facts.where(SubjectRow.unit_id == unit_id, named))
             contents = [build_fact_from_row(one).content for one in honours]
             proposed = sorted(session.scalars(cases), key=lambda one: one.proposed_at or one.stage_since)
-            deeds = [*proposed, *(one for one in contents if isinstance(one, Honour))]
+            deeds: list[Nomination | Honour] = [*proposed, *(one for one in contents if isinstance(one, Honour))]
             movements = session.scalars(select(MovementRow.state)).all()
         periods = {one.achievement_id: get_stated_period(one) for one in proposed}
         by_id = {

@@ -38,6 +38,10 @@ class SqlRulebookArchive(Queries):
         with self._transactions.open_read_session() as session:
             return read_province_rules(session, province_id)
 
+    def list_province_rules(self, province_id: str) -> tuple[OwnRules, ...]:
+        editions = select(OwnRulesRow.content).filter_by(province_id=province_id)
+        return self._list_values(editions.order_by(OwnRulesRow.edition))
+
     def save_rulebooks(self, rulebooks: Iterable[Rulebook], at: datetime, editions: Iterable[Edition] = ()) -> None:
         with self._transactions.open_write_session() as session:
             for rulebook in rulebooks:

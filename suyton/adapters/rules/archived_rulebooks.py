@@ -7,10 +7,11 @@ from functools import lru_cache
 from time import monotonic
 
 from suyton.adapters.rules.rule_packs import RulePacks
-from suyton.domain.errors import RulesMissing
+from suyton.domain.calendar import HANOI
+from suyton.domain.errors import OwnRulesNotKept, RulesMissing
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.rules.edition import Edition
+from suyton.domain.rules.edition import Edition, extract_own_suffix, extract_pack_name, get_edition
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.ports import RulebookArchive
@@ -87,6 +88,33 @@ class ArchivedRulebooks:
             base_wages=newest.base_wages,
             prize_rounding=newest.prize_rounding,
         )
+
+    def select_for_day_of_receipt(self, begun: Nomination, received_on: date) -> Rulebook:
+        """Return that day's national rules with the province's own rules that the case has.
+
+        The day of the proposal, and any day of the case's pack, give exactly the case's rulebook.
+        """
+        packs = self.in_force(begun.province_id)
+        proposed_on = (begun.proposed_at or begun.stage_since).astimezone(HANOI).date()
+        at_first, now = (packs.select_for_day_of_receipt(begun, day) for day in (proposed_on, received_on))
+        if extract_pack_name(now.pack_id) in map(extract_pack_name, (at_first.pack_id, begun.pack_id)):
+            pack_id, sha256 = begun.pack_id, begun.pack_sha256
+        else:
+            pack_id, sha256 = self._find_edition_with_own_rules(begun, now.pack_id)
+        reason = now.chosen_because.replace(now.pack_id, pack_id)
+        return self.of(replace(begun, pack_id=pack_id, pack_sha256=sha256, pack_reason=reason))
+
+    def _find_edition_with_own_rules(self, case: Nomination, edition_id: str) -> tuple[str, str]:
+        """Return the id and hash of the edition of the same pack that has the case's own rules."""
+        for own in (OwnRules(), *self._archive.list_province_rules(case.province_id)):
+            if self._loaded.gives_own_rules_of(own, case.pack_id):
+                editions = self._apply_own_rules_cached(own).list_editions()
+                found = get_edition(editions, extract_pack_name(edition_id))
+                return found.id, found.sha256
+        # The province's rules file has changed since, so only the archive can have that edition.
+        if archived := self._archive.find_edition(edition_id.partition("+")[0] + extract_own_suffix(case.pack_id)):
+            return archived.id, archived.sha256
+        raise OwnRulesNotKept()
 
     def read(self, province_id: str, edition_id: str) -> tuple[Edition, Rulebook]:
         packs = self.in_force(province_id)

@@ -20,7 +20,7 @@ from suyton.domain.errors import DomainError, RulesMissing
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules import choice
-from suyton.domain.rules.edition import Edition, get_edition
+from suyton.domain.rules.edition import Edition, extract_own_suffix, extract_pack_name, get_edition
 from suyton.domain.rules.own import OwnAward, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, CutOff, RulesBy
@@ -89,6 +89,16 @@ class RulePacks:
 
         packs, rejected_rules = zip(*map(apply_to_pack, self._packs, self._state), strict=True)
         return RulePacks(packs, self.calendar.apply_day_overrides(own.days), self._state, rejected_rules)
+
+    def gives_own_rules_of(self, own: OwnRules, edition_id: str) -> bool:
+        """Return whether ``own`` is what the province had set in that edition. Only that edition's pack is built."""
+        paper_kinds = list_known_paper_kinds(self._packs) if own.awards else ()
+        for pack, national_pack in zip(self._packs, self._state, strict=True):
+            if pack.id == extract_pack_name(edition_id):
+                with_awards, _ = add_own_awards(pack, own.awards, paper_kinds)
+                applied, _ = apply_allowed_rules(with_awards, own.rules, national_pack)
+                return applied.overlay == extract_own_suffix(edition_id)
+        return False
 
     def list_rejected_rules(self, on: date) -> Mapping[OwnRule | OwnAward, DomainError]:
         """Return the province's rules that a pack in force on or after that day rejects."""
@@ -163,6 +173,9 @@ class RulePacks:
 
     def proposed(self, _province_id: str, own: OwnRules, on: date) -> "RulePacks":
         return self.apply_province_rules(own).require_no_newly_rejected_rule(self, on)
+
+    def select_for_day_of_receipt(self, begun: Nomination, received_on: date) -> Rulebook:
+        return self.select_rulebook_for_case(begun.kind, begun.year, received_on)
 
     def read(self, _province_id: str, edition_id: str) -> tuple[Edition, Rulebook]:
         found = get_edition(self._editions, edition_id)

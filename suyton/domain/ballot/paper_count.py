@@ -21,7 +21,7 @@ from suyton.domain.ballot.ballot import (
 )
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentReference
-from suyton.domain.procedure import Act, Scopes
+from suyton.domain.procedure import Act, Scopes, drop_empty_values
 from suyton.domain.rules.terms import PaperForm
 from suyton.domain.task import Task
 
@@ -132,12 +132,13 @@ def choose_minutes_scan(counts: PaperCounts, scan: DocumentReference | None) -> 
     raise errors.PaperNotAttached(paper="ballot_minutes")
 
 
-def check_time_of_vote(held_at: datetime, earliest: datetime | None, now: datetime) -> None:
+def check_time_of_vote(held_at: datetime, earliest: datetime | None, now: datetime, cause: str = "") -> None:
+    """Raise DayAhead or DayTooEarly; ``cause`` says what happened at ``earliest``. Minutes give only a rough hour."""
     day = held_at.astimezone(HANOI).date()
     if held_at > now:
         raise errors.DayAhead(day=f"{held_at.astimezone(HANOI):%H:%M %d/%m/%Y}")
     if earliest is not None and day < (first := earliest.astimezone(HANOI).date()):
-        raise errors.DayTooEarly(day=day.isoformat(), first=first.isoformat())
+        raise errors.DayTooEarly(day=day.isoformat(), first=first.isoformat(), **drop_empty_values({"variant": cause}))
 
 
 def confirm_count(pending: PaperCount, act: Act) -> PaperCount:

@@ -1,16 +1,31 @@
-"""Check a nomination against its lists, tasks and notices."""
+"""Check a nomination against its lists, tasks, notices and own history."""
 
-from collections.abc import Collection, Iterator
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 
+from suyton.domain.audit import Entry
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.consistency import remedies
 from suyton.domain.invariants import Invariant, Violation
+from suyton.domain.movement.matching import has_similar_name, overlaps_movement
+from suyton.domain.movement.movement import Movement
+from suyton.domain.nomination import receipt, vote_order
+from suyton.domain.nomination.candidature import KINDS_DATED_BY_LAST_DAY, derive_achievement_year, get_stated_period
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
+from suyton.domain.nomination.opinions import ScanUse
+from suyton.domain.nomination.procedure import (
+    PROCEDURE,
+    STAGES_AFTER_VOTE,
+    NominationAct,
+    NominationStage,
+    list_audit_tags,
+)
 from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.rules.edition import extract_own_suffix
+from suyton.domain.rules.terms import CommendationKind, Station
 from suyton.domain.task import Task
 
 _S = NominationStage
@@ -103,3 +118,77 @@ def verify_award_not_dated_too_early(case: Nomination) -> Iterator[Violation]:
         detail = f"its decision is dated {day}, before the achievement began on {first}"
         remedy = remedies.REENTER_DECISION if is_typed else remedies.REVIEW
         yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedy)
+
+
+# --- the inputs of the final check ---------------------------------------------------------------
+
+_STAGES_AFTER_COUNCIL = {_S.AWAITING_OPINIONS, _S.AWAITING_DECISION, _S.IN_SIGNING, _S.AWARDED, _S.FORWARDED}
+_RECOMMENDATION_TAGS = list_audit_tags(NominationAct.RECOMMEND)
+INPUT_HISTORY_TAGS = vote_order.VOTE_ORDER_TAGS | _RECOMMENDATION_TAGS
+"""The audit entries that `verify_day_of_receipt` and `verify_council_voted_last` read."""
+
+
+def _choose_remedy(case: Nomination, while_open: str) -> str:
+    return remedies.REVIEW if case.is_closed else while_open
+
+
+def verify_year_follows_achievement(case: Nomination) -> Iterator[Violation]:
+    if case.kind not in KINDS_DATED_BY_LAST_DAY or not (case.achieved_to and case.proposed_at):
+        return
+    year = derive_achievement_year(case.kind, case.achieved_to, case.proposed_at.astimezone(HANOI).date())
+    if case.year != year:
+        detail = (
+            f"it counts in {case.year}, but its achievement, which lasts until {case.achieved_to}, counts in {year}"
+        )
+        yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, _choose_remedy(case, remedies.PROPOSE_AGAIN))
+
+
+def verify_movement_identified(case: Nomination, movements: Collection[Movement]) -> Iterator[Violation]:
+    """Check that the case does not give another name to one of the movements that were entered before it."""
+    if case.kind is not CommendationKind.MOVEMENT or case.achievement_id in {one.id for one in movements}:
+        return
+    for one in movements:
+        if has_similar_name(one, case.achievement_id) and overlaps_movement(one, *get_stated_period(case)):
+            detail = f"it seems to be for {one.chain} under another name, and does not count in its allowances"
+            yield Violation(
+                Invariant.WITHIN_ALLOWANCE, case.chain, detail, _choose_remedy(case, remedies.PROPOSE_AGAIN)
+            )
+
+
+def verify_day_of_receipt(case: Nomination, entries: Sequence[Entry]) -> Iterator[Violation]:
+    """Check that a day of receipt from version 1.1.0 left the own rules alone, and needs no other deadline."""
+    entry = receipt.find_last_receipt_entry(entries)
+    if entry is None or receipt.LIMIT_FROM_FACT in entry.facts:
+        return
+    beginning = receipt.read_beginning(case, entries)
+    limit_from = receipt.get_limit_start(case, beginning).astimezone(HANOI).date()
+    if extract_own_suffix(case.pack_id) != extract_own_suffix(beginning.pack_id):
+        detail = f"its day of receipt moved it from {beginning.pack_id} to {case.pack_id}, whose own rules may differ"
+        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, _choose_remedy(case, remedies.REENTER_RECEIPT))
+    elif case.stage is _S.IN_APPRAISAL and limit_from != case.stage_since.astimezone(HANOI).date():
+        detail = f"its deadline is not counted from its receipt on {limit_from}"
+        yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedies.REENTER_RECEIPT)
+
+
+def verify_council_voted_last(case: Nomination, entries: Sequence[Entry]) -> Iterator[Violation]:
+    """Check that the council's vote from paper on which the case rests is not dated before what must precede it."""
+    result = next((one for one in reversed(entries) if one.tag in _RECOMMENDATION_TAGS), None)
+    if result is None or case.paper_vote is not Station.COUNCIL or case.stage not in _STAGES_AFTER_COUNCIL:
+        return
+    day, earliest = vote_order.get_day_of_vote(result), vote_order.find_earliest_council_day(case, entries)
+    if day < earliest.day:
+        detail = f"the council's vote is dated {day}, before the {earliest.cause.replace('_', ' ')} of {earliest.day}"
+        may_annul = case.stage in STAGES_AFTER_VOTE[Station.COUNCIL]
+        remedy = remedies.ANNUL_PAPER_VOTE if may_annul else remedies.REVIEW
+        yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedy)
+
+
+def verify_scans_have_one_meaning(answers: Iterable[Entry]) -> Iterator[Violation]:
+    """Check the agencies' answers, oldest first, for a file that stands for two bodies or for opposite answers."""
+    uses: defaultdict[str, list[ScanUse]] = defaultdict(list)
+    for entry, scan in ((one, file) for one in answers for file in one.attachments):
+        use = ScanUse.from_entry(entry)
+        if any(use.is_of_another_body(one) or use.is_opposite_of(one) for one in uses[scan.sha256]):
+            detail = f"the file {scan.sha256[:12]} stands for the answers of two bodies, or for opposite answers"
+            yield Violation(Invariant.ONE_SOURCE, entry.chain, detail, remedies.REVIEW)
+        uses[scan.sha256].append(use)

@@ -18,6 +18,11 @@ REVIEW_ROLE = (
 )
 APPOINT = "an administrator gives somebody this role"
 JUSTIFY_EXCESS = "the standing body gives its reason on the case's page, or has the award cancelled"
+PROPOSE_AGAIN = "the unit withdraws it, and proposes it again with the right year and movement"
+REENTER_RECEIPT = (
+    "the standing body enters the day of receipt again; after the appraisal, it first returns the dossier to the unit"
+)
+ANNUL_PAPER_VOTE = "the standing body cancels the council's result from paper, and the count is entered again"
 
 REMEDY_CODES = {
     REPAIR_DATA: "repair_data",
@@ -29,6 +34,9 @@ REMEDY_CODES = {
     REVIEW: "review",
     REVIEW_ROLE: "review_role",
     APPOINT: "appoint",
+    PROPOSE_AGAIN: "propose_again",
+    REENTER_RECEIPT: "reenter_receipt",
+    ANNUL_PAPER_VOTE: "annul_paper_vote",
     JUSTIFY_EXCESS: "justify_excess",
 }
 """Each remedy's translation key under ``[remedy]`` in ``suyton/wording``."""

@@ -8,13 +8,15 @@ from suyton.domain.audit import Entry
 from suyton.domain.decision.decision import Recipient
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.opinions import ANSWER_TAGS
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 from suyton.domain.record.record import Answer, Finding
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.state import DifferingOpinion
 
 _APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
-BRIEFING_TAGS = frozenset(_APPRAISAL_TAGS)
+_OBJECTION_TAGS = list_audit_tags(NominationAct.RECORD_OBJECTION)
+BRIEFING_TAGS = frozenset({*_APPRAISAL_TAGS, *ANSWER_TAGS, *_OBJECTION_TAGS})
 """The audit entries that `list_unusual_facts` reads."""
 
 
@@ -25,6 +27,7 @@ class UnusualKind(StrEnum):
     NEGATIVE_AFTER_COUNCIL = "negative_after_council"
     NEGATIVE_OPINION = "negative_opinion"
     OBJECTION = "objection"
+    OBJECTION_UNDONE = "objection_undone"
     DIFFERING_OPINION = "differing_opinion"
     COMPLAINT = "complaint"
     OVER_ALLOWANCE = "over_allowance"
@@ -116,7 +119,7 @@ def list_unusual_facts(
     unmet: tuple[Finding, ...] = (),
 ) -> tuple[UnusualFact, ...]:
     """List what departed from the usual course of a case, gravest first. ``entries`` are in their order."""
-    found = [*_list_opinion_facts(case), *_list_dispute_facts(case)]
+    found = [*_list_opinion_facts(case), *_list_dispute_facts(case), *_list_undone_objections(case, entries)]
     found += [
         UnusualFact(_K.DIFFERING_OPINION, one.name, one.text) for one in differing if one.nomination_id in {"", case.id}
     ]
@@ -145,6 +148,16 @@ def _list_opinion_facts(case: Nomination) -> Iterator[UnusualFact]:
             yield UnusualFact(kind, one.agency_name, one.remark)
         elif one.answer in {AgencyAnswer.DISPENSED, AgencyAnswer.CONSENT_BY_SILENCE}:
             yield UnusualFact(_K.OPINION_MISSING, one.agency_name, answer=one.remark)
+
+
+def _list_undone_objections(case: Nomination, entries: Iterable[Entry]) -> Iterator[UnusualFact]:
+    """Yield the objections that the audit log has and the case no longer does."""
+    kept = {one.answered_at for one in case.consultations if one.answer is AgencyAnswer.NEGATIVE}
+    kept |= {one.at for one in (case.publication.objections if case.publication else ())}
+    for entry in entries:
+        is_negative = entry.tag in ANSWER_TAGS and entry.facts.get("answer") == AgencyAnswer.NEGATIVE
+        if (is_negative or entry.tag in _OBJECTION_TAGS) and entry.at not in kept:
+            yield UnusualFact(_K.OBJECTION_UNDONE, entry.facts.get("agency", ""), entry.reason)
 
 
 def _list_dispute_facts(case: Nomination) -> Iterator[UnusualFact]:

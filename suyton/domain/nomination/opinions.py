@@ -4,18 +4,50 @@ In the appraisal the standing body chooses whom to ask. At the station after the
 name the bodies and their order, so these consultations open by themselves; publication follows them.
 """
 
-from dataclasses import replace
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
 from datetime import datetime
 
-from suyton.domain.errors import ConsultationOpen, ListFact, OpinionRequired
+from suyton.domain.audit import Entry
+from suyton.domain.errors import ConsultationOpen, ListFact, OpinionRequired, ScanOfAnotherAnswer, ScanOfAnotherBody
+from suyton.domain.names import is_same_name
 from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Publication
 from suyton.domain.nomination.limits import consultation_deadline
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.procedure import Change
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 
 _STATION = NominationStage.AWAITING_OPINIONS
+ANSWER_TAGS = list_audit_tags(NominationAct.ANSWER_CONSULTATION)
+
+
+@dataclass(frozen=True)
+class ScanUse:
+    """An answer for which a scanned letter was entered."""
+
+    chain: str
+    agency_name: str
+    answer: AgencyAnswer
+
+    @classmethod
+    def from_entry(cls, entry: Entry) -> "ScanUse":
+        return cls(entry.chain, entry.facts["agency"], AgencyAnswer(entry.facts["answer"]))
+
+    def is_of_another_body(self, other: "ScanUse") -> bool:
+        return not is_same_name(self.agency_name, other.agency_name)
+
+    def is_opposite_of(self, other: "ScanUse") -> bool:
+        """Return whether both answer one case differently. One letter may agree to some cases and object to others."""
+        return self.chain == other.chain and self.answer is not other.answer
+
+
+def check_scan_fits_earlier_uses(entered: ScanUse, earlier: Iterable[ScanUse]) -> None:
+    for one in earlier:
+        if entered.is_of_another_body(one):
+            raise ScanOfAnotherBody(agency=entered.agency_name)
+        if entered.is_opposite_of(one):
+            raise ScanOfAnotherAnswer(agency=entered.agency_name)
 
 
 def check_opinions_and_objections_settled(case: Nomination, at: datetime, *, is_after_council: bool) -> None:

@@ -1,15 +1,64 @@
 """The real day on which the standing body received a dossier, where it differs from the day of entry."""
 
-from dataclasses import replace
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from datetime import date, datetime, time
 
 from suyton.domain import errors
+from suyton.domain.audit import Entry
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.bodies import build_appraisal_publication, find_dossier_lateness
 from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import Station, is_subject_within_unit
+from suyton.domain.rules.terms import Measure, Station, is_subject_within_unit
+
+LIMIT_FROM_FACT = "limit_from"
+"""In every entry of a day of receipt, except those of version 1.1.0."""
+_PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
+_RECEIPT_TAGS = list_audit_tags(NominationAct.SET_DAY_OF_RECEIPT)
+RECEIPT_HISTORY_TAGS = frozenset({*_PROPOSAL_TAGS, *_RECEIPT_TAGS, *list_audit_tags(NominationAct.REPORT)})
+"""The audit entries that `read_beginning` reads."""
+
+
+@dataclass(frozen=True)
+class Beginning:
+    """How a case began, before any day of receipt was entered."""
+
+    pack_id: str
+    pack_sha256: str
+    """Empty if the proposal is older than version 1.1, and the rules have changed since."""
+    ground_id: str
+    arrived_at: datetime | None
+    """When it first reached the appraisal here."""
+
+
+def list_entries_since_proposal(entries: Sequence[Entry]) -> Sequence[Entry]:
+    """Drop the entries before the latest proposal, since a withdrawn case begins afresh."""
+    return entries[max((nth for nth, one in enumerate(entries) if one.tag in _PROPOSAL_TAGS), default=0) :]
+
+
+def find_last_receipt_entry(entries: Sequence[Entry]) -> Entry | None:
+    return next((one for one in reversed(list_entries_since_proposal(entries)) if one.tag in _RECEIPT_TAGS), None)
+
+
+def read_beginning(case: Nomination, entries: Sequence[Entry]) -> Beginning:
+    entries = list_entries_since_proposal(entries)
+
+    def find_first_fact(name: str) -> str:
+        return next((one.facts[name] for one in entries if name in one.facts), "")
+
+    arrived_at = next((one.at for one in entries if one.stage_to == NominationStage.IN_APPRAISAL), None)
+    ground_id = case.ground_id or find_first_fact("ground_before")
+    if pack_id := find_first_fact("rule_pack_before"):
+        return Beginning(pack_id, entries[0].facts.get("rules_sha256", ""), ground_id, arrived_at)
+    return Beginning(case.pack_id, case.pack_sha256, ground_id, arrived_at)
+
+
+def get_limit_start(case: Nomination, beginning: Beginning) -> datetime:
+    """Return when the appraisal's limit began: on the day of receipt, unless the case has come back since."""
+    return case.received_at if case.received_at and case.stage_since == beginning.arrived_at else case.stage_since
 
 
 def get_first_day_of_achievement(case: Nomination) -> date:
@@ -39,7 +88,7 @@ def with_day_of_receipt(case: Nomination, day: date, rulebook: Rulebook) -> Nomi
     return replace(case, received_at=received_at, lateness=late)
 
 
-def with_rulebook(case: Nomination, rulebook: Rulebook) -> Nomination:
+def with_rulebook(case: Nomination, rulebook: Rulebook, claimed_ground_id: str) -> Nomination:
     """Put a case in appraisal under these rules; raise if they do not lead its award through the appraisal."""
     if rulebook.pack_sha256 == case.pack_sha256:
         return replace(case, pack_reason=rulebook.chosen_because)
@@ -57,8 +106,10 @@ def with_rulebook(case: Nomination, rulebook: Rulebook) -> Nomination:
         pack_reason=rulebook.chosen_because,
         route=route,
         # Without a claimed ground, the record is judged on every ground of the award.
-        ground_id=case.ground_id if any(one.id == case.ground_id for one in rule.grounds) else "",
+        ground_id=claimed_ground_id if any(one.id == claimed_ground_id for one in rule.grounds) else "",
         rewards_year=rulebook.rewards_year(case.award_id, case.kind),
+        is_once_only=rule.requires(Measure.NEVER_HELD),
+        is_school_year=rulebook.counts_school_years(case.kind, case.unit_kind),
         shares_initiatives_with=rulebook.shares_initiatives(case.award_id),
         publication=case.publication if is_published else build_appraisal_publication(rule),
     )

@@ -35,6 +35,7 @@ from suyton.domain.nomination.limits import (
     compute_clock_after_act,
     consultation_deadline,
     pause_clock,
+    recompute_clock,
     resume_clock,
     start_stage_clock,
 )
@@ -314,14 +315,24 @@ class AnswerConsultation(OnNomination):
     remark: Remark = ""
     paper: File = None
     """The agency's letter."""
+    scan_uses: Annotated[tuple[opinions.ScanUse, ...], LookedUp] = ()
+    """The answers for which the same file was entered before, even if they were undone."""
     notice = (STANDING_BODY, "agency_answered")
     endpoint = Endpoint("/consultations/{consultation_id}/answer", "Answer for an agency", stage="in_appraisal")
     example = {"agrees": True, "remark": "Đã hoàn thành nghĩa vụ thuế."}
-    refusals = "paper_not_attached"
+    refusals = "paper_not_attached scan_of_another_answer scan_of_another_body"
 
     @property
     def outcome(self) -> str:
         return Outcome.AGENCY_AGREED if self.agrees else Outcome.AGENCY_OBJECTED
+
+    @property
+    def answer(self) -> AgencyAnswer:
+        return AgencyAnswer.POSITIVE if self.agrees else AgencyAnswer.NEGATIVE
+
+    def check_before_accepting(self, case: Nomination, at: datetime) -> None:
+        entered = opinions.ScanUse(case.chain, self._get_consultation(case).agency_name, self.answer)
+        opinions.check_scan_fits_earlier_uses(entered, self.scan_uses)
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         consultation = self._get_consultation(case)
@@ -329,8 +340,7 @@ class AnswerConsultation(OnNomination):
             raise errors.NotAuthorised(act=self.act.value, roles=AGENCY.value)
         if consultation.is_required and self.paper is None:
             raise errors.PaperNotAttached(paper="agency_answer")
-        answer = AgencyAnswer.POSITIVE if self.agrees else AgencyAnswer.NEGATIVE
-        change = record_consultation_answer(case, consultation.id, answer, act)
+        change = record_consultation_answer(case, consultation.id, self.answer, act)
         if self.agrees:
             return change
         held = change.state.held(HoldCause.CONSULTATION, act)
@@ -503,7 +513,8 @@ class WaiveLateness(OnNomination):
 class SetDayOfReceipt(OnNomination):
     """The standing body enters the day on which it really received the dossier, and says why.
 
-    The day decides whether the dossier is late and, outside a bloc's round, which rule pack applies.
+    The day decides whether the dossier is late, when the appraisal is due and, outside a bloc's round, which national
+    rules apply. The province's own rules stay those under which the case began.
     """
 
     received_on: date
@@ -511,20 +522,29 @@ class SetDayOfReceipt(OnNomination):
     reason: Reason
     rules: Annotated[Rulebook | None, LookedUp] = None
     """The rules for a dossier of that day; None if the case follows its round's."""
+    beginning: Annotated[receipt.Beginning | None, LookedUp] = None
+    """None in older workflow histories, where the deadline stayed as it was."""
     notice = (UNIT, "day_of_receipt_set")
     endpoint = Endpoint("/day-of-receipt", "Enter the real day of receipt", stage="in_appraisal")
     example = {"received_on": "2023-12-08", "reason": "Hồ sơ giấy đến trước khi dùng hệ thống, số đến 412."}
-    refusals = "day_ahead day_too_early other_rules_do_not_fit"
+    refusals = "day_ahead day_too_early other_rules_do_not_fit own_rules_not_kept"
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         receipt.check_day_of_receipt(case, self.received_on, act.at)
-        after = receipt.with_rulebook(case, self.rules) if self.rules else case
+        ground_id = (self.beginning or case).ground_id
+        after = receipt.with_rulebook(case, self.rules, ground_id) if self.rules else case
         after = receipt.with_day_of_receipt(after, self.received_on, self.rules or rulebook)
         facts = {"day_of_receipt": self.received_on.isoformat()}
         if case.received_at:
             facts["day_of_receipt_before"] = case.received_at.astimezone(HANOI).date().isoformat()
         if after.pack_sha256 != case.pack_sha256:
             facts |= {"rule_pack": after.pack_id, "rule_pack_before": case.pack_id, "rules_sha256": after.pack_sha256}
+        if case.ground_id and not after.ground_id:
+            facts["ground_before"] = case.ground_id
+        if self.beginning:
+            since = receipt.get_limit_start(after, self.beginning)
+            after = after.with_clock(recompute_clock(after, since, self.rules or rulebook))
+            facts[receipt.LIMIT_FROM_FACT] = since.astimezone(HANOI).date().isoformat()
         return Change(after, facts)
 
     def build_notice_facts(self, case: Nomination) -> Mapping[str, str]:

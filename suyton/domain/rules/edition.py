@@ -74,6 +74,15 @@ def extract_award_id(path: str) -> str:
     return rest.partition(".")[0] if head == "award" else ""
 
 
+def extract_pack_name(edition_id: str) -> str:
+    return re.split(r"[.+]", edition_id, maxsplit=1)[0]
+
+
+def extract_own_suffix(edition_id: str) -> str:
+    """Return the part of an edition's id that stands for the province's rules file, awards and rules."""
+    return "".join(edition_id.partition("+")[1:])
+
+
 @dataclass(frozen=True)
 class Edition:
     """One edition of a rule pack, as cases refer to it."""
@@ -99,7 +108,7 @@ class Edition:
     @property
     def base_pack_name(self) -> str:
         """The pack's name without its version or a province's overrides, such as ``2024-01``."""
-        return re.split(r"[.+]", self.id, maxsplit=1)[0]
+        return extract_pack_name(self.id)
 
     @property
     def provisions_for_all_awards(self) -> tuple[Stated, ...]:

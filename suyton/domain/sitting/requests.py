@@ -502,7 +502,9 @@ class EnterPaperCount(OnSitting):
     places_left: Annotated[Mapping[str, int] | None, LookedUp] = None
     """See ``Sitting.places_left``."""
     earliest: Annotated[datetime | None, LookedUp] = None
-    """When the latest of the agenda's achievements began."""
+    """The latest event that must precede the vote on an item of the agenda."""
+    earliest_cause: Annotated[str, LookedUp] = ""
+    """See ``EarliestDay.cause``."""
     endpoint = Endpoint("/paper-counts", "Enter a council's vote that was held on paper")
     example = {"held_at": "2024-01-15T09:00:00+07:00", "ballot_papers": 2, "present": ["uy-vien-01", "uy-vien-02"],
                "votes": [{"nomination_id": EXAMPLE_ID, "yes": 2}],
@@ -510,8 +512,10 @@ class EnterPaperCount(OnSitting):
     refusals = f"not_a_seat member_came quorum_lost {paper_count.ENTRY_REFUSALS}"
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        earliest = case.meets_at if case.stage is SittingStage.TIED else self.earliest
-        paper_count.check_time_of_vote(self.held_at, earliest, act.at)
+        if case.stage is SittingStage.TIED:
+            paper_count.check_time_of_vote(self.held_at, case.meets_at, act.at)
+        else:
+            paper_count.check_time_of_vote(self.held_at, self.earliest, act.at, self.earliest_cause)
         count = PaperCount(
             f"{case.id}.paper{case.revision}",
             self.held_at,
@@ -543,11 +547,16 @@ class ConfirmPaperCount(OnSitting):
     """Nominations withdrawn since the first count."""
     places_left: Annotated[Mapping[str, int] | None, LookedUp] = None
     """See ``Sitting.places_left``."""
+    earliest: Annotated[datetime | None, LookedUp] = None
+    """See ``EnterPaperCount.earliest``. The agenda may have changed since the entry."""
+    earliest_cause: Annotated[str, LookedUp] = ""
     endpoint = Endpoint("/paper-counts/{ballot_id}/confirmation", "Confirm a sitting's count from paper")
     refusals = f"own_paper_count not_a_seat quorum_lost {paper_count.ENTRY_REFUSALS}"
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         count = paper_count.confirm_count(paper_count.get_pending_count(case.paper_counts, self.ballot_id), act)
+        if self.earliest and case.stage is not SittingStage.TIED:
+            paper_count.check_time_of_vote(count.held_at, self.earliest, act.at, self.earliest_cause)
         case = paper_vote.with_places_left(case, self.places_left)
         voting = paper_vote.with_paper_meeting(paper_vote.with_paper_ballot(case, rulebook, act.at, self.gone), count)
         paper_vote.check_council_paper_count(voting, count, rulebook)

@@ -22,6 +22,7 @@ from suyton.domain.nomination.nomination import without_personal_data
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.person import ABSENCE_TAG, APPOINTED_TAG
 from suyton.domain.record.fact_acts import FactStanding
+from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.sitting.state import ItemVote, Opinion, SittingStage
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, STANDING
@@ -471,6 +472,11 @@ def test_an_award_for_a_deed_after_its_decision_is_listed(awards):
     awards.grant()
     awards.rewrite(CASE, achieved_from=TODAY + timedelta(days=4))
     assert found(awards) == [(Invariant.DATES_IN_ORDER, CASE, remedies.REVIEW)]
+
+
+def test_a_deed_that_counts_in_another_year_is_listed(awards):
+    awards.propose(kind=CommendationKind.SUDDEN, year=2022, achieved_from=TODAY, achieved_to=TODAY)
+    assert found(awards) == [(Invariant.DATES_IN_ORDER, CASE, remedies.PROPOSE_AGAIN)]
 
 
 def test_a_draft_that_a_cancellation_has_overtaken_gets_the_task_to_send_it_back(awards):

@@ -14,7 +14,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
 from suyton.cli import serve
-from suyton.domain.errors import RulesMissing
+from suyton.domain.errors import OwnRulesNotKept, RulesMissing
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import Rulebook
@@ -101,6 +101,19 @@ def test_a_raised_version_starts_and_each_case_keeps_its_own_rules(database, hom
     assert rulebooks.of(old_case).award(FLAG).council_ballot.threshold == Ratio(4, 5)
     new_case = replace(old_case, pack_id=after.pack_id, pack_sha256=after.pack_sha256)
     assert rulebooks.of(new_case).award(FLAG).council_ballot.threshold == Ratio(9, 10)
+
+
+def test_a_day_of_receipt_finds_the_provinces_earlier_rules_file_in_the_archive(database, home):
+    sudden, day = CommendationKind.SUDDEN, date(2024, 3, 5)
+    in_force = _start(database, home).in_force("")
+    case = _opened_under(database, in_force.select_rulebook_for_case(sudden, 2026, date(2026, 11, 2)))
+    case = replace(case, kind=sudden)
+    _write(home, "overlays/bac-kan.toml", "[overlay]", "[overlay]\nversion = 2")
+    rulebooks = _start(database, home)
+    assert rulebooks.in_force("").packs()[-1].pack_id != case.pack_id
+    assert rulebooks.select_for_day_of_receipt(case, day) == in_force.select_rulebook_for_case(sudden, 2026, day)
+    with pytest.raises(OwnRulesNotKept):
+        rulebooks.select_for_day_of_receipt(replace(case, pack_id=f"{case.pack_id}+unknown"), day)
 
 
 def test_a_case_outlives_the_pack_that_judges_it(database, home):

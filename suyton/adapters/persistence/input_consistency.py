@@ -1,0 +1,62 @@
+"""Find cases whose year, movement, day of receipt, vote or scans let them escape the checks of an award."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator
+from datetime import datetime
+
+from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.mapping import bundle_columns
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.bodies import MovementRow
+from suyton.adapters.persistence.tables.documents import DocumentUseRow
+from suyton.domain.audit import Entry
+from suyton.domain.consistency import nominations
+from suyton.domain.invariants import Violation
+from suyton.domain.movement.movement import Movement
+from suyton.domain.nomination.allowance_use import LIVE_STAGES
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.opinions import ANSWER_TAGS
+
+
+def find_input_violations(session: Session, page: Iterable[Nomination]) -> Iterator[Violation]:
+    """Check the cases that have an award or may still get one, with a fixed number of queries."""
+    cases = {case.chain: case for case in page if case.stage in LIVE_STAGES and case.destroyed_at is None}
+    entries = defaultdict(list)
+    for entry in _read_entries(session, EntryRow.chain.in_(cases), nominations.INPUT_HISTORY_TAGS):
+        entries[entry.chain].append(entry)
+    launches = _read_movement_launches(session)
+    for chain, case in cases.items():
+        proposed_at = case.proposed_at or case.stage_since
+        known = [
+            one
+            for one, at in launches
+            if one.id == case.achievement_id or (one.province_id == case.province_id and at < proposed_at)
+        ]
+        yield from nominations.verify_year_follows_achievement(case)
+        yield from nominations.verify_movement_identified(case, known)
+        yield from nominations.verify_day_of_receipt(case, entries[chain])
+        yield from nominations.verify_council_voted_last(case, entries[chain])
+    answers = _read_answers_sharing_scans(session, cases)
+    yield from (one for one in nominations.verify_scans_have_one_meaning(answers) if one.subject in cases)
+
+
+def _read_answers_sharing_scans(session: Session, chains: Collection[str]) -> list[Entry]:
+    """Read the agencies' answers on these cases, and on all cases that have one of their scans."""
+    own = _read_entries(session, EntryRow.chain.in_(chains), ANSWER_TAGS)
+    scans = {scan.sha256 for entry in own for scan in entry.attachments}
+    sharing = select(DocumentUseRow.chain).where(DocumentUseRow.sha256.in_(scans))
+    return _read_entries(session, EntryRow.chain.in_(sharing), ANSWER_TAGS)
+
+
+def _read_entries(session: Session, of_chains: ColumnElement[bool], tags: Collection[str]) -> list[Entry]:
+    query = select(bundle_columns(Entry, EntryRow)).where(of_chains, EntryRow.tag.in_(tags)).order_by(EntryRow.id)
+    return [Entry(*row) for row in session.scalars(query)]
+
+
+def _read_movement_launches(session: Session) -> list[tuple[Movement, datetime]]:
+    is_launch = EntryRow.chain == "movement:" + MovementRow.id, EntryRow.sequence == 1
+    return [
+        (movement, at) for movement, at in session.execute(select(MovementRow.state, EntryRow.at).where(*is_launch))
+    ]
