@@ -26,12 +26,12 @@ async def opinions_after_the_council(office: Office) -> None:
     with pytest.raises(NominationNotReady):
         await office.draft([nomination])
     answer = AnswerConsultation(office.standing, "Ban Thường vụ", agrees=True, paper=DOSSIER[0])
-    assert (await office.on(nomination, replace(answer, agrees=False))).is_held
+    assert (await office.on(nomination, replace(answer, agrees=False, paper=DOSSIER[1]))).is_held
     await office.on(nomination, TakeBack(office.standing))
     await office.on(nomination, answer)
     with pytest.raises(OpinionRequired):
         await office.on(nomination, ConcludeOpinions(office.standing))
-    await office.on(nomination, replace(answer, consultation_id="Ủy ban"))
+    await office.on(nomination, replace(answer, consultation_id="Ủy ban", paper=DOSSIER[2]))
     await office.on(nomination, ConcludeOpinions(office.standing))
     await office.wait_for_notice(FIRST, "opinions_concluded")
     await office.award(nomination)

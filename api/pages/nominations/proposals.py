@@ -339,7 +339,7 @@ def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Ca
         honorifics=tuple(Honorific),
         for_foreigners=requirements.rule.requires(Measure.FOREIGNER),
         asks_for_year=wanted.kind is not CommendationKind.MERIT
-        and wanted.year != derive_achievement_year(wanted.kind, wanted.stated_last_day, ctx.today),
+        and wanted.year != derive_achievement_year(wanted.stated_last_day, ctx.today),
         asks_for_order=requires_state_order(requirements.rule),
         state_orders=[(one, one) for one in requirements.rule.orders],
         namesakes=_list_namesake_options(ctx, round_, wanted),

@@ -178,7 +178,7 @@ class SharedAchievement:
     def derive_year(self, ctx: ImportContext, offer: BulkProposalOffer) -> int:
         """Return the year that follows from the achievement's dates, or the offer's if it has none."""
         last_day = match_achievement(ctx.database, self.build_candidature(offer)).stated_last_day
-        return derive_achievement_year(offer.kind, last_day, ctx.today) if last_day else offer.year
+        return derive_achievement_year(last_day, ctx.today) if last_day else offer.year
 
 
 @dataclass(frozen=True)

@@ -135,8 +135,8 @@ def _choose_remedy(case: Nomination, while_open: str) -> str:
 def verify_year_follows_achievement(case: Nomination) -> Iterator[Violation]:
     if case.kind not in KINDS_DATED_BY_LAST_DAY or not (case.achieved_to and case.proposed_at):
         return
-    year = derive_achievement_year(case.kind, case.achieved_to, case.proposed_at.astimezone(HANOI).date())
-    if case.year != year:
+    year = derive_achievement_year(case.achieved_to, case.proposed_at.astimezone(HANOI).date())
+    if case.year not in {year, case.achieved_to.year}:
         detail = (
             f"it counts in {case.year}, but its achievement, which lasts until {case.achieved_to}, counts in {year}"
         )

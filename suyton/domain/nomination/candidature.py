@@ -152,15 +152,13 @@ def get_stated_period(case: Nomination) -> tuple[date | None, date | None]:
     return (None, None) if period == (date(case.year, 1, 1), date(case.year, 12, 31)) else period
 
 
-def derive_achievement_year(kind: CommendationKind, last_day: date | None, today: date) -> int:
-    """Return the year of the achievement's last day; this year if it has none, or is a movement that goes on."""
-    if last_day is None:
-        return today.year
-    return last_day.year if kind is CommendationKind.MERIT else min(last_day.year, today.year)
+def derive_achievement_year(last_day: date | None, today: date) -> int:
+    """Return the year of the achievement's last day; this year if it has none, or that day is still to come."""
+    return min(last_day or today, today).year
 
 
 def fill_in_year(candidature: Candidature, today: date) -> Candidature:
-    year = candidature.year or derive_achievement_year(candidature.kind, candidature.stated_last_day, today)
+    year = candidature.year or derive_achievement_year(candidature.stated_last_day, today)
     return replace(candidature, year=year)
 
 
@@ -172,8 +170,8 @@ def check_year_follows_achievement(candidature: Candidature, rule: AwardRule, to
         EarlierYearNeedsDate: no date shows that it belongs to an earlier year, and a yearly allowance binds the award.
     """
     kind, last = candidature.kind, candidature.stated_last_day
-    year = derive_achievement_year(kind, last, today)
-    if candidature.year == year:
+    year = derive_achievement_year(last, today)
+    if candidature.year in {year, (last or today).year}:  # a round may be open for the coming year
         return
     if last and kind in KINDS_DATED_BY_LAST_DAY:
         raise errors.YearContradictsDates(year=candidature.year, right=year, last=last.isoformat())
