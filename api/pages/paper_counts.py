@@ -12,7 +12,7 @@ from api.web.templating import build_case_url
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.domain.ballot.ballot import Ballot, Tally
-from suyton.domain.ballot.paper_count import check_paper_count, find_pending_count, tally_paper_count
+from suyton.domain.ballot.paper_count import PaperCount, check_paper_count, find_pending_count, tally_paper_count
 from suyton.domain.errors import DomainError, NoCandidates, NotAuthorised, WrongStage
 from suyton.domain.round import paper_vote as bloc_vote
 from suyton.domain.round import requests as of_round
@@ -91,7 +91,7 @@ def _render_page(
     )
     decision = FormOptions(defaults={"ballot_id": pending.ballot_id if pending else ""}, hidden=["ballot_id"])
     may_act = not isinstance(obstacle, NotAuthorised | WrongStage)
-    may_confirm = tally is not None and pending is not None and pending.entered_by != ctx.actor.account_id
+    may_confirm = may_act and tally is not None and pending is not None and _is_second_person(ctx, case, pending)
     return ctx.render_page(
         "ballot/paper_count.html",
         case_url=build_case_url(case.chain),
@@ -107,6 +107,14 @@ def _render_page(
         confirm_form=build_act_form(ctx, confirm, decision) if may_confirm else None,
         refuse_form=build_act_form(ctx, refuse, decision),
     )
+
+
+def _is_second_person(ctx: PageContext, case: BlocRound | Sitting, pending: PaperCount) -> bool:
+    if isinstance(case, Sitting):
+        author = of_sitting.ConfirmPaperCount(ctx.actor, pending.ballot_id).name_author(case, ctx.now)
+    else:
+        author = of_round.ConfirmPaperCount(ctx.actor, pending.ballot_id).name_author(case, ctx.now)
+    return author.is_independent_of(pending.author)
 
 
 @router.post("/rounds/{round_id}/paper-count/acts/{name}")

@@ -14,8 +14,9 @@ from api.web.container import AppContainer
 from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.adapters.persistence.audit_exceptions import ExceptionFilter
-from suyton.domain.audit_exceptions import AuditException, ExceptionKind, ExceptionSource
+from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.calendar import HANOI
+from suyton.domain.departures import ExceptionKind
 
 router = create_json_router("/exceptions", tags=["exceptions"])
 

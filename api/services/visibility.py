@@ -308,8 +308,8 @@ def log_sensitive_record_read(database: Database, file: SubjectFile, actor: Acto
 
 
 def log_discipline_read(readers: UserDataStore, subject_id: str, unit_id: str, actor: Actor, at: datetime) -> None:
-    """Record that somebody outside the subject's unit saw a disciplinary measure."""
-    if not actor.holds(Role.UNIT_OFFICER, unit_id, at):
+    """Record that somebody outside the subject's unit saw a disciplinary measure, even a substitute or its parent."""
+    if not actor.with_own_roles_only().holds(Role.UNIT_OFFICER, unit_id, at):
         readers.log_discipline_record_read(subject_id, actor.account_id, at.astimezone(HANOI).date())
 
 

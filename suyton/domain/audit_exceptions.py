@@ -5,23 +5,11 @@ from dataclasses import dataclass, field
 from datetime import date, datetime
 from enum import StrEnum
 
-from suyton.domain import invariants
-from suyton.domain.audit import IN_PLACE_OF_FACT, SealedEntry
-from suyton.domain.decision import assignment, decision
+from suyton.domain.audit import IN_PLACE_OF_FACT, INHERITED_FROM_FACT, SealedEntry
+from suyton.domain.departures import CORRECTION, Departure, ExceptionKind
+from suyton.domain.event import EVENT_TYPES, PROCEDURES
 from suyton.domain.task import Task
-from suyton.domain.undo_links import USER_UNDO_TAGS, LinkedAct
-
-
-class ExceptionKind(StrEnum):
-    """A kind of departure from the ordinary procedure."""
-
-    UNDONE = "undone"
-    LATE = "late"
-    AGAINST_RECORD = "against_record"
-    ON_PAPER = "on_paper"
-    SUBSTITUTE = "substitute"
-    OVER_ALLOWANCE = "over_allowance"
-    CORRECTED = "corrected"
+from suyton.domain.undo_links import LinkedAct
 
 
 class ExceptionSource(StrEnum):
@@ -33,65 +21,48 @@ class ExceptionSource(StrEnum):
     ALLOWANCE = "allowance"
 
 
+DECLARED_DEPARTURES: tuple[tuple[str, Departure], ...] = (
+    *((row.tag, departure) for one in PROCEDURES for row in one.transitions for departure in row.departures),
+    *((tag, CORRECTION) for tag in EVENT_TYPES["repair"]),
+)
+"""Each audit tag with a departure that its act declares. Repairs have no procedure, and are all corrections."""
+
+
+def list_tags_of_kind(kind: ExceptionKind) -> tuple[str, ...]:
+    """List the tags of the acts that are always exceptions of this kind."""
+    return tuple(dict.fromkeys(tag for tag, departure in DECLARED_DEPARTURES if departure == Departure(kind)))
+
+
 @dataclass(frozen=True)
 class ExceptionRule:
-    """How the exceptions of one kind are found."""
+    """How the exceptions of one kind are shown, and found besides the acts that declare it."""
 
-    tags: tuple[str, ...] = ()
-    """Every audit entry with one of these tags is one."""
-    fact: str = ""
-    """So is every audit entry that has this fact..."""
-    fact_value: str = ""
-    """...with this value, if one is given."""
+    facts: tuple[str, ...] = ()
+    """Every audit entry that has one of these facts is one, whatever its act."""
     case_sources: tuple[ExceptionSource, ...] = ()
     shown_facts: tuple[str, ...] = ()
     """The facts of an audit entry that say what was unusual."""
 
 
+_FINAL_CHECK_FACTS = ("unmet_conditions", "repeated_award")
+
 EXCEPTION_RULES: Mapping[ExceptionKind, ExceptionRule] = {
-    ExceptionKind.UNDONE: ExceptionRule(USER_UNDO_TAGS, shown_facts=("member", "number_before", "own_rule")),
+    ExceptionKind.UNDONE: ExceptionRule(shown_facts=("member", "number_before", "own_rule")),
     ExceptionKind.LATE: ExceptionRule(case_sources=(ExceptionSource.LATE_DOSSIER, ExceptionSource.MISSED_DEADLINE)),
-    # A case that fails on confirmed facts cannot pass at all.
     ExceptionKind.AGAINST_RECORD: ExceptionRule(
-        fact="verdict", fact_value="cannot_tell", shown_facts=("verdict", "open_questions")
+        _FINAL_CHECK_FACTS, shown_facts=("verdict", "open_questions", *_FINAL_CHECK_FACTS)
     ),
-    ExceptionKind.ON_PAPER: ExceptionRule(
-        (
-            *(f"{body}:paper_count:{act}" for body in ("bloc", "council") for act in ("entered", "confirmed")),
-            "council:opinion:recorded",
-            "standing:consultation:answered",
-            decision.ISSUED_ON_PAPER,
-            decision.SIGNED_FILE_HANDED_IN,
-            "office:higher_decision:granted",
-            "office:higher_decision:refused",
-            assignment.ENTERED,
-            "standing:history:started",
-        ),
-        shown_facts=("member", "agency", "number", "dated_on"),
-    ),
-    ExceptionKind.SUBSTITUTE: ExceptionRule(
-        ("council:stand_in:recorded",), fact=IN_PLACE_OF_FACT, shown_facts=("member", "stand_in")
-    ),
+    ExceptionKind.ON_PAPER: ExceptionRule(shown_facts=("member", "agency", "number", "dated_on")),
+    ExceptionKind.SUBSTITUTE: ExceptionRule((IN_PLACE_OF_FACT,), shown_facts=("member", "stand_in")),
     ExceptionKind.OVER_ALLOWANCE: ExceptionRule(case_sources=(ExceptionSource.ALLOWANCE,)),
     ExceptionKind.CORRECTED: ExceptionRule(
-        (
-            "decision:nomination:corrected",
-            "decision:nomination:cancelled",
-            decision.RENUMBERED,
-            decision.ENTRY_CORRECTED,
-            "clerk:decision:unpublished",
-            "standing:receipt_day:changed",
-            "council:presence:corrected",
-            "council:sitting:cancelled",
-            "unit:record:corrected",
-            "standing:record:joined",
-            "standing:fact:struck",
-            invariants.RECORD_REPAIRED,
-            invariants.DECISION_REPAIRED,
-            invariants.VIOLATION_ACCEPTED,
-        ),
-        shown_facts=("number_before", "number", "day_of_receipt_before", "day_of_receipt", "before", "after"),
+        shown_facts=(
+            *("number_before", "number", "day_of_receipt_before", "day_of_receipt", "before", "after"),
+            *("former_name", "new_name", "outcome"),
+        )
     ),
+    ExceptionKind.BY_PARENT: ExceptionRule((INHERITED_FROM_FACT,), shown_facts=(INHERITED_FROM_FACT,)),
+    ExceptionKind.SKIPPED: ExceptionRule(shown_facts=("agency",)),
 }
 
 
@@ -133,3 +104,9 @@ class AuditException:
     """The number of nominations that hold one."""
     allowance_per: str = ""
     """Who shares those places: `year`, `unit`, `bloc`, `movement` or `sitting`."""
+    name: str = ""
+    """The nominee, record, imported file, account, unit or bloc that it concerns; empty if it is erased or there is none."""
+    other_record_id: str = ""
+    """The record that was joined to this one, or parted from it."""
+    other_record_name: str = ""
+    """That record's name."""

@@ -1,6 +1,7 @@
 """Roles and permissions: an account holds roles at a unit, bloc, standing body or council."""
 
-from dataclasses import dataclass, replace
+from collections.abc import Iterable
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from enum import StrEnum
 
@@ -60,6 +61,13 @@ class Appointment:
     valid_to: datetime | None = None
     in_place_of: str = ""
     """For a stand-in, the account of the absent holder; otherwise empty."""
+    inherited_from: str = field(default="", kw_only=True)
+    """For a role at a unit under the officer's own, that parent unit; otherwise empty. Derived, never stored."""
+
+    @property
+    def is_own(self) -> bool:
+        """Whether it is held neither as a substitute nor through a parent unit."""
+        return not (self.in_place_of or self.inherited_from)
 
     def is_live(self, at: datetime) -> bool:
         return self.valid_from <= at and (self.valid_to is None or at < self.valid_to)
@@ -70,10 +78,6 @@ class Appointment:
             return False
         whole_bloc = role in BLOC_ROLES and self.scope_id != "" and self.scope_id == extract_bloc_id(scope_id)
         return self.scope_id == scope_id or whole_bloc
-
-
-class InheritedAppointment(Appointment):
-    """A unit officer's appointment at a unit under their own. It gives no vote, or one officer would have several."""
 
 
 @dataclass(frozen=True)
@@ -90,9 +94,9 @@ class Actor:
         return self.held(role, scope_id, at) is not None
 
     def held(self, role: Role, scope_id: str, at: datetime) -> Appointment | None:
-        """Find the appointment that gives the role, preferring their own to a stand-in's."""
+        """Find the appointment that gives the role, preferring their own to a stand-in's, and both to a parent's."""
         found = (one for one in self.appointments if one.covers(role, scope_id) and one.is_live(at))
-        return min(found, key=lambda one: one.in_place_of != "", default=None)
+        return min(found, key=lambda one: (one.inherited_from != "", one.in_place_of != ""), default=None)
 
     def holds_during(self, role: Role, scope_id: str, since: datetime, until: datetime | None) -> bool:
         """Return whether the actor holds the role at any time in [``since``, ``until``)."""
@@ -103,8 +107,19 @@ class Actor:
         )
 
     def without_inherited_roles(self) -> "Actor":
-        own = tuple(held for held in self.appointments if not isinstance(held, InheritedAppointment))
-        return replace(self, appointments=own)
+        return replace(self, appointments=tuple(held for held in self.appointments if not held.inherited_from))
+
+    def with_own_roles_only(self) -> "Actor":
+        return replace(self, appointments=tuple(held for held in self.appointments if held.is_own))
+
+    def among_units(self, unit_ids: Iterable[str], at: datetime) -> "Actor":
+        """Return the actor as they may act where these units compete: an officer of one inherits no say for another."""
+        direct = self.without_inherited_roles()
+        return self if set(direct.scopes(Role.UNIT_OFFICER, at)).isdisjoint(unit_ids) else direct
+
+    @property
+    def has_inherited_roles(self) -> bool:
+        return any(held.inherited_from for held in self.appointments)
 
     def scopes(self, role: Role, at: datetime) -> tuple[str, ...]:
         """List the scopes at which the actor holds ``role`` at the given time."""
@@ -119,6 +134,28 @@ class Capacity:
     scope_id: str
     in_place_of: str = ""
     """The account of the absent user for whom the actor stood in."""
+    inherited_from: str = ""
+    """The parent unit through which the actor holds the role."""
+
+
+@dataclass(frozen=True)
+class Author:
+    """Who really did an act: the account, the person it stood in for, and the unit from which it inherited the role.
+
+    Every rule that needs two people compares authors, never account ids.
+    """
+
+    account_id: str
+    in_place_of: str = ""
+    inherited_from: str = ""
+
+    @property
+    def people(self) -> frozenset[str]:
+        """The accounts whose act it is. A substitute's act is also the absent person's, who may have chosen them."""
+        return frozenset(filter(None, (self.account_id, self.in_place_of)))
+
+    def is_independent_of(self, other: "Author") -> bool:
+        return self.people.isdisjoint(other.people)
 
 
 @dataclass(frozen=True)

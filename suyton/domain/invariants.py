@@ -38,8 +38,9 @@ class Invariant(StrEnum):
 _STATEMENTS = {
     Invariant.ONE_VOICE: ("A member has one voice on each item, so no count exceeds the electorate."),
     Invariant.TWO_ACCOUNTS: (
-        "No account gives itself a role, or signs or issues on paper what it drafted, or confirms a count that it "
-        "entered. No administrator is a substitute."
+        "Nobody, in person or through a substitute, gives themselves a role, signs or issues on paper what they "
+        "drafted, or confirms a count that they entered. A parent unit has no say for another member of its own "
+        "round. No administrator is a substitute."
     ),
     Invariant.CONFIRM_WHAT_YOU_SAW: ("An act that names the revision it was shown is refused if that has changed."),
     Invariant.DATES_IN_ORDER: (

@@ -17,6 +17,7 @@ from suyton.domain import errors
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI, check_deadline_in_future
+from suyton.domain.departures import USUAL
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.procedure import Act, Change, Permit, Procedure, Scopes, define_transition
 from suyton.domain.request import Reason, Remark, Request, find_requests
@@ -65,15 +66,15 @@ SINGLE_HOLDER_ROLES = frozenset({Role.CHAIRMAN})
 PROCEDURE: Procedure[PersonAct, PersonStage] = Procedure(
     "account",
     (
-        define_transition(_A.ADMIT, {_S.NEW}, _S.AT_WORK, _ADMINISTRATOR, "administrator:account:admitted"),
-        define_transition(_A.RENAME, {_S.AT_WORK}, None, _ADMINISTRATOR, "administrator:account:renamed"),
-        define_transition(_A.APPOINT, {_S.AT_WORK}, None, _APPOINTING_ROLES, APPOINTED_TAG),
-        define_transition(_A.RELIEVE, {_S.AT_WORK}, None, _APPOINTING_ROLES, "administrator:office:ended", True),
-        define_transition(_A.RENEW_ACCESS, {_S.AT_WORK}, None, _APPOINTING_ROLES, "administrator:access:renewed", True),
-        define_transition(_A.LEAVE, {_S.AT_WORK}, None, _ABSENCE_ENTERING_ROLES, ABSENCE_TAG, True),
-        define_transition(_A.COME_BACK, {_S.AT_WORK}, None, _ABSENCE_ENTERING_ROLES, "account:absence:ended"),
-        define_transition(_A.DISMISS, {_S.AT_WORK}, _S.GONE, _ADMINISTRATOR, DISMISSED_TAG, True),
-        define_transition(_A.READMIT, {_S.GONE, _S.AT_WORK}, _S.AT_WORK, _ADMINISTRATOR, "administrator:account:reopened", True),
+        define_transition(_A.ADMIT, {_S.NEW}, _S.AT_WORK, _ADMINISTRATOR, "administrator:account:admitted", departure=USUAL),
+        define_transition(_A.RENAME, {_S.AT_WORK}, None, _ADMINISTRATOR, "administrator:account:renamed", departure=USUAL),
+        define_transition(_A.APPOINT, {_S.AT_WORK}, None, _APPOINTING_ROLES, APPOINTED_TAG, departure=USUAL),
+        define_transition(_A.RELIEVE, {_S.AT_WORK}, None, _APPOINTING_ROLES, "administrator:office:ended", True, departure=USUAL),
+        define_transition(_A.RENEW_ACCESS, {_S.AT_WORK}, None, _APPOINTING_ROLES, "administrator:access:renewed", True, departure=USUAL),
+        define_transition(_A.LEAVE, {_S.AT_WORK}, None, _ABSENCE_ENTERING_ROLES, ABSENCE_TAG, True, departure=USUAL),
+        define_transition(_A.COME_BACK, {_S.AT_WORK}, None, _ABSENCE_ENTERING_ROLES, "account:absence:ended", departure=USUAL),
+        define_transition(_A.DISMISS, {_S.AT_WORK}, _S.GONE, _ADMINISTRATOR, DISMISSED_TAG, True, departure=USUAL),
+        define_transition(_A.READMIT, {_S.GONE, _S.AT_WORK}, _S.AT_WORK, _ADMINISTRATOR, "administrator:account:reopened", True, departure=USUAL),
     ),
     binds=True,
 )

@@ -12,8 +12,9 @@ from enum import StrEnum
 from typing import Any, ClassVar, Generic, Protocol, TypeVar
 
 from suyton.domain import errors
-from suyton.domain.audit import IN_PLACE_OF_FACT, INPUT_HASH_FACT, Entry
-from suyton.domain.authority import SYSTEM_ACTOR, Actor, Capacity, Role
+from suyton.domain.audit import IN_PLACE_OF_FACT, INHERITED_FROM_FACT, INPUT_HASH_FACT, Entry
+from suyton.domain.authority import SYSTEM_ACTOR, Actor, Author, Capacity, Role
+from suyton.domain.departures import Departure
 from suyton.domain.documents import DocumentReference
 
 ActT = TypeVar("ActT", bound=StrEnum)
@@ -116,6 +117,8 @@ class Transition(Generic[ActT, StageT]):
     needs_reason: bool = False
     back: ActT | None = None
     """The act that reverses this one if it was a mistake."""
+    departures: tuple[Departure, ...] = field(kw_only=True)
+    """The kinds of exception under which the auditor finds the act."""
 
 
 def define_transition(
@@ -126,8 +129,12 @@ def define_transition(
     tag: str,
     needs_reason: bool = False,
     back: ActT | None = None,
+    *,
+    departure: Departure | tuple[Departure, ...],
 ) -> Transition[ActT, StageT]:
-    return Transition(act, frozenset(at), to, roles, tag, needs_reason, back)
+    """Define a row of a procedure. ``departure`` has no default, so that no act escapes the exceptions unnoticed."""
+    departures = departure if isinstance(departure, tuple) else (departure,)
+    return Transition(act, frozenset(at), to, roles, tag, needs_reason, back, departures=departures)
 
 
 @dataclass(frozen=True)
@@ -136,6 +143,9 @@ class Permit(Generic[ActT, StageT]):
 
     transition: Transition[ActT, StageT]
     capacity: Capacity
+
+    def name_author(self, actor: Actor) -> Author:
+        return Author(actor.account_id, self.capacity.in_place_of, self.capacity.inherited_from)
 
 
 @dataclass(frozen=True)
@@ -199,7 +209,7 @@ class Procedure(Generic[ActT, StageT]):
                 if actor == SYSTEM_ACTOR:
                     return Capacity(role, "")
             elif role in scopes and (appointment := actor.held(role, scopes[role], at)):
-                return Capacity(role, scopes[role], appointment.in_place_of)
+                return Capacity(role, scopes[role], appointment.in_place_of, appointment.inherited_from)
         return None
 
 
@@ -229,7 +239,11 @@ def build_audit_entry(
     An act is done on behalf of the unit, bloc or body where the role is held, unless
     ``on_behalf_of`` names another (the Chairman, for whom a vice-chairman signs).
     """
-    noted = {INPUT_HASH_FACT: act.asked, IN_PLACE_OF_FACT: permit.capacity.in_place_of}
+    noted = {
+        INPUT_HASH_FACT: act.asked,
+        IN_PLACE_OF_FACT: permit.capacity.in_place_of,
+        INHERITED_FROM_FACT: permit.capacity.inherited_from,
+    }
     return Entry(
         chain=chain,
         key=act.key,

@@ -13,6 +13,7 @@ from typing import Annotated
 from urllib.parse import urlsplit
 
 from suyton.domain.authority import SYSTEM_ACTOR, Role
+from suyton.domain.departures import USUAL
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.errors import AddressUnfit
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, Step, build_case_step, define_transition
@@ -47,12 +48,12 @@ _ACTIVE_STAGES = {_S.UNPROVED, _S.LIVE}
 PROCEDURE: Procedure[SubscriptionAct, SubscriptionStage] = Procedure(
     "subscription",
     (
-        define_transition(_A.SUBSCRIBE, {_S.NEW}, _S.UNPROVED, _ADMINISTRATOR, "administrator:subscription:begun"),
-        define_transition(_A.PROVE, {_S.UNPROVED}, _S.LIVE, _BY_PROCESS, "receiver:subscription:proved"),
-        define_transition(_A.CHANGE_KEY, _ACTIVE_STAGES, None, _ADMINISTRATOR, "administrator:subscription:key_changed"),
-        define_transition(_A.SEND_AGAIN, _ACTIVE_STAGES, None, _ADMINISTRATOR, "administrator:subscription:sent_again"),
-        define_transition(_A.END, _ACTIVE_STAGES, _S.ENDED, _ADMINISTRATOR, "administrator:subscription:ended", True),
-        define_transition(_A.LEAVE, _ACTIVE_STAGES, _S.ENDED, _BY_PROCESS, "receiver:subscription:left"),
+        define_transition(_A.SUBSCRIBE, {_S.NEW}, _S.UNPROVED, _ADMINISTRATOR, "administrator:subscription:begun", departure=USUAL),
+        define_transition(_A.PROVE, {_S.UNPROVED}, _S.LIVE, _BY_PROCESS, "receiver:subscription:proved", departure=USUAL),
+        define_transition(_A.CHANGE_KEY, _ACTIVE_STAGES, None, _ADMINISTRATOR, "administrator:subscription:key_changed", departure=USUAL),
+        define_transition(_A.SEND_AGAIN, _ACTIVE_STAGES, None, _ADMINISTRATOR, "administrator:subscription:sent_again", departure=USUAL),
+        define_transition(_A.END, _ACTIVE_STAGES, _S.ENDED, _ADMINISTRATOR, "administrator:subscription:ended", True, departure=USUAL),
+        define_transition(_A.LEAVE, _ACTIVE_STAGES, _S.ENDED, _BY_PROCESS, "receiver:subscription:left", departure=USUAL),
     ),
     binds=True,
 )

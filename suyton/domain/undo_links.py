@@ -52,7 +52,6 @@ UNDO_RULES: Mapping[str, UndoRule] = {
 }
 """The rule of each audit tag that undoes something."""
 
-USER_UNDO_TAGS = tuple(tag for tag, rule in UNDO_RULES.items() if not rule.is_automatic)
 LINKED_TAGS = frozenset(tag for undo, rule in UNDO_RULES.items() for tag in (undo, *rule.tags, *rule.amendments))
 """The tags of all entries that `UndoLinks` needs."""
 

@@ -6,12 +6,15 @@ from datetime import UTC, datetime
 import pytest
 
 from api.schemas.examples import _BALLOT
+from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.ballot.ballot import Voter, get_voter_for_actor
 from suyton.domain.errors import NotOnRoll
 from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory
 from suyton.domain.units.parents import derive_child_unit_roles
-from tests.api.callers import code, sign_in_client
+from tests.api.callers import FLAG, MERIT, code, sign_in_client
+from tests.factories.registrar import Registrar
+from tests.fixtures.province import rule_packs
 
 NOW = datetime(2026, 6, 1, tzinfo=UTC)
 HELD = Appointment(Role.UNIT_OFFICER, "top", datetime(2020, 1, 1, tzinfo=UTC))
@@ -26,6 +29,12 @@ def build_officer(ending=None):
 def test_an_officer_acts_for_all_units_below_until_their_own_is_dissolved():
     assert build_officer().scopes(Role.UNIT_OFFICER, NOW) == ("top", "mid", "low")
     assert build_officer(UnitEnding(NOW.date(), "1")).scopes(Role.UNIT_OFFICER, NOW) == ("top",)
+
+
+def test_an_inherited_role_is_still_known_as_such_in_a_workflow():
+    converter = DATA_CONVERTER.payload_converter
+    (received,) = converter.from_payloads(converter.to_payloads([build_officer()]), [Actor])
+    assert received.without_inherited_roles().scopes(Role.UNIT_OFFICER, NOW) == ("top",)
 
 
 def test_a_parent_has_no_vote_for_a_unit_under_it():
@@ -63,3 +72,25 @@ async def test_the_list_of_units_sets_parents(without_temporal):
     await admin.do("/lists/units", build_body(*rows))
     assert (await admin.read("/units/tram-y-te-mot"))["parent_id"] == "trung-tam-y-te-hai"
     assert (await admin.do("/lists/units/preview", build_body(*rows)))["confirms"] == []
+
+
+async def test_a_parent_has_no_say_for_its_child_in_their_round_and_nominates_its_own_in_its_own_name(
+    without_temporal, sqlite_database
+):
+    there = Registrar(sqlite_database, rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
+    round_ = there.round("vhxh", 2023, "truong-khoi")
+    case = there.proposed(round_, "ban-dan-toc", FLAG)
+    admin = await sign_in_client(without_temporal, "quan-tri")
+    await admin.do("/units/ban-dan-toc/parent", {"parent_id": "so-y-te"})
+    parent = await sign_in_client(without_temporal, "so-y-te")
+    proposal = {"unit_id": "ban-dan-toc", "award_id": MERIT, "dossier": await parent.dossier()}
+    acts = {
+        f"/rounds/{round_.id}/self-scores": {"unit_id": "ban-dan-toc", "score": "10"},
+        f"/rounds/{round_.id}/cross-checks": {"unit_id": "so-y-te", "by_unit_id": "ban-dan-toc", "score": "100"},
+        f"/nominations/{case.id}/withdrawal": {"reason": "Rút"},
+        "/nominations": proposal | {"round_id": round_.id},
+    }
+    for url, body in acts.items():
+        assert code(await parent.act(url, body)) == (403, "parent_in_same_round"), url
+    own = {"kind": "sudden", "subject_kind": "individual", "subject_name": "Lý Văn An", "home_unit_id": "so-y-te"}
+    assert code(await parent.act("/nominations", proposal | own)) == (403, "parent_proposes_own_nominee")

@@ -9,11 +9,11 @@ import pytest
 from api.services.queries.audit_exceptions import find_exceptions
 from suyton.adapters.persistence.audit_exceptions import ExceptionFilter
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility
-from suyton.domain.audit_exceptions import ExceptionKind
 from suyton.domain.calendar import HANOI
+from suyton.domain.departures import ExceptionKind
 from suyton.domain.nomination.incidents import Lateness
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.nomination.requests import PassAppraisal, Refuse, TakeBack, WaiveLateness
+from suyton.domain.nomination.requests import PassAppraisal, Refuse, TakeBack, WaiveLateness, Withdraw
 from tests.factories.blanks import FLAG
 from tests.factories.databases import open_test_database
 from tests.factories.registrar import Registrar
@@ -242,3 +242,27 @@ async def test_a_council_member_reads_only_entries_that_the_audit_log_shows_them
 async def test_the_auditors_home_leads_to_the_exceptions(visitor):
     await sign_in(visitor, "kiem-toan")
     assert 'href="/exceptions?kind=undone"' in (await visitor.get("/tasks")).text
+
+
+@pytest.mark.parametrize(
+    ("tag", "stage", "facts", "kinds"),
+    [
+        ("decision:nomination:awarded", "in_signing", {}, set()),
+        ("decision:nomination:awarded", "in_signing", {"unmet_conditions": "[{}]"}, {"against_record"}),
+        ("unit:decision:recorded", "awaiting_unit_decision", {"repeated_award": "2021"}, {"against_record"}),
+        ("standing:complaint:answered", "refused", {"outcome": "complaint_rejected"}, set()),
+        ("standing:complaint:answered", "refused", {"outcome": "complaint_upheld"}, {"corrected"}),
+        ("standing:consultation:closed", "in_appraisal", {}, {"skipped"}),
+        ("office:higher_decision:refused", "forwarded", {}, {"on_paper"}),
+        ("office:higher_decision:refused", "awarded", {}, {"on_paper", "corrected"}),
+    ],
+)
+def test_an_act_is_listed_under_the_kinds_that_it_declares(there, tag, stage, facts, kinds):
+    case = there.proposed(there.database.records.get_round("2023.vhxh"), UNDONE, FLAG)
+    request = Withdraw(there.actor(UNDONE), "Rút")
+    step = request.validate_and_apply(case, replace(there.act(request.actor, "Rút"), at=on(1)), there.rulebook)
+    there.record_and_reload(replace(step, entry=replace(step.entry, tag=tag, stage_from=stage, facts=facts)))
+    found = find_exceptions(there.database, ExceptionFilter(YEAR, on(2), EVERYTHING)).load_page(None).items
+    listed = [one for one in found if one.entry]
+    assert {one.kind for one in listed} == kinds
+    assert all(one.details == facts and one.name == case.honoured_name for one in listed)

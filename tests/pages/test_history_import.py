@@ -1,6 +1,7 @@
 """Earlier awards are previewed, imported, used and undone, by page and API."""
 
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from typing import Any
 
 import pytest
@@ -88,6 +89,23 @@ async def test_a_list_makes_marked_records_that_eligibility_uses(site):
     assert (apart["subject"]["workplace"], apart["namesake"]["id"]) == ("Trạm Y tế Nam Mẫu", hue["subject"]["id"])
     assert (unplaced["subject"]["workplace"], unplaced["subject"]["unit_id"]) == ("UBND huyện Ba Bể cũ", "bac-kan")
     site.check_log()
+
+
+async def test_the_exceptions_name_the_imported_file_and_both_joined_records(site):
+    status = await site.send(*ROWS)
+    apart, _ = await site.office.read_list(f"/history-imports/{status['id']}/records-to-review")
+    one, other, records = apart["subject"], apart["namesake"], site.database.subject_records
+    records.join(
+        one["id"], other["id"], "Một người", site.database.accounts.get_actor("so-noi-vu"), "k", datetime.now(UTC)
+    )
+    joined, imported = await site.office.read_list("/exceptions")
+    assert (joined["name"], joined["other_record_name"]) == (one["name"], other["name"])
+    assert imported["name"] == site.database.history_imports.get_import(status["id"]).file.name
+    await sign_in(site.client, "kiem-toan")
+    for url in ("/exceptions", "/exceptions.csv"):
+        text = (await site.client.get(url)).text
+        assert f": {imported['name']}" in text
+        assert f"{other['name']} ({other['id']})" in text
 
 
 async def test_a_list_adds_nothing_twice_and_can_be_imported_again_after_its_undo(site):

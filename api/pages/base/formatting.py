@@ -255,8 +255,10 @@ class PageFormatter:
     def format_actor_and_capacity(self, hashed_entry: SealedEntry) -> str:
         """Say who did an act, in whose place, and on behalf of which unit or body."""
         entry, by = hashed_entry.entry, hashed_entry.caused_by or hashed_entry.entry
-        absent = by.in_place_of if isinstance(by, Cause) else entry.facts.get(IN_PLACE_OF_FACT)
+        absent = by.in_place_of if isinstance(by, Cause) else entry.author.in_place_of
         besides = []
+        if parent_id := entry.author.inherited_from:
+            besides.append(self.say("page.of_parent", parent=self.name_lookup.get_unit_name(parent_id)))
         if absent:
             besides.append(self.say("page.in_place_of", name=self.name_lookup.names_by_account_id[absent]))
         is_entered = hashed_entry.signature is not None and bool(hashed_entry.signature.entered_by)

@@ -39,6 +39,7 @@ from api.services.queries.explanations import (
 )
 from api.services.queries.finding_text import translate_fact_used_by_rule
 from api.services.queries.retention import HandoverStatus, find_handover_status, list_missing_papers
+from api.services.shared_rounds import limit_actor_to_case
 from api.services.visibility import (
     check_visible,
     get_visible_nomination,
@@ -659,7 +660,8 @@ def _render_nomination_tab(
 ) -> Response:
     """Render one tab; `done_here` names an act whose form is the tab itself."""
     nomination = case.nomination
-    offered = of_nomination.list_available_requests(nomination, ctx.actor, ctx.now)
+    actor = limit_actor_to_case(ctx.container.records, ctx.actor, nomination, ctx.now)
+    offered = of_nomination.list_available_requests(nomination, actor, ctx.now)
     if of_nomination.DestroyDossier in offered and not case.is_past_retention:
         offered = tuple(one for one in offered if one is not of_nomination.DestroyDossier)
     if case.may_justify_excess:

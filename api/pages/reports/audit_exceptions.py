@@ -19,11 +19,12 @@ from suyton.adapters.persistence.audit_exceptions import ExceptionFilter, YearEx
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.audit import SealedEntry
-from suyton.domain.audit_exceptions import AuditException, ExceptionKind, ExceptionSource
+from suyton.domain.audit_exceptions import AuditException, ExceptionSource
+from suyton.domain.departures import ExceptionKind
 
 router = create_page_router()
 
-EXPORT_COLUMNS = ("at", "kind", "about", "what", "who", "details", "reason", "undone", "in_book")
+EXPORT_COLUMNS = ("at", "kind", "about", "what", "who", "details", "reason", "undone", "in_book", "case_id")
 EXPORT_BATCH_SIZE = 1000
 
 
@@ -88,6 +89,7 @@ def _build_export_rows(ctx: PageContext, found: YearExceptions, file_kind: FileK
                 ctx.translate_stored_reason(one.reason),
                 row.undone,
                 one.entry.sequence if one.entry else "",
+                one.chain,
             )
 
 
@@ -96,7 +98,7 @@ def _build_rows(ctx: PageContext, exceptions: Sequence[AuditException]) -> list[
     return [
         ExceptionRow(
             one,
-            titles.format_case_title(one.chain),
+            _format_title(titles, one),
             ctx.get_label("tag", one.entry.entry.tag) if one.entry else ctx.get_label("exception_source", one.source),
             _format_author(ctx, one.entry) if one.entry else one.by,
             tuple(_describe_details(ctx, one)),
@@ -104,6 +106,12 @@ def _build_rows(ctx: PageContext, exceptions: Sequence[AuditException]) -> list[
         )
         for one in exceptions
     ]
+
+
+def _format_title(titles: CaseTitles, one: AuditException) -> str:
+    title = titles.format_case_title(one.chain)
+    has_plain_title = one.chain.startswith(("subject:", "history_import:"))
+    return f"{title}: {one.name}" if has_plain_title and one.name not in title else title
 
 
 def _format_author(ctx: PageContext, sealed: SealedEntry) -> str:
@@ -116,6 +124,8 @@ def _format_author(ctx: PageContext, sealed: SealedEntry) -> str:
 def _describe_details(ctx: PageContext, one: AuditException) -> Iterator[str]:
     if one.entry and one.entry.signature and one.entry.signature.entered_by:
         yield ctx.say("page.exceptions.signer", name=one.entry.signature.name)
+    if one.other_record_id:
+        yield ctx.say("page.exceptions.other_record", name=one.other_record_name or "–", id=one.other_record_id)
     if one.undoes:
         yield ctx.format_undone_act(one.undoes)
     for name, value in one.details.items():

@@ -20,10 +20,11 @@ from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.audit import SealedEntry, SignatureStatus, compute_entry_hash, personal_data_matches_hash
-from suyton.domain.audit_exceptions import EXCEPTION_RULES, ExceptionKind
+from suyton.domain.audit_exceptions import EXCEPTION_RULES, list_tags_of_kind
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.decision.signatures import SIGNATURE_TAGS
+from suyton.domain.departures import ExceptionKind
 from suyton.domain.procedure import drop_empty_values
 from suyton.domain.short_forms import ALIASES_BY_CODE
 from suyton.wording import LANGUAGES
@@ -51,8 +52,8 @@ TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
     "voted": ("voter:ballot:cast", "council:opinion:given"),
     "scored": ("unit:score:submitted", "bloc:score:cross_checked", "bloc:score:adopted"),
     "assigned": (assigning.GIVEN, assigning.REVOKED, assigning.ENTERED, assigning.ENDED),
-    "undone": EXCEPTION_RULES[ExceptionKind.UNDONE].tags,
-    "corrected": EXCEPTION_RULES[ExceptionKind.CORRECTED].tags,
+    "undone": list_tags_of_kind(ExceptionKind.UNDONE),
+    "corrected": list_tags_of_kind(ExceptionKind.CORRECTED),
     "complained": ("unit:complaint:made", "standing:complaint:answered"),
 }
 

@@ -52,6 +52,7 @@ from suyton.domain.round import requests as of_round
 from suyton.domain.round import score_table
 from suyton.domain.round.ballot import SlateExclusion, find_ballot_exclusion_reason, preview_bloc_ballot
 from suyton.domain.round.bloc_round import PROCEDURE, BlocRound, RoundAct, RoundStage, build_role_scopes
+from suyton.domain.round.parents import limit_actor_to_round
 from suyton.domain.round.plan import list_yearly_unit_merit_awards
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import may_cross_check
@@ -70,12 +71,13 @@ ROUND_PAGE_REQUESTS = tuple(
 
 
 def list_own_member_units(ctx: PageContext, round_: BlocRound) -> tuple[str, ...]:
-    held = ctx.actor_for_forms.scopes(Role.UNIT_OFFICER, ctx.now)
+    held = limit_actor_to_round(ctx.actor_for_forms, round_, ctx.now).scopes(Role.UNIT_OFFICER, ctx.now)
     return tuple(line.unit_id for line in round_.scores if line.unit_id in held)
 
 
 def list_allowed_round_acts(ctx: PageContext, round_: BlocRound, unit_id: str = "") -> tuple[RoundAct, ...]:
-    return PROCEDURE.open_acts(round_.stage, ctx.actor_for_forms, build_role_scopes(round_, unit_id), ctx.now)
+    actor = limit_actor_to_round(ctx.actor_for_forms, round_, ctx.now)
+    return PROCEDURE.open_acts(round_.stage, actor, build_role_scopes(round_, unit_id), ctx.now)
 
 
 def find_case_rulebook(ctx: PageContext, case: BlocRound | Nomination) -> Rulebook | None:

@@ -63,6 +63,7 @@ from suyton.domain.record.identity import check_personal_details
 from suyton.domain.record.record import Fact
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.parents import check_parent_may_propose
 from suyton.domain.round.plan import narrow_rulebook_for_round
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -247,6 +248,7 @@ class CaseOpener:
         rulebook = choose_nomination_rulebook(self._rulebooks, candidature, venue, received_on)
         draft = build_initial_nomination(candidature, venue, rulebook, now)
         request.require_permission(draft, now)
+        check_parent_may_propose(request, draft, round_, now)
         route = validate_candidature_get_route(candidature, rulebook.award(candidature.award_id))
         check_movement_and_year(self._database, candidature, rulebook.award(candidature.award_id), received_on)
         self._check_not_proposed(draft.id, request, now)
@@ -445,7 +447,7 @@ class CaseOpener:
         find_assignment = self._database.register.assignment_for
         decision.check_signer_has_authority(signer, find_assignment(signer.account_id, state.province_id, now))
         state = replace(state, signer_name=signer.name, signer_role=signer.role)
-        decision.check_not_drafted_by_signer(state, sent_act.request.actor.account_id)
+        decision.check_not_drafted_by_signer(state, sent_act.request.name_author(state, state.stage_since))
         rulebook = self._rulebooks.of(named_cases.nominations[0]).to_vote_on([state.award_id])
         _dry_run_opening_act(sent_act, state, rulebook, now)
         return DecisionCase(state, rulebook)

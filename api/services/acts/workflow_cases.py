@@ -7,6 +7,7 @@ from datetime import UTC, datetime
 from api.services.acts.enrichment import RequestEnricher
 from api.services.acts.printable_text import check_printable
 from api.services.files import FileAccess
+from api.services.shared_rounds import limit_request_to_case
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import build_workflow_start
 from suyton.adapters.persistence.database import Database
@@ -34,6 +35,8 @@ class WorkflowActs:
         """Send an act to its workflow, restarting the workflow if the case is closed."""
         act = replace(act, request=await self.enricher.enrich_request(act))
         stored, is_new = await run_in_threadpool(self._check_input_and_load_case, act)
+        if is_new and act.request.actor.has_inherited_roles:
+            act = await run_in_threadpool(self._limit_inherited_roles, act, stored)
         if stored and stored.is_closed:  # a long list may be about to reopen it
             await self.sender.wait_for_pending_updates(act)
             stored = await run_in_threadpool(self.sender.load_case, act)
@@ -53,6 +56,11 @@ class WorkflowActs:
             check_printable(self.check_text, request)
         may_restart = request.procedure.noun in {"nomination", "round"} or isinstance(request, REQUESTS_AFTER_ISSUE)
         return (self.sender.load_case(act) if may_restart else None), is_new
+
+    def _limit_inherited_roles(self, act: SentAct, stored: object) -> SentAct:
+        return replace(
+            act, request=limit_request_to_case(self.database.records, act.request, stored, datetime.now(UTC))
+        )
 
     async def _restart_and_send(self, act: SentAct, stored: Nomination | BlocRound | Decision) -> Receipt:
         if receipt := await self.sender.find_receipt_async(act):

@@ -25,7 +25,6 @@ from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units import changes
 from suyton.domain.units.kinds import guess_unit_kind
 from suyton.domain.units.organisation import Unit, UnitHistories, UnitHistory
-from suyton.domain.units.parents import set_unit_parent
 
 LISTED = "Danh mục đơn vị, khối thi đua"
 """What the audit log records as the founding decision of units that predate the service."""
@@ -147,7 +146,7 @@ def _plan_parent_changes(
             outcome.faults.append(row.build_cell_error("parent", "fault.parent_unknown", given=given))
         elif parent_id != units[unit_id].parent_id:
             try:
-                units[unit_id] = set_unit_parent(UnitHistories(units), unit_id, parent_id, scopes, act).state
+                units[unit_id] = changes.set_unit_parent(UnitHistories(units), unit_id, parent_id, scopes, act).state
             except DomainError as refusal:
                 outcome.faults.append(convert_refusal_to_cell_error(ctx, row, "parent", refusal))
                 continue

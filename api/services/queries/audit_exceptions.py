@@ -7,7 +7,7 @@ from api.services.visibility import CENTRAL_ROLES
 from suyton.adapters.persistence.audit_exceptions import ExceptionFilter, YearExceptions
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import Visibility
-from suyton.domain.audit_exceptions import ExceptionKind
+from suyton.domain.departures import ExceptionKind
 from suyton.domain.errors import NotAuthorised
 
 

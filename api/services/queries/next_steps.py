@@ -10,6 +10,7 @@ from api.services.queries.explanations import (
     list_nomination_and_parent_tasks,
     list_tasks_and_pending_votes,
 )
+from api.services.shared_rounds import limit_actor_to_case
 from api.services.visibility import compute_visibility, get_visible_nomination, may_read_case
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import Visibility
@@ -53,6 +54,7 @@ def list_steps_of_caller(
     records: RegisterQueries, visibility: Visibility, case: StoredCase, actor: Actor, at: datetime
 ) -> list[NextStep]:
     """List the awaited steps that the actor may take, and then the other acts that are open to them."""
+    actor = limit_actor_to_case(records, actor, case, at)
     tasks = _list_awaited_tasks(records, visibility, case)
     steps = [NextStep.from_task(task) for task in tasks if _may_do_task(case, task, actor, at)]
     if isinstance(case, Nomination):

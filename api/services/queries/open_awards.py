@@ -11,6 +11,7 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import DomainError
 from suyton.domain.round.bloc_round import BlocRound, check_may_propose
+from suyton.domain.round.parents import limit_actor_to_round
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import CommendationKind, Station, UnitKind
 from suyton.domain.units.kinds import is_award_open_to_unit_kind
@@ -51,7 +52,8 @@ def list_awards_proposable_today(
     today, merit = now.astimezone(HANOI).date(), CommendationKind.MERIT
     openings = []
     for unit, round_ in product(units, records.list_open_rounds(visibility.round_ids)):
-        if can_unit_still_propose(round_, unit):
+        has_say = limit_actor_to_round(actor, round_, now).holds(Role.UNIT_OFFICER, unit, now)
+        if has_say and can_unit_still_propose(round_, unit):
             unit_kind = names.unit_histories.get_history(unit).kind
             awards = list_awards_open_to_unit_kind(unit_kind, rulebooks.of(round_), merit, in_bloc=True)
             openings.append(AwardOpening(unit, round_.year, merit, awards, round_))

@@ -6,9 +6,10 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, literal, or_, select, true
+from sqlalchemy import ColumnElement, and_, literal, or_, select, true
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.actor_checks import find_parent_acts
 from suyton.adapters.persistence.allowances import AllowanceReader
 from suyton.adapters.persistence.audit_log import chained_entry_from_row
 from suyton.adapters.persistence.audit_queries import (
@@ -16,6 +17,7 @@ from suyton.adapters.persistence.audit_queries import (
     build_audit_filter_conditions,
     build_entries_for_reader,
 )
+from suyton.adapters.persistence.case_names import read_case_names
 from suyton.adapters.persistence.lateness import SearchScope, find_late_dossiers, find_missed_deadlines
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.tables.audit_log import EntryRow
@@ -28,15 +30,16 @@ from suyton.adapters.persistence.transactions import (
     decode_cursor,
     encode_cursor,
 )
-from suyton.domain.audit import SealedEntry
+from suyton.domain.audit import INHERITED_FROM_FACT, SealedEntry
 from suyton.domain.audit_exceptions import (
+    DECLARED_DEPARTURES,
     EXCEPTION_RULES,
     AuditException,
-    ExceptionKind,
-    ExceptionRule,
     ExceptionSource,
+    list_tags_of_kind,
 )
 from suyton.domain.calendar import HANOI
+from suyton.domain.departures import Departure, ExceptionKind
 from suyton.domain.undo_links import LINKED_TAGS, UNDO_RULES, UndoLinks
 
 
@@ -91,8 +94,11 @@ class YearExceptions(Queries):
             readable = build_entries_for_reader(session, self._visibility, rows)
             entries = {row.id: entry for row, entry in zip(rows, readable, strict=True)}
             links = _read_undo_links(session, {row.chain for row in rows})
-        items = (_add_entry(one.outline, entries[one.entry_id], links) if one.entry_id else one.outline for one in page)
-        return Page(tuple(items), encode_cursor(page[-1].sort_key) if len(rest) > limit else "")
+            items = [
+                _add_entry(one.outline, entries[one.entry_id], links) if one.entry_id else one.outline for one in page
+            ]
+            named = _add_names(session, items)
+        return Page(named, encode_cursor(page[-1].sort_key) if len(rest) > limit else "")
 
 
 class ExceptionQueries(Queries):
@@ -110,7 +116,7 @@ class ExceptionQueries(Queries):
         with self._transactions.open_read_session() as session:
             for kind in kinds:
                 rule = EXCEPTION_RULES[kind]
-                matches += _find_entries(session, kind, rule, [EntryRow.at >= since, EntryRow.at < before, *readable])
+                matches += _find_entries(session, kind, [EntryRow.at >= since, EntryRow.at < before, *readable])
                 matches += (_Match(one) for source in rule.case_sources for one in _FINDERS[source](session, scope))
         return YearExceptions(self._transactions, filters.visible_to, matches)
 
@@ -120,16 +126,37 @@ class ExceptionQueries(Queries):
             return _read_undo_links(session, {one.entry.chain for one in entries if one.entry.tag in LINKED_TAGS})
 
 
-def _find_entries(
-    session: Session, kind: ExceptionKind, rule: ExceptionRule, where: Sequence[ColumnElement[bool]]
-) -> Iterator[_Match]:
-    matching: list[ColumnElement[bool]] = [EntryRow.tag.in_(rule.tags)] if rule.tags else []
-    if rule.fact:
-        value = EntryRow.facts[rule.fact].as_string()
-        matching.append(value == rule.fact_value if rule.fact_value else value.is_not(None))
+def _find_entries(session: Session, kind: ExceptionKind, where: Sequence[ColumnElement[bool]]) -> Iterator[_Match]:
+    tags = list_tags_of_kind(kind)
+    matching: list[ColumnElement[bool]] = [EntryRow.tag.in_(tags)] if tags else []
+    matching += (EntryRow.facts[fact].as_string() != "" for fact in EXCEPTION_RULES[kind].facts)
+    matching += (
+        _match_departure(tag, one)
+        for tag, one in DECLARED_DEPARTURES
+        if one.kind is kind and tag not in tags and not one.is_listed_with_case
+    )
     query = select(EntryRow.id, EntryRow.at, EntryRow.chain).where(*where)
     for entry_id, at, chain in session.execute(query.where(or_(*matching))) if matching else ():
         yield _Match(AuditException(kind, ExceptionSource.AUDIT_ENTRY, at, chain), entry_id)
+    if kind is ExceptionKind.BY_PARENT:
+        yield from _find_unmarked_parent_acts(session, where)
+
+
+def _match_departure(tag: str, departure: Departure) -> ColumnElement[bool]:
+    conditions = [EntryRow.tag == tag]
+    if departure.fact:
+        conditions.append(EntryRow.facts[departure.fact].as_string().in_(departure.values))
+    if departure.stages:
+        conditions.append(EntryRow.stage_from.in_(departure.stages))
+    return and_(*conditions)
+
+
+def _find_unmarked_parent_acts(session: Session, where: Sequence[ColumnElement[bool]]) -> Iterator[_Match]:
+    """Find the parents' acts whose entries do not say so: those of version 1.1, and of destroyed dossiers."""
+    for one in find_parent_acts(session, *where):
+        details = {INHERITED_FROM_FACT: one.parent_id}
+        outline = AuditException(ExceptionKind.BY_PARENT, ExceptionSource.AUDIT_ENTRY, one.act.at, one.act.chain)
+        yield _Match(replace(outline, details=details), one.act.id)
 
 
 def _find_excesses(session: Session, scope: SearchScope) -> Iterator[AuditException]:
@@ -164,14 +191,23 @@ def _read_undo_links(session: Session, chains: Collection[str]) -> UndoLinks:
     return UndoLinks(map(chained_entry_from_row, session.scalars(query.order_by(EntryRow.chain, EntryRow.sequence))))
 
 
+def _add_names(session: Session, items: Sequence[AuditException]) -> tuple[AuditException, ...]:
+    others = (f"subject:{one.other_record_id}" for one in items if one.other_record_id)
+    names = read_case_names(session, {*(one.chain for one in items), *others})
+    return tuple(
+        replace(one, name=names.get(one.chain, ""), other_record_name=names.get(f"subject:{one.other_record_id}", ""))
+        for one in items
+    )
+
+
 def _add_entry(outline: AuditException, sealed: SealedEntry, links: UndoLinks) -> AuditException:
     entry, link = sealed.entry, links.get_link(sealed)
     return replace(
         outline,
         entry=sealed,
-        details={
-            name: entry.facts[name] for name in EXCEPTION_RULES[outline.kind].shown_facts if entry.facts.get(name)
-        },
+        other_record_id=entry.facts.get("earlier_record", ""),
+        details={**outline.details}
+        | {name: entry.facts[name] for name in EXCEPTION_RULES[outline.kind].shown_facts if entry.facts.get(name)},
         undoes=link.undoes,
         undone_by=link.undone_by,
         by=sealed.caused_by.name if sealed.caused_by else entry.account_name,

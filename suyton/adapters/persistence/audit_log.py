@@ -12,11 +12,13 @@ from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row
+from suyton.adapters.persistence.parent_notices import make_parent_acted_notice
 from suyton.adapters.persistence.state_hashes import compute_state_hashes
 from suyton.adapters.persistence.substitute_notices import make_substitute_acted_notice
 from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow, NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.base import Base
 from suyton.adapters.persistence.tables.documents import DocumentUseRow
+from suyton.adapters.persistence.unit_histories import read_unit_histories
 from suyton.domain.audit import (
     GENESIS_HASH,
     INPUT_HASH_FACT,
@@ -145,7 +147,7 @@ def append_audit_entry(session: Session, head: ChainRow, entry: Entry, filter_ke
     entry = replace(entry, state_sum=hashes.get(entry.chain, ""))
     chained = _link_entry_to_chain(ChainHead(head.chain, head.length, head.hash), entry)
     session.connection().execute(_INSERT_ENTRY, _build_entry_columns(chained, filter_keys))
-    _record_files_and_notify_absentee(session, entry)
+    _record_files_and_notify_represented(session, entry)
     head.length, head.hash = chained.sequence, chained.hash
     return build_receipt(chained)
 
@@ -157,17 +159,19 @@ def append_entry_after_head(
     chained = _link_entry_to_chain(head, entry)
     connection = session.connection()
     connection.execute(_INSERT_ENTRY, _build_entry_columns(chained, filter_keys))
-    _record_files_and_notify_absentee(session, entry)
+    _record_files_and_notify_represented(session, entry)
     moved = {"of_chain": head.chain, "length": chained.sequence, "hash": chained.hash}
     connection.execute(_MOVE_HEAD, moved)
     return chained
 
 
-def _record_files_and_notify_absentee(session: Session, entry: Entry) -> None:
-    """Record the entry's files, and notify the person in whose place it was made."""
+def _record_files_and_notify_represented(session: Session, entry: Entry) -> None:
+    """Record the entry's files, and notify the absent person or the unit under a parent for whom it was made."""
     record_document_uses(session, entry.chain, entry.attachments)
     if notice := make_substitute_acted_notice(entry):
         insert_notice(session, notice)
+    if entry.author.inherited_from:
+        insert_notice(session, make_parent_acted_notice(read_unit_histories(session), entry))
 
 
 def record_document_uses(session: Session, chain: str, documents: Iterable[DocumentReference]) -> None:

@@ -1,7 +1,7 @@
 """Loads a caller's permissions by token or session in one query, uncached so revocations apply at once."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from itertools import accumulate, pairwise
 from typing import Any, TypeVar
@@ -56,7 +56,7 @@ class Identity:
 
 _PARTS = ((Account, AccountRow), (Appointment, AppointmentRow), (BlocYear, BlocYearRow), (Province, ProvinceRow))
 _COLUMNS = [column for kind, row in _PARTS for column in list_columns(kind, row)]
-_ENDS = [*accumulate((len(fields(kind)) for kind, _ in _PARTS), initial=0)]
+_ENDS = [*accumulate((len(list_columns(kind, row)) for kind, row in _PARTS), initial=0)]
 _COLUMN_SLICES: dict[type, slice] = {
     kind: slice(*ends) for (kind, _), ends in zip(_PARTS, pairwise(_ENDS), strict=True)
 }

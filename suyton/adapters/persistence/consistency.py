@@ -9,11 +9,12 @@ from functools import partial
 from typing import Any, TypeVar, cast
 
 from pydantic import ValidationError
-from sqlalchemy import JSON, ColumnElement, Select, and_, or_, select, type_coerce
+from sqlalchemy import JSON, ColumnElement, Select, or_, select, type_coerce
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence import people_consistency
 from suyton.adapters.persistence.accounts import add_derived_appointments
+from suyton.adapters.persistence.actor_checks import find_actor_violations
 from suyton.adapters.persistence.allowances import list_unjustified_excesses
 from suyton.adapters.persistence.decision_changes import is_change_obsolete
 from suyton.adapters.persistence.history_batches import find_import_violations
@@ -28,7 +29,7 @@ from suyton.adapters.persistence.subject_names import (
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.ballots import RollRow
 from suyton.adapters.persistence.tables.base import get_type_adapter
-from suyton.adapters.persistence.tables.bodies import AppointmentRow, AssignmentRow
+from suyton.adapters.persistence.tables.bodies import AppointmentRow
 from suyton.adapters.persistence.tables.cases import (
     CaseRow,
     DecisionPrintRow,
@@ -45,14 +46,12 @@ from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.consistency import decisions, nominations, records, remedies, votes
 from suyton.domain.consistency.decisions import DuplicateNumberFinder, LoggedAct
 from suyton.domain.consistency.nominations import SentNotice
-from suyton.domain.decision import assignment
 from suyton.domain.decision.decision import SIGNED_STAGES, Decision, DecisionKind, DecisionStage
 from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.invariants import VIOLATION_ACCEPTED, Invariant, Violation
 from suyton.domain.nomination.appraisal import build_honour_id
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
-from suyton.domain.person import ABSENCE_TAG, APPOINTED_TAG, account_chain_id
 from suyton.domain.record.fact_acts import RecordedFact, Subject
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound
@@ -107,8 +106,8 @@ class ConsistencyChecks(Queries):
     def _run_all_checks(self, settling: timedelta) -> Iterator[Violation]:
         with self._transactions.open_read_session() as session:
             tables = {table.wages for table in read_wage_tables(session)}
-            found = [*_find_self_granted_roles(session), *_find_tasks_without_holder(session, datetime.now(UTC))]
-            found += _find_admins_as_substitutes(session, datetime.now(UTC))
+            found = [*find_actor_violations(session, datetime.now(UTC))]
+            found += _find_tasks_without_holder(session, datetime.now(UTC))
             found += find_import_violations(session)
         yield from found
         pages = partial(self._run_check_in_batches, settling)
@@ -134,33 +133,6 @@ class ConsistencyChecks(Queries):
 
 
 # --- accounts ------------------------------------------------------------------------------------
-
-
-def _find_self_granted_roles(session: Session) -> Iterator[Violation]:
-    """Find accounts that gave themselves a role, an absent person's roles or signing authority."""
-    row = EntryRow
-    own_chain = row.chain == account_chain_id("") + row.account_id
-    own_authority = select("assignment:" + AssignmentRow.id).filter_by(signer_id=row.account_id)
-    query = select(row.chain, row.sequence, row.account_id).where(
-        or_(
-            and_(row.tag == APPOINTED_TAG, own_chain),
-            and_(row.tag == ABSENCE_TAG, row.facts["substitute"].as_string() == row.account_id),
-            and_(row.tag == assignment.ENTERED, row.chain.in_(own_authority.correlate(row))),
-        )
-    )
-    for chain, sequence, account_id in session.execute(query.order_by(row.id)):
-        detail = f"the account {account_id} gave itself a role by entry {sequence}"
-        yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW_ROLE)
-
-
-def _find_admins_as_substitutes(session: Session, now: datetime) -> Iterator[Violation]:
-    row = AppointmentRow
-    held = select(row.account_id).where(or_(row.valid_to.is_(None), row.valid_to > now))
-    administrators = held.where(row.role == Role.ADMINISTRATOR).correlate(None)
-    found = held.where(row.in_place_of != "", row.account_id.in_(administrators))
-    for account_id, absent in sorted(session.execute(found.add_columns(row.in_place_of))):
-        detail = f"the administrator {account_id} is its substitute"
-        yield Violation(Invariant.TWO_ACCOUNTS, account_chain_id(absent), detail, remedies.REVIEW_ROLE)
 
 
 def _find_tasks_without_holder(session: Session, now: datetime) -> Iterator[Violation]:

@@ -3,7 +3,10 @@
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.domain.audit import Entry
+from suyton.domain.authority import Author
 from suyton.domain.decision.decision import (
     ENTRY_CORRECTED,
     PROCEDURE,
@@ -19,13 +22,14 @@ _SIGNER_TAGS = {
 }
 
 
-def find_drafter_account_id(session: Session, chain: str) -> str:
-    """Find the account that made a decision's first audit entry."""
-    return session.scalar(select(EntryRow.account_id).filter_by(chain=chain, sequence=1)) or ""
+def find_drafter(session: Session, chain: str) -> Author:
+    """Find the author of a decision's first audit entry."""
+    row = session.scalar(select(EntryRow).filter_by(chain=chain, sequence=1))
+    return from_row(row, Entry).author if row else Author("")
 
 
 def check_signer_is_not_drafter(session: Session, step: Step[Decision], before: Decision) -> None:
     """Raise DrafterCannotSign if the drafter signs or is made signer; other acts pass, so it can be fixed."""
     after, tag = step.state, step.entry.tag
     if tag in _SIGNER_TAGS or (tag == ENTRY_CORRECTED and after.signer_id != before.signer_id):
-        check_not_drafted_by_signer(after, find_drafter_account_id(session, after.chain))
+        check_not_drafted_by_signer(after, find_drafter(session, after.chain))

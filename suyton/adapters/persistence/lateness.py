@@ -19,9 +19,10 @@ from suyton.adapters.persistence.tables.cases import (
     NominationRow,
     RoundRow,
 )
-from suyton.domain.audit_exceptions import AuditException, ExceptionKind, ExceptionSource
+from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.departures import ExceptionKind
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.task import Task
 

@@ -48,8 +48,8 @@ def bundle_columns(dataclass_type: type[Any], row_type: type[Base]) -> Bundle[An
 
 
 def list_columns(dataclass_type: type[Any], row_type: type[Base]) -> list[Any]:
-    """List the columns for a dataclass's fields, for a query that bypasses the ORM session."""
-    return [getattr(row_type, field.name) for field in fields(dataclass_type)]
+    """List the columns for a dataclass's positional fields, for a query that bypasses the ORM session."""
+    return [getattr(row_type, field.name) for field in fields(dataclass_type) if not field.kw_only]
 
 
 def build_ballot_from_row(row: BallotRow) -> Ballot:

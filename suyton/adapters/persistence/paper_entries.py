@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit_log import lock_audit_chain
 from suyton.adapters.persistence.decision_changes import list_changes_to_grants
-from suyton.adapters.persistence.drafters import check_signer_is_not_drafter, find_drafter_account_id
+from suyton.adapters.persistence.drafters import check_signer_is_not_drafter, find_drafter
 from suyton.adapters.persistence.final_checks import check_recipients
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow
@@ -101,14 +101,15 @@ def list_decision_nominations(session: Session, decision: Decision) -> Sequence[
 
 def _check_not_entered_by_drafter(session: Session, step: Step[Decision]) -> None:
     """Refuse an entry by the decision's drafter: a paper has no digital signature."""
-    entry = step.entry
-    if find_drafter_account_id(session, entry.chain) != entry.account_id:
+    entry, drafter = step.entry, find_drafter(session, step.entry.chain)
+    if entry.author.is_independent_of(drafter):
         return
     clerks = (
         select(AccountRow.name)
         .join(AppointmentRow, AppointmentRow.account_id == AccountRow.id)
         .where(AppointmentRow.role == Role.RECORDS_CLERK, AppointmentRow.scope_id == entry.scope_id)
-        .where(AccountRow.id != entry.account_id, AppointmentRow.valid_from <= entry.at)
+        .where(AccountRow.id.not_in(drafter.people), AppointmentRow.in_place_of.not_in(drafter.people))
+        .where(AppointmentRow.valid_from <= entry.at)
         .where(AppointmentRow.valid_to.is_(None) | (AppointmentRow.valid_to > entry.at))
     )
     names = ", ".join(sorted(set(session.scalars(clerks))))

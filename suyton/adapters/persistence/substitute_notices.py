@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from suyton.domain.audit import IN_PLACE_OF_FACT, Entry
+from suyton.domain.audit import Entry
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.person import Person, account_chain_id
@@ -26,7 +26,7 @@ def make_substitute_acted_notice(entry: Entry) -> Notice | None:
     The key admits one notice per substitute and day, because one act on many cases has hundreds
     of entries.
     """
-    absent_id = entry.facts.get(IN_PLACE_OF_FACT)
+    absent_id = entry.author.in_place_of
     if not absent_id:
         return None
     day = entry.at.astimezone(HANOI).date().isoformat()

@@ -5,12 +5,13 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, String, and_, case, cast, exists, func, or_, select
+from sqlalchemy import ColumnElement, CompoundSelect, String, and_, case, cast, exists, func, or_, select, union_all
 from sqlalchemy.orm import InstrumentedAttribute
 
 from suyton.adapters.persistence.mapping import bundle_columns, from_row
 from suyton.adapters.persistence.tables.audit_log import NoticeRow, TaskRow
-from suyton.adapters.persistence.tables.bodies import AppointmentRow
+from suyton.adapters.persistence.tables.bodies import AppointmentRow, BlocMemberRow
+from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page
 from suyton.domain.authority import BLOC_ROLES, Actor, Role, extract_bloc_id
 from suyton.domain.task import SETTLED_TOGETHER, Task
@@ -109,7 +110,21 @@ def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type
     if not inherited:
         return or_(row.account_id == actor.account_id, *unnamed)
     of_children = and_(row.account_id == "", row.role == Role.UNIT_OFFICER, row.scope_id.in_(inherited))
+    if row is TaskRow:
+        own_unit_ids = sorted(scope for role, scope in held if role is Role.UNIT_OFFICER)
+        of_children = and_(of_children, row.subject.not_in(_select_cases_of_own_rounds(own_unit_ids)))
     return or_(row.account_id == actor.account_id, *unnamed, and_(of_children, ~row.subject.startswith("ballot:")))
+
+
+def _select_cases_of_own_rounds(unit_ids: Collection[str]) -> CompoundSelect[str]:
+    """Select the chains of these units' rounds and of their nominations, where an inherited role gives no say."""
+    round_id = cast(BlocMemberRow.year, String) + "." + BlocMemberRow.bloc_id
+    is_own = BlocMemberRow.unit_id.in_(unit_ids)
+    in_round = NominationRow.round_id.in_(select(round_id).where(is_own))
+    return union_all(
+        select("round:" + round_id).where(is_own),
+        select("nomination:" + NominationRow.id).where(in_round).correlate(None),
+    )
 
 
 def _build_bloc_years_filter(

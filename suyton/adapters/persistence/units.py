@@ -11,6 +11,7 @@ from suyton.adapters.persistence.audit_log import (
     AuditFilterKeys,
     append_audit_entry,
     find_receipt_by_key,
+    insert_notices,
     lock_audit_chain,
 )
 from suyton.adapters.persistence.mapping import from_row, to_row
@@ -19,6 +20,7 @@ from suyton.adapters.persistence.organisation_queries import (
     list_province_unit_ids,
     read_provinces,
 )
+from suyton.adapters.persistence.parent_notices import build_parent_change_notices
 from suyton.adapters.persistence.tables.base import Base
 from suyton.adapters.persistence.tables.bodies import (
     BlocMemberRow,
@@ -56,7 +58,6 @@ from suyton.domain.units.organisation import (
     UnitHistory,
     UnitName,
 )
-from suyton.domain.units.parents import set_unit_parent
 
 UnitChange = Callable[[UnitHistories, str, Act], Step[UnitHistory]]
 """A function that takes the current units, the standing body's id and the act, and returns the step."""
@@ -133,9 +134,10 @@ class Units(Queries):
             own_ids = list_province_unit_ids(session, read_provinces(session), province.id)
             own = UnitHistories({id_: known[id_] for id_ in own_ids})
             scopes = build_role_scopes(province.standing_body_id, province.id)
-            step = set_unit_parent(own, unit_id, parent_id, scopes, act)
+            step = unit_changes.set_unit_parent(own, unit_id, parent_id, scopes, act)
             head = lock_audit_chain(session, chain)
             session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(parent_id=parent_id))
+            insert_notices(session, build_parent_change_notices(own, step))
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
     def correct_name_spelling(

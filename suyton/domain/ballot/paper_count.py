@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 
 from suyton.domain import errors
-from suyton.domain.authority import Role
+from suyton.domain.authority import Actor, Author, Role
 from suyton.domain.ballot.ballot import (
     Ballot,
     BallotPaperSection,
@@ -76,12 +76,32 @@ class PaperCount:
     """The account that confirmed it; empty while it does not count yet."""
     confirmed_by_name: str = ""
     """That person's name."""
+    entered_in_place_of: str = ""
+    """The account of the absent user for whom it was entered, if a substitute entered it."""
+    entered_by_checker: bool = False
+    """Whether whoever entered it also holds the role that is usually asked to confirm, and may be its only holder."""
+
+    @property
+    def author(self) -> Author:
+        return Author(self.entered_by, self.entered_in_place_of)
+
+    def with_author(self, author: Author, actor: Actor, scopes: Scopes) -> "PaperCount":
+        checker = self.choose_checker(scopes)
+        is_checker = actor.holds(checker, scopes[checker], self.entered_at)
+        return replace(self, entered_in_place_of=author.in_place_of, entered_by_checker=is_checker)
 
     def choose_checker(self, scopes: Scopes) -> Role:
-        """Choose the role that is asked to confirm. Any other account that may enter a count can do so too."""
+        """Choose the role that is notified and asked to confirm. Anybody else who may enter a count can do so too."""
         if self.entered_as is not Role.STANDING_OFFICER:
             return Role.STANDING_OFFICER
         return Role.BLOC_LEADER if Role.BLOC_LEADER in scopes else Role.COUNCIL_SECRETARY
+
+    def list_checkers(self, scopes: Scopes) -> tuple[Role, ...]:
+        """List the roles that get the task to confirm: all that may, if the usual one might have no second person."""
+        if not self.entered_by_checker:
+            return (self.choose_checker(scopes),)
+        others = (Role.BLOC_LEADER, Role.BLOC_DEPUTY) if Role.BLOC_LEADER in scopes else (Role.COUNCIL_SECRETARY,)
+        return (Role.STANDING_OFFICER, *others)
 
     def facts(self) -> dict[str, str]:
         return {PAPER_COUNT_FACT: self.held_at.isoformat(), "ballot": self.ballot_id}
@@ -141,8 +161,13 @@ def check_time_of_vote(held_at: datetime, earliest: datetime | None, now: dateti
         raise errors.DayTooEarly(day=day.isoformat(), first=first.isoformat(), **drop_empty_values({"variant": cause}))
 
 
+def check_second_person(pending: PaperCount, confirmer: Author) -> None:
+    if not confirmer.is_independent_of(pending.author):
+        raise errors.OwnPaperCount()
+
+
 def confirm_count(pending: PaperCount, act: Act) -> PaperCount:
-    if act.actor.account_id == pending.entered_by:
+    if act.actor.account_id == pending.entered_by:  # the rest of `check_second_person` would fail older histories
         raise errors.OwnPaperCount()
     return replace(pending, confirmed_by=act.actor.account_id, confirmed_by_name=act.actor.name)
 
@@ -150,8 +175,8 @@ def confirm_count(pending: PaperCount, act: Act) -> PaperCount:
 def list_confirmation_tasks(counts: PaperCounts, chain: str, scopes: Scopes, title: str) -> tuple[Task, ...]:
     if (pending := find_pending_count(counts)) is None:
         return ()
-    role = pending.choose_checker(scopes)
-    return (Task(chain, "confirm_paper_count", role, scopes[role], pending.entered_at, None, title=title),)
+    roles, since = pending.list_checkers(scopes), pending.entered_at
+    return tuple(Task(chain, "confirm_paper_count", role, scopes[role], since, None, title=title) for role in roles)
 
 
 def tally_paper_count(

@@ -16,6 +16,18 @@ REVIEW = (
 REVIEW_ROLE = (
     "another administrator ends the role and reads the account's acts in the audit log; then run `suyton repair accept`"
 )
+REVIEW_COUNT = (
+    "the standing body compares the count with the minutes, and annuls a wrong result or has its award cancelled; "
+    "then run `suyton repair accept`"
+)
+REVIEW_UNIT = (
+    "a colleague checks the unit's parent or merger, removes a wrong parent, and reads the account's acts in the audit "
+    "log; then run `suyton repair accept`"
+)
+REVIEW_PARENT_ACT = (
+    "the unit checks the act and redoes a wrong one; if a result rests on it, the standing body reviews that; "
+    "then run `suyton repair accept`"
+)
 APPOINT = "an administrator gives somebody this role"
 JUSTIFY_EXCESS = "the standing body gives its reason on the case's page, or has the award cancelled"
 PROPOSE_AGAIN = "the unit withdraws it, and proposes it again with the right year and movement"
@@ -33,6 +45,9 @@ REMEDY_CODES = {
     REENTER_DECISION: "reenter_decision",
     REVIEW: "review",
     REVIEW_ROLE: "review_role",
+    REVIEW_COUNT: "review_count",
+    REVIEW_UNIT: "review_unit",
+    REVIEW_PARENT_ACT: "review_parent_act",
     APPOINT: "appoint",
     PROPOSE_AGAIN: "propose_again",
     REENTER_RECEIPT: "reenter_receipt",

@@ -13,6 +13,7 @@ from enum import StrEnum
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Assignment, PaperAssignment, Role
 from suyton.domain.calendar import HANOI, check_deadline_in_future
+from suyton.domain.departures import ON_PAPER, USUAL
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
 
 
@@ -43,10 +44,10 @@ ASSIGNMENT_SCAN_KIND = "assignment_scan"
 PROCEDURE: Procedure[AssignmentAct, AssignmentStage] = Procedure(
     "assignment",
     (
-        define_transition(_A.GIVE, {_S.NEW}, _S.GIVEN, _CHAIRMAN, GIVEN),
-        define_transition(_A.REVOKE, {_S.GIVEN}, _S.REVOKED, _CHAIRMAN, REVOKED, True),
-        define_transition(_A.ENTER, {_S.NEW}, _S.GIVEN, _OFFICE, ENTERED, back=_A.END),
-        define_transition(_A.END, {_S.GIVEN}, _S.REVOKED, _OFFICE, ENDED, True),
+        define_transition(_A.GIVE, {_S.NEW}, _S.GIVEN, _CHAIRMAN, GIVEN, departure=USUAL),
+        define_transition(_A.REVOKE, {_S.GIVEN}, _S.REVOKED, _CHAIRMAN, REVOKED, True, departure=USUAL),
+        define_transition(_A.ENTER, {_S.NEW}, _S.GIVEN, _OFFICE, ENTERED, back=_A.END, departure=ON_PAPER),
+        define_transition(_A.END, {_S.GIVEN}, _S.REVOKED, _OFFICE, ENDED, True, departure=USUAL),
     ),
     binds=True,
 )
@@ -107,7 +108,7 @@ def record_paper_assignment(
         DossierIncomplete: its scan is missing.
         AssignmentBeforePaper: it would begin before the date of the paper.
         DeadlineInPast: it would end before it begins.
-        OwnAssignment: it names the person who enters it.
+        OwnAssignment: it names the person who enters it, or for whom they stand in.
         NotViceChairman: the signer is not a vice-chairman during its period.
         AssignmentRevoked: it would restore what the Chairman has revoked.
     """
@@ -123,7 +124,7 @@ def record_paper_assignment(
         raise errors.AssignmentBeforePaper(day=paper.decided_on.isoformat())
     if assignment.valid_to is not None:
         check_deadline_in_future(assignment.valid_to, assignment.valid_from)
-    if signer.account_id == act.actor.account_id:
+    if signer.account_id in permission.name_author(act.actor).people:
         raise errors.OwnAssignment()
     period = assignment.valid_from, assignment.valid_to
     if not signer.holds_during(Role.VICE_CHAIRMAN, assignment.province_id, *period):

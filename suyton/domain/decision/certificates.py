@@ -9,6 +9,7 @@ from datetime import datetime
 from enum import StrEnum
 
 from suyton.domain.authority import Role
+from suyton.domain.departures import USUAL
 from suyton.domain.errors import CertificateExpired, DomainError, NotAuthorised
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
 
@@ -81,9 +82,9 @@ BOUND, UNBOUND, TRIED = (
 PROCEDURE: Procedure[CertificateAct, CertificateStage] = Procedure(
     "certificate",
     (
-        define_transition(_A.BIND, {_S.NEW}, _S.BOUND, _ADMINISTRATOR, BOUND),
-        define_transition(_A.UNBIND, {_S.BOUND}, _S.UNBOUND, _ADMINISTRATOR, UNBOUND, True),
-        define_transition(_A.TRY, {_S.BOUND}, None, _HOLDERS, TRIED),
+        define_transition(_A.BIND, {_S.NEW}, _S.BOUND, _ADMINISTRATOR, BOUND, departure=USUAL),
+        define_transition(_A.UNBIND, {_S.BOUND}, _S.UNBOUND, _ADMINISTRATOR, UNBOUND, True, departure=USUAL),
+        define_transition(_A.TRY, {_S.BOUND}, None, _HOLDERS, TRIED, departure=USUAL),
     ),
     binds=True,
 )

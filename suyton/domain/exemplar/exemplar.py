@@ -14,6 +14,7 @@ from itertools import accumulate
 from suyton.domain.audit import EXEMPLAR_FORGOTTEN_TAG, hash_user_input
 from suyton.domain.authority import Role
 from suyton.domain.calendar import end_of_day
+from suyton.domain.departures import CORRECTION, USUAL
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import Unknown
 from suyton.domain.procedure import Procedure, define_transition
@@ -59,23 +60,23 @@ STAGES_WITH_VALID_AWARD = frozenset({*_DRAFT, _S.ON_SHOW, _S.RETIRED})
 PROCEDURE: Procedure[ExemplarAct, ExemplarStage] = Procedure(
     "exemplar",
     (
-        define_transition(_A.OPEN, {_S.NEW, _S.AWARD_LOST}, _S.TO_WRITE, _STANDING + _PROCESS, "standing:exemplar:opened", back=_A.RETIRE),
-        define_transition(_A.WRITE, _DRAFT, _S.TO_PUBLISH, _UNIT + _STANDING, "unit:exemplar:written", back=_A.WRITE),
-        define_transition(_A.RECORD_CONSENT, _DRAFT, None, _UNIT + _STANDING, "unit:consent:recorded", back=_A.WITHDRAW_CONSENT),
-        define_transition(_A.WITHDRAW_CONSENT, {*_DRAFT, _S.ON_SHOW}, _S.TO_WRITE, _UNIT + _STANDING, "unit:consent:withdrawn", back=_A.RECORD_CONSENT),
-        define_transition(_A.WITHDRAW_CONSENT, {_S.RETIRED, _S.AWARD_LOST}, None, _UNIT + _STANDING, "unit:consent:withdrawn", back=_A.RECORD_CONSENT),
-        define_transition(_A.PUBLISH, {_S.TO_PUBLISH}, _S.ON_SHOW, _STANDING, "standing:exemplar:published", back=_A.RETURN),
-        define_transition(_A.CORRECT, {_S.ON_SHOW}, None, _STANDING, "standing:exemplar:corrected", True, _A.CORRECT),
-        define_transition(_A.RETURN, {_S.TO_PUBLISH, _S.ON_SHOW, _S.RETIRED}, _S.TO_WRITE, _STANDING, "standing:exemplar:returned", True, _A.WRITE),
-        define_transition(_A.RETIRE, {*_DRAFT, _S.ON_SHOW}, _S.RETIRED, _STANDING, "standing:exemplar:retired", True, _A.RETURN),
-        define_transition(_A.FORGET, {_S.RETIRED, _S.AWARD_LOST}, _S.FORGOTTEN, _STANDING + _PROCESS, EXEMPLAR_FORGOTTEN_TAG),
-        define_transition(_A.FORGET, {*_DRAFT, _S.ON_SHOW}, _S.FORGOTTEN, _PROCESS, EXEMPLAR_FORGOTTEN_TAG),
-        define_transition(_A.TAKE_UP, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:begun", back=_A.GIVE_UP),
-        define_transition(_A.GIVE_UP, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:given_up", True, _A.TAKE_UP),
-        define_transition(_A.REPORT_UPTAKE, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:reported", back=_A.REPORT_UPTAKE),
-        define_transition(_A.CONFIRM_UPTAKE, {_S.ON_SHOW}, None, _STANDING, "standing:uptake:judged", back=_A.CONFIRM_UPTAKE),
-        define_transition(_A.FOLLOW_AWARD, STAGES_WITH_VALID_AWARD, None, _PROCESS, "decision:exemplar:corrected"),
-        define_transition(_A.LOSE_AWARD, STAGES_WITH_VALID_AWARD, _S.AWARD_LOST, _PROCESS, "decision:exemplar:withdrawn"),
+        define_transition(_A.OPEN, {_S.NEW, _S.AWARD_LOST}, _S.TO_WRITE, _STANDING + _PROCESS, "standing:exemplar:opened", back=_A.RETIRE, departure=USUAL),
+        define_transition(_A.WRITE, _DRAFT, _S.TO_PUBLISH, _UNIT + _STANDING, "unit:exemplar:written", back=_A.WRITE, departure=USUAL),
+        define_transition(_A.RECORD_CONSENT, _DRAFT, None, _UNIT + _STANDING, "unit:consent:recorded", back=_A.WITHDRAW_CONSENT, departure=USUAL),
+        define_transition(_A.WITHDRAW_CONSENT, {*_DRAFT, _S.ON_SHOW}, _S.TO_WRITE, _UNIT + _STANDING, "unit:consent:withdrawn", back=_A.RECORD_CONSENT, departure=USUAL),
+        define_transition(_A.WITHDRAW_CONSENT, {_S.RETIRED, _S.AWARD_LOST}, None, _UNIT + _STANDING, "unit:consent:withdrawn", back=_A.RECORD_CONSENT, departure=USUAL),
+        define_transition(_A.PUBLISH, {_S.TO_PUBLISH}, _S.ON_SHOW, _STANDING, "standing:exemplar:published", back=_A.RETURN, departure=USUAL),
+        define_transition(_A.CORRECT, {_S.ON_SHOW}, None, _STANDING, "standing:exemplar:corrected", True, _A.CORRECT, departure=CORRECTION),
+        define_transition(_A.RETURN, {_S.TO_PUBLISH, _S.ON_SHOW, _S.RETIRED}, _S.TO_WRITE, _STANDING, "standing:exemplar:returned", True, _A.WRITE, departure=USUAL),
+        define_transition(_A.RETIRE, {*_DRAFT, _S.ON_SHOW}, _S.RETIRED, _STANDING, "standing:exemplar:retired", True, _A.RETURN, departure=USUAL),
+        define_transition(_A.FORGET, {_S.RETIRED, _S.AWARD_LOST}, _S.FORGOTTEN, _STANDING + _PROCESS, EXEMPLAR_FORGOTTEN_TAG, departure=USUAL),
+        define_transition(_A.FORGET, {*_DRAFT, _S.ON_SHOW}, _S.FORGOTTEN, _PROCESS, EXEMPLAR_FORGOTTEN_TAG, departure=USUAL),
+        define_transition(_A.TAKE_UP, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:begun", back=_A.GIVE_UP, departure=USUAL),
+        define_transition(_A.GIVE_UP, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:given_up", True, _A.TAKE_UP, departure=USUAL),
+        define_transition(_A.REPORT_UPTAKE, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:reported", back=_A.REPORT_UPTAKE, departure=USUAL),
+        define_transition(_A.CONFIRM_UPTAKE, {_S.ON_SHOW}, None, _STANDING, "standing:uptake:judged", back=_A.CONFIRM_UPTAKE, departure=USUAL),
+        define_transition(_A.FOLLOW_AWARD, STAGES_WITH_VALID_AWARD, None, _PROCESS, "decision:exemplar:corrected", departure=USUAL),
+        define_transition(_A.LOSE_AWARD, STAGES_WITH_VALID_AWARD, _S.AWARD_LOST, _PROCESS, "decision:exemplar:withdrawn", departure=USUAL),
     ),
 )
 # fmt: on

@@ -14,6 +14,7 @@ from functools import partial
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.authority import Role
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
+from suyton.domain.departures import USUAL
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.errors import (
@@ -59,13 +60,13 @@ _STANDING = (Role.STANDING_OFFICER,)
 PROCEDURE: Procedure[MovementAct, MovementStage] = Procedure(
     "movement",
     (
-        define_transition(_A.LAUNCH, {_S.NEW}, _S.LAUNCHED, _STANDING, "standing:movement:launched"),
-        define_transition(_A.SET_LAST_DAY, {_S.LAUNCHED, _S.REVIEWED}, None, _STANDING, "standing:movement:last_day_set", back=_A.SET_LAST_DAY),
-        define_transition(_A.JOIN, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:joined"),
-        define_transition(_A.REPORT, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:reported", back=_A.REPORT),
-        define_transition(_A.REVIEW, {_S.LAUNCHED, _S.REVIEWED}, _S.REVIEWED, _STANDING, "standing:movement:reviewed", back=_A.REVIEW),
-        define_transition(_A.SET_ALLOWANCE, {_S.LAUNCHED, _S.REVIEWED}, None, _STANDING, "standing:movement:allowance_set", back=_A.REMOVE_ALLOWANCE),
-        define_transition(_A.REMOVE_ALLOWANCE, {_S.LAUNCHED, _S.REVIEWED}, None, _STANDING, "standing:movement:allowance_removed", True, _A.SET_ALLOWANCE),
+        define_transition(_A.LAUNCH, {_S.NEW}, _S.LAUNCHED, _STANDING, "standing:movement:launched", departure=USUAL),
+        define_transition(_A.SET_LAST_DAY, {_S.LAUNCHED, _S.REVIEWED}, None, _STANDING, "standing:movement:last_day_set", back=_A.SET_LAST_DAY, departure=USUAL),
+        define_transition(_A.JOIN, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:joined", departure=USUAL),
+        define_transition(_A.REPORT, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:reported", back=_A.REPORT, departure=USUAL),
+        define_transition(_A.REVIEW, {_S.LAUNCHED, _S.REVIEWED}, _S.REVIEWED, _STANDING, "standing:movement:reviewed", back=_A.REVIEW, departure=USUAL),
+        define_transition(_A.SET_ALLOWANCE, {_S.LAUNCHED, _S.REVIEWED}, None, _STANDING, "standing:movement:allowance_set", back=_A.REMOVE_ALLOWANCE, departure=USUAL),
+        define_transition(_A.REMOVE_ALLOWANCE, {_S.LAUNCHED, _S.REVIEWED}, None, _STANDING, "standing:movement:allowance_removed", True, _A.SET_ALLOWANCE, departure=USUAL),
     ),
 )
 # fmt: on

@@ -11,6 +11,7 @@ from enum import StrEnum
 from suyton.domain import errors
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Actor, Role
+from suyton.domain.departures import USUAL
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.procedure import Act, Procedure, build_audit_entry, define_transition, drop_empty_values
@@ -39,8 +40,10 @@ ASSIGNED_TAG, RELEASED_TAG = "standing:casework:assigned", "standing:casework:re
 PROCEDURE: Procedure[CaseworkAct, CaseworkStage] = Procedure(
     "casework",
     (
-        define_transition(_A.ASSIGN, set(_S), _S.ASSIGNED, _STANDING, ASSIGNED_TAG, back=_A.RELEASE),
-        define_transition(_A.RELEASE, {_S.ASSIGNED}, _S.UNASSIGNED, _STANDING, RELEASED_TAG, back=_A.ASSIGN),
+        define_transition(_A.ASSIGN, set(_S), _S.ASSIGNED, _STANDING, ASSIGNED_TAG, back=_A.RELEASE, departure=USUAL),
+        define_transition(
+            _A.RELEASE, {_S.ASSIGNED}, _S.UNASSIGNED, _STANDING, RELEASED_TAG, back=_A.ASSIGN, departure=USUAL
+        ),
     ),
 )
 

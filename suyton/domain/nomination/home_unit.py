@@ -9,7 +9,7 @@ from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, Station
 from suyton.domain.units.organisation import UnitHistories
-from suyton.domain.units.parents import list_ancestor_ids
+from suyton.domain.units.parents import is_unit_above
 
 
 def check_may_propose_for_home_unit(candidature: Candidature, rule: AwardRule, units: UnitHistories) -> None:
@@ -20,7 +20,7 @@ def check_may_propose_for_home_unit(candidature: Candidature, rule: AwardRule, u
     if not candidature.home_unit_id:
         return
     route = rule.route(candidature.kind, within=candidature.is_within_unit)
-    is_above = candidature.unit_id in list_ancestor_ids(units, candidature.home_unit_id)
+    is_above = is_unit_above(units, candidature.unit_id, candidature.home_unit_id)
     if candidature.round_id or Station.BLOC in route or (Station.UNIT_DECISION in route and not is_above):
         raise HomeUnitMustPropose(award=rule.id)
 

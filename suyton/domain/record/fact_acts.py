@@ -12,6 +12,7 @@ from enum import StrEnum
 
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
+from suyton.domain.departures import CORRECTION, USUAL
 from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
 from suyton.domain.record.record import (
@@ -77,18 +78,18 @@ _PROCESS = (Role.PROCESS,)
 PROCEDURE: Procedure[FactAct, FactStanding] = Procedure(
     "fact",
     (
-        define_transition(_A.DECLARE, {_S.NEW}, _S.DECLARED, _OFFICERS, "unit:fact:declared"),
-        define_transition(_A.CONFIRM, {_S.DECLARED}, _S.CONFIRMED, _STANDING, "standing:fact:confirmed"),
-        define_transition(_A.STRIKE, {_S.DECLARED, _S.CONFIRMED}, _S.STRUCK, _STANDING, "standing:fact:struck", True),
-        define_transition(_A.GRANT, {_S.NEW}, _S.DECIDED, _PROCESS, "decision:honour:granted"),
-        define_transition(_A.ANNUL, {_S.DECIDED}, _S.ANNULLED, _PROCESS, "decision:honour:annulled"),
-        define_transition(_A.AMEND, {_S.DECIDED, _S.ANNULLED}, None, _PROCESS, "decision:honour:amended"),
-        define_transition(_A.RETRACT, {_S.DECIDED}, _S.STRUCK, _PROCESS, "decision:honour:retracted"),
+        define_transition(_A.DECLARE, {_S.NEW}, _S.DECLARED, _OFFICERS, "unit:fact:declared", departure=USUAL),
+        define_transition(_A.CONFIRM, {_S.DECLARED}, _S.CONFIRMED, _STANDING, "standing:fact:confirmed", departure=USUAL),
+        define_transition(_A.STRIKE, {_S.DECLARED, _S.CONFIRMED}, _S.STRUCK, _STANDING, "standing:fact:struck", True, departure=CORRECTION),
+        define_transition(_A.GRANT, {_S.NEW}, _S.DECIDED, _PROCESS, "decision:honour:granted", departure=USUAL),
+        define_transition(_A.ANNUL, {_S.DECIDED}, _S.ANNULLED, _PROCESS, "decision:honour:annulled", departure=USUAL),
+        define_transition(_A.AMEND, {_S.DECIDED, _S.ANNULLED}, None, _PROCESS, "decision:honour:amended", departure=USUAL),
+        define_transition(_A.RETRACT, {_S.DECIDED}, _S.STRUCK, _PROCESS, "decision:honour:retracted", departure=USUAL),
     ),
 )
 YEAR_PROCEDURE: Procedure[YearAct, YearStanding] = Procedure(
     "fact_year",
-    (define_transition(YearAct.CLOSE, {YearStanding.OPEN}, YearStanding.CLOSED, _STANDING, "standing:year:closed"),),
+    (define_transition(YearAct.CLOSE, {YearStanding.OPEN}, YearStanding.CLOSED, _STANDING, "standing:year:closed", departure=USUAL),),
 )
 # fmt: on
 

@@ -9,6 +9,7 @@ from datetime import datetime
 from enum import StrEnum
 
 from suyton.domain.authority import SYSTEM_ACTOR, Role
+from suyton.domain.departures import ON_PAPER, UNDO, USUAL
 from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Act, Procedure, Step, build_audit_entry, define_transition
 
@@ -40,12 +41,18 @@ PER_RECORD_TAGS = (ADDED_TO_RECORD, REMOVED_FROM_RECORD)
 PROCEDURE: Procedure[ImportAct, ImportStage] = Procedure(
     "history_import",
     (
-        define_transition(_A.START, {_S.NEW}, _S.IMPORTING, _STANDING, STARTED, back=_A.UNDO),
-        define_transition(_A.ADD_TO_RECORD, {_S.IMPORTING}, None, _PROCESS, ADDED_TO_RECORD),
-        define_transition(_A.FINISH, {_S.IMPORTING}, _S.IMPORTED, _PROCESS, "process:history:finished"),
-        define_transition(_A.UNDO, {_S.IMPORTING, _S.IMPORTED}, _S.UNDOING, _STANDING, UNDO_STARTED, True),
-        define_transition(_A.REMOVE_FROM_RECORD, {_S.UNDOING}, None, _PROCESS, REMOVED_FROM_RECORD),
-        define_transition(_A.FINISH_UNDO, {_S.UNDOING}, _S.UNDONE, _PROCESS, "process:history:cleared"),
+        define_transition(_A.START, {_S.NEW}, _S.IMPORTING, _STANDING, STARTED, back=_A.UNDO, departure=ON_PAPER),
+        define_transition(_A.ADD_TO_RECORD, {_S.IMPORTING}, None, _PROCESS, ADDED_TO_RECORD, departure=USUAL),
+        define_transition(
+            _A.FINISH, {_S.IMPORTING}, _S.IMPORTED, _PROCESS, "process:history:finished", departure=USUAL
+        ),
+        define_transition(
+            _A.UNDO, {_S.IMPORTING, _S.IMPORTED}, _S.UNDOING, _STANDING, UNDO_STARTED, True, departure=UNDO
+        ),
+        define_transition(_A.REMOVE_FROM_RECORD, {_S.UNDOING}, None, _PROCESS, REMOVED_FROM_RECORD, departure=USUAL),
+        define_transition(
+            _A.FINISH_UNDO, {_S.UNDOING}, _S.UNDONE, _PROCESS, "process:history:cleared", departure=USUAL
+        ),
     ),
 )
 RUNNING_STAGES = frozenset({_S.IMPORTING, _S.UNDOING})

@@ -13,6 +13,7 @@ from itertools import product
 
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
+from suyton.domain.departures import CORRECTION, UNDO, USUAL
 from suyton.domain.errors import BirthsDiffer, ListFact, ParticularUnfit, RatingsDiffer, RecordsNotJoinable, RecordStays
 from suyton.domain.procedure import Act, Procedure, Step, build_audit_entry, define_transition
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject, build_role_scopes
@@ -43,10 +44,12 @@ JOINED, CORRECTED = "standing:record:joined", "unit:record:corrected"
 PROCEDURE: Procedure[RecordAct, RecordStanding] = Procedure(
     "record",
     (
-        define_transition(RecordAct.CARRY, {_S.ALONE}, _S.JOINED, _STANDING, CARRIED),
-        define_transition(RecordAct.JOIN, {_S.ALONE}, _S.JOINED, _STANDING, JOINED, True),
-        define_transition(RecordAct.CORRECT, set(_S), None, (Role.UNIT_OFFICER, *_STANDING), CORRECTED),
-        define_transition(RecordAct.PART, {_S.JOINED}, _S.ALONE, _STANDING, PARTED, True),
+        define_transition(RecordAct.CARRY, {_S.ALONE}, _S.JOINED, _STANDING, CARRIED, departure=USUAL),
+        define_transition(RecordAct.JOIN, {_S.ALONE}, _S.JOINED, _STANDING, JOINED, True, departure=CORRECTION),
+        define_transition(
+            RecordAct.CORRECT, set(_S), None, (Role.UNIT_OFFICER, *_STANDING), CORRECTED, departure=CORRECTION
+        ),
+        define_transition(RecordAct.PART, {_S.JOINED}, _S.ALONE, _STANDING, PARTED, True, departure=UNDO),
     ),
 )
 

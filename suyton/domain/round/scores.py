@@ -11,10 +11,11 @@ from datetime import datetime
 from decimal import Decimal
 
 from suyton.domain import errors
-from suyton.domain.authority import Role
+from suyton.domain.authority import Actor, Role
 from suyton.domain.procedure import Change
 from suyton.domain.round import score_table
 from suyton.domain.round.bloc_round import BlocRound, RoundAct, with_unit_scores
+from suyton.domain.round.parents import limit_actor_to_round
 from suyton.domain.round.score_table import (
     ZERO,
     CriterionKind,
@@ -167,6 +168,12 @@ def apply_cross_check(round_: BlocRound, scale: Scale, filled: FilledSheet, by_u
     checked = replace(line, cross_score=scored.total, cross_sheet=scored.sheet_hash_and_points)
     checked = replace(checked, cross_reason=filled.reason, cross_checked_by=by_unit)
     return _build_score_change(round_, checked, scored, by_unit=by_unit)
+
+
+def check_not_own_score(round_: BlocRound, unit_id: str, actor: Actor, at: datetime) -> None:
+    """Raise OwnScore if the actor also acts for the checked unit: as its officer, a substitute or its parent."""
+    if limit_actor_to_round(actor, round_, at).holds(Role.UNIT_OFFICER, unit_id, at):
+        raise errors.OwnScore(unit=round_.line(unit_id).unit_name)
 
 
 def may_cross_check(line: ScoreLine, by_unit: str) -> bool:

@@ -510,6 +510,7 @@ class EnterPaperCount(OnSitting):
                "votes": [{"nomination_id": EXAMPLE_ID, "yes": 2}],
                "minutes": example_file("ballot_minutes", "bien-ban-kiem-phieu.pdf")}  # fmt: skip
     refusals = f"not_a_seat member_came quorum_lost {paper_count.ENTRY_REFUSALS}"
+    prefers_own_role = True
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if case.stage is SittingStage.TIED:
@@ -528,7 +529,7 @@ class EnterPaperCount(OnSitting):
             self.require_permission(case, act.at).capacity.role,
             self.present,
             self.written_opinions,
-        )
+        ).with_author(self.name_author(case, act.at), act.actor, self.get_role_scopes(case))
         case = paper_vote.with_places_left(case, self.places_left)
         voting = paper_vote.with_paper_meeting(paper_vote.with_paper_ballot(case, rulebook, act.at, self.gone), count)
         ballot = paper_vote.build_paper_ballot(voting, count, rulebook)
@@ -552,6 +553,11 @@ class ConfirmPaperCount(OnSitting):
     earliest_cause: Annotated[str, LookedUp] = ""
     endpoint = Endpoint("/paper-counts/{ballot_id}/confirmation", "Confirm a sitting's count from paper")
     refusals = f"own_paper_count not_a_seat quorum_lost {paper_count.ENTRY_REFUSALS}"
+    prefers_own_role = True
+
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        pending = paper_count.get_pending_count(case.paper_counts, self.ballot_id)
+        paper_count.check_second_person(pending, self.name_author(case, at))
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         count = paper_count.confirm_count(paper_count.get_pending_count(case.paper_counts, self.ballot_id), act)
@@ -600,7 +606,7 @@ class RecordStandIn(OnSitting):
 
     def check_before_accepting(self, case: Sitting, at: datetime) -> None:
         super().check_before_accepting(case, at)
-        if self.account_id == self.actor.account_id:
+        if self.account_id in self.name_author(case, at).people:
             raise errors.OwnSubstitute()
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:

@@ -9,8 +9,10 @@ from collections.abc import Collection, Iterable, Sequence
 from datetime import date
 from enum import StrEnum
 
+from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.calendar import HANOI
-from suyton.domain.errors import LeadersAlike, MemberElsewhere, NameTaken, NotAMember
+from suyton.domain.departures import USUAL
+from suyton.domain.errors import LeadersAlike, MemberElsewhere, NameTaken, NotAMember, OwnUnitGains
 from suyton.domain.names import is_same_name
 from suyton.domain.procedure import Act, Procedure, Scopes, Step, build_audit_entry, define_transition
 from suyton.domain.units.changes import UNIT_MANAGER_ROLES, build_role_scopes
@@ -36,8 +38,8 @@ FOUNDED, ROTATED = "standing:bloc:founded", "standing:bloc:rotated"
 PROCEDURE: Procedure[BlocAct, BlocYearStage] = Procedure(
     "bloc",
     (
-        define_transition(BlocAct.FOUND, {_S.NEW}, _S.PLANNED, UNIT_MANAGER_ROLES, FOUNDED),
-        define_transition(BlocAct.ROTATE, {_S.PLANNED}, None, UNIT_MANAGER_ROLES, ROTATED),
+        define_transition(BlocAct.FOUND, {_S.NEW}, _S.PLANNED, UNIT_MANAGER_ROLES, FOUNDED, departure=USUAL),
+        define_transition(BlocAct.ROTATE, {_S.PLANNED}, None, UNIT_MANAGER_ROLES, ROTATED, departure=USUAL),
     ),
 )
 
@@ -100,7 +102,7 @@ def set_bloc_leaders_and_members(
     """Set a bloc's leader, deputy and members for a year, as given in ``plan``.
 
     Raises NotAuthorised, WrongStage (the year's round is open), LeadersAlike, NotAMember, UnitMerged or UnitDissolved
-    (of leader or deputy), or MemberElsewhere.
+    (of leader or deputy), MemberElsewhere, or OwnUnitGains if the actor would become leader or deputy.
     """
     permission = PROCEDURE.permit(BlocAct.ROTATE, stage, act.actor, role_scopes, act.at)
     leader_unit_id, deputy_unit_id = plan.leader_unit_id, plan.deputy_unit_id
@@ -114,6 +116,7 @@ def set_bloc_leaders_and_members(
     for unit_id in plan.member_unit_ids:
         if unit_id in other_bloc_members:
             raise MemberElsewhere(unit=units.get_history(unit_id).name_on(day))
+    _check_no_lead_gained(plan, units, act)
     facts = {
         "year": str(plan.year),
         "leader": leader_unit_id,
@@ -122,3 +125,11 @@ def set_bloc_leaders_and_members(
     }
     entry = build_audit_entry(permission, act, format_bloc_chain_name(plan.bloc_id), stage, stage, facts)
     return Step(plan, entry)
+
+
+def _check_no_lead_gained(plan: BlocYear, units: UnitHistories, act: Act) -> None:
+    actor, scope_id = act.actor.without_inherited_roles(), build_bloc_year_scope(plan.bloc_id, plan.year)
+    for role, unit_id in ((Role.BLOC_LEADER, plan.leader_unit_id), (Role.BLOC_DEPUTY, plan.deputy_unit_id)):
+        is_officer = actor.holds_during(Role.UNIT_OFFICER, unit_id, act.at, None)
+        if is_officer and not actor.holds_during(role, scope_id, act.at, None):
+            raise OwnUnitGains(unit=units.get_history(unit_id).name_on(act.at.astimezone(HANOI).date()))

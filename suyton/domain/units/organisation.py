@@ -253,7 +253,7 @@ def derive_merged_province_roles(
 ) -> tuple[Appointment, ...]:
     """Derive appointments at merged provinces: one held at a province holds at all merged into it."""
     return tuple(
-        replace(one, scope_id=merged_scope, valid_from=max(one.valid_from, _local_midnight_in_utc(merged.merged_on)))
+        replace(one, scope_id=merged_scope, valid_from=max(one.valid_from, local_midnight_in_utc(merged.merged_on)))
         for merged in provinces.values()
         if merged.merged_on
         for merged_scope, successor_scope in zip(
@@ -286,11 +286,11 @@ def _iter_merged_units(
     for unit in units.list_units_merged_into(unit_id):
         if unit.ending is None:
             continue
-        merged_at = _local_midnight_in_utc(unit.ending.ended_on)
+        merged_at = local_midnight_in_utc(unit.ending.ended_on)
         from_then = merged_at if since is None else max(since, merged_at)
         yield unit.unit_id, from_then
         yield from _iter_merged_units(units, unit.unit_id, from_then)
 
 
-def _local_midnight_in_utc(day: date) -> datetime:
+def local_midnight_in_utc(day: date) -> datetime:
     return datetime.combine(day, time(), HANOI).astimezone(UTC)

@@ -18,6 +18,7 @@ from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import format_decision_number
 from suyton.domain.decision.signing_mode import SigningMode
+from suyton.domain.departures import UNDO, USUAL
 from suyton.domain.documents import MEDIA_TYPES, DraftPaper
 from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.names import slugify_name
@@ -78,27 +79,27 @@ SIGNING_MODE_CHOSEN = "administrator:signing_mode:chosen"
 PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
     "province",
     (
-        define_transition(_A.FOUND, {_S.NEW}, _S.STANDING, _ADMINISTRATOR, "administrator:province:founded"),
-        define_transition(_A.SEAT, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:council:seated"),
-        define_transition(_A.ENTER_OFFICE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:office:entered"),
-        define_transition(_A.USE_TEMPLATE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:template:used"),
-        define_transition(_A.DROP_TEMPLATE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:template:dropped"),
-        define_transition(_A.CONTINUE_NUMBERS, {_S.STANDING}, None, _NUMBERING_ROLES, "province:numbers:continued", True),
-        define_transition(_A.SHARE_REGISTER, {_S.STANDING}, None, _NUMBERING_ROLES, "province:register:shared"),
-        define_transition(_A.CHOOSE_SIGNING, {_S.STANDING}, None, _ADMINISTRATOR, SIGNING_MODE_CHOSEN),
-        define_transition(_A.SET_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:set"),
-        define_transition(_A.TAKE_BACK_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:taken_back"),
-        define_transition(_A.SET_AWARD, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:award:set"),
-        define_transition(_A.SET_ALLOWANCE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:allowance:set"),
-        define_transition(_A.SET_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:set"),
-        define_transition(_A.TAKE_BACK_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:taken_back"),
-        define_transition(_A.DEMAND_KEYS, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:keys:demanded"),
-        define_transition(_A.ENTER_AUTHORITY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:authority:entered"),
-        define_transition(_A.FETCH_REVOCATIONS, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:revocations:set"),
-        define_transition(_A.USE_PICTURE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:picture:used"),
-        define_transition(_A.DROP_FILE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:file:dropped", True),
-        define_transition(_A.SHIFT_PRINT, {_S.STANDING}, None, _NUMBERING_ROLES, "province:print:shifted"),
-        define_transition(_A.HAND_OVER, {_S.STANDING}, None, (Role.RECORDS_CLERK,), "clerk:archive:received"),
+        define_transition(_A.FOUND, {_S.NEW}, _S.STANDING, _ADMINISTRATOR, "administrator:province:founded", departure=USUAL),
+        define_transition(_A.SEAT, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:council:seated", departure=USUAL),
+        define_transition(_A.ENTER_OFFICE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:office:entered", departure=USUAL),
+        define_transition(_A.USE_TEMPLATE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:template:used", departure=USUAL),
+        define_transition(_A.DROP_TEMPLATE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:template:dropped", departure=USUAL),
+        define_transition(_A.CONTINUE_NUMBERS, {_S.STANDING}, None, _NUMBERING_ROLES, "province:numbers:continued", True, departure=USUAL),
+        define_transition(_A.SHARE_REGISTER, {_S.STANDING}, None, _NUMBERING_ROLES, "province:register:shared", departure=USUAL),
+        define_transition(_A.CHOOSE_SIGNING, {_S.STANDING}, None, _ADMINISTRATOR, SIGNING_MODE_CHOSEN, departure=USUAL),
+        define_transition(_A.SET_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:set", departure=USUAL),
+        define_transition(_A.TAKE_BACK_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:taken_back", departure=UNDO),
+        define_transition(_A.SET_AWARD, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:award:set", departure=USUAL),
+        define_transition(_A.SET_ALLOWANCE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:allowance:set", departure=USUAL),
+        define_transition(_A.SET_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:set", departure=USUAL),
+        define_transition(_A.TAKE_BACK_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:taken_back", departure=UNDO),
+        define_transition(_A.DEMAND_KEYS, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:keys:demanded", departure=USUAL),
+        define_transition(_A.ENTER_AUTHORITY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:authority:entered", departure=USUAL),
+        define_transition(_A.FETCH_REVOCATIONS, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:revocations:set", departure=USUAL),
+        define_transition(_A.USE_PICTURE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:picture:used", departure=USUAL),
+        define_transition(_A.DROP_FILE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:file:dropped", True, departure=USUAL),
+        define_transition(_A.SHIFT_PRINT, {_S.STANDING}, None, _NUMBERING_ROLES, "province:print:shifted", departure=USUAL),
+        define_transition(_A.HAND_OVER, {_S.STANDING}, None, (Role.RECORDS_CLERK,), "clerk:archive:received", departure=USUAL),
     ),
     binds=True,
 )

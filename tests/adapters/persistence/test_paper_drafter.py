@@ -86,3 +86,16 @@ def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(
     backdated = CorrectEntry(CLERK, 7, old_day, "", reason="Ghi nhầm", assignment=ASSIGNMENT)
     with pytest.raises(DayBeforeDraft):
         do(issued, backdated, "correct")
+
+
+@pytest.mark.parametrize(("absent", "refusal"), [(CLERK, "drafter_cannot_issue"), (SIGNER, "drafter_cannot_sign")])
+def test_a_draft_by_a_substitute_is_also_the_absent_persons(database, absent, refusal):
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    listed = samples.store(database, NominationStage.AWAITING_DECISION)
+    held = tuple(replace(one, in_place_of=absent.account_id) for one in STANDING.appointments)
+    drafting = samples.done(samples.new_decision((listed,)), Draft(replace(STANDING, appointments=held)), "draft")
+    draft = database.register.record_decision(drafting).decision
+    entry = IssueOnPaper(CLERK, 7, NOW.astimezone(HANOI).date(), "", PAPER, None, ASSIGNMENT)
+    with pytest.raises(DomainError) as refused:
+        database.register.record_decision(samples.done(draft, entry, "enter"))
+    assert refused.value.code == refusal

@@ -1,0 +1,38 @@
+"""Reads the name of the person, record or file behind audit chains, in one query."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from sqlalchemy import JSON, literal, select, type_coerce, union_all
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.tables.bodies import AccountRow, BlocRow, UnitRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
+from suyton.adapters.persistence.tables.history_imports import HistoryImportRow
+from suyton.adapters.persistence.tables.records import SubjectRow
+
+_ID_AND_NAME_COLUMNS: Mapping[str, tuple[Any, Any]] = {
+    "nomination": (NominationRow.id, NominationRow.honoured_name),
+    "casework": (NominationRow.id, NominationRow.honoured_name),
+    "decision": (DecisionRow.id, DecisionRow.honoured_name),
+    "round": (RoundRow.id, RoundRow.bloc_name),
+    "sitting": (SittingRow.id, SittingRow.council_name),
+    "subject": (SubjectRow.id, SubjectRow.name),
+    "history_import": (HistoryImportRow.id, type_coerce(HistoryImportRow.state, JSON)["file", "name"].as_string()),
+    "account": (AccountRow.id, AccountRow.name),
+    "unit": (UnitRow.id, UnitRow.name),
+    "bloc": (BlocRow.id, BlocRow.name),
+}
+
+
+def read_case_names(session: Session, chains: Iterable[str]) -> dict[str, str]:
+    """Map chains to their names; for a decision, its first recipient's. The caller checks who may read them."""
+    ids = defaultdict(list)
+    for case_type, _, case_id in (chain.partition(":") for chain in chains):
+        ids[case_type].append(case_id)
+    selects = (
+        select(literal(f"{case_type}:").concat(id_), name).where(id_.in_(ids[case_type]))
+        for case_type, (id_, name) in _ID_AND_NAME_COLUMNS.items()
+    )
+    return {chain: name or "" for chain, name in session.execute(union_all(*selects))}

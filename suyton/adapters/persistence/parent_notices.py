@@ -1,0 +1,36 @@
+"""Notices that tell a unit who its parent is and what that parent did for it, written in the act's transaction."""
+
+from collections.abc import Iterator
+
+from suyton.domain.audit import Entry
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.procedure import Step
+from suyton.domain.units.organisation import UnitHistories, UnitHistory
+from suyton.ports import Notice
+
+
+def build_parent_change_notices(before: UnitHistories, step: Step[UnitHistory]) -> Iterator[Notice]:
+    unit, entry = step.state, step.entry
+    former_id, day = before.get_history(unit.unit_id).parent_id, entry.at.astimezone(HANOI).date()
+    for code, parent_id in (("parent_removed", former_id), ("parent_set", unit.parent_id)):
+        if parent_id and former_id != unit.parent_id:
+            parent = before.get_history(parent_id).name_on(day)
+            facts = {"unit": unit.name_on(day), "parent": parent, "by": entry.account_name}
+            key = f"{entry.chain}:{entry.key}:{code}"
+            yield Notice(key, Role.UNIT_OFFICER, unit.unit_id, entry.chain, code, entry.at, facts=facts)
+
+
+def make_parent_acted_notice(units: UnitHistories, entry: Entry) -> Notice:
+    """Return the notice to the unit for which its parent acted. The key admits one per case, kind of act and day."""
+    day = entry.at.astimezone(HANOI).date()
+    unit, parent = (units.get_history(one).name_on(day) for one in (entry.scope_id, entry.author.inherited_from))
+    return Notice(
+        key=f"{entry.chain}:parent_acted:{entry.scope_id}:{entry.tag}:{entry.account_id}:{day}",
+        role=Role.UNIT_OFFICER,
+        scope_id=entry.scope_id,
+        subject=entry.chain,
+        code="parent_acted",
+        at=entry.at,
+        facts={"by": entry.account_name, "parent": parent, "unit": unit, "tag": entry.tag},
+    )

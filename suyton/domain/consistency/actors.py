@@ -1,0 +1,158 @@
+"""Check who really acted: two people where two are needed, and what parent units did for the units under them.
+
+Version 1.1 did not record that a role was inherited, so that is derived from the appointments and the unit changes.
+"""
+
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from suyton.domain.audit import Entry
+from suyton.domain.authority import Actor, Appointment, Author, Role
+from suyton.domain.consistency import remedies
+from suyton.domain.decision.decision import ISSUED_ON_PAPER
+from suyton.domain.invariants import Invariant, Violation
+from suyton.domain.units.changes import MERGED, format_unit_chain_name
+from suyton.domain.units.organisation import UnitHistories, UnitHistory
+from suyton.domain.units.parents import derive_unit_roles, does_change_grant_role
+
+DRAFTED = "standing:decision:drafted"
+FIRST_STEPS: Mapping[str, str] = {
+    "bloc:paper_count:confirmed": "bloc:paper_count:entered",
+    "council:paper_count:confirmed": "council:paper_count:entered",
+    ISSUED_ON_PAPER: DRAFTED,
+}
+"""The audit tag of each act that needs a second person, with the tag of the first person's act."""
+
+Appointments = Mapping[str, Collection[Appointment]]
+"""The stored appointments by account id."""
+
+
+def verify_second_persons(entries: Iterable[Entry]) -> Iterator[Violation]:
+    """Check, on entries in their order, that no substitute made two people of one. Other checks compare accounts."""
+    latest: dict[tuple[str, str], Author] = {}
+    for entry in entries:
+        latest[entry.chain, entry.tag] = second = entry.author
+        first = latest.get((entry.chain, FIRST_STEPS.get(entry.tag, "")))
+        if first and first.account_id != second.account_id and not first.is_independent_of(second):
+            is_count = entry.tag != ISSUED_ON_PAPER
+            did = (
+                f"entered and confirmed the count {entry.facts.get('ballot')}" if is_count else "drafted and issued it"
+            )
+            detail = f"the account {min(first.people & second.people)} both {did}, through a substitute"
+            remedy = remedies.REVIEW_COUNT if is_count else remedies.REVIEW
+            yield Violation(Invariant.TWO_ACCOUNTS, entry.chain, detail, remedy)
+
+
+@dataclass(frozen=True)
+class UnitChange:
+    """The audit entry of a unit's new parent or merger."""
+
+    id: int
+    """Its position in the audit log."""
+    unit_id: str
+    tag: str
+    account_id: str
+    at: datetime
+    parent_name: str
+
+
+@dataclass(frozen=True)
+class OfficerAct:
+    """The audit entry of an act in a unit's name."""
+
+    id: int
+    """Its position in the audit log."""
+    chain: str
+    sequence: int
+    account_id: str
+    at: datetime
+    unit_id: str
+
+
+@dataclass(frozen=True)
+class ParentAct:
+    """An act whose author held no role of their own at its unit."""
+
+    act: OfficerAct
+    author: Actor
+    """The author, with the roles that they held then."""
+
+    @property
+    def parent_id(self) -> str:
+        """The unit from which the role was inherited or, if it was not, a unit of the author's own."""
+        held = self.author.held(Role.UNIT_OFFICER, self.act.unit_id, self.act.at)
+        return held.inherited_from if held else self.author.scopes(Role.UNIT_OFFICER, self.act.at)[0]
+
+
+class UnitTimeline:
+    """Replays the changes of parents and the mergers, to give the units as they were known at an audit entry."""
+
+    def __init__(self, today: UnitHistories, changes: Collection[UnitChange]) -> None:
+        self._today = today
+        self._pending = sorted(changes, key=lambda one: one.id, reverse=True)
+        self._last_parent_change = {one.unit_id: one.id for one in reversed(self._pending) if one.tag != MERGED}
+        self._units = dict(today.by_id)
+        for one in changes:
+            unit = self._units[one.unit_id]
+            self._units[one.unit_id] = replace(unit, ending=None) if one.tag == MERGED else replace(unit, parent_id="")
+
+    def advance_to(self, entry_id: int) -> UnitHistories:
+        """Return the units just before this entry; the result is valid until the next call, with a later entry."""
+        while self._pending and self._pending[-1].id < entry_id:
+            change = self._pending.pop()
+            self._units[change.unit_id] = self.build_changed_unit(change)
+        return UnitHistories(self._units)
+
+    def build_changed_unit(self, change: UnitChange) -> UnitHistory:
+        unit, today = self._units[change.unit_id], self._today.get_history(change.unit_id)
+        if change.tag == MERGED:
+            return replace(unit, ending=today.ending)
+        if change.id == self._last_parent_change[change.unit_id]:
+            return replace(unit, parent_id=today.parent_id)
+        # The entry has only the parent's name.
+        named = [one.unit_id for one in self._today.by_id.values() if change.parent_name in one.all_names]
+        return replace(unit, parent_id=named[0] if len(named) == 1 else "")
+
+
+def verify_no_role_gained(
+    units: UnitHistories, changes: Collection[UnitChange], appointments: Appointments
+) -> Iterator[Violation]:
+    """Check that nobody placed a unit under one of their own, or merged it into one."""
+    timeline = UnitTimeline(units, changes)
+    for change in sorted(changes, key=lambda one: one.id):
+        before = timeline.advance_to(change.id)
+        held = tuple(one for one in appointments.get(change.account_id, ()) if one.is_live(change.at))
+        actor = Actor(change.account_id, "", held)
+        if does_change_grant_role(actor, before, timeline.build_changed_unit(change), change.at):
+            how = "recording its merger" if change.tag == MERGED else "setting its parent"
+            detail = f"the account {change.account_id} gave itself a role by {how} at {change.at:%Y-%m-%d %H:%M:%S%z}"
+            chain = format_unit_chain_name(change.unit_id)
+            yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW_UNIT)
+
+
+def list_parent_acts(
+    units: UnitHistories, changes: Collection[UnitChange], appointments: Appointments, acts: Iterable[OfficerAct]
+) -> Iterator[ParentAct]:
+    """Yield those of the acts, given in their order, that an officer of another unit did."""
+    timeline = UnitTimeline(units, changes)
+    for act in acts:
+        appointed = Actor(act.account_id, "", tuple(appointments.get(act.account_id, ())))
+        own_unit_ids = appointed.scopes(Role.UNIT_OFFICER, act.at)
+        if own_unit_ids and act.unit_id not in own_unit_ids:  # the national portal acts without an appointment
+            held = derive_unit_roles(appointed.appointments, timeline.advance_to(act.id))
+            author = replace(appointed, appointments=held)
+            if not author.without_inherited_roles().holds(Role.UNIT_OFFICER, act.unit_id, act.at):
+                yield ParentAct(act, author)
+
+
+def verify_parent_had_say(found: ParentAct, round_unit_ids: Collection[str]) -> Iterator[Violation]:
+    """Check that the unit was under the author's then, and that the author's own unit is not in the case's round."""
+    act, author = found.act, found.author
+    did = f"the account {act.account_id} of {found.parent_id} acted for {act.unit_id} by entry {act.sequence}"
+    if not author.holds(Role.UNIT_OFFICER, act.unit_id, act.at):
+        detail = f"{did}, when that unit was no longer under it"
+        yield Violation(Invariant.VISIBILITY, act.chain, detail, remedies.REVIEW_PARENT_ACT)
+    elif not author.among_units(round_unit_ids, act.at).holds(Role.UNIT_OFFICER, act.unit_id, act.at):
+        detail = f"{did}, in a round in which both take part"
+        yield Violation(Invariant.TWO_ACCOUNTS, act.chain, detail, remedies.REVIEW_PARENT_ACT)

@@ -1,0 +1,50 @@
+"""How an act declares that it departs from the ordinary procedure, which lists it among the auditor's exceptions."""
+
+from dataclasses import dataclass, replace
+from enum import StrEnum
+
+
+class ExceptionKind(StrEnum):
+    """A kind of departure from the ordinary procedure."""
+
+    UNDONE = "undone"
+    LATE = "late"
+    AGAINST_RECORD = "against_record"
+    ON_PAPER = "on_paper"
+    SUBSTITUTE = "substitute"
+    OVER_ALLOWANCE = "over_allowance"
+    CORRECTED = "corrected"
+    BY_PARENT = "by_parent"
+    SKIPPED = "skipped"
+
+
+@dataclass(frozen=True)
+class Departure:
+    """Declares that an act is an exception of this kind: always, or if its audit entry meets the conditions."""
+
+    kind: ExceptionKind
+    fact: str = ""
+    values: tuple[str, ...] = ()
+    """The values of ``fact`` with which the act is one."""
+    stages: tuple[str, ...] = ()
+    """The stages at which the act is one; empty for all."""
+    is_listed_with_case: bool = False
+    """Whether the case's own row shows the act's author and reason, so that it needs no second row."""
+
+    def if_fact(self, fact: str, *values: str) -> "Departure":
+        return replace(self, fact=fact, values=values)
+
+    def if_at(self, *stages: str) -> "Departure":
+        return replace(self, stages=stages)
+
+
+USUAL: tuple[Departure, ...] = ()
+"""The act is part of the ordinary procedure, or only follows from an act on another case that is listed there."""
+UNDO = Departure(ExceptionKind.UNDONE)
+AGAINST_RECORD = Departure(ExceptionKind.AGAINST_RECORD)
+ON_PAPER = Departure(ExceptionKind.ON_PAPER)
+SUBSTITUTION = Departure(ExceptionKind.SUBSTITUTE)
+CORRECTION = Departure(ExceptionKind.CORRECTED)
+SKIP = Departure(ExceptionKind.SKIPPED)
+LATENESS = Departure(ExceptionKind.LATE, is_listed_with_case=True)
+EXCESS = Departure(ExceptionKind.OVER_ALLOWANCE, is_listed_with_case=True)

@@ -1,0 +1,48 @@
+"""What an officer of a parent unit may not do in the name of a unit under it."""
+
+from dataclasses import replace
+from datetime import datetime
+from typing import Any
+
+from suyton.domain.authority import Actor, Role
+from suyton.domain.errors import ParentInSameRound, ParentProposesOwnNominee
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.request import Request, RequestT
+from suyton.domain.round.bloc_round import BlocRound
+
+
+def limit_actor_to_round(actor: Actor, round_: BlocRound, at: datetime) -> Actor:
+    """Return the actor without the inherited roles, if a unit of their own takes part in the round."""
+    return actor.among_units((line.unit_id for line in round_.scores), at)
+
+
+def limit_request_to_round(
+    request: RequestT, case: BlocRound | Nomination, round_: BlocRound, at: datetime
+) -> RequestT:
+    """Return a request on the round, or on one of its nominations, with only the roles that count there.
+
+    Raises:
+        ParentInSameRound: only an inherited role would have allowed it.
+    """
+    limited, scopes = limit_actor_to_round(request.actor, round_, at), request.get_role_scopes(case)
+
+    def is_open_to(actor: Actor) -> bool:
+        return request.act in request.procedure.open_acts(case.stage, actor, scopes, at)
+
+    if is_open_to(request.actor) and not is_open_to(limited):
+        raise ParentInSameRound()
+    return replace(request, actor=limited)
+
+
+def check_parent_may_propose(request: Request[Any], draft: Nomination, round_: BlocRound | None, at: datetime) -> None:
+    """Check a proposal that a parent makes in the name of a unit under it.
+
+    Raises:
+        ParentInSameRound: both take part in its round.
+        ParentProposesOwnNominee: the nominee belongs to the parent, which would use the other unit's allowance.
+    """
+    if round_ is not None:
+        limit_request_to_round(request, draft, round_, at)
+    direct = request.actor.without_inherited_roles()
+    if request.name_author(draft, at).inherited_from and direct.holds(Role.UNIT_OFFICER, draft.home_unit_id, at):
+        raise ParentProposesOwnNominee()
