@@ -41,7 +41,7 @@ from api.web.container import AppContainer
 from api.web.field_descriptions import SOURCE_CLASSES
 from api.web.openapi import build_workflow_act_openapi_args
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Actor
+from suyton.domain.authority import Actor, Role
 from suyton.domain.decision.decision import CorrectedDetails
 from suyton.domain.documents import DocumentReference
 from suyton.domain.openings import Convening, Correction, Opening
@@ -150,6 +150,8 @@ def _build_openapi_arguments(act_class: ActClass, *error_codes: str, status: int
     codes = {code for base in act_class.__mro__ for code in vars(base).get("refusals", "").split()}
     if any(row.needs_reason for row in rows):
         codes.add("reason_missing")
+    if request.procedure.noun in {"round", "nomination"} and any(Role.UNIT_OFFICER in row.roles for row in rows):
+        codes.add("parent_in_same_round")
     if {"files", "file"} & {*map_field_markers(request).values()}:
         codes.add("document_missing")
     stage = act_class.endpoint.stage or rows[0].to or min(rows[0].at)

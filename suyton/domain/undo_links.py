@@ -27,8 +27,6 @@ class UndoRule:
     """A fact that both entries must share."""
     amendments: Collection[str] = ()
     """Later acts that amended the reversed one, and fall with it."""
-    is_automatic: bool = False
-    """Whether it only follows from a user's undo on another case."""
 
 
 UNDO_RULES: Mapping[str, UndoRule] = {
@@ -40,11 +38,9 @@ UNDO_RULES: Mapping[str, UndoRule] = {
     "council:paper_count:annulled": UndoRule({"council:nomination:recommended", "council:nomination:not_recommended"}),
     ENTRY_ANNULLED: UndoRule({ISSUED_ON_PAPER}, amendments={ENTRY_CORRECTED}),
     NUMBER_RELEASED: UndoRule({"clerk:decision:numbered"}, amendments={RENUMBERED}),
-    "decision:nomination:decision_undone": UndoRule(
-        {"decision:nomination:awarded", "decision:nomination:forwarded"}, is_automatic=True
-    ),
-    "decision:nomination:correction_undone": UndoRule({"decision:nomination:corrected"}, is_automatic=True),
-    "decision:nomination:cancellation_undone": UndoRule({"decision:nomination:cancelled"}, is_automatic=True),
+    "decision:nomination:decision_undone": UndoRule({"decision:nomination:awarded", "decision:nomination:forwarded"}),
+    "decision:nomination:correction_undone": UndoRule({"decision:nomination:corrected"}),
+    "decision:nomination:cancellation_undone": UndoRule({"decision:nomination:cancelled"}),
     "standing:history:undone": UndoRule({"standing:history:started"}),
     "standing:record:parted": UndoRule({"standing:record:joined", "standing:record:carried"}),
     "administrator:rule:taken_back": UndoRule(),

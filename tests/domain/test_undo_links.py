@@ -47,7 +47,7 @@ def test_an_undo_reverses_the_last_matching_act_that_stands(acts, expected):
 
 def test_the_rules_name_only_real_tags_and_every_undo_has_one():
     assert LINKED_TAGS | {tag for tag, _ in DECLARED_DEPARTURES} <= TAGS
-    user_undos = {tag for tag, rule in UNDO_RULES.items() if not rule.is_automatic}
+    user_undos = {tag for tag in UNDO_RULES if not tag.startswith("decision:")}  # those only follow from one
     assert set(list_tags_of_kind(ExceptionKind.UNDONE)) == user_undos
     assert {tag for tag in TAGS if tag.endswith(("taken_back", "undone"))} <= UNDO_RULES.keys()
     assert EXCEPTION_RULES.keys() == set(ExceptionKind)

@@ -100,7 +100,7 @@ async def test_the_exceptions_name_the_imported_file_and_both_joined_records(sit
     )
     joined, imported = await site.office.read_list("/exceptions")
     assert (joined["name"], joined["other_record_name"]) == (one["name"], other["name"])
-    assert imported["name"] == site.database.history_imports.get_import(status["id"]).file.name
+    assert imported["name"] == site.database.history_imports.get_progress(status["id"]).case.file.name
     await sign_in(site.client, "kiem-toan")
     for url in ("/exceptions", "/exceptions.csv"):
         text = (await site.client.get(url)).text

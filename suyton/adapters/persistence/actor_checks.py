@@ -9,10 +9,10 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.mapping import bundle_columns, from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow
-from suyton.adapters.persistence.tables.bodies import AppointmentRow, AssignmentRow, BlocMemberRow
-from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
+from suyton.adapters.persistence.tables.bodies import AppointmentRow, AssignmentRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow
 from suyton.adapters.persistence.unit_histories import read_unit_histories
-from suyton.domain.audit import IN_PLACE_OF_FACT, INHERITED_FROM_FACT, Entry
+from suyton.domain.audit import IN_PLACE_OF_FACT, Entry
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.consistency import actors, remedies
 from suyton.domain.consistency.actors import Appointments, OfficerAct, ParentAct, UnitChange
@@ -20,7 +20,6 @@ from suyton.domain.decision import assignment
 from suyton.domain.decision.decision import SIGNED_STAGES
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.person import ABSENCE_TAG, APPOINTED_TAG, account_chain_id
-from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.units.changes import MERGED, PARENT_NAME_FACT, PARENT_SET
 from suyton.domain.units.organisation import UNIT_LEVEL_ROLES
 
@@ -86,7 +85,7 @@ def _find_drafts_by_signers_substitute(session: Session) -> Iterator[Violation]:
 
 
 def find_parent_acts(session: Session, *where: ColumnElement[bool]) -> list[ParentAct]:
-    """Find the acts of parent units, among the entries that match, that do not record their inherited role."""
+    """Find the acts of parent units among the entries that match, whether or not an entry says so."""
     changes = _read_unit_changes(session)
     if not any(one.tag == PARENT_SET for one in changes):
         return []
@@ -102,7 +101,6 @@ def find_parent_acts(session: Session, *where: ColumnElement[bool]) -> list[Pare
         row.role == Role.UNIT_OFFICER,
         row.id > min(one.id for one in changes if one.tag == PARENT_SET),
         ~is_appointed.exists(),
-        row.facts[INHERITED_FROM_FACT].as_string().is_(None),
         *where,
     )
     acts = [OfficerAct(*one) for one in session.execute(query.order_by(row.id))]
@@ -112,16 +110,17 @@ def find_parent_acts(session: Session, *where: ColumnElement[bool]) -> list[Pare
 def _find_parent_acts_without_say(session: Session) -> Iterator[Violation]:
     if not (found := find_parent_acts(session)):
         return
-    members = defaultdict(list)
-    for one in session.scalars(select(BlocMemberRow)):
-        members[f"round:{build_round_id(one.bloc_id, one.year)}"].append(one.unit_id)
     in_rounds = select("nomination:" + NominationRow.id, "round:" + NominationRow.round_id).where(
         NominationRow.round_id != "", NominationRow.unit_id.in_({one.act.unit_id for one in found})
     )
     rounds = dict(session.execute(in_rounds).all())
+    chains = {rounds.get(one.act.chain, one.act.chain) for one in found}
+    round_ids = [chain.removeprefix("round:") for chain in chains if chain.startswith("round:")]
+    states = session.scalars(select(RoundRow.state).where(RoundRow.id.in_(round_ids)))
+    members = {one.chain: [line.unit_id for line in one.scores] for one in states}
     for parent_act in found:
         chain = parent_act.act.chain
-        yield from actors.verify_parent_had_say(parent_act, members[rounds.get(chain, chain)])
+        yield from actors.verify_parent_had_say(parent_act, members.get(rounds.get(chain, chain), ()))
 
 
 def _read_unit_changes(session: Session) -> Sequence[UnitChange]:

@@ -153,7 +153,7 @@ def _match_departure(tag: str, departure: Departure) -> ColumnElement[bool]:
 
 def _find_unmarked_parent_acts(session: Session, where: Sequence[ColumnElement[bool]]) -> Iterator[_Match]:
     """Find the parents' acts whose entries do not say so: those of version 1.1, and of destroyed dossiers."""
-    for one in find_parent_acts(session, *where):
+    for one in find_parent_acts(session, EntryRow.facts[INHERITED_FROM_FACT].as_string().is_(None), *where):
         details = {INHERITED_FROM_FACT: one.parent_id}
         outline = AuditException(ExceptionKind.BY_PARENT, ExceptionSource.AUDIT_ENTRY, one.act.at, one.act.chain)
         yield _Match(replace(outline, details=details), one.act.id)
