@@ -303,8 +303,9 @@ def select_units_to_search(
 
 def log_sensitive_record_read(database: Database, file: SubjectFile, actor: Actor, at: datetime) -> None:
     """Record the reader if the file has a disciplinary measure and they are outside its unit."""
-    if any(one.kind is FactKind.DISCIPLINE for one in file.facts):
-        log_discipline_read(database.personal, file.subject.id, file.subject.unit_id, actor, at)
+    if holder_ids := {one.subject_id for one in file.facts if one.kind is FactKind.DISCIPLINE}:
+        for subject_id in sorted({file.subject.id, *holder_ids}):  # a linked record may hold the measure
+            log_discipline_read(database.personal, subject_id, file.subject.unit_id, actor, at)
 
 
 def log_discipline_read(readers: UserDataStore, subject_id: str, unit_id: str, actor: Actor, at: datetime) -> None:

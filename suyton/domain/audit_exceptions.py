@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from datetime import date, datetime
 from enum import StrEnum
 
-from suyton.domain.audit import IN_PLACE_OF_FACT, INHERITED_FROM_FACT, SealedEntry
+from suyton.domain.audit import IN_PLACE_OF_FACT, INHERITED_FROM_FACT, UNMET_CONDITIONS_FACT, SealedEntry
 from suyton.domain.departures import CORRECTION, Departure, ExceptionKind
 from suyton.domain.event import EVENT_TYPES, PROCEDURES
 from suyton.domain.task import Task
@@ -44,13 +44,11 @@ class ExceptionRule:
     """The facts of an audit entry that say what was unusual."""
 
 
-_FINAL_CHECK_FACTS = ("unmet_conditions", "repeated_award")
-
 EXCEPTION_RULES: Mapping[ExceptionKind, ExceptionRule] = {
     ExceptionKind.UNDONE: ExceptionRule(shown_facts=("member", "number_before", "own_rule")),
     ExceptionKind.LATE: ExceptionRule(case_sources=(ExceptionSource.LATE_DOSSIER, ExceptionSource.MISSED_DEADLINE)),
     ExceptionKind.AGAINST_RECORD: ExceptionRule(
-        _FINAL_CHECK_FACTS, shown_facts=("verdict", "open_questions", *_FINAL_CHECK_FACTS)
+        (UNMET_CONDITIONS_FACT,), shown_facts=("verdict", "open_questions", UNMET_CONDITIONS_FACT)
     ),
     ExceptionKind.ON_PAPER: ExceptionRule(shown_facts=("member", "agency", "number", "dated_on")),
     ExceptionKind.SUBSTITUTE: ExceptionRule((IN_PLACE_OF_FACT,), shown_facts=("member", "stand_in")),

@@ -4,6 +4,7 @@ from dataclasses import fields, replace
 from datetime import date
 
 from suyton.adapters.persistence.tables.cases import NominationHistoryRow
+from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry, SealedEntry
 from suyton.domain.authority import Role
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.disclosure import Past, ReadBy, map_field_disclosures, reset_undisclosed_fields
@@ -11,7 +12,11 @@ from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.nomination import Nomination, without_personal_data
 from suyton.domain.nomination.past import rewind_nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.redaction import redact_for_other_units
+from suyton.domain.nomination.redaction import (
+    redact_entry_for_other_units,
+    redact_for_other_units,
+    remove_hold_cause_from_entry,
+)
 from tests.domain.cases import AGENCY, DAY, NOW, done, nomination, paper, someone
 
 OFFICE, UNIT = someone(Role.STANDING_OFFICER), someone(Role.UNIT_OFFICER)
@@ -62,3 +67,13 @@ def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossie
     assert read.subject_name == "Somebody"
     assert (left.holds, left.subject_name, left.summary, left.outcome) == ((), "", "", "held")
     assert all(DISCLOSURES[name].read_by is ReadBy.UNIT for name in ("holds", "complaint", "recovery"))
+
+
+def test_the_history_hides_an_allowances_reason_from_rivals_and_the_final_check_from_the_unit():
+    facts = {"allowance_reason": "Đơn vị lớn", UNMET_CONDITIONS_FACT: "[{}]"}
+    entry = Entry(
+        "nomination:n", "k", "unit:nomination:proposed", NOW, "a", "An", "unit_officer", "u", "new", "in_bloc"
+    )
+    sealed = SealedEntry(1, "0", "1", replace(entry, facts=facts))
+    assert "allowance_reason" not in redact_entry_for_other_units(sealed).entry.facts
+    assert remove_hold_cause_from_entry(sealed).entry.facts == {"allowance_reason": "Đơn vị lớn"}

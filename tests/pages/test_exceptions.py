@@ -249,7 +249,7 @@ async def test_the_auditors_home_leads_to_the_exceptions(visitor):
     [
         ("decision:nomination:awarded", "in_signing", {}, set()),
         ("decision:nomination:awarded", "in_signing", {"unmet_conditions": "[{}]"}, {"against_record"}),
-        ("unit:decision:recorded", "awaiting_unit_decision", {"repeated_award": "2021"}, {"against_record"}),
+        ("unit:decision:recorded", "awaiting_unit_decision", {"unmet_conditions": "[{}]"}, {"against_record"}),
         ("standing:complaint:answered", "refused", {"outcome": "complaint_rejected"}, set()),
         ("standing:complaint:answered", "refused", {"outcome": "complaint_upheld"}, {"corrected"}),
         ("standing:consultation:closed", "in_appraisal", {}, {"skipped"}),

@@ -22,7 +22,6 @@ from suyton.adapters.persistence.decision_queries import DecisionLine
 from suyton.adapters.rules.describing import describe_allowance
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import (
-    IN_PLACE_OF_FACT,
     INPUT_HASH_FACT,
     UNMET_CONDITIONS_FACT,
     Cause,

@@ -14,7 +14,7 @@ from suyton.adapters.persistence.audit_log import (
     lock_audit_chain,
     replace_tasks,
 )
-from suyton.adapters.persistence.record_links import list_joined_record_ids
+from suyton.adapters.persistence.record_links import list_joined_record_ids, lock_people
 from suyton.adapters.persistence.subject_names import build_record_unit_filter
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow
 from suyton.adapters.persistence.tables.bodies import ExemplarRow
@@ -98,10 +98,11 @@ def _remove_name_from_bulk_acts(session: Session, case_id: str) -> None:
 
 def _list_unneeded_record_ids(session: Session, case: Nomination) -> list[str]:
     """List all records of the dossier's subject, or none if anything still needs one of them."""
+    lock_people(session)  # or two last dossiers, destroyed at once, would each leave the records to the other
     ids = sorted(list_joined_record_ids(session, case.subject_id))
-    # The lock keeps two last dossiers, destroyed at once, from each leaving the records to the other.
-    locked = select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(ids)).order_by(SubjectRow.id)
-    unit_by_record = dict(session.execute(locked.with_for_update()).all())
+    unit_by_record = dict(
+        session.execute(select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(ids))).all()
+    )
     state = NominationRow.state
     others = select(NominationRow.year, state["destroyed_at"].as_string()).where(
         build_record_unit_filter({case.record_unit_id, *unit_by_record.values()}),

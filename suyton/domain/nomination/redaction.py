@@ -57,7 +57,7 @@ def hide_complaint_as_hold_cause(hold: RecordedHold) -> RecordedHold:
 def redact_entry_for_other_units(sealed_entry: SealedEntry) -> SealedEntry:
     """Reduce an audit entry to what was done, when and by whom, unless the unit or its bloc wrote it."""
     if sealed_entry.entry.tag.startswith(_UNREDACTED_TAG_PREFIXES):
-        return sealed_entry
+        return _remove_facts_from_entry(sealed_entry, {"allowance_reason"})
     entry = replace(sealed_entry.entry, reason="", facts={}, attachments=(), salt="")
     return replace(sealed_entry, entry=entry, is_outline=True)
 
