@@ -385,8 +385,8 @@ def sync_subject_with_nomination(session: Session, stored: Nomination | None, st
     """
     after, before = step.state, stored.stage if stored else None
     is_proposal = step.entry.tag in list_audit_tags(NominationAct.PROPOSE)
-    if appraisal.enters_reserving_stage(before, after.stage):
-        lock_people(session)
+    if is_proposal or appraisal.enters_reserving_stage(before, after.stage):
+        lock_people(session)  # before the record's row, in the order in which a join takes the two
     if before is None and after.subject_id:
         # From here on the person or household has a record of their own.
         _insert_subject_of_own_unit(session, appraisal.build_nomination_subject(after))

@@ -131,26 +131,31 @@ def undo_batch(session: Session, case: HistoryImport, batch: int, at: datetime) 
 
     Delete the records that nothing but undone imports needs.
     """
-    linked = select(ImportedRecordRow.subject_id).filter_by(import_id=case.id, batch=batch)
     lock_people(session)
-    heads = lock_chain_heads(session, [f"subject:{id_}" for id_ in session.scalars(linked)])
-    records = select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(linked)).with_for_update()
+    own_ids = session.scalars(select(ImportedRecordRow.subject_id).filter_by(import_id=case.id, batch=batch)).all()
+    people = read_linked_records(session, own_ids)
+    # Another list may have skipped a fact on any record of the person.
+    overlaps = _read_overlaps(session, people)
+    overlapped_ids = {id_ for _, subject_id, _ in overlaps for id_ in people[subject_id].ids}
+    changed_ids = {*own_ids, *(subject_id for _, subject_id, _ in overlaps)}
+    heads = lock_chain_heads(session, [f"subject:{id_}" for id_ in changed_ids])
+    records = select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(changed_ids)).with_for_update()
     units = dict(session.execute(records).all())
-    overlaps = _read_overlaps(session, units.keys())
-    overlapped_ids = {subject_id for _, subject_id, _ in overlaps}
     confirmed = select(FactRow).filter_by(source=case.chain, standing=FactStanding.CONFIRMED)
     lost: defaultdict[str, list[RecordedFact]] = defaultdict(list)
-    for row in session.scalars(confirmed.where(FactRow.subject_id.in_(overlapped_ids))):
-        lost[row.subject_id].append(build_fact_from_row(row))
-    striking = update(FactRow).where(FactRow.subject_id.in_(units), FactRow.source == case.chain)
+    for row in session.scalars(confirmed.where(FactRow.subject_id.in_(overlapped_ids.intersection(own_ids)))):
+        for subject_id in people[row.subject_id].ids:
+            lost[subject_id].append(build_fact_from_row(row))
+    striking = update(FactRow).where(FactRow.subject_id.in_(own_ids), FactRow.source == case.chain)
     struck = session.connection().scalars(striking.values(standing=FactStanding.STRUCK).returning(FactRow.subject_id))
     counts = Counter(struck.all())
-    session.execute(delete(ClosedYearRow).where(ClosedYearRow.subject_id.in_(units)).filter_by(closed_by=case.chain))
-    _hand_over_overlaps(session, case, overlaps, lost, at)
-    unused = _find_unused_imported_records(session, units.keys())
+    session.execute(delete(ClosedYearRow).where(ClosedYearRow.subject_id.in_(own_ids)).filter_by(closed_by=case.chain))
+    _hand_over_overlaps(session, case, batch, overlaps, lost, at)
+    unused = _find_unused_imported_records(session, own_ids)
     session.execute(delete(FactRow).where(FactRow.subject_id.in_(unused)))
     session.execute(delete(SubjectRow).where(SubjectRow.id.in_(unused)))
-    _log_record_changes(session, case, ImportAct.REMOVE_FROM_RECORD, heads, units, counts, at)
+    # One person's records can be in two batches, and each batch needs a key of its own on their chains.
+    _log_record_changes(session, case, ImportAct.REMOVE_FROM_RECORD, heads, units, counts, at, f":{batch}")
     return BatchCounts(records_removed=len(unused))
 
 
@@ -172,6 +177,7 @@ def _read_overlaps(session: Session, subject_ids: Collection[str]) -> list[tuple
 def _hand_over_overlaps(
     session: Session,
     undone: HistoryImport,
+    batch: int,
     overlaps: Sequence[tuple[HistoryImport, str, Overlap]],
     lost: Mapping[str, Sequence[RecordedFact]],
     at: datetime,
@@ -185,7 +191,7 @@ def _hand_over_overlaps(
     for heir, subject_id, overlap in overlaps:
         taken = filter(KnownFacts(lost.get(subject_id, ())).includes, overlap.facts)
         for number, content in enumerate(known[subject_id].take_new_facts(taken)):
-            facts.append(_build_fact_columns(heir, subject_id, f"{undone.id}.{number}", content, at))
+            facts.append(_build_fact_columns(heir, subject_id, f"{undone.id}.{batch}.{number}", content, at))
             added[heir.id] += 1
         for year in overlap.closed_years:
             closers.setdefault((subject_id, year), heir.chain)
@@ -230,12 +236,13 @@ def _log_record_changes(
     unit_by_subject: Mapping[str, str],
     fact_counts: Mapping[str, int],
     at: datetime,
+    key_suffix: str = "",
 ) -> None:
     entry = apply_import_act(case, import_act, build_process_act(case, import_act, at)).entry
     entries = []
     for subject_id, unit_id in unit_by_subject.items():
         facts = {"source": case.chain, "list_hash": case.file.sha256, "fact_count": str(fact_counts[subject_id])}
-        own = replace(entry, chain=f"subject:{subject_id}", facts=facts)
+        own = replace(entry, chain=f"subject:{subject_id}", key=entry.key + key_suffix, facts=facts)
         entries.append((own, AuditFilterKeys(unit_id=unit_id)))
     append_entry_to_each_chain(session, heads, entries)
 

@@ -11,11 +11,12 @@ from suyton.adapters.persistence.audit_log import (
     AuditFilterKeys,
     append_audit_entry,
     find_receipt_by_key,
+    insert_if_absent,
     insert_notices,
     lock_audit_chain,
     replace_tasks,
 )
-from suyton.adapters.persistence.mapping import build_fact_row, from_row, to_row
+from suyton.adapters.persistence.mapping import build_fact_row, dataclass_to_columns, from_row, to_row
 from suyton.adapters.persistence.organisation_queries import find_responsible_province
 from suyton.adapters.persistence.record_candidates import RecordCandidates, load_record_candidates
 from suyton.adapters.persistence.record_conflicts import build_conflict_notices, list_case_conflicts, list_live_cases
@@ -169,7 +170,7 @@ class SqlSubjectRecords(Queries):
             if session.get(FactRow, fact_id) is not None:
                 raise IdempotencyKeyReused(key=key)
             # A unit gets its row with its first fact; a person gets theirs from a nomination.
-            session.merge(to_row(subject, SubjectRow))
+            insert_if_absent(session, SubjectRow, **dataclass_to_columns(subject, SubjectRow))
             session.add(build_fact_row(step.state, at))
             _refresh_fact_confirmation_task(session, subject)
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=subject.unit_id))
@@ -192,7 +193,7 @@ class SqlSubjectRecords(Queries):
             closed = session.get(ClosedYearRow, (subject_id, year)) is not None
             standing = YearStanding.CLOSED if closed else YearStanding.OPEN
             step = fact_keeping.close_record_year(subject, year, standing, act)
-            session.merge(to_row(subject, SubjectRow))
+            insert_if_absent(session, SubjectRow, **dataclass_to_columns(subject, SubjectRow))
             session.add(ClosedYearRow(subject_id=subject.id, year=year, closed_by=step.state.closed_by))
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=subject.unit_id))
 

@@ -16,7 +16,9 @@ from suyton.domain.rules.allowance import AllowanceScope
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.organisation import UnitEnding
 from tests.factories.blanks import MERIT
+from tests.factories.history_imports import finish_running_imports
 from tests.factories.people_office import NAME, UNIT, YEAR, PeopleOffice
+from tests.support.plain_papers import HeldFiles
 
 B, C = "ban-dan-toc", "so-tai-chinh"
 PRAISE = "letter_of_praise"
@@ -143,6 +145,17 @@ def test_an_award_that_was_imported_twice_counts_once_after_a_join_and_is_struck
     (fact,) = records.file(first).facts
     records.strike(first, fact.id, "Ghi nhầm", *office.stamp)
     assert office.list_awards(first) == []
+
+
+def test_an_undo_keeps_what_a_standing_list_says_of_a_linked_record(office):
+    office.propose("a")
+    at_b, award = office.move("a", B), Honour(MERIT, 2019, decision_number="7")
+    first = office.import_facts(award)
+    office.import_facts(award, unit_id=B)
+    office.database.history_imports.start_undo(first, "Nhầm danh sách", *office.stamp)
+    finish_running_imports(office.database, HeldFiles())
+    assert office.list_awards(at_b) == [(2019, "7")]
+    assert list(office.database.records.find_broken_audit_links()) == []
 
 
 def test_a_successor_finds_the_records_of_a_merged_unit(office):
