@@ -15,12 +15,15 @@ from bench.postgres_cluster import running_cluster
 from tests.simulation.coverage import list_complaints, list_missed, take_every_row
 from tests.simulation.games import Game, explore
 from tests.simulation.moves import ROWS
+from tests.simulation.pairs import PAIRS, list_pair_complaints
 from tests.simulation.run import Report
 from tests.simulation.shrink import shrink
 from tests.support.binaries import POSTGRES_URL
 
 STEPS_A_SEED = 500
 """Then the next seed starts in a new province, so that a failure is quick to play again."""
+LONG_RUN_MINUTES = 30
+"""A run of this length fails unless it has met every pair."""
 
 
 def parse_options() -> argparse.Namespace:
@@ -30,7 +33,7 @@ def parse_options() -> argparse.Namespace:
     length = parser.add_mutually_exclusive_group(required=True)
     length.add_argument("--minutes", type=float, default=math.inf)
     length.add_argument("--steps", type=int, default=math.inf)
-    length.add_argument("--every-row", action="store_true", help="fail if a row is never taken")
+    length.add_argument("--every-row", action="store_true", help="fail if a row or a pair is missed")
     add("--database", choices=("sqlite", "postgresql"), default="sqlite")
     add("--shrink-seconds", type=float, default=300, help="how long to shrink a failure")
     add("--go-on", action="store_true", help="collect one finding of each kind; shrink none")
@@ -63,10 +66,11 @@ async def play_seeds(options: argparse.Namespace, postgres_server: str) -> Async
 
 async def simulate(options: argparse.Namespace, server: str) -> int:
     """Play and report; return the exit status."""
-    played, taken, has_failed = 0, set(), False
+    played, taken, met, has_failed = 0, set(), set(), False
     async for report in take_every_row(server) if options.every_row else play_seeds(options, server):
         played += len(report.steps)
         taken |= report.taken
+        met |= report.met
         done = list(report.answers.values()).count("done")
         print(f"{report.title}: {len(report.steps)} steps, {done} of them accepted.", flush=True)
         if report.findings:
@@ -74,11 +78,13 @@ async def simulate(options: argparse.Namespace, server: str) -> int:
             await print_failure(report, options, server)
             if not options.go_on:
                 return 1
-    print(f"{played} steps took {len(taken)} of {len(ROWS)} rows.")
+    print(f"{played} steps took {len(taken)} of {len(ROWS)} rows, and met {len(met)} of {len(PAIRS)} pairs.")
+    complaints = list_complaints(taken) if options.every_row else []
     if not options.every_row:
         print(f"Not taken: {', '.join(map(str, list_missed(taken))) or 'none'}.")
-        return int(has_failed)
-    for complaint in (complaints := list_complaints(taken)):
+    if options.every_row or LONG_RUN_MINUTES <= options.minutes < math.inf:
+        complaints += list_pair_complaints(met)
+    for complaint in complaints:
         print(f"FAILED: {complaint}")
     return int(has_failed or bool(complaints))
 

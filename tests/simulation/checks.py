@@ -2,10 +2,10 @@
 
 import re
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from datetime import date, datetime
-from itertools import product
+from itertools import filterfalse, product
 from typing import Any
 
 from api.services.papers.of_decisions import apply_later_amendments
@@ -13,14 +13,13 @@ from api.services.queries.honours import list_subjects_with_awards
 from api.services.visibility import compute_visibility
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.invariants import Invariant
+from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 from tests.fixtures.province import rule_packs
-from tests.simulation.forms import OWN_AWARD
 from tests.simulation.ledger import Award, Ledger
 from tests.simulation.moves import MOVES, ROWS, STARTED_BY, UNDOS
 from tests.simulation.view import View
-from tests.simulation.world import OUTSIDER, Step, World
+from tests.simulation.world import OUTSIDER, PROPOSE_LIST, UNITS, Step, World
 from tests.support.invariants import list_violations
 
 BASE_WAGES = {date(2023, 7, 1): 1_800_000, date(2024, 7, 1): 2_340_000, date(2026, 7, 1): 2_530_000}
@@ -56,10 +55,11 @@ class Turn:
     actor: Actor | None
     state: Any
     tasks: list
+    records: dict[str, Any]
 
     @property
     def is_done(self) -> bool:
-        return self.step.move in MOVES and self.status < 300
+        return (self.step.move in MOVES or self.step.move == PROPOSE_LIST) and self.status < 300
 
 
 def compare(rule: Invariant, kind: str, where: str, found: Any, expected: Any) -> Findings:
@@ -220,6 +220,9 @@ class Checks:
             for day in earlier:  # a wait went through these days, and nobody saw how they ended
                 days.pop(day, None)
             days[last] = case
+        if case.destroyed_at and case.subject_id not in self._view.records:
+            self._record_names.pop(case.subject_id, None)
+            return
         record = self._view.database.subject_records.record(case.honoured_id)
         name_before = self._record_names.setdefault(case.honoured_id, record.name)
         self._record_names[case.honoured_id] = record.name
@@ -300,7 +303,7 @@ class Checks:
         wage = max((vnd for since, vnd in BASE_WAGES.items() if since <= day), default=0)
         if decision.total_vnd:
             kind = "the money is not of the decision's day"
-            is_fixed_sum = decision.award_id.startswith(OWN_AWARD)
+            is_fixed_sum = decision.award_id.startswith("own_")
             yield from compare(rule, kind, where, decision.wage_vnd, 0 if is_fixed_sum else wage)
         total = sum(one.prize_vnd for one in decision.standing)
         yield from compare(rule, "the total is not the sum", where, decision.total_vnd, total)
@@ -415,9 +418,20 @@ class Checks:
                 found += self.check_read(reading, answer.status_code, answer.text)
         return found
 
+    async def check_history(self, step: Step) -> list[Finding]:
+        """Read a new case of a round as a rival: its history shows no reason that the case hides."""
+        reason = (step.body or {}).get("allowance_reason")
+        chains = [one for one in self._view.touched if one.startswith("nomination:")] if reason else []
+        for chain in chains:
+            path = f"/nominations/{chain.partition(':')[2]}"
+            case, history = [await self._world.request(UNITS[-1], one) for one in (path, f"{path}/history")]
+            if reason in history.text and reason not in case.text:
+                return [Finding(Invariant.VISIBILITY, "a history shows a reason that its case hides", path)]
+        return []
+
     # --- at the end of a run -----------------------------------------------------------------------
 
-    async def check_all(self, now: datetime) -> list[Finding]:
+    async def check_all(self, now: datetime, is_explained: Callable[[Violation], bool]) -> list[Finding]:
         found = list(self._check_lists(now))
         for case_id, days in sorted(self._past.items()):
             for day, case in days.items():
@@ -427,7 +441,7 @@ class Checks:
                     kind = "a past day is shown otherwise than it ended"
                     pair = (response_body.get("stage"), response_body.get("reason")), (case.stage, case.reason)
                     found += compare(Invariant.ONE_SOURCE, kind, path, *pair)
-        for one in list_violations(self._view.database):
+        for one in filterfalse(is_explained, list_violations(self._view.database)):
             found.append(Finding(one.invariant, f"suyton verify reports {one.invariant}", str(one)))
         if broken := list(self._records.find_broken_audit_links()):
             found.append(Finding("audit_log", "its hash chain is broken", str(broken)))

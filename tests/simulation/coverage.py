@@ -5,6 +5,7 @@ from collections.abc import AsyncIterator, Collection
 from tests.simulation.games import Game, explore
 from tests.simulation.moves import ROWS, Row
 from tests.simulation.openings import OPENINGS
+from tests.simulation.parades import PARADES
 from tests.simulation.run import Report
 
 _RECEIVER = "needs another system that receives events"
@@ -41,14 +42,14 @@ def list_complaints(taken: Collection[Row]) -> list[str]:
 
 
 async def take_every_row(postgres_server: str = "") -> AsyncIterator[Report]:
-    """Play every opening, and then try the rows that none of them names.
+    """Play every parade and opening, and then try the rows that none of them names.
 
     These are tried after the last opening. One that is still missing gets a province of its own,
     where an opening stops as soon as a case is at the row's stage.
     """
     taken: set[Row] = set()
     reports = {}
-    for opening in OPENINGS:
+    for opening in (*PARADES, *OPENINGS):
         missing = list_missed(taken) if opening is OPENINGS[-1] else ()
         reports[opening] = await explore(Game(opening=opening, wanted=missing), postgres_server)
         taken |= reports[opening].taken

@@ -7,12 +7,13 @@ from typing import Any
 
 from tests.simulation.forms import Form, NothingFits
 from tests.simulation.moves import MOVES, REVISION
+from tests.simulation.pairs import find_stage
+from tests.simulation.people import MERIT
+from tests.simulation.people_forms import paste_rows, write_row
 from tests.simulation.player import list_holders
 from tests.simulation.run import Finding, Run, Stopped
 from tests.simulation.view import Case
 from tests.simulation.world import LOSE_KEYS, Step
-
-MERIT, FIGHTER = "provincial_certificate_of_merit", "provincial_emulation_fighter"
 
 
 class _Typical(Random):
@@ -28,8 +29,9 @@ class _Typical(Random):
 class Director:
     """Cases are named by their audit chains."""
 
-    def __init__(self, run: Run) -> None:
+    def __init__(self, run: Run, seed: int) -> None:
         self._run, self.states = run, run.view.states
+        self.rng = Random(seed)
 
     async def do(self, move: str, chain: str = "", *, by: str = "", **given: Any) -> str:
         """Do an act that must be accepted, and return the chain of its case."""
@@ -58,7 +60,8 @@ class Director:
         number = self._run.next_number
         try:
             by = by or list_holders(view, now, move, row.roles, case)[0]
-            form = Form(_Typical(), view, move, case, by, number, now, given)
+            is_free = move.noun == "history_import" and case is not None and move.opens
+            form = Form(self.rng if is_free else _Typical(), view, move, case, by, number, now, given)
             path, body = form.fill()
         except (NothingFits, IndexError):
             self._give_up(f"nothing fits {name} on {case and (case.chain, case.stage)}")
@@ -117,6 +120,26 @@ class Director:
     async def issue(self, *nominations: str) -> str:
         """Draft a decision and issue it on paper."""
         return await self.do("decision.issue_on_paper", await self.draft(*nominations))
+
+    def find_stage(self, nomination: str) -> str:
+        return find_stage(self.states[nomination], self._run.view)
+
+    async def advance(self, nomination: str, decision: str, act: str, *, may_be_refused=False, **given) -> str:
+        """Do an act of a nomination or of its decision, and return the chain of the decision that it now has."""
+        send = self.attempt if may_be_refused else self.do
+        if f"nomination.{act}" in MOVES:
+            await send(f"nomination.{act}", nomination, **given)
+            return decision
+        if MOVES[f"decision.{act}"].opens:
+            return await send(f"decision.{act}", nomination, nomination_ids=[id_of(nomination)])
+        return await send(f"decision.{act}", decision)
+
+    def write_ratings(self, record_ids) -> str:
+        """Write a list that rates these records for a year long ago."""
+        view = self._run.view
+        form = Form(_Typical(), view, MOVES["history_import.import_history"], None, "", 0, self._run.now)
+        rows = [write_row(form, view.records[one], 2020, rating="excellent") for one in record_ids]
+        return paste_rows(form, rows)["pasted"]
 
 
 def id_of(chain: str) -> str:

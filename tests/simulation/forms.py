@@ -17,14 +17,14 @@ from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from suyton.ports.documents import SIGNATURE
 from tests.fixtures.province import rule_packs
-from tests.simulation.moves import Move
+from tests.simulation import people_forms
+from tests.simulation.moves import LEFT_OUT, Move
+from tests.simulation.people import BIRTHS, FIGHTER, MERIT, NAMES, OWN_AWARD, OWN_AWARDS, OWN_TITLE, WORKPLACES
 from tests.simulation.view import Case, View
 from tests.simulation.world import BLOC, COUNCIL, PROVINCE, UNITS, make_file, refer_to
 from tests.support.pki import Authority
 from tests.support.plain_papers import SECRET, certificate_of, signed_by
 
-NAMES = ("Lý Đức Tâm", "Triệu Thị Mai")
-"""Every unit has people of these names."""
 POSTS = ("Chuyên viên", "Trưởng phòng", "Kế toán")
 CLAIMS = {
     ("provincial_certificate_of_merit", "sudden"): 10,
@@ -36,12 +36,9 @@ CLAIMS = {
     ("state_order", "sudden"): 1,
 }
 """Awards and kinds of commendation outside a bloc, with their weights: one for each route."""
-OWN_AWARD, LIKE_OWN_AWARD = "own_cong_dan_uu_tu", "provincial_emulation_fighter"
-"""The award that the example of ``set_award`` creates, and one whose proposal is filled in alike."""
 BLOC_AWARDS = ("provincial_emulation_flag", "provincial_certificate_of_merit")
 OFFICES = ("records_clerk/bac-kan", "standing_officer/so-noi-vu", "unit_officer/so-y-te", f"council_member/{COUNCIL}")
 WORD = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
-LEFT_OUT = object()
 
 
 class NothingFits(Exception):
@@ -67,7 +64,7 @@ class Form:
     def fill(self) -> tuple[str, dict[str, Any]]:
         """Return the URL and the body. Raises NothingFits."""
         is_possible = NEEDS.get(self.move.name)
-        if is_possible and not is_possible(self.state) and self.chance(0.98):
+        if is_possible and not self.given and not is_possible(self.state) and self.chance(0.98):
             raise NothingFits
         chosen = WHOLE_FORMS.get(self.move.name, lambda _: {})(self) | self.given
         in_path = re.findall(r"{(\w+)}", self.move.path)
@@ -105,10 +102,15 @@ class Form:
 
     def file(self, kind: str, media_type: str = "application/pdf") -> dict[str, Any]:
         """Return a new file or, by a slip, one that was used before."""
-        label = kind if self.chance(0.15) else f"{kind} {self.number}"
+        label = kind if self.chance(0.4 if kind == "agency_answer" else 0.15) else f"{kind} {self.number}"
         content, reference = make_file(label, kind, media_type)
         self.files.append(content)
         return reference
+
+    @property
+    def is_typical(self) -> bool:
+        """Whether an opening fills it in, which expects the plainest form."""
+        return type(self.rng) is not Random
 
     def chance(self, probability: float) -> bool:
         return self.rng.random() < probability
@@ -160,33 +162,57 @@ class Form:
         return [first.id, *(one for one in others[:3] if self.chance(0.8))]
 
 
+def _choose_claim(form: Form, unit_id: str) -> tuple[str, str]:
+    """Choose award and kind of commendation; sometimes those of a withdrawn case, or an award of the province's own."""
+    award, kind = form.rng.choices(list(CLAIMS), list(CLAIMS.values()))[0]
+    withdrawn = form.view.list_states("nomination", "withdrawn")
+    if own := [one for one in withdrawn if one.unit_id == unit_id and form.chance(0.3)]:
+        award, kind = own[0].award_id, own[0].kind.value
+    elif (created := sorted(form.view.own_award_ids & {OWN_AWARD, OWN_TITLE})) and form.chance(0.4):
+        award, kind = form.pick(created), form.pick(("sudden", "sudden", "merit"))
+    return form.given.get("award_id", award), form.given.get("kind", kind)
+
+
+def _find_rule(award: str) -> Any:
+    """Return the award's rule, or that of one whose proposal is filled in alike."""
+    alike = "provincial_emulation_flag" if OWN_AWARDS.get(award, {}).get("begins_in_bloc") else FIGHTER
+    return rule_packs().select_rulebook_for_year(2026).award(alike if award in OWN_AWARDS else award)
+
+
+def _name_person(form: Form, unit_id: str) -> dict[str, Any]:
+    person = form.rng.randrange(len(NAMES))
+    named = {"subject_id": f"{unit_id}-{person}", "subject_name": NAMES[person] + "h" * form.chance(0.15)}
+    if not form.chance(0.35) and not form.is_typical:
+        named = people_forms.name_nominee(form, unit_id)
+    return named | {"subject_kind": "individual", "post": form.pick(POSTS)}
+
+
 def _propose(form: Form) -> dict[str, Any]:
     rounds = form.view.list_states("round", "launched", "scoring", "adopted")
     body = dict.fromkeys(form.move.fields, LEFT_OUT) | {"unit_id": form.unit}
-    award, kind = form.rng.choices(list(CLAIMS), list(CLAIMS.values()))[0]
-    withdrawn = form.view.list_states("nomination", "withdrawn")
-    if own := [one for one in withdrawn if one.unit_id == body["unit_id"] and form.chance(0.3)]:
-        award, kind = own[0].award_id, own[0].kind.value
-    award, kind = form.given.get("award_id", award), form.given.get("kind", kind)
-    rule = rule_packs().select_rulebook_for_year(2026).award(LIKE_OWN_AWARD if award == OWN_AWARD else award)
+    award, kind = _choose_claim(form, body["unit_id"])
     if "round_id" in form.given or (rounds and form.chance(0.4)):
         award, kind = form.given.get("award_id") or form.pick(BLOC_AWARDS), "merit"
-        rule = rule_packs().select_rulebook_for_year(2026).award(award)
         body |= {"round_id": form.pick(rounds).id}
-    elif "individual" in rule.subjects and (kind == "merit" or form.chance(0.85)):
-        person = form.rng.randrange(len(NAMES))
-        name = NAMES[person] + ("h" if form.chance(0.15) else "")
-        body |= {"subject_kind": "individual", "post": form.pick(POSTS)}
-        body |= {"subject_id": f"{body['unit_id']}-{person}", "subject_name": name}
-    if kind == "sudden":
+        body |= _name_person(form, body["unit_id"]) if form.chance(0.15) else {}
+        body |= {"allowance_reason": _reason(form)} if form.chance(0.3) else {}
+    elif "individual" in _find_rule(award).subjects and (kind == "merit" or award in OWN_AWARDS or form.chance(0.85)):
+        body |= _name_person(form, body["unit_id"])
+    movements = form.view.list_cases("movement") if award == MERIT and form.chance(0.3) else []
+    if movements and body["round_id"] is LEFT_OUT:
+        kind = "movement"
+        body |= {"achievement": form.pick(movements).state.name + form.pick(("", " 2021-2026"))}
+    elif kind == "sudden":
         body |= {"achievement": f"Cứu người lần {form.rng.randint(1, 4)}"}
-        body |= {"achieved_from": form.day(-form.pick((1, 5, 150)))}
+        body |= {"achieved_from": form.day(-form.pick((1, 5, 150, 400)))}
+        body |= {"year": form.now.year - form.pick((1, 2))} if form.chance(0.1) else {}
     elif body["round_id"] is LEFT_OUT:
         body |= {"year": form.now.year - form.pick((0, 0, 1))}
+    rule = _find_rule(award)
     if rule.orders:
         body |= {"state_order": rule.orders[0]}
-    dossier = [form.file(one) for one in rule.papers(CommendationKind(kind), "")]
-    return body | {"award_id": award, "kind": kind, "summary": "Thành tích", "dossier": dossier}
+    papers = rule.papers(CommendationKind("merit" if award in OWN_AWARDS else kind), "")
+    return body | {"award_id": award, "kind": kind, "summary": "Thành tích", "dossier": list(map(form.file, papers))}
 
 
 def _convene(form: Form) -> dict[str, Any]:
@@ -278,9 +304,14 @@ def _set_rule(form: Form) -> dict[str, Any]:
 
 def _set_allowance(form: Form) -> dict[str, Any]:
     scopes = ("unit", "movement") if form.move.noun == "movement" else ("unit", "year", "bloc")
-    per = form.pick(scopes)
-    terms = {"per": per, "number": form.pick((2, 1, 3)), "if_exceeded": form.pick(("reason", "warn", "refuse"))}
-    named = {"name": per, "award_id": form.pick(BLOC_AWARDS[::-1]), "source": "Quy chế", "is_checked": True}
+    per = form.given.get("per") or form.pick(scopes)
+    terms = {
+        "per": per,
+        "number": form.pick((2, 1, 1)),
+        "if_exceeded": form.pick(("reason", "warn", "refuse", "refuse")),
+    }
+    awards = (*BLOC_AWARDS[::-1], *(() if per in {"bloc", "movement"} else people_forms.list_awards(form)))
+    named = {"name": per, "award_id": form.pick(awards), "source": "Quy chế", "is_checked": True}
     return dict.fromkeys(form.move.fields, LEFT_OUT) | terms | named
 
 
@@ -321,7 +352,7 @@ def _count_on_paper(form: Form) -> dict[str, Any]:
         standing = [line.nomination_id for line in case.tally.lines if line.result == "tie_again"]
     noes = {one: 0 if form.chance(0.7) else voters - 1 for one in standing}
     votes = [{"nomination_id": one, "yes": voters - no, "no": no} for one, no in noes.items()]
-    held_at = (form.now - timedelta(minutes=1)).isoformat()
+    held_at = (form.now - timedelta(days=form.pick((0, 0, 3, 20)), minutes=1)).isoformat()
     return body | {"held_at": held_at, "ballot_papers": voters - form.chance(0.1), "votes": votes}
 
 
@@ -362,20 +393,10 @@ NEEDS = {
 """What a move needs besides its row's stage. Without it, it is seldom tried."""
 
 
-def _list_earlier_awards(form: Form) -> dict[str, Any]:
-    """Paste rows about the people and awards that are nominated too."""
-    rows = ["Họ và tên\tNơi công tác\tNăm\tDanh hiệu"]
-    for _ in range(3):
-        award, year = form.pick(CLAIMS)[0], form.now.year - form.pick((1, 2, 0))
-        rows.append(
-            f"{form.pick(NAMES)}\t{form.view.database.records.get_unit(form.pick(UNITS)).name}\t{year}\t{award}"
-        )
-    closed = dict.fromkeys(("complete_from", "complete_to"), form.pick((form.now.year - 2, LEFT_OUT)))
-    return dict.fromkeys(form.move.fields, LEFT_OUT) | closed | {"pasted": "\n".join(rows)}
-
-
 WHOLE_FORMS = {
-    "history_import.import_history": _list_earlier_awards,
+    "history_import.import_history": people_forms.list_earlier_awards,
+    "fact.declare": people_forms.declare,
+    "province.set_award": people_forms.set_award,
     "nomination.propose": _propose,
     "nomination.record_recovery": _recover,
     "sitting.convene": _convene,
@@ -459,11 +480,6 @@ def _facts(form: Form, *standings: str) -> list[str]:
     return sorted(one.id for one in facts if one.standing in standings)
 
 
-def _duplicate_record(form: Form) -> str:
-    people = (one for unit in UNITS for one in form.view.database.subject_records.subjects_of(unit)[1:])
-    return form.pick(one.id for one in people if one.id != form.case.id)
-
-
 def _spare_account(form: Form) -> str:
     """Return an account that the province can do without."""
     if not form.case.id.startswith(("nguoi-", "so-noi-vu-2")):
@@ -514,6 +530,8 @@ BY_NAME = {
     "nomination.answer_consultation.paper": lambda f: f.file("agency_answer"),
     "objection_id": lambda f: f.pick(getattr(f.state.publication, "open_objections", ())).id,
     "nomination.number": lambda f: f"{f.number}/QĐ",
+    "nomination.record_unit_decision.number": lambda f: f.pick((f"{f.number}/QĐ", people_forms.UNIT_NUMBER)),
+    "nomination.received_on": lambda f: f.pick((f.typed_day(), str(f.state.achieved_from or f.day(-100)))),
     "nomination.until": lambda f: f.day(f.pick((30, 9000))),
     "nomination.post": lambda f: f.pick(POSTS) if f.state.subject_id else LEFT_OUT,
     "nomination.honorific": _left_out,
@@ -576,18 +594,18 @@ BY_NAME = {
     # records, units and the province
     "fact_id": lambda f: f.pick(_facts(f, "declared", "confirmed")),
     "fact.confirm.fact_id": lambda f: f.pick(_facts(f, "declared")),
-    "fact.kind": lambda f: "rating",
-    "fact.content": lambda f: {"year": f.now.year - f.pick((1, 2)), "level": "excellent"},
-    "record.earlier_id": _duplicate_record,
+    "record.earlier_id": people_forms.pick_duplicate,
+    "record.birth": lambda f: f.pick(BIRTHS),
+    "record.workplace": lambda f: f.pick(WORKPLACES),
     "record.unit_id": lambda f: f.pick(one for one in UNITS if one != f.state.unit_id),
     "unit.unit_id": lambda f: f.case.id,
     "unit.merge.unit_id": _spare_unit,
     "unit.dissolve.unit_id": lambda f: f.pick([] if f.case.id in UNITS else [f.case.id]),
-    "unit.parent_id": lambda f: f.pick(("", UNITS[0])) if f.case.id not in UNITS else "",
+    "unit.parent_id": lambda f: f.pick(("", *UNITS)),
     "unit.kind": lambda f: "department",
     "unit.name": lambda f: f"Sở số {f.number}",
     "unit.valid_from": lambda f: f.day(0),
-    "successor_id": lambda f: UNITS[0],
+    "successor_id": lambda f: f.pick(UNITS[:2]),
     "chair": lambda f: "uy-vien-01",
     "committee": lambda f: ["uy-vien-01", "uy-vien-02", "uy-vien-03"],
     "keyed_roles": lambda f: [],

@@ -9,7 +9,8 @@ from random import Random
 
 from tests.simulation.director import Director
 from tests.simulation.moves import Row
-from tests.simulation.openings import OPENINGS, changing_attendance
+from tests.simulation.openings import OPENINGS, changing_attendance, people_and_ties
+from tests.simulation.parades import PARADES
 from tests.simulation.player import Player
 from tests.simulation.run import Report, Stopped, running
 
@@ -26,18 +27,23 @@ class Game:
     """Rows to try after the opening."""
     steps: int = 0
     """Chance plays until the run has so many."""
+    is_about_people: bool = False
+    """Chance then spends most steps on persons, their records and their units."""
 
     @classmethod
     def of_seed(cls, seed: int, steps: int) -> "Game":
-        """Take the openings in turn, and break one off by chance.
+        """Take four kinds of game in turn, so that any eight seeds in a row play every parade.
 
-        Every third seed starts where attendance changes during a vote, before anybody has answered.
+        One starts where attendance changes during a vote, before anybody has answered. The last
+        takes the other openings in turn, and breaks one off by chance.
         """
-        rng = Random(seed)
-        if seed % 3 == 1:
+        rng, (turn, kind) = Random(seed), divmod(seed, 4)
+        if kind == 0:
             return cls(seed, changing_attendance, min(rng.randint(7, 11), steps), steps=steps)
-        opening = OPENINGS[seed % len(OPENINGS)]
-        return cls(seed, opening, min(rng.randint(10, 55), steps), steps=steps)
+        if kind in {1, 2}:
+            opening = people_and_ties if kind == 1 else PARADES[turn % len(PARADES)]
+            return cls(seed, opening, steps, steps=steps, is_about_people=True)
+        return cls(seed, OPENINGS[turn % len(OPENINGS)], min(rng.randint(10, 55), steps), steps=steps)
 
 
 async def explore(game: Game, postgres_server: str = "", *, ends_at: float = math.inf, go_on: bool = False) -> Report:
@@ -52,9 +58,9 @@ async def explore(game: Game, postgres_server: str = "", *, ends_at: float = mat
         run.must_stop = lambda: is_over() or len(report.steps) >= game.opening_steps
         with suppress(Stopped):
             if game.opening:
-                await game.opening(Director(run))
+                await game.opening(Director(run, game.seed))
         run.must_stop = is_over
-        player = Player(game.seed, run.view, report.taken, run.next_number)
+        player = Player(game.seed, run.view, report, run.next_number, is_about_people=game.is_about_people)
         with suppress(Stopped):
             while step := player.seek(game.wanted, run.next_number, run.now):
                 await run.play(step)

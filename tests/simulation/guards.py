@@ -14,10 +14,10 @@ from unittest.mock import patch
 import uvloop
 
 from suyton.domain.invariants import Invariant
-from tests.simulation.director import FIGHTER, Director, id_of
-from tests.simulation.forms import NAMES, OWN_AWARD
+from tests.simulation.director import Director, id_of
 from tests.simulation.games import Game, Opening, explore
 from tests.simulation.openings import changing_attendance
+from tests.simulation.people import FIGHTER, NAMES, OWN_AWARD
 from tests.simulation.world import OUTSIDER, PROVINCE, UNITS
 
 UNIT = UNITS[0]

@@ -51,6 +51,9 @@ class Move:
         return {row.transition.act for row in self.rows}
 
 
+LEFT_OUT = object()
+"""The value of a field that a request does not have."""
+
 REVISION = "expected_revision"
 """The query parameter by which a request names the revision that its form was shown."""
 

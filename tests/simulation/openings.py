@@ -3,11 +3,9 @@
 Chance takes over somewhere in an opening, and the checks run after its steps as after any other.
 """
 
-from tests.simulation.director import FIGHTER, MERIT, Director, id_of
-from tests.simulation.forms import NAMES, OWN_AWARD
+from tests.simulation.director import Director, id_of
+from tests.simulation.people import ABOVE, FIGHTER, FLAG, LETTER, MERIT, NAMES, OWN_AWARD, OWN_TITLE
 from tests.simulation.world import COUNCIL, MEMBERS, UNITS
-
-ABOVE = "prime_minister_certificate_of_merit"
 
 
 async def changing_attendance(d: Director) -> None:
@@ -282,6 +280,39 @@ async def administration(d: Director) -> None:
     await d.do("unit.dissolve", unit)
 
 
+async def one_person_in_two_roles(d: Director) -> None:
+    """A parent tries its child's acts in their round, and a substitute confirms the absent person's count."""
+    parent, child = UNITS[0], UNITS[2]
+    await d.do("unit.set_parent", f"unit:{child}", parent_id=parent)
+    await d.do("account.enter_absence", f"account:{parent}", substitute="y-kien")
+    year = await d.do("round.open_round", year=2025)
+    for unit in UNITS:
+        await d.do("round.submit_self_score", year, by=unit, unit_id=unit)
+    await d.attempt("round.cross_check_score", year, by=parent, unit_id=parent, by_unit_id=child)
+    await d.do("round.adopt_scores", year)
+    case = await d.propose(child, FLAG, "merit", round_id=id_of(year), allowance_reason="Vượt chỉ tiêu.")
+    await d.do("round.enter_paper_count", year, by=parent)
+    await d.attempt("round.confirm_paper_count", year, by="y-kien")
+    if d.states[case].stage == "in_bloc":
+        await d.do("round.confirm_paper_count", year, by="so-noi-vu")
+    await d.do("round.report_round", year, by=parent)
+    sitting = await d.convene(await d.do("nomination.pass_appraisal", case))
+    await d.attempt("sitting.enter_paper_count", sitting, held_at=f"{d.day(-5)}T09:00:00+07:00")
+
+
+async def people_and_ties(d: Director) -> None:
+    """The province has awards of its own, a parent unit, substitutes, and an officer with two offices."""
+    for award_id in (OWN_AWARD, OWN_TITLE):
+        await d.do("province.set_award", creates=award_id)
+    award_id = d.rng.choice((OWN_TITLE, LETTER))
+    await d.do("province.set_allowance", award_id=award_id, number=d.rng.randint(1, 2), if_exceeded="refuse")
+    await d.do("unit.set_parent", f"unit:{UNITS[2]}", parent_id=d.rng.choice(UNITS[:2]))
+    await d.do("account.appoint", "account:so-noi-vu-2", office=f"unit_officer/{UNITS[3]}", ends_on=None)
+    await d.do("movement.launch_movement", ends_on=d.day(30))
+    for absent, substitute in ((UNITS[0], "y-kien"), ("so-noi-vu", "van-thu")):
+        await d.do("account.enter_absence", f"account:{absent}", substitute=substitute, ends_on=d.day(60))
+
+
 OPENINGS = (
     changing_attendance,
     tied_council,
@@ -294,6 +325,7 @@ OPENINGS = (
     own_award,
     votes_on_paper,
     who_is_meant,
+    one_person_in_two_roles,
     administration,
     small_matters,
     scarce_places,

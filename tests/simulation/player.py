@@ -2,7 +2,7 @@
 
 import re
 from collections import Counter
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 from itertools import count
@@ -12,8 +12,11 @@ from suyton.domain.authority import Role
 from tests.simulation.clock import START
 from tests.simulation.forms import Form, NothingFits
 from tests.simulation.moves import MOVES, READS, REVISION, UNDOS, Move, Row, find_moves_for
+from tests.simulation.pairs import DISTURBANCES, find_stage
+from tests.simulation.people_forms import list_proposals
+from tests.simulation.run import Report
 from tests.simulation.view import Case, View
-from tests.simulation.world import BLOC, LOSE_KEYS, OUTSIDER, UNITS, Step
+from tests.simulation.world import BLOC, LOSE_KEYS, OUTSIDER, PROPOSE_LIST, UNITS, Step
 
 WEIGHTS = {
     "nomination": 0.8,
@@ -56,9 +59,37 @@ WEIGHTS = {
     "unit.merge": 0.3,
 }
 """By move, else by noun, else ``RARE``. They put most steps after a nomination's first outcome."""
+PEOPLE_WEIGHTS = {
+    "nomination.propose": 30,
+    "nomination.set_day_of_receipt": 4,
+    "nomination.consult": 2,
+    "nomination.answer_consultation": 8,
+    "nomination.withdraw": 2,
+    "nomination.destroy_dossier": 6,
+    "decision.cancel": 3,
+    "decision.annul_entry": 4,
+    "record.join": 8,
+    "record.carry": 4,
+    "record.part": 1.5,
+    "fact.declare": 6,
+    "fact.confirm": 2,
+    "fact.strike": 0.8,
+    "history_import.import_history": 8,
+    "history_import.undo_history_import": 2,
+    "province.set_award": 2,
+    "province.set_allowance": 1.5,
+    "unit.set_parent": 2,
+    "unit.merge": 0.8,
+    "round.enter_paper_count": 6,
+    "round.cross_check_score": 4,
+    "sitting.enter_paper_count": 12,
+}
+"""They replace ``WEIGHTS`` in a game about people."""
 RARE = 0.08
 NEW_ROW = 1.2
 """Added for the first few tries of a move that has a row which this run has not taken yet."""
+YEARS_PASS_AFTER = 420
+"""The step of a game about people from which dossiers may be erased."""
 TRIES_A_ROW = 8
 """How often a row that is wanted is tried before it is given up."""
 
@@ -66,10 +97,13 @@ TRIES_A_ROW = 8
 class Player:
     """Everybody in the province. The same seed and the same answers give the same steps."""
 
-    def __init__(self, seed: int, view: View, taken: Collection[Row], first_number: int) -> None:
+    def __init__(self, seed: int, view: View, report: Report, first_number: int, *, is_about_people: bool) -> None:
         self._rng = Random(seed)
         self._view = view
-        self._taken = taken
+        self._taken, self._met = report.taken, report.met
+        self._is_about_people = is_about_people
+        self._weights = WEIGHTS | PEOPLE_WEIGHTS if is_about_people else WEIGHTS
+        self._has_waited_years = False
         self._tried: Counter[str] = Counter()
         self._sought: Counter[Row] = Counter()
         self._attendance_changed: set[tuple[str, str]] = set()
@@ -117,7 +151,11 @@ class Player:
             self._change_attendance: 300,
             self._print: 3,
             self._lose_keys: 0.3,
+            self._disturb: 2,
+            self._propose_list: 0.3,
         }
+        if self._is_about_people:
+            ways |= {self._do_task: 45, self._act: 60, self._disturb: 8, self._propose_list: 2, self._wait_years: 3}
         while True:
             try:
                 return self._rng.choices(list(ways), list(ways.values()))[0]()
@@ -153,6 +191,37 @@ class Player:
         self._attendance_changed.add(turn)
         return step
 
+    def _disturb(self) -> Step:
+        """Aim a disturbance at a case whose stage it has not met yet."""
+        name, case = self._pick(
+            (name, case)
+            for case in self._view.list_cases("nomination")
+            for name in DISTURBANCES
+            if name != "merger" and (name, find_stage(case.state, self._view)) not in self._met
+        )
+        move = MOVES[self._pick(DISTURBANCES[name])]
+        if move.noun == "record":
+            records = self._view.list_cases("record")
+            return self._start(move, self._pick(one for one in records if one.id == case.state.honoured_id))
+        if name == "change of rules":
+            return self._fill(MOVES["province.set_allowance"], None, "quan-tri", award_id=case.state.award_id)
+        return self._start(move, case if move.opens else None)
+
+    def _propose_list(self) -> Step:
+        login = self._pick(UNITS)
+        form = Form(self._rng, self._view, MOVES["nomination.propose"], None, login, next(self._forms), self._now)
+        body = list_proposals(form)
+        return Step(self._number, self._now, login, PROPOSE_LIST, "/lists/proposals", body, files=tuple(form.files))
+
+    def _wait_years(self) -> Step:
+        """Let the closed dossiers outlive their retention, once and late in a game."""
+        if self._has_waited_years or self._number < YEARS_PASS_AFTER:
+            raise NothingFits
+        self._has_waited_years = True
+        self._refused.clear()
+        self._weights = self._weights | {"nomination.destroy_dossier": 60}
+        return Step.wait(self._number, self._now, 22 * 365)
+
     def _print(self) -> Step:
         draft = self._pick(self._view.list_states("decision", "in_signing"))
         path = f"/decisions/{draft.id}/drawn/printed_draft"
@@ -187,9 +256,11 @@ class Player:
         return is_by_item and not has_changed and self._rng.random() < 0.97
 
     def _weigh(self, move: Move) -> float:
-        weight = WEIGHTS.get(move.name, WEIGHTS.get(move.noun, RARE))
+        weight = self._weights.get(move.name, WEIGHTS.get(move.noun, RARE))
         is_new = self._tried[move.name] < 3 and any(r not in self._taken for r in move.rows)
-        weight = weight * self._bias[move.name] * self._bias[move.noun] + NEW_ROW * is_new
+        weight = weight * self._bias[move.name] * self._bias[move.noun] + NEW_ROW * is_new / (
+            1 + 3 * self._is_about_people
+        )
         return weight / (1 + self._refused[move.name])
 
     def _act(self) -> Step:
@@ -206,7 +277,10 @@ class Player:
     def _start(self, move: Move, case: Case | None = None, row: Row | None = None) -> Step:
         """Find a case at a stage of one of the move's rows, and somebody in a role of that row."""
         row = (row or self._pick(move.rows)).transition
-        if move.name == "nomination.propose" and self._rng.random() * self._count_open() > 4:
+        if (
+            move.name == "nomination.propose"
+            and self._rng.random() * self._count_open() > 4 + 6 * self._is_about_people
+        ):
             raise NothingFits
         if case is None and (not move.opens or move.noun == "fact"):
             cases = self._view.list_cases(move.noun)
@@ -217,6 +291,8 @@ class Player:
         if self._rng.random() < 0.04:
             return self._fill(move, case, self._pick(self._view.actors))
         holders = list_holders(self._view, self._now, move, row.roles, case)
+        if move.name == "nomination.propose" and self._is_about_people:
+            holders = [UNITS[2], *holders]  # which has a parent, and can be merged
         return self._fill(move, case, self._pick(holders[:1] * len(holders) + holders))
 
     def _count_open(self) -> int:
@@ -226,11 +302,11 @@ class Player:
     def _nominations(self) -> list:
         return self._view.list_states("nomination")
 
-    def _fill(self, move: Move, case: Case | None, login: str) -> Step:
+    def _fill(self, move: Move, case: Case | None, login: str, **given) -> Step:
         chain = case.chain if case and not move.opens else ""
         if self._rng.random() > max(0.25 ** self._refused[move.name, chain], 0.01 if chain else 0.3):
             raise NothingFits
-        form = Form(self._rng, self._view, move, case, login, next(self._forms), self._now)
+        form = Form(self._rng, self._view, move, case, login, next(self._forms), self._now, given)
         path, body = form.fill()
         if body and form.number % 3 == 0:
             body.pop("remark", None)  # it is optional, and people leave it out

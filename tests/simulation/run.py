@@ -6,10 +6,19 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import Any
 
+from tests.simulation.actor_checks import ActorChecks
+from tests.simulation.award_checks import AwardChecks
 from tests.simulation.checks import Checks, Finding, Turn
 from tests.simulation.clock import START
+from tests.simulation.exception_checks import ExceptionChecks
+from tests.simulation.input_checks import InputChecks
 from tests.simulation.ledger import Ledger
 from tests.simulation.moves import Row, find_row
+from tests.simulation.offices import Offices
+from tests.simulation.own_rules import OwnRules
+from tests.simulation.pairs import Pair, list_pairs_met
+from tests.simulation.persons import Persons
+from tests.simulation.record_checks import RecordChecks
 from tests.simulation.view import View
 from tests.simulation.world import LOSE_KEYS, Step, World, new_world
 
@@ -29,6 +38,7 @@ class Report:
     touched: dict[int, set[str]] = field(default_factory=dict)
     """By step: the audit chains that it added to."""
     taken: set[Row] = field(default_factory=set)
+    met: set[Pair] = field(default_factory=set)
     reached: dict[tuple[str, str], int] = field(default_factory=dict)
     """By noun and stage: after how many steps a case was first there."""
     findings: dict[str, tuple[Finding, int]] = field(default_factory=dict)
@@ -40,6 +50,14 @@ class Run:
         self.report, self.now = Report(), START + BETWEEN_STEPS
         self.view, self._world, self._ledger = View(world), world, Ledger()
         self._checks = Checks(world, self.view, self._ledger)
+        self._offices = Offices()
+        self._persons = Persons(self.view, self._offices)
+        self._rules = OwnRules(self.view, self._persons)
+        self._record_checks = RecordChecks(self.view, self._persons)
+        self._award_checks = AwardChecks(self.view, self._ledger, self._persons, self._rules)
+        self._actor_checks = ActorChecks(self.view, self._offices)
+        self._input_checks = InputChecks(self.view, self._rules)
+        self._exception_checks = ExceptionChecks(world, self.view, self._offices)
         self.must_stop: Callable[[], bool] = lambda: False
 
     @property
@@ -70,7 +88,7 @@ class Run:
 
     async def _send(self, step: Step) -> dict[str, Any]:
         view, checks = self.view, self._checks
-        before = view.actors.get(step.login), view.states.get(step.chain), view.tasks
+        before = view.actors.get(step.login), view.states.get(step.chain), view.tasks, view.records
         response = await self._world.send(step)
         is_json = "json" in response.headers.get("content-type", "")
         answer = response.json() if is_json and response.content.startswith(b"{") else {}
@@ -88,17 +106,37 @@ class Run:
             kind = "an open case has lost its workflow"
             self.note([Finding("no_stuck_workflow", kind, getattr(repair, "chain", ""))])
         if turn.is_done:
-            self._ledger.enter(step, answer, view)
+            await self._enter_and_check(turn)
         elif step.move == "read":
             self.note(checks.check_read(step, response.status_code, response.text))
             if response.is_success:
                 self._ledger.enter_read(step, view)
+        else:
+            self.note(self._award_checks.check_refusal(turn))
+            self.note(self._input_checks.check_refusal(turn))
         self.note(checks.check_cases(step))
         self.note(await checks.check_issued(step))
+        self.note(await checks.check_history(step))
         return answer
 
+    async def _enter_and_check(self, turn: Turn) -> None:
+        """Enter an accepted act in the ledger, and check what it did to persons."""
+        step, receipt = turn.step, turn.answer
+        self.note(self._record_checks.check_act(turn))
+        self.report.met |= list_pairs_met(step, receipt, self.view, self._persons)
+        self._ledger.enter(step, receipt, self.view)
+        self._offices.enter(step, receipt)
+        self._persons.enter(step, receipt)
+        self._rules.enter(step)
+        self.note(self._record_checks.check_persons())
+        self.note(self._actor_checks.check_act(turn))
+        self.note(self._input_checks.check_act(turn))
+        findings, irregular = self._award_checks.check_act(turn)
+        self.note(findings)
+        self.note(await self._exception_checks.check_act(turn, irregular))
+
     async def finish(self) -> None:
-        self.note(await self._checks.check_all(self.now))
+        self.note(await self._checks.check_all(self.now, self._award_checks.is_explained))
 
     def note(self, findings) -> None:
         for finding in findings:

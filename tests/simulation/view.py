@@ -8,9 +8,13 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow, TaskRow
+from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.domain.authority import Actor
 from tests.simulation.world import BLOC, OUTSIDER, PROVINCE, UNITS, World
 from workflows.base.ids import is_workflow_case_chain
+
+_CHAINS_WITHOUT_ROLES = ("subject:", "history_import:", "casework:", "exemplar:", "movement:", "subscription:")
+"""Acts on these give nobody a role. Loading every account again is the dearest part of a step."""
 
 
 @dataclass(frozen=True)
@@ -39,6 +43,8 @@ class View:
         """Those written since the refresh before; so are the notices."""
         self.notices: list[NoticeRow] = []
         self.tasks: list[TaskRow] = []
+        self.records: dict[str, SubjectRow] = {}
+        self.own_award_ids: set[str] = set()
         self._last_ids = {EntryRow: 0, NoticeRow: 0}
         self.refresh()
 
@@ -47,10 +53,13 @@ class View:
             self.entries = self._read_new(session, EntryRow)
             self.notices = self._read_new(session, NoticeRow)
             tasks = session.scalars(select(TaskRow)).all()
+            self.records = {one.id: one for one in session.scalars(select(SubjectRow).order_by(SubjectRow.id))}
+        self.own_award_ids |= {one.facts["award"] for one in self.entries if one.tag == "administrator:award:set"}
         self.tasks = sorted(tasks, key=lambda t: (t.subject, t.act, t.scope_id, t.account_id))
         for chain in filter(is_workflow_case_chain, self.touched):
             self.states[chain] = self.database.records.get_case(chain)
-        if not self.actors or not all(map(is_workflow_case_chain, self.touched)):
+        others = (one for one in self.touched if not is_workflow_case_chain(one))
+        if not self.actors or not all(one.startswith(_CHAINS_WITHOUT_ROLES) for one in others):
             accounts = self.database.accounts
             everyone = sorted(accounts.list_accounts(), key=lambda one: one.id)
             self.actors = {one.id: accounts.get_actor(one.id) for one in everyone if one.active}
@@ -65,6 +74,17 @@ class View:
     @property
     def touched(self) -> list[str]:
         return sorted({entry.chain for entry in self.entries})
+
+    def find_entry(self, receipt: dict[str, Any]) -> EntryRow:
+        return next(one for one in self.entries if (one.chain, one.sequence) == (receipt["chain"], receipt["sequence"]))
+
+    def read_facts(self) -> list[FactRow]:
+        """Read the facts as they are stored, with copies and struck ones."""
+        with Session(self.database.engine) as session:
+            return list(session.scalars(select(FactRow)))
+
+    def get_unit_name(self, unit_id: str) -> str:
+        return self.database.records.get_unit(unit_id).name
 
     def list_states(self, case_type: str, *stages: str) -> list[Any]:
         found = (self.states[one] for one in sorted(self.states) if one.startswith(f"{case_type}:"))

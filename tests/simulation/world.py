@@ -46,6 +46,9 @@ OUTSIDER = "thanh-tra"
 LOSE_KEYS = "lose_keys"
 """The move by which the keys of all open ballots are lost."""
 
+PROPOSE_LIST = "propose_list"
+"""The move by which a unit proposes the people of a pasted list."""
+
 PATIENCE_SECONDS = 60
 """In real time. A request or a workflow that takes longer is stuck."""
 
@@ -58,7 +61,7 @@ class Step:
     at: datetime
     login: str
     move: str
-    """``noun.route``, ``read`` for a request that changes no case, ``wait`` or ``LOSE_KEYS``."""
+    """``noun.route``, ``read`` for a request that changes no case, ``wait``, ``LOSE_KEYS`` or ``PROPOSE_LIST``."""
     path: str
     body: dict[str, Any] | None = None
     """None for a GET."""
@@ -159,7 +162,12 @@ class World:
         for content in step.files:
             stored = self.container.store.put(io.BytesIO(content), "application/pdf", "file", "other")
             self.database.handed_in.record_upload(stored, step.login, stored.name, datetime.now(UTC))
-        return await self.request(step.login, step.path, step.body, key)
+        answer = await self.request(step.login, step.path, step.body, key)
+        async with asyncio.timeout(PATIENCE_SECONDS):
+            while step.move == PROPOSE_LIST and answer.is_success and not answer.json()["is_finished"]:
+                await asyncio.sleep(0.1)
+                answer = await self.request(step.login, f"/list-imports/{answer.json()['id']}")
+        return answer
 
     async def request(self, login: str, path: str, body=None, key="", files=None) -> httpx.Response:
         """POST the body below the API's prefix, or GET without one. Raises TimeoutError."""

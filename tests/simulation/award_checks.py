@@ -1,0 +1,178 @@
+"""Checks that no person gets an award, a place or a prize that the ledger says is not due."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from suyton.domain.invariants import Invariant, Violation
+from tests.simulation.checks import Finding, Findings, Turn
+from tests.simulation.ledger import Ledger
+from tests.simulation.own_rules import OwnRules, find_pool
+from tests.simulation.people import FIGHTER
+from tests.simulation.persons import Persons
+from tests.simulation.view import View
+
+_GRANTING = {"decision.issue", "nomination.record_unit_decision"}
+_ON_PAPER = {"decision.issue_on_paper", "nomination.record_higher_decision"}
+"""These enter what is already signed, so the service lists a conflict and does not refuse it."""
+_CHECKED = {
+    *_GRANTING,
+    *_ON_PAPER,
+    "nomination.pass_appraisal",
+    *(f"decision.{act}" for act in ("draft", "sign", "hand_in_signed", "number", "annul_entry")),
+}
+
+
+@dataclass(frozen=True)
+class Irregular:
+    """An award that stands although something speaks against it."""
+
+    case: Any
+    why: str
+
+
+class AwardChecks:
+    def __init__(self, view: View, ledger: Ledger, persons: Persons, rules: OwnRules) -> None:
+        self._view, self._ledger, self._persons, self._rules = view, ledger, persons, rules
+
+    def check_act(self, turn: Turn) -> tuple[list[Finding], list[Irregular]]:
+        """Judge an accepted act by what was known when it was done."""
+        move, found, irregular = turn.step.move, [], []
+        cases = self._list_advanced_cases(turn) if move in _CHECKED else []
+        for case in cases:
+            conflicts = [*self._list_repeats(case, cases), *self._list_prize_excess(case)]
+            if move != "nomination.pass_appraisal":
+                conflicts += self._list_allowance_excess(case)
+            if move in _ON_PAPER:
+                self._rules.paper_ids.add(case.id)
+                irregular += (Irregular(case, one.kind) for one in conflicts if case.stage == "awarded")
+            else:
+                found += (Finding(one.rule, f"{move} accepts {one.kind}", one.detail) for one in conflicts)
+            if self._persons.is_disciplined(case):
+                if move == "nomination.pass_appraisal":
+                    found.append(Finding("eligibility", "somebody under discipline passes the appraisal", case.id))
+                elif move in {*_GRANTING, "decision.issue_on_paper"} and case.stage == "awarded":
+                    irregular.append(Irregular(case, "an award under discipline"))
+            found += self._check_prize_due(case)
+        return found, irregular
+
+    def _list_advanced_cases(self, turn: Turn) -> list[Any]:
+        """List the cases that the act has brought nearer to their award."""
+        state = self._view.states[turn.answer["chain"]]
+        if state.chain.startswith("nomination:"):
+            return [] if state.stage == "not_granted" else [state]
+        is_restoring = turn.step.move == "decision.annul_entry"
+        if state.kind != "cancel" if is_restoring else state.refers_to:
+            return []
+        return [self._view.states[f"nomination:{one.nomination_id}"] for one in state.standing]
+
+    def _list_repeats(self, case, decided_with: list[Any]) -> Findings:
+        rule, person = Invariant.ONCE_ONLY, self._persons.find_person(case.honoured_id)
+        terms = self._rules.find_award_terms(case)
+        is_once_only = terms and "never_held" in terms["conditions"]
+        for other in (one for one in self._persons.list_cases(person, "awarded") if one.id != case.id):
+            where = f"{case.id} and {other.id}"
+            if is_once_only and other.award_id == case.award_id:
+                yield Finding(rule, "a second once-only award", where)
+            if case.achievement_id and other.achievement_id == case.achievement_id:
+                yield Finding(rule, "a second award for a deed", where)
+            if case.rewards_year and other.rewards_year and case.year == other.year:
+                yield Finding(rule, "a second award for a year's merit", where)
+        if is_once_only and any(one.what == case.award_id for one in self._persons.list_earlier_awards(person, case)):
+            yield Finding(rule, "a once-only award that is on record", case.id)
+        is_granted_here = not case.is_decided_above
+        if is_granted_here and any(one.honoured_id in person and one.id != case.id for one in decided_with):
+            yield Finding(rule, "one person twice on a decision", case.id)
+
+    def _list_allowance_excess(self, case) -> Findings:
+        for allowance in self._rules.list_refusing_allowances(case):
+            if self._rules.count_least_taken(allowance, case) >= allowance.number:
+                yield Finding(Invariant.WITHIN_ALLOWANCE, "an excess over an allowance", f"{case.id}: {allowance}")
+
+    def _find_prize(self, case) -> tuple[Any, Any] | None:
+        """Return the day of a standing award of the province, and the recipient's line with the prize."""
+        award = self._ledger.find_award(case.id)
+        if award is None or award.cancellation or case.stage != "awarded":
+            return None
+        lines = self._view.states[f"decision:{award.grant.id}"].standing
+        return award.grant.day, next(one for one in lines if one.nomination_id == case.id)
+
+    def _is_title(self, case) -> bool:
+        terms = self._rules.find_award_terms(case)
+        return terms["category"] == "emulation_title" if terms else case.award_id == FIGHTER
+
+    def _list_prize_excess(self, case) -> Findings:
+        if not (self._is_title(case) and (own := self._find_prize(case))):
+            return
+        cases = self._persons.list_cases(self._persons.find_person(case.honoured_id), "awarded")
+        prizes = (self._find_prize(one) for one in cases if self._is_title(one) and one.year == case.year)
+        lines = [line for day, line in filter(None, prizes) if day == own[0]]
+        if sum(one.prize_vnd for one in lines) > max(one.prize_vnd + one.paid_before_vnd for one in lines):
+            yield Finding(Invariant.MONEY_FOLLOWS_DATE, "more than the highest title's prize of a day", case.id)
+
+    def _check_prize_due(self, case) -> Findings:
+        if (terms := self._rules.find_award_terms(case)) and (prize := self._find_prize(case)):
+            vnd = prize[1].prize_vnd + prize[1].paid_before_vnd
+            if vnd != int(terms["prize_vnd"]):
+                kind = "an own award pays another prize than when its case began"
+                yield Finding(Invariant.MONEY_FOLLOWS_DATE, kind, f"{case.id}: {vnd}")
+
+    def check_refusal(self, turn: Turn) -> Findings:
+        """Check that an allowance which refuses an act can be full by the ledger's count."""
+        if turn.answer.get("code") != "allowance_used_up" or not (claims := list(self._list_claims(turn))):
+            return
+        for award_id, year, unit_id, case_id in claims:
+            for one in self._rules.ever_set:
+                if (one.award_id, one.if_exceeded) == (award_id, "refuse"):
+                    taken = self._rules.count_most_taken(find_pool(one, year, unit_id), case_id)
+                    if taken >= one.number or one.per not in {"year", "unit"}:
+                        return
+        yield Finding(Invariant.WITHIN_ALLOWANCE, "an allowance with a free place refuses", str(claims))
+
+    def _list_claims(self, turn: Turn) -> Iterator[tuple[str, int, str, str]]:
+        """List award, year, unit and case of what a refused act asked for."""
+        body, states, state = turn.step.body, self._view.states, turn.state
+        if turn.step.move == "nomination.propose":
+            of_round = getattr(states.get(f"round:{body.get('round_id')}"), "year", 0)
+            years = {of_round, body.get("year", turn.step.at.year), int(body.get("achieved_from", "0")[:4])}
+            yield from ((body["award_id"], year, body["unit_id"], "") for year in years - {0})
+            return
+        ids = [one.nomination_id for one in getattr(state, "recipients", ())] or body.get("nomination_ids", ())
+        is_nomination = turn.step.chain.startswith("nomination:")
+        for case in [state] if is_nomination else (states[f"nomination:{one}"] for one in ids):
+            yield case.award_id, case.year, case.unit_id, case.id
+
+    def is_explained(self, violation: Violation) -> bool:
+        """Return whether the ledger sees the conflict that ``suyton verify`` reports.
+
+        One that an act should have refused was found at that act. The others came from a paper, a link or an import.
+        """
+        state = self._view.states.get(violation.subject)
+        if state is None:
+            return False
+        ids = [one.nomination_id for one in getattr(state, "recipients", ())] or [state.id]
+        cases = [case for one in ids if (case := self._view.states.get(f"nomination:{one}"))]
+        explain = {
+            Invariant.ONCE_ONLY: self._may_be_repeated,
+            Invariant.MONEY_FOLLOWS_DATE: lambda case: any(self._list_prize_excess(case)),
+            Invariant.WITHIN_ALLOWANCE: self._may_have_lost_place,
+        }.get(violation.invariant)
+        return explain is not None and any(map(explain, cases))
+
+    def _may_be_repeated(self, case) -> bool:
+        person = self._persons.find_person(case.honoured_id)
+        cases = self._persons.list_cases(person, "awarded")
+        if any(self._list_repeats(case, [one for one in cases if one.decision_number == case.decision_number])):
+            return True
+        listed = (one for one in self._persons.list_possible_facts() if one.record_ids & person)
+        return any(one.what == case.award_id and (case.is_once_only or one.year == case.year) for one in listed)
+
+    def _may_have_lost_place(self, case) -> bool:
+        rules, cases = self._rules, self._view.list_states("nomination")
+        for allowance in (one for one in rules.ever_set if one.award_id == case.award_id):
+            pool = find_pool(allowance, case.year, case.unit_id)
+            has_paper = any(pool.includes(one) and one.id in rules.paper_ids for one in cases)
+            is_full = rules.count_most_taken(pool, case.id) >= allowance.number
+            if is_full and (has_paper or rules.list_outside_awards(pool)):
+                return True
+        return False

@@ -1,0 +1,118 @@
+"""The ledger's own copy of the province's awards and allowances, and its own count of the places that are taken."""
+
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from tests.simulation.people import OWN_AWARDS
+from tests.simulation.persons import Fact, Persons
+from tests.simulation.view import View
+from tests.simulation.world import Step
+
+PROPOSED = "unit:nomination:proposed"
+_WITHOUT_PLACE = {"withdrawn", "refused", "not_acclaimed", "not_recommended", "in_recovery", "award_cancelled"}
+
+
+@dataclass(frozen=True)
+class Allowance:
+    award_id: str
+    per: str
+    number: int
+    if_exceeded: str
+
+
+@dataclass(frozen=True)
+class Edition:
+    allowances: dict[tuple[str, str], Allowance] = field(default_factory=dict)
+    """By award and name."""
+    awards: dict[str, dict[str, Any]] = field(default_factory=dict)
+    """The form that last set each own award, by its id."""
+
+
+@dataclass(frozen=True)
+class Pool:
+    """Those who share an allowance's places."""
+
+    award_id: str
+    year: int
+    unit_id: str
+    """Empty for the whole province."""
+
+    def includes(self, case) -> bool:
+        return (case.award_id, case.year) == (self.award_id, self.year) and self.unit_id in {"", case.unit_id}
+
+
+def find_pool(allowance: Allowance, year: int, unit_id: str) -> Pool:
+    return Pool(allowance.award_id, year, unit_id if allowance.per == "unit" else "")
+
+
+class OwnRules:
+    """A case keeps the edition under which it, or its round, began."""
+
+    def __init__(self, view: View, persons: Persons) -> None:
+        self._view, self._persons = view, persons
+        self._current = Edition()
+        self._by_hash: dict[str, Edition] = {}
+        self._by_chain: dict[str, Edition] = {}
+        self.ever_set: set[Allowance] = set()
+        self.paper_ids: set[str] = set()
+        """The cases that were decided on paper, and may therefore have their award without a place."""
+
+    def enter(self, step: Step) -> None:
+        """Note an act that was accepted."""
+        body, current = step.body, self._current
+        if step.move in {"province.set_allowance", "movement.set_movement_allowance"}:
+            per = body["per"] if step.move.startswith("province") else "movement"
+            self.ever_set.add(allowance := Allowance(body["award_id"], per, body["number"], body["if_exceeded"]))
+            if per != "movement":
+                self._current = replace(current, allowances=current.allowances | {(body["award_id"], per): allowance})
+        elif step.move == "province.set_award":
+            award_id = next(one for one, terms in OWN_AWARDS.items() if terms["name_vi"] == body["name_vi"])
+            self._current = replace(current, awards=current.awards | {award_id: body})
+        for entry in self._view.entries:
+            if entry.chain.startswith("round:"):
+                self._by_chain.setdefault(entry.chain, current)
+            elif entry.tag == PROPOSED:
+                case = self._view.states[entry.chain]
+                of_round = self._by_chain.get(f"round:{case.round_id}")
+                self._by_chain[case.chain] = of_round or self._by_hash.setdefault(case.pack_sha256, current)
+
+    def find_award_terms(self, case) -> dict[str, Any] | None:
+        return self._by_chain[case.chain].awards.get(case.award_id)
+
+    def list_refusing_allowances(self, case) -> list[Allowance]:
+        """List the case's allowances of a year or a unit that no reason can exceed."""
+        own = (one for one in self._by_chain[case.chain].allowances.values() if one.award_id == case.award_id)
+        return [one for one in own if one.if_exceeded == "refuse" and one.per in {"year", "unit"}]
+
+    def count_least_taken(self, allowance: Allowance, case) -> int:
+        """Count the places that others certainly hold before this case."""
+        pool, persons = find_pool(allowance, case.year, case.unit_id), self._persons
+        cases = [one for one in self._view.list_states("nomination") if pool.includes(one)]
+        granted = [one for one in cases if one.stage == "awarded" and one.id not in {case.id, *self.paper_ids}]
+        holders = set()
+        for fact in self.list_outside_awards(pool):
+            person = persons.find_person(min(fact.record_ids))
+            is_here = all(pool.unit_id in {"", self._view.records[one].unit_id} for one in person)
+            has_case = any(one.honoured_id in person for one in cases)
+            if is_here and not has_case and fact in persons.list_earlier_awards(person, case):
+                holders.add(person)
+        return len(holders) + sum(allowance in self.list_refusing_allowances(one) for one in granted)
+
+    def count_most_taken(self, pool: Pool, case_id: str = "") -> int:
+        """Count the places that others than this case can hold."""
+        cases = (one for one in self._view.list_states("nomination") if pool.includes(one) and one.id != case_id)
+        outside = set()
+        for fact in self.list_outside_awards(pool):
+            persons = frozenset(map(self._persons.find_person, fact.record_ids))
+            outside |= {(person, fact.number) for person in persons}
+        return len(outside) + sum(one.stage not in _WITHOUT_PLACE for one in cases)
+
+    def list_outside_awards(self, pool: Pool) -> list[Fact]:
+        """List the imported and declared awards that can take a place of the pool."""
+        records = self._view.records
+        return [
+            one
+            for one in self._persons.list_possible_facts()
+            if (one.what, one.year) == (pool.award_id, pool.year) and not one.is_of_other_body
+            if any(pool.unit_id in {"", *self._persons.list_unit_ids(id_)} for id_ in one.record_ids & records.keys())
+        ]

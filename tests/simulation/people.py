@@ -1,0 +1,26 @@
+"""The few people, awards and deeds of the simulation. They are few so that the same ones meet again and again."""
+
+NAMES = ("Lý Đức Tâm", "Triệu Thị Mai")
+"""Every unit has people of these names."""
+BIRTHS = ("1985-03-08", "1985-03-08", "", "", "1970-04-16")
+WORKPLACES = ("", "Phòng Kế hoạch", "Phòng Tài vụ")
+
+MERIT, FIGHTER, LETTER = "provincial_certificate_of_merit", "provincial_emulation_fighter", "letter_of_praise"
+FLAG, ABOVE = "provincial_emulation_flag", "prime_minister_certificate_of_merit"
+OWN_AWARD, OWN_TITLE, OWN_BLOC_AWARD = "own_cong_dan_uu_tu", "own_guong_sang", "own_don_vi_tieu_bieu"
+
+_TITLE = {
+    "category": "emulation_title",
+    "subjects": ["individual"],
+    "kinds": ["merit", "sudden"],
+    "begins_in_bloc": False,
+    "name_en": "",
+}
+OWN_AWARDS = {
+    OWN_AWARD: _TITLE | {"name_vi": "Công dân ưu tú", "conditions": ["never_held", "not_posthumous"]},
+    OWN_TITLE: _TITLE | {"name_vi": "Gương sáng", "conditions": []},
+    OWN_BLOC_AWARD: _TITLE
+    | {"name_vi": "Đơn vị tiêu biểu", "conditions": []}
+    | {"subjects": ["collective"], "kinds": ["merit"], "begins_in_bloc": True},
+}
+"""The awards that the province may create, each with the fields of ``set_award`` that never change."""

@@ -1,0 +1,171 @@
+"""The ledger's own persons: which records are linked, and what was imported or declared about them."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+from datetime import date
+from typing import Any
+
+from tests.simulation.offices import Offices
+from tests.simulation.view import View
+from tests.simulation.world import UNITS, Step
+
+GRANTED_STAGES = {"awarded", "in_recovery", "award_cancelled"}
+
+
+@dataclass
+class Fact:
+    """An award, a rating or a disciplinary measure that no case has written."""
+
+    kind: str
+    year: int
+    what: str
+    """The award's id, or the level."""
+    number: str = ""
+    day: date | None = None
+    record_ids: set[str] = field(default_factory=set)
+    """It is on one of these. There are several if a row's name fits several records."""
+    import_id: str = ""
+    is_of_other_body: bool = False
+    is_confirmed: bool = True
+    is_in_doubt: bool = False
+    """It may rightly count for nothing, as the copy of a grant or of a struck fact."""
+
+    @classmethod
+    def from_content(cls, kind: str, year: int, content: dict[str, Any]) -> "Fact":
+        day = content.get("decided_on")
+        what, number = content.get("award_id") or content.get("level", ""), content.get("decision_number", "")
+        return cls(kind, year, what, number, date.fromisoformat(day) if day else None)
+
+    @classmethod
+    def from_row(cls, row) -> "Fact":
+        return cls.from_content(row.kind, row.year, row.content)
+
+    @classmethod
+    def from_case(cls, case) -> "Fact":
+        return cls("honour", case.year, case.award_id, case.decision_number)
+
+    def may_be(self, other: "Fact") -> bool:
+        """Return whether the two can be copies of one fact."""
+        if (self.kind, self.what) != (other.kind, other.what):
+            return False
+        return self.number == other.number if self.number and other.number else self.year == other.year
+
+    def must_be(self, other: "Fact") -> bool:
+        is_alike = (self.kind, self.what, self.number) == (other.kind, other.what, other.number)
+        is_same_decision = bool(self.number and self.day) and self.day == other.day
+        return is_alike and (is_same_decision or (self.year, self.day) == (other.year, other.day))
+
+
+class Persons:
+    """A person is a set of linked records. A unit is a person with one record."""
+
+    def __init__(self, view: View, offices: Offices) -> None:
+        self._view, self._offices = view, offices
+        self.earlier_ids: dict[str, str] = {}
+        self._facts: dict[str, Fact] = {}
+        """By the id of a declared fact, or by import and row."""
+        self._stored_ids: set[str] = set()
+
+    def find_person(self, record_id: str) -> frozenset[str]:
+        found = {record_id}
+        while linked := {id_ for link in self.earlier_ids.items() if found & {*link} for id_ in link} - found:
+            found |= linked
+        return frozenset(found)
+
+    def list_unit_ids(self, record_id: str) -> set[str]:
+        """List the units that have a record of this person, and their successors."""
+        unit_ids = {self._view.records[one].unit_id for one in self.find_person(record_id)}
+        return unit_ids | {self._offices.successor_ids.get(one, one) for one in unit_ids}
+
+    def list_cases(self, person: frozenset[str], *stages: str) -> list[Any]:
+        return [one for one in self._view.list_states("nomination", *stages) if one.honoured_id in person]
+
+    def list_possible_facts(self) -> list[Fact]:
+        return [one for one in self._facts.values() if one.is_confirmed]
+
+    def list_facts(self, person: frozenset[str], kind: str) -> list[Fact]:
+        """List the facts that certainly count for this person."""
+        facts = (one for one in self.list_possible_facts() if one.kind == kind and not one.is_in_doubt)
+        return [one for one in facts if one.record_ids and one.record_ids <= person]
+
+    def list_earlier_awards(self, person: frozenset[str], case) -> list[Fact]:
+        """List the person's awards from outside the service that are no copy of this case's, or of another's."""
+        granted = list(map(Fact.from_case, (case, *self.list_cases(person, *GRANTED_STAGES))))
+        return [one for one in self.list_facts(person, "honour") if not any(map(one.may_be, granted))]
+
+    def is_disciplined(self, case) -> bool:
+        """Return whether a measure is in force in the case's year. Those of the simulation never end."""
+        return any(one.year <= case.year for one in self.list_facts(self.find_person(case.honoured_id), "discipline"))
+
+    def enter(self, step: Step, receipt: dict[str, Any]) -> None:
+        """Note an act that was accepted."""
+        case_id = receipt.get("chain", "").partition(":")[2]
+        match step.move:
+            case "record.join" | "record.carry":
+                self.earlier_ids[case_id] = self._view.find_entry(receipt).facts["earlier_record"]
+            case "record.part":
+                del self.earlier_ids[case_id]
+            case "history_import.import_history":
+                self._enter_import(case_id, step.body["pasted"])
+            case "history_import.undo_history_import":
+                self._facts = {key: one for key, one in self._facts.items() if one.import_id != case_id}
+            case "fact.declare":
+                self._enter_declaration()
+            case "fact.confirm":
+                self._facts[step.path.split("/")[-2]].is_confirmed = True
+            case "fact.strike":
+                self._enter_strike(step.path.split("/")[-2])
+            case "nomination.destroy_dossier":
+                self._forget_erased_records()
+
+    def _list_new_rows(self, rows: list[Any]) -> list[Any]:
+        new = [one for one in rows if one.id not in self._stored_ids]
+        self._stored_ids |= {one.id for one in new}
+        return new
+
+    def _enter_declaration(self) -> None:
+        for row in self._list_new_rows(self._view.read_facts()):
+            if row.standing == "declared":
+                fact = self._facts[row.id] = Fact.from_row(row)
+                fact.record_ids, fact.is_confirmed = {row.subject_id}, False
+
+    def _enter_strike(self, fact_id: str) -> None:
+        row = next(one for one in self._view.read_facts() if one.id == fact_id)
+        self._facts.pop(fact_id, None)
+        for one in self._facts.values():
+            if one.may_be(Fact.from_row(row)) and one.record_ids & self.find_person(row.subject_id):
+                one.is_in_doubt = True
+
+    def _enter_import(self, import_id: str, pasted: str) -> None:
+        """Note each row with the records that it can mean. Only where it was stored is read from the service."""
+        stored = self._view.read_facts()
+        added = [one for one in self._list_new_rows(stored) if one.content.get("imported_from")]
+        for position, (fact, namesake_ids) in enumerate(self._read_rows(pasted)):
+            persons = {id_ for one in namesake_ids for id_ in self.find_person(one)}
+            copies = [one for one in stored if one.subject_id in persons and fact.may_be(Fact.from_row(one))]
+            holders = {one.subject_id for one in copies if one in added and fact.must_be(Fact.from_row(one))}
+            fact.record_ids, fact.import_id = holders or persons, import_id
+            if not holders:
+                fact.is_of_other_body = False  # the copy that stands for it may not say so
+                fact.is_in_doubt = any(one.standing not in {"declared", "confirmed"} for one in copies)
+            self._facts[f"{import_id}/{position}"] = fact
+
+    def _read_rows(self, pasted: str) -> Iterator[tuple[Fact, set[str]]]:
+        units = {self._view.get_unit_name(one): one for one in UNITS}
+        for line in pasted.splitlines()[1:]:
+            name, _, workplace, year, award, rating, number, day, body = line.split("\t")
+            unit_name = workplace.rpartition(", ")[2]
+            decided_on = date(*map(int, reversed(day.split("/")))) if day else None
+            fact = Fact("honour" if award else "rating", int(year), award or rating, number, decided_on)
+            fact.is_of_other_body = body not in {"", unit_name}
+            yield fact, {one.id for one in self.list_namesakes(name, units[unit_name], self._view.records.values())}
+
+    def list_namesakes(self, name: str, unit_id: str, records: Iterable[Any]) -> list[Any]:
+        """List the records of this name at a unit, and at those that were merged into it."""
+        unit_ids = self._offices.add_merged_units({unit_id})
+        return [one for one in records if one.name == name and one.unit_id in unit_ids]
+
+    def _forget_erased_records(self) -> None:
+        kept = self._view.records.keys()
+        self.earlier_ids = {later: earlier for later, earlier in self.earlier_ids.items() if {later, earlier} <= kept}
+        self._facts = {key: one for key, one in self._facts.items() if one.record_ids <= kept}

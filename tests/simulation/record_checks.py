@@ -1,0 +1,104 @@
+"""Checks that a person's records stay one person, and that each imported fact counts once on them."""
+
+from collections import Counter
+from itertools import combinations, product
+from typing import Any
+
+from suyton.domain.invariants import Invariant
+from tests.simulation.checks import Finding, Findings, Turn
+from tests.simulation.persons import Fact, Persons
+from tests.simulation.view import View
+
+_RULE = Invariant.ONE_SOURCE
+
+
+class RecordChecks:
+    def __init__(self, view: View, persons: Persons) -> None:
+        self._view, self._persons = view, persons
+
+    def check_act(self, turn: Turn) -> Findings:
+        """Check an accepted act before the ledger has it."""
+        if turn.step.move in {"record.join", "record.carry"}:
+            entry = self._view.find_entry(turn.answer)
+            yield from self._check_link(entry.chain.partition(":")[2], entry.facts["earlier_record"])
+        elif turn.step.move == "nomination.destroy_dossier":
+            yield from self._check_erasure(turn.records.keys() - self._view.records.keys())
+        elif not turn.step.body.get("subject_id"):
+            yield from self._check_new_records(turn.records)
+
+    def _check_link(self, *record_ids: str) -> Findings:
+        persons = list(map(self._persons.find_person, record_ids))
+        births = [{self._view.records[one].birth for one in person} - {""} for person in persons]
+        if any(one != other for one, other in product(*births)):
+            yield Finding(_RULE, "a link gives a person two dates of birth", str(record_ids))
+        ratings = [self._persons.list_facts(person, "rating") for person in persons]
+        if any(one.year == other.year and one.what != other.what for one, other in product(*ratings)):
+            yield Finding(_RULE, "a link gives a person two ratings for a year", str(record_ids))
+
+    def _check_erasure(self, erased_ids: set[str]) -> Findings:
+        for record_id in sorted(erased_ids):
+            if self._persons.find_person(record_id) - erased_ids:
+                yield Finding(_RULE, "erasure takes one record from a person who has others", record_id)
+        for fact in self._persons.list_possible_facts():
+            if fact.import_id and not fact.is_in_doubt and fact.record_ids and fact.record_ids <= erased_ids:
+                yield Finding(_RULE, "erasure deletes a row of a standing import", str(fact))
+
+    def _check_new_records(self, before: dict) -> Findings:
+        """Check that a name and a date of birth that one record has open no second record."""
+        for new in (one for one in self._view.records.values() if one.id not in before and one.birth):
+            known = self._persons.list_namesakes(new.name, new.unit_id, before.values())
+            if [one.birth for one in known].count(new.birth) == 1:
+                yield Finding(_RULE, "somebody who is on record gets a second record", new.id)
+
+    def check_persons(self) -> Findings:
+        """Check the persons whose records the step has changed."""
+        persons, view = self._persons, self._view
+        for record_id, times in Counter(persons.earlier_ids.values()).items():
+            if times > 1:
+                yield Finding(_RULE, "a person's records fork", record_id)
+        stored = {one.id: one.earlier_id for one in view.records.values() if one.earlier_id}
+        if stored != persons.earlier_ids:
+            yield Finding(_RULE, "records are linked otherwise than was entered", f"{stored} {persons.earlier_ids}")
+        touched = {one.partition(":")[2] for one in view.touched if one.startswith("subject:")} & view.records.keys()
+        if any(one.startswith("history_import:") for one in view.touched):  # a row that is skipped touches no record
+            touched |= {id_ for fact in persons.list_possible_facts() for id_ in fact.record_ids}
+        changed = {id_ for one in touched for id_ in persons.find_person(one)}
+        shown: dict[str, list] = {}
+        for record_id in sorted(changed):
+            yield from self._check_each_fact_once(record_id, shown)
+        for fact in persons.list_possible_facts():
+            if fact.import_id and not fact.is_in_doubt and (fact.record_ids & changed or not fact.record_ids):
+                yield from self._check_row_counts(fact, shown)
+
+    def _read_shown(self, record_id: str, shown: dict[str, list]) -> list[tuple[Fact, Any]]:
+        """Read the awards and ratings that count, each as the ledger and as the service would have it."""
+        if record_id not in shown:
+            record = self._view.database.subject_records.record(record_id)
+            awards = (
+                (Fact("honour", one.year, one.award_id, one.decision_number, one.decided_on), one)
+                for one in record.honours
+            )
+            ratings = ((Fact("rating", one.year, one.level), one) for one in record.ratings)
+            shown[record_id] = [*awards, *ratings]
+        return shown[record_id]
+
+    def _list_newest(self, record_id: str) -> list[str]:
+        return sorted(self._persons.find_person(record_id) - {*self._persons.earlier_ids.values()})
+
+    def _check_each_fact_once(self, record_id: str, shown: dict[str, list]) -> Findings:
+        facts = self._read_shown(record_id, shown) if record_id in self._list_newest(record_id) else []
+        for (one, stored), (other, stored_too) in combinations(facts, 2):
+            imported = bool(stored.imported_from) + bool(stored_too.imported_from)
+            is_granted = any(getattr(each, "nomination_id", "") for each in (stored, stored_too))
+            if one.must_be(other) and imported == 2:
+                yield Finding(_RULE, f"an imported {one.kind} counts twice", f"{record_id}: {one}")
+            elif one.must_be(other) and imported and is_granted:
+                yield Finding(_RULE, "an award counts beside its imported copy", f"{record_id}: {one}")
+
+    def _check_row_counts(self, fact: Fact, shown: dict[str, list]) -> Findings:
+        def counts_on(record_id: str) -> bool:
+            newest = (self._read_shown(one, shown) for one in self._list_newest(record_id))
+            return all(any(fact.may_be(one) for one, _ in facts) for facts in newest)
+
+        if not any(map(counts_on, fact.record_ids)):
+            yield Finding(_RULE, f"an imported {fact.kind} does not count on its person", str(fact))
