@@ -208,6 +208,10 @@ def _propose(form: Form) -> dict[str, Any]:
         body |= {"year": form.now.year - form.pick((1, 2))} if form.chance(0.1) else {}
     elif body["round_id"] is LEFT_OUT:
         body |= {"year": form.now.year - form.pick((0, 0, 1))}
+    if body["round_id"] is LEFT_OUT and (earlier := people_forms.find_claim_to_repeat(form, body)):
+        award, kind = earlier.award_id, earlier.kind.value
+        deed = {"achievement": earlier.achievement_name, "achieved_from": str(earlier.achieved_from)}
+        body |= dict.fromkeys((*deed, "year"), LEFT_OUT) | (deed if kind == "sudden" else {"year": earlier.year})
     rule = _find_rule(award)
     if rule.orders:
         body |= {"state_order": rule.orders[0]}

@@ -124,6 +124,16 @@ STARTED_BY = {
 }
 """Tasks that are done by other moves than the one of their own name, or by several."""
 
+NEXT_ACTS = {
+    "in_appraisal": "pass_appraisal",
+    "awaiting_decision": "draft",
+    "in_signing": "sign",
+    "signed": "number",
+    "numbered": "issue",
+    "awaiting_unit_decision": "record_unit_decision",
+}
+"""The act that brings a case nearer to its award, by its own stage or that of its decision."""
+
 
 def find_moves_for(subject: str, act: str) -> list[Move]:
     """Return the moves by which the task ``act`` on the case ``subject`` is done."""

@@ -133,8 +133,14 @@ async def years_later(d: Director) -> None:
     await d.do_all(model, "retire_exemplar", "withdraw_consent", "forget_exemplar")
     await d.do("decision.issue_on_paper", await d.do("decision.cancel", lost))
     await d.do("nomination.keep_dossier", retained)
+    moved = id_of(await d.do("record.carry", f"subject:{d.states[shown].subject_id}", unit_id=UNITS[3]))
+    names = {moved: d.states[shown].subject_name, "listed": "Hà Văn Sơn"}
+    named = [{"subject_id": one, "subject_name": name, "achievement": "Hiến máu"} for one, name in names.items()]
+    withdrawn = [await d.do("nomination.withdraw", await d.propose(UNITS[3], LETTER, **one)) for one in named]
+    await d.do("history_import.import_history", pasted=d.write_ratings(["listed"]))
     await d.wait(22 * 365)
-    await d.do("nomination.destroy_dossier", retained)
+    for case in (retained, *withdrawn):
+        await d.do("nomination.destroy_dossier", case)
     await d.do("province.hand_over")
 
 

@@ -6,6 +6,7 @@ No step is aimed at a known fault. The seed chooses the awards and the order of 
 from collections.abc import Sequence
 
 from tests.simulation.director import Director, id_of
+from tests.simulation.moves import NEXT_ACTS
 from tests.simulation.people import (
     ABOVE,
     BIRTHS,
@@ -47,14 +48,6 @@ _WAYS = (
 """The acts that lead to each stage, with the award if the stage needs a certain one."""
 _CONTESTED = (OWN_AWARD, MERIT, MERIT, MERIT, OWN_TITLE, OWN_TITLE)
 """The awards of the six cases from ``awaiting_decision`` to ``in_recovery``, which get a rival each."""
-_NEXT_ACTS = {
-    "in_appraisal": "pass_appraisal",
-    "awaiting_decision": "draft",
-    "in_signing": "sign",
-    "signed": "number",
-    "numbered": "issue",
-    "awaiting_unit_decision": "record_unit_decision",
-}
 
 
 async def create_awards(d: Director, *award_ids: str) -> None:
@@ -138,7 +131,7 @@ async def _disturb(d: Director, cases: Sequence[str], duplicates: Sequence[tuple
     async def import_and_undo() -> None:
         pasted = d.write_ratings(record_ids)
         await d.do("history_import.undo_history_import", await d.do("history_import.import_history", pasted=pasted))
-        for case in d.rng.sample(list(cases), 2):
+        for case in d.rng.sample(list(cases), 4):
             await d.attempt("history_import.import_history", case)
 
     async def change_rules() -> None:
@@ -159,7 +152,7 @@ async def _disturb(d: Director, cases: Sequence[str], duplicates: Sequence[tuple
 async def _press_on(d: Director, cases: Sequence[str]) -> None:
     """Take each case towards its award until it is refused. Then try to restore the awards that were cancelled."""
     for case in d.rng.sample(list(cases), len(cases)):
-        while act := _NEXT_ACTS.get(stage := d.find_stage(case)):
+        while act := NEXT_ACTS.get(stage := d.find_stage(case)):
             await d.advance(case, f"decision:{d.states[case].decision_id}", act, may_be_refused=True)
             if d.find_stage(case) == stage:
                 break

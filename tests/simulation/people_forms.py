@@ -40,6 +40,13 @@ def name_nominee(form: "Form", unit_id: str) -> dict[str, Any]:
     return asks | details | ({"subject_id": f"{unit_id}-n{form.number}"} if form.chance(0.5) else {})
 
 
+def find_claim_to_repeat(form: "Form", body: dict[str, Any]) -> Any | None:
+    """Find, by chance, a case of somebody with the nominee's name."""
+    cases = form.view.list_states("nomination") if form.chance(0.35) else ()
+    alike = [one for one in cases if one.subject_name == body["subject_name"] and one.kind != "movement"]
+    return form.pick(alike) if alike else None
+
+
 def write_row(
     form: "Form", record: Any, year: int, award="", rating="", number="", day: date | None = None, body=""
 ) -> str:
@@ -55,13 +62,15 @@ def paste_rows(form: "Form", rows: list[str]) -> dict[str, Any]:
 
 
 def list_earlier_awards(form: "Form") -> dict[str, Any]:
-    """Paste a row about the target nomination or any other, and rows about other people."""
+    """Paste rows about the nominees of the target nomination and of a few others, and about other people."""
     if "pasted" in form.given:
         return paste_rows(form, [])
-    cases = [form.case.state] if form.case else form.view.list_states("nomination")
-    cases = [one for one in cases if one.honoured_id in form.view.records]
-    case = form.pick(cases) if cases else None
-    rows = [_write_row_about(form, case)] if case else []
+    cases = [one for one in form.view.list_states("nomination") if one.honoured_id in form.view.records]
+    cases = form.rng.sample(cases, min(len(cases), 3))
+    if form.case and form.case.state.honoured_id in form.view.records:
+        cases[0] = form.case.state
+    case = next(iter(cases), None)
+    rows = [_write_row_about(form, one) for one in cases]
     rows += (_write_any_row(form, case) for _ in range(form.rng.randint(1, 3)))
     closed = dict.fromkeys(("complete_from", "complete_to"), form.pick((LEFT_OUT, LEFT_OUT, form.now.year - 2)))
     return paste_rows(form, rows) | closed
@@ -78,11 +87,19 @@ def _write_row_about(form: "Form", case: Any) -> str:
     if case.award_id == LETTER and form.chance(0.6):
         return write_row(form, record, case.year, LETTER, number=UNIT_NUMBER)
     if form.chance(0.3):
-        return write_row(form, record, case.year - 1, rating=form.pick(("excellent", "not_completed")))
+        return write_row(form, record, form.now.year - 1, rating=_pick_rating(form, record))
     return write_row(form, record, case.year - form.pick((1, 2)), case.award_id)
 
 
+def _pick_rating(form: "Form", record: Any) -> str:
+    """Rate by workplace, so that namesakes differ but a list seldom contradicts a record."""
+    is_excellent = (record.workplace != WORKPLACES[2]) != form.chance(0.1)
+    return "excellent" if is_excellent else "not_completed"
+
+
 class _Stranger:
+    """Somebody who need not have a record."""
+
     def __init__(self, form: "Form", unit_id: str) -> None:
         self.name, self.birth, self.workplace = form.pick(NAMES), form.pick(BIRTHS), form.pick(WORKPLACES)
         self.unit_id = unit_id
@@ -101,7 +118,7 @@ def _write_any_row(form: "Form", case: Any) -> str:
     record = form.pick(people) if people and form.chance(0.45) else _Stranger(form, unit_id)
     year = form.now.year - form.pick((0, 0, 1, 2))
     if form.chance(0.25):
-        return write_row(form, record, form.now.year - 1, rating=form.pick(("excellent", "not_completed")))
+        return write_row(form, record, form.now.year - 1, rating=_pick_rating(form, record))
     award = form.pick(list_awards(form))
     if case and case.award_id in list_awards(form) and form.chance(0.6):
         award, year = case.award_id, case.year

@@ -11,7 +11,7 @@ from random import Random
 from suyton.domain.authority import Role
 from tests.simulation.clock import START
 from tests.simulation.forms import Form, NothingFits
-from tests.simulation.moves import MOVES, READS, REVISION, UNDOS, Move, Row, find_moves_for
+from tests.simulation.moves import MOVES, NEXT_ACTS, READS, REVISION, UNDOS, Move, Row, find_moves_for
 from tests.simulation.pairs import DISTURBANCES, find_stage
 from tests.simulation.people_forms import list_proposals
 from tests.simulation.run import Report
@@ -60,31 +60,34 @@ WEIGHTS = {
 }
 """By move, else by noun, else ``RARE``. They put most steps after a nomination's first outcome."""
 PEOPLE_WEIGHTS = {
-    "nomination.propose": 30,
-    "nomination.set_day_of_receipt": 4,
-    "nomination.consult": 2,
-    "nomination.answer_consultation": 8,
-    "nomination.withdraw": 2,
-    "nomination.destroy_dossier": 6,
-    "decision.cancel": 3,
-    "decision.annul_entry": 4,
-    "record.join": 8,
-    "record.carry": 4,
-    "record.part": 1.5,
+    "nomination.propose": 32,
+    "nomination.set_day_of_receipt": 5,
+    "nomination.consult": 1.5,
+    "nomination.answer_consultation": 10,
+    "nomination.withdraw": 3,
+    "nomination.take_back": 2,
+    "nomination.complain": 1,
+    "decision.issue_on_paper": 4,
+    "decision.cancel": 2,
+    "decision.annul_entry": 3,
+    "record.join": 10,
+    "record.carry": 2,
+    "record.part": 1,
     "fact.declare": 6,
-    "fact.confirm": 2,
-    "fact.strike": 0.8,
-    "history_import.import_history": 8,
+    "fact.strike": 0.5,
+    "history_import.import_history": 10,
     "history_import.undo_history_import": 2,
-    "province.set_award": 2,
-    "province.set_allowance": 1.5,
+    "province.set_award": 1.5,
+    "province.set_allowance": 1,
     "unit.set_parent": 2,
     "unit.merge": 0.8,
     "round.enter_paper_count": 6,
     "round.cross_check_score": 4,
-    "sitting.enter_paper_count": 12,
+    "sitting.enter_paper_count": 20,
+    "sitting.confirm_paper_count": 20,
 }
-"""They replace ``WEIGHTS`` in a game about people."""
+"""The weights in a game about people. All other moves get ``ASIDE`` of their usual weight."""
+ASIDE = 0.15
 RARE = 0.08
 NEW_ROW = 1.2
 """Added for the first few tries of a move that has a row which this run has not taken yet."""
@@ -102,7 +105,7 @@ class Player:
         self._view = view
         self._taken, self._met = report.taken, report.met
         self._is_about_people = is_about_people
-        self._weights = WEIGHTS | PEOPLE_WEIGHTS if is_about_people else WEIGHTS
+        self._favourites = dict(PEOPLE_WEIGHTS) if is_about_people else {}
         self._has_waited_years = False
         self._tried: Counter[str] = Counter()
         self._sought: Counter[Row] = Counter()
@@ -155,7 +158,8 @@ class Player:
             self._propose_list: 0.3,
         }
         if self._is_about_people:
-            ways |= {self._do_task: 45, self._act: 60, self._disturb: 8, self._propose_list: 2, self._wait_years: 3}
+            ways |= {self._do_task: 14, self._vote: 20, self._act: 60, self._read: 2, self._print: 0.5}
+            ways |= {self._press_on: 50, self._disturb: 6, self._propose_list: 1.5, self._wait_years: 5}
         while True:
             try:
                 return self._rng.choices(list(ways), list(ways.values()))[0]()
@@ -191,6 +195,15 @@ class Player:
         self._attendance_changed.add(turn)
         return step
 
+    def _press_on(self) -> Step:
+        """Take a case one act nearer to its award."""
+        case = self._pick(one for one in self._view.list_cases("nomination") if one.stage in NEXT_ACTS)
+        act = NEXT_ACTS[find_stage(case.state, self._view)]
+        if case.stage == "in_signing":
+            draft = self._view.states[f"decision:{case.state.decision_id}"]
+            case = Case(draft.chain, draft.stage, draft)
+        return self._start(MOVES.get(f"nomination.{act}") or MOVES[f"decision.{act}"], case)
+
     def _disturb(self) -> Step:
         """Aim a disturbance at a case whose stage it has not met yet."""
         name, case = self._pick(
@@ -219,7 +232,7 @@ class Player:
             raise NothingFits
         self._has_waited_years = True
         self._refused.clear()
-        self._weights = self._weights | {"nomination.destroy_dossier": 60}
+        self._favourites["nomination.destroy_dossier"] = 150
         return Step.wait(self._number, self._now, 22 * 365)
 
     def _print(self) -> Step:
@@ -256,11 +269,11 @@ class Player:
         return is_by_item and not has_changed and self._rng.random() < 0.97
 
     def _weigh(self, move: Move) -> float:
-        weight = self._weights.get(move.name, WEIGHTS.get(move.noun, RARE))
+        weight = WEIGHTS.get(move.name, WEIGHTS.get(move.noun, RARE))
         is_new = self._tried[move.name] < 3 and any(r not in self._taken for r in move.rows)
-        weight = weight * self._bias[move.name] * self._bias[move.noun] + NEW_ROW * is_new / (
-            1 + 3 * self._is_about_people
-        )
+        weight = weight * self._bias[move.name] * self._bias[move.noun] + NEW_ROW * is_new
+        if self._is_about_people:
+            weight = self._favourites.get(move.name, weight * ASIDE)
         return weight / (1 + self._refused[move.name])
 
     def _act(self) -> Step:
@@ -279,7 +292,7 @@ class Player:
         row = (row or self._pick(move.rows)).transition
         if (
             move.name == "nomination.propose"
-            and self._rng.random() * self._count_open() > 4 + 6 * self._is_about_people
+            and self._rng.random() * self._count_open() > 4 + 10 * self._is_about_people
         ):
             raise NothingFits
         if case is None and (not move.opens or move.noun == "fact"):

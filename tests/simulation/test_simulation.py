@@ -9,8 +9,11 @@ import pytest
 from suyton.domain.authority import Role
 from suyton.domain.invariants import Invariant
 from tests.simulation.coverage import OUT_OF_REACH, is_listed, list_complaints
+from tests.simulation.games import Game
 from tests.simulation.guards import GUARDS
 from tests.simulation.moves import MOVES, ROWS
+from tests.simulation.pairs import PAIRS, list_pair_complaints
+from tests.simulation.parades import PARADES
 from tests.simulation.shrink import minimise
 from tests.support.not_run import needs_postgresql
 
@@ -41,7 +44,7 @@ def test_no_invariant_breaks_in_a_longer_run_on_postgresql():
 
 @pytest.mark.proof
 @pytest.mark.timeout(1800)
-def test_every_row_is_taken_and_no_invariant_breaks():
+def test_every_row_is_taken_and_every_pair_is_met_and_no_invariant_breaks():
     assert simulate("--every-row") == sum(not is_listed(row) for row in ROWS)
 
 
@@ -77,6 +80,17 @@ def test_the_gate_names_a_row_that_was_never_taken():
 def test_the_gate_names_each_row_that_was_taken_although_it_is_out_of_reach():
     named = {complaint.split()[0] for complaint in list_complaints(ROWS)}
     assert named == set(OUT_OF_REACH)
+
+
+def test_the_gate_names_a_disturbance_that_never_met_a_stage():
+    (complaint,) = list_pair_complaints(set(PAIRS) - {("merger", "numbered")})
+    assert complaint.startswith("No merger met a case at numbered")
+
+
+@pytest.mark.parametrize("first_seed", range(8))
+def test_any_eight_seeds_in_a_row_play_every_parade_to_its_end(first_seed):
+    games = (Game.of_seed(seed, 500) for seed in range(first_seed, first_seed + 8))
+    assert {one.opening for one in games if one.opening_steps == 500} >= set(PARADES)
 
 
 def test_every_row_that_people_take_has_a_move_or_is_listed_as_out_of_reach():
