@@ -382,6 +382,7 @@ NEEDS = {
     "nomination.waive_lateness": lambda case: case.lateness,
     "nomination.record_objection": lambda case: case.publication,
     "nomination.answer_complaint": lambda case: case.open_complaint,
+    "nomination.destroy_dossier": lambda case: not case.destroyed_at,
     "nomination.complain": lambda case: not case.open_complaint,
     "decision.annul_entry": lambda case: case.is_on_paper,
     "decision.request_annulment": lambda case: case.is_on_paper,

@@ -44,7 +44,7 @@ class Move:
 
     @property
     def opens(self) -> bool:
-        return any("new" in row.transition.at for row in self.rows)
+        return any({"new", "history_new"} & row.transition.at for row in self.rows)
 
     @property
     def acts(self) -> set[str]:

@@ -131,11 +131,11 @@ def _write_any_row(form: "Form", case: Any) -> str:
 
 def list_proposals(form: "Form") -> dict[str, Any]:
     """Paste a list of two people for one award and deed."""
-    rows = ["Họ và tên\tNgày sinh\tĐơn vị công tác\tHình thức khen thưởng\tTóm tắt thành tích\tNhóm chức vụ"]
+    rows = ["Họ và tên\tNgày sinh\tĐơn vị công tác\tHình thức khen thưởng\tTóm tắt thành tích\tChức vụ"]
     award = form.pick(list_awards(form))
     for name in NAMES:
         birth = "/".join(reversed(form.pick(BIRTHS).split("-")))
-        rows.append("\t".join((name, birth, form.pick(WORKPLACES), award, "Thành tích", "other_leader")))
+        rows.append("\t".join((name, birth, form.pick(WORKPLACES), award, "Thành tích", "Chuyên viên")))
     deed = {"achievement_name": f"Cứu người lần {form.rng.randint(1, 4)}", "achieved_from": form.day(-5)}
     papers = [form.file(kind) for kind in ("submission_letter", "achievement_report", "selection_minutes")]
     return deed | {"pasted": "\n".join(rows), "unit_id": form.unit, "kind": "sudden", "dossier": papers}
@@ -143,7 +143,7 @@ def list_proposals(form: "Form") -> dict[str, Any]:
 
 def declare(form: "Form") -> dict[str, Any]:
     year = form.now.year - form.pick((1, 2))
-    if form.chance(0.3):
+    if form.chance(0.2):
         since = f"{form.now.year - 1}-03-01"
         return {"kind": "discipline", "content": {"level": "warning", "since": since}}
     if form.chance(0.45) and form.state.kind == "individual":
