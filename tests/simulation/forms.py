@@ -13,13 +13,11 @@ from pydantic import AwareDatetime
 
 from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN_TEMPLATES_DIR
 from suyton.domain.authority import Role
-from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from suyton.ports.documents import SIGNATURE
-from tests.fixtures.province import rule_packs
 from tests.simulation import people_forms
 from tests.simulation.moves import LEFT_OUT, Move
-from tests.simulation.people import BIRTHS, FIGHTER, MERIT, NAMES, OWN_AWARD, OWN_AWARDS, OWN_TITLE, WORKPLACES
+from tests.simulation.people import BIRTHS, MERIT, NAMES, OWN_AWARD, OWN_AWARDS, OWN_TITLE, WORKPLACES
 from tests.simulation.view import Case, View
 from tests.simulation.world import BLOC, COUNCIL, PROVINCE, UNITS, make_file, refer_to
 from tests.support.pki import Authority
@@ -173,12 +171,6 @@ def _choose_claim(form: Form, unit_id: str) -> tuple[str, str]:
     return form.given.get("award_id", award), form.given.get("kind", kind)
 
 
-def _find_rule(award: str) -> Any:
-    """Return the award's rule, or that of one whose proposal is filled in alike."""
-    alike = "provincial_emulation_flag" if OWN_AWARDS.get(award, {}).get("begins_in_bloc") else FIGHTER
-    return rule_packs().select_rulebook_for_year(2026).award(alike if award in OWN_AWARDS else award)
-
-
 def _name_person(form: Form, unit_id: str) -> dict[str, Any]:
     person = form.rng.randrange(len(NAMES))
     named = {"subject_id": f"{unit_id}-{person}", "subject_name": NAMES[person] + "h" * form.chance(0.15)}
@@ -196,7 +188,9 @@ def _propose(form: Form) -> dict[str, Any]:
         body |= {"round_id": form.pick(rounds).id}
         body |= _name_person(form, body["unit_id"]) if form.chance(0.15) else {}
         body |= {"allowance_reason": _reason(form)} if form.chance(0.3) else {}
-    elif "individual" in _find_rule(award).subjects and (kind == "merit" or award in OWN_AWARDS or form.chance(0.85)):
+    elif "individual" in people_forms.find_rule(award).subjects and (
+        kind == "merit" or award in OWN_AWARDS or form.chance(0.85)
+    ):
         body |= _name_person(form, body["unit_id"])
     movements = form.view.list_cases("movement") if award == MERIT and form.chance(0.3) else []
     if movements and body["round_id"] is LEFT_OUT:
@@ -212,10 +206,10 @@ def _propose(form: Form) -> dict[str, Any]:
         award, kind = earlier.award_id, earlier.kind.value
         deed = {"achievement": earlier.achievement_name, "achieved_from": str(earlier.achieved_from)}
         body |= dict.fromkeys((*deed, "year"), LEFT_OUT) | (deed if kind == "sudden" else {"year": earlier.year})
-    rule = _find_rule(award)
+    rule = people_forms.find_rule(award)
     if rule.orders:
         body |= {"state_order": rule.orders[0]}
-    papers = rule.papers(CommendationKind("merit" if award in OWN_AWARDS else kind), "")
+    papers = people_forms.list_papers(award, kind)
     return body | {"award_id": award, "kind": kind, "summary": "Thành tích", "dossier": list(map(form.file, papers))}
 
 

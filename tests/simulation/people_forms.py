@@ -3,8 +3,21 @@
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
+from suyton.domain.rules.terms import CommendationKind
+from tests.fixtures.province import rule_packs
 from tests.simulation.moves import LEFT_OUT
-from tests.simulation.people import BIRTHS, LETTER, MERIT, NAMES, OWN_AWARD, OWN_AWARDS, OWN_TITLE, WORKPLACES
+from tests.simulation.people import (
+    BIRTHS,
+    FIGHTER,
+    FLAG,
+    LETTER,
+    MERIT,
+    NAMES,
+    OWN_AWARD,
+    OWN_AWARDS,
+    OWN_TITLE,
+    WORKPLACES,
+)
 from tests.simulation.world import UNITS
 
 if TYPE_CHECKING:
@@ -15,6 +28,16 @@ _HEADINGS = (
 )
 UNIT_NUMBER = "77/QĐ"
 """A number that both a unit's decision and a row of an import may bear."""
+
+
+def find_rule(award: str) -> Any:
+    """Return the award's rule, or that of one whose proposal is filled in alike."""
+    alike = FLAG if OWN_AWARDS.get(award, {}).get("begins_in_bloc") else FIGHTER
+    return rule_packs().select_rulebook_for_year(2026).award(alike if award in OWN_AWARDS else award)
+
+
+def list_papers(award: str, kind: str) -> tuple[str, ...]:
+    return find_rule(award).papers(CommendationKind("merit" if award in OWN_AWARDS else kind), "")
 
 
 def list_people(form: "Form") -> list[Any]:
@@ -86,7 +109,7 @@ def _write_row_about(form: "Form", case: Any) -> str:
         return write_row(form, record, year, case.award_id, number=case.decision_number, day=day)
     if case.award_id == LETTER and form.chance(0.6):
         return write_row(form, record, case.year, LETTER, number=UNIT_NUMBER)
-    if form.chance(0.3):
+    if form.chance(0.12):
         return write_row(form, record, form.now.year - 1, rating=_pick_rating(form, record))
     return write_row(form, record, case.year - form.pick((1, 2)), case.award_id)
 
@@ -137,7 +160,7 @@ def list_proposals(form: "Form") -> dict[str, Any]:
         birth = "/".join(reversed(form.pick(BIRTHS).split("-")))
         rows.append("\t".join((name, birth, form.pick(WORKPLACES), award, "Thành tích", "Chuyên viên")))
     deed = {"achievement_name": f"Cứu người lần {form.rng.randint(1, 4)}", "achieved_from": form.day(-5)}
-    papers = [form.file(kind) for kind in ("submission_letter", "achievement_report", "selection_minutes")]
+    papers = list(map(form.file, list_papers(award, "sudden")))
     return deed | {"pasted": "\n".join(rows), "unit_id": form.unit, "kind": "sudden", "dossier": papers}
 
 

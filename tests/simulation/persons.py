@@ -109,6 +109,7 @@ class Persons:
                 self._enter_import(case_id, step.body["pasted"])
             case "history_import.undo_history_import":
                 self._facts = {key: one for key, one in self._facts.items() if one.import_id != case_id}
+                self._forget_deleted_records()  # those that only this import needed
             case "fact.declare":
                 self._enter_declaration()
             case "fact.confirm":
@@ -116,7 +117,8 @@ class Persons:
             case "fact.strike":
                 self._enter_strike(step.path.split("/")[-2])
             case "nomination.destroy_dossier":
-                self._forget_erased_records()
+                self._forget_deleted_records()
+                self._facts = {key: one for key, one in self._facts.items() if one.record_ids}
 
     def _list_new_rows(self, rows: list[Any]) -> list[Any]:
         new = [one for one in rows if one.id not in self._stored_ids]
@@ -165,7 +167,8 @@ class Persons:
         unit_ids = self._offices.add_merged_units({unit_id})
         return [one for one in records if one.name == name and one.unit_id in unit_ids]
 
-    def _forget_erased_records(self) -> None:
+    def _forget_deleted_records(self) -> None:
         kept = self._view.records.keys()
         self.earlier_ids = {later: earlier for later, earlier in self.earlier_ids.items() if {later, earlier} <= kept}
-        self._facts = {key: one for key, one in self._facts.items() if one.record_ids <= kept}
+        for fact in self._facts.values():
+            fact.record_ids = fact.record_ids & kept

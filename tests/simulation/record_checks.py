@@ -1,7 +1,8 @@
 """Checks that a person's records stay one person, and that each imported fact counts once on them."""
 
 from collections import Counter
-from itertools import combinations, product
+from collections.abc import Iterator
+from itertools import combinations
 from typing import Any
 
 from suyton.domain.invariants import Invariant
@@ -15,25 +16,15 @@ _RULE = Invariant.ONE_SOURCE
 class RecordChecks:
     def __init__(self, view: View, persons: Persons) -> None:
         self._view, self._persons = view, persons
+        self._disagreements: set[tuple[str, frozenset[str]]] = set()
+        """Those already found, so that only the act which causes one is blamed."""
 
     def check_act(self, turn: Turn) -> Findings:
         """Check an accepted act before the ledger has it."""
-        if turn.step.move in {"record.join", "record.carry"}:
-            entry = self._view.find_entry(turn.answer)
-            yield from self._check_link(entry.chain.partition(":")[2], entry.facts["earlier_record"])
-        elif turn.step.move == "nomination.destroy_dossier":
+        if turn.step.move == "nomination.destroy_dossier":
             yield from self._check_erasure(turn.records.keys() - self._view.records.keys())
         elif not turn.step.body.get("subject_id"):
             yield from self._check_new_records(turn.records)
-
-    def _check_link(self, *record_ids: str) -> Findings:
-        persons = list(map(self._persons.find_person, record_ids))
-        births = [{self._view.records[one].birth for one in person} - {""} for person in persons]
-        if any(one != other for one, other in product(*births)):
-            yield Finding(_RULE, "a link gives a person two dates of birth", str(record_ids))
-        ratings = [self._persons.list_facts(person, "rating") for person in persons]
-        if any(one.year == other.year and one.what != other.what for one, other in product(*ratings)):
-            yield Finding(_RULE, "a link gives a person two ratings for a year", str(record_ids))
 
     def _check_erasure(self, erased_ids: set[str]) -> Findings:
         for record_id in sorted(erased_ids):
@@ -50,8 +41,8 @@ class RecordChecks:
             if [one.birth for one in known].count(new.birth) == 1:
                 yield Finding(_RULE, "somebody who is on record gets a second record", new.id)
 
-    def check_persons(self) -> Findings:
-        """Check the persons whose records the step has changed."""
+    def check_links(self, move: str) -> Findings:
+        """Check that each person's records form one line, and agree on the birth and the ratings."""
         persons, view = self._persons, self._view
         for record_id, times in Counter(persons.earlier_ids.values()).items():
             if times > 1:
@@ -59,6 +50,22 @@ class RecordChecks:
         stored = {one.id: one.earlier_id for one in view.records.values() if one.earlier_id}
         if stored != persons.earlier_ids:
             yield Finding(_RULE, "records are linked otherwise than was entered", f"{stored} {persons.earlier_ids}")
+        for person in sorted(set(map(persons.find_person, persons.earlier_ids)), key=sorted):
+            for what in self._list_disagreements(person):
+                if not any(known == what and ids <= person for known, ids in self._disagreements):
+                    yield Finding(_RULE, f"{move} gives a person two {what}", str(sorted(person)))
+                    self._disagreements.add((what, person))
+
+    def _list_disagreements(self, person: frozenset[str]) -> Iterator[str]:
+        if len({self._view.records[one].birth for one in person} - {""}) > 1:
+            yield "dates of birth"
+        pairs = combinations(self._persons.list_facts(person, "rating"), 2)
+        if any(a.year == b.year and a.what != b.what and not a.record_ids & b.record_ids for a, b in pairs):
+            yield "ratings for a year"
+
+    def check_facts(self) -> Findings:
+        """Check the facts of the persons whose records the step has changed."""
+        persons, view = self._persons, self._view
         touched = {one.partition(":")[2] for one in view.touched if one.startswith("subject:")} & view.records.keys()
         if any(one.startswith("history_import:") for one in view.touched):  # a row that is skipped touches no record
             touched |= {id_ for fact in persons.list_possible_facts() for id_ in fact.record_ids}
