@@ -134,11 +134,14 @@ class Director:
             return await send(f"decision.{act}", nomination, nomination_ids=[id_of(nomination)])
         return await send(f"decision.{act}", decision)
 
-    def write_ratings(self, record_ids) -> str:
-        """Write a list that rates these records for a year long ago."""
+    def find_declared(self, kind: str) -> str:
+        return next(one.id for one in self._run.view.read_facts() if (one.kind, one.standing) == (kind, "declared"))
+
+    def write_list(self, record_ids, year: int, **cells: str) -> str:
+        """Write a list of earlier awards with the same row about each of these records."""
         view = self._run.view
         form = Form(_Typical(), view, MOVES["history_import.import_history"], None, "", 0, self._run.now)
-        rows = [write_row(form, view.records[one], 2020, rating="excellent") for one in record_ids]
+        rows = [write_row(form, view.records[one], year, **cells) for one in record_ids]
         return paste_rows(form, rows)["pasted"]
 
 

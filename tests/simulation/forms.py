@@ -17,7 +17,7 @@ from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from suyton.ports.documents import SIGNATURE
 from tests.simulation import people_forms
 from tests.simulation.moves import LEFT_OUT, Move
-from tests.simulation.people import BIRTHS, MERIT, NAMES, OWN_AWARD, OWN_AWARDS, OWN_TITLE, WORKPLACES
+from tests.simulation.people import BIRTHS, LETTER, MERIT, NAMES, OWN_AWARD, OWN_AWARDS, OWN_TITLE, WORKPLACES
 from tests.simulation.view import Case, View
 from tests.simulation.world import BLOC, COUNCIL, PROVINCE, UNITS, make_file, refer_to
 from tests.support.pki import Authority
@@ -166,8 +166,8 @@ def _choose_claim(form: Form, unit_id: str) -> tuple[str, str]:
     withdrawn = form.view.list_states("nomination", "withdrawn")
     if own := [one for one in withdrawn if one.unit_id == unit_id and form.chance(0.3)]:
         award, kind = own[0].award_id, own[0].kind.value
-    elif (created := sorted(form.view.own_award_ids & {OWN_AWARD, OWN_TITLE})) and form.chance(0.4):
-        award, kind = form.pick(created), form.pick(("sudden", "sudden", "merit"))
+    elif (created := sorted(form.view.own_award_ids & {OWN_AWARD, OWN_TITLE})) and form.chance(0.5):
+        award, kind = form.pick((*created, LETTER)), form.pick(("sudden", "sudden", "merit"))
     return form.given.get("award_id", award), form.given.get("kind", kind)
 
 
@@ -186,7 +186,7 @@ def _propose(form: Form) -> dict[str, Any]:
     if "round_id" in form.given or (rounds and form.chance(0.4)):
         award, kind = form.given.get("award_id") or form.pick(BLOC_AWARDS), "merit"
         body |= {"round_id": form.pick(rounds).id}
-        body |= _name_person(form, body["unit_id"]) if form.chance(0.15) else {}
+        body |= _name_person(form, body["unit_id"]) if form.chance(0.3) else {}
         body |= {"allowance_reason": _reason(form)} if form.chance(0.3) else {}
     elif "individual" in people_forms.find_rule(award).subjects and (
         kind == "merit" or award in OWN_AWARDS or form.chance(0.85)
@@ -529,7 +529,7 @@ BY_NAME = {
     "nomination.answer_consultation.paper": lambda f: f.file("agency_answer"),
     "objection_id": lambda f: f.pick(getattr(f.state.publication, "open_objections", ())).id,
     "nomination.number": lambda f: f"{f.number}/QĐ",
-    "nomination.record_unit_decision.number": lambda f: f.pick((f"{f.number}/QĐ", people_forms.UNIT_NUMBER)),
+    "nomination.record_unit_decision.number": lambda f: f.pick((people_forms.UNIT_NUMBER, f"{f.number}/QĐ")),
     "nomination.received_on": lambda f: f.pick((f.typed_day(), str(f.state.achieved_from or f.day(-100)))),
     "nomination.until": lambda f: f.day(f.pick((30, 9000))),
     "nomination.post": lambda f: f.pick(POSTS) if f.state.subject_id else LEFT_OUT,
@@ -600,7 +600,7 @@ BY_NAME = {
     "unit.unit_id": lambda f: f.case.id,
     "unit.merge.unit_id": _spare_unit,
     "unit.dissolve.unit_id": lambda f: f.pick([] if f.case.id in UNITS else [f.case.id]),
-    "unit.parent_id": lambda f: f.pick(("", *UNITS)),
+    "unit.parent_id": lambda f: f.pick(("", f.unit, f.unit, *UNITS[:2])),
     "unit.kind": lambda f: "department",
     "unit.name": lambda f: f"Sở số {f.number}",
     "unit.valid_from": lambda f: f.day(0),

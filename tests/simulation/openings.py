@@ -137,7 +137,7 @@ async def years_later(d: Director) -> None:
     names = {moved: d.states[shown].subject_name, "listed": "Hà Văn Sơn"}
     named = [{"subject_id": one, "subject_name": name, "achievement": "Hiến máu"} for one, name in names.items()]
     withdrawn = [await d.do("nomination.withdraw", await d.propose(UNITS[3], LETTER, **one)) for one in named]
-    await d.do("history_import.import_history", pasted=d.write_ratings(["listed"]))
+    await d.do("history_import.import_history", pasted=d.write_list(["listed"], 2020, rating="excellent"))
     await d.wait(22 * 365)
     for case in (retained, *withdrawn):
         await d.do("nomination.destroy_dossier", case)
@@ -287,8 +287,10 @@ async def administration(d: Director) -> None:
 
 
 async def one_person_in_two_roles(d: Director) -> None:
-    """A parent tries its child's acts in their round, and a substitute confirms the absent person's count."""
+    """An officer tries to adopt a unit, a parent to check its own score, and a substitute to confirm a count."""
     parent, child = UNITS[0], UNITS[2]
+    await d.do("account.appoint", "account:so-noi-vu-2", office=f"unit_officer/{UNITS[3]}")
+    await d.attempt("unit.set_parent", f"unit:{child}", by="so-noi-vu-2", parent_id=UNITS[3])
     await d.do("unit.set_parent", f"unit:{child}", parent_id=parent)
     await d.do("account.enter_absence", f"account:{parent}", substitute="y-kien")
     year = await d.do("round.open_round", year=2025)
@@ -304,6 +306,23 @@ async def one_person_in_two_roles(d: Director) -> None:
     await d.do("round.report_round", year, by=parent)
     sitting = await d.convene(await d.do("nomination.pass_appraisal", case))
     await d.attempt("sitting.enter_paper_count", sitting, held_at=f"{d.day(-5)}T09:00:00+07:00")
+
+
+async def rules_and_places_change(d: Director) -> None:
+    """An own award changes under its case, and imports take one allowance's place but not another's."""
+    await d.do("province.set_award", creates=OWN_TITLE, advised_by="council")
+    case = await d.propose(UNITS[0], OWN_TITLE, achieved_from=d.day(-400), year=2025)
+    await d.do("province.set_award", award_id=OWN_TITLE, advised_by="nobody")
+    await d.attempt("nomination.set_day_of_receipt", case, received_on=d.day(-399))
+    for award_id, per in ((LETTER, "unit"), (MERIT, "year")):
+        await d.do("province.set_allowance", award_id=award_id, per=per, number=1, if_exceeded="refuse")
+    draft = await d.do("decision.sign", await d.draft(await d.appraise(UNITS[1])))
+    for cells in ({"award": MERIT}, {"award": LETTER, "number": "5/QĐ-CĐ", "body": "Công đoàn ngành"}):
+        await d.do("history_import.import_history", pasted=d.write_list([d.states[case].subject_id], 2026, **cells))
+    other = {"subject_id": "other", "subject_name": "Hà Văn Sơn"}
+    await d.attempt("nomination.propose", by=UNITS[0], award_id=LETTER, kind="sudden", **other)
+    for move in ("decision.number", "decision.issue"):
+        await d.attempt(move, draft)
 
 
 async def people_and_ties(d: Director) -> None:
@@ -332,6 +351,7 @@ OPENINGS = (
     votes_on_paper,
     who_is_meant,
     one_person_in_two_roles,
+    rules_and_places_change,
     administration,
     small_matters,
     scarce_places,

@@ -50,7 +50,7 @@ _CONTESTED = (OWN_AWARD, MERIT, MERIT, MERIT, OWN_TITLE, OWN_TITLE)
 """The awards of the six cases from ``awaiting_decision`` to ``in_recovery``, which get a rival each."""
 
 
-async def create_awards(d: Director, *award_ids: str) -> None:
+async def _create_awards(d: Director, *award_ids: str) -> None:
     for award_id in award_ids:
         await d.do("province.set_award", creates=award_id)
 
@@ -61,8 +61,11 @@ async def _propose(d: Director, record_id: str, award: str, kind: str = "sudden"
 
 
 async def on_the_way_to_a_decision(d: Director) -> None:
-    """A person has a case at every stage outside bloc and council. Most have a rival on the person's second record."""
-    await create_awards(d, OWN_AWARD, OWN_TITLE)
+    """A person has a case at every stage outside bloc and council. Most have a rival on a second record.
+
+    The last are pressed on after the person was disciplined. Then the cancelled awards are to be restored.
+    """
+    await _create_awards(d, OWN_AWARD, OWN_TITLE)
     cases, rivals = [], []
     contested = dict(zip(range(4, 10), d.rng.sample(_CONTESTED, len(_CONTESTED)), strict=True))
     for number, (acts, award) in enumerate(_WAYS):
@@ -76,13 +79,21 @@ async def on_the_way_to_a_decision(d: Director) -> None:
             is_same_deed = award == MERIT or number == 9
             rival = await _propose(d, TWIN, award, **(deed if is_same_deed else {"achievement": f"Hiến máu {number}"}))
             rivals.append(await d.do("nomination.pass_appraisal", rival))
-    await _disturb(d, cases, [(PERSON, TWIN)])
-    await _press_on(d, [*cases, *rivals])
+    newest = await _disturb(d, cases, [(PERSON, TWIN)])
+    await _press_on(d, [*cases[1:], *rivals[1:]])
+    await d.do(
+        "fact.declare", newest, by="so-noi-vu", kind="discipline", content={"level": "warning", "since": d.day(0)}
+    )
+    await d.do("fact.confirm", newest, by="so-noi-vu-2", fact_id=d.find_declared("discipline"))
+    await _press_on(d, [cases[0], rivals[0]])
+    for chain, state in list(d.states.items()):
+        if chain.startswith("decision:") and (state.kind, state.stage) == ("cancel", "issued"):
+            await d.attempt("decision.annul_entry", chain)
 
 
 async def in_bloc_and_council(d: Director) -> None:
     """A person has a case at every stage of the council, and their unit at every stage of the bloc."""
-    await create_awards(d, OWN_BLOC_AWARD)
+    await _create_awards(d, OWN_BLOC_AWARD)
     await d.set_rule("opinions", "Ban Thường vụ", FIGHTER)
     at_council = [await _propose(d, PERSON, FIGHTER, "merit", year=year) for year in (2025, 2026)]
     at_council += [await _propose(d, TWIN, FIGHTER, "merit", year=year) for year in (2025, 2026)]
@@ -121,18 +132,19 @@ async def _count_on_paper(d: Director, body: str, is_elected: dict[str, bool], v
     await d.do(f"{noun}.confirm_paper_count", body, by="so-noi-vu-2")
 
 
-async def _disturb(d: Director, cases: Sequence[str], duplicates: Sequence[tuple[str, str]]) -> None:
-    """Do each disturbance in a seeded order. The records end up joined."""
-    record_ids = [id_ for pair in duplicates for id_ in pair if "office" not in id_]
+async def _disturb(d: Director, cases: Sequence[str], duplicates: Sequence[tuple[str, str]]) -> str:
+    """Do each disturbance, and return the chain of the person's newest record. The records end up joined."""
 
     async def join() -> list[str]:
         return [await d.do("record.join", f"subject:{one}", earlier_id=other) for one, other in duplicates]
 
-    async def import_and_undo() -> None:
-        pasted = d.write_ratings(record_ids)
+    async def import_lists() -> None:
+        pasted = d.write_list([record_id for record_id, _ in duplicates], 2020, rating="excellent")
         await d.do("history_import.undo_history_import", await d.do("history_import.import_history", pasted=pasted))
-        for case in d.rng.sample(list(cases), 4):
-            await d.attempt("history_import.import_history", case)
+        own = [d.states[one] for one in cases]
+        await d.attempt("fact.declare", f"subject:{PERSON}", kind="honour", content={"award_id": MERIT, "year": 2021})
+        for about in (own[::2], own[1::2]):
+            await d.attempt("history_import.import_history", cases[0], about=about)
 
     async def change_rules() -> None:
         for award_id in sorted({d.states[one].award_id for one in cases}):
@@ -144,21 +156,19 @@ async def _disturb(d: Director, cases: Sequence[str], duplicates: Sequence[tuple
     for later in await join():
         await d.do("record.part", later)
     await join()
-    await d.do("record.carry", f"subject:{PERSON}", unit_id=UNITS[1])
-    for disturbance in d.rng.sample((import_and_undo, change_rules, merge), 3):
+    newest = await d.do("record.carry", f"subject:{PERSON}", unit_id=UNITS[1])
+    for disturbance in d.rng.sample((import_lists, change_rules, merge), 3):
         await disturbance()
+    return newest
 
 
 async def _press_on(d: Director, cases: Sequence[str]) -> None:
-    """Take each case towards its award until it is refused. Then try to restore the awards that were cancelled."""
+    """Take each case towards its award until it is refused."""
     for case in d.rng.sample(list(cases), len(cases)):
         while act := NEXT_ACTS.get(stage := d.find_stage(case)):
             await d.advance(case, f"decision:{d.states[case].decision_id}", act, may_be_refused=True)
             if d.find_stage(case) == stage:
                 break
-    for chain, state in list(d.states.items()):
-        if chain.startswith("decision:") and (state.kind, state.stage) == ("cancel", "issued"):
-            await d.attempt("decision.annul_entry", chain)
 
 
 PARADES = (on_the_way_to_a_decision, in_bloc_and_council)

@@ -92,6 +92,7 @@ def list_earlier_awards(form: "Form") -> dict[str, Any]:
     cases = form.rng.sample(cases, min(len(cases), 3))
     if form.case and form.case.state.honoured_id in form.view.records:
         cases[0] = form.case.state
+    cases = form.given.get("about", cases)
     case = next(iter(cases), None)
     rows = [_write_row_about(form, one) for one in cases]
     rows += (_write_any_row(form, case) for _ in range(form.rng.randint(1, 3)))
@@ -107,9 +108,9 @@ def _write_row_about(form: "Form", case: Any) -> str:
         day = date.fromisoformat(award.content["decided_on"]) if award else None
         year = form.pick((case.year, day.year if day else case.year))
         return write_row(form, record, year, case.award_id, number=case.decision_number, day=day)
-    if case.award_id == LETTER and form.chance(0.6):
+    if case.award_id == LETTER and form.chance(0.8):
         return write_row(form, record, case.year, LETTER, number=UNIT_NUMBER)
-    if form.chance(0.12):
+    if form.chance(0.12) and "about" not in form.given:
         return write_row(form, record, form.now.year - 1, rating=_pick_rating(form, record))
     return write_row(form, record, case.year - form.pick((1, 2)), case.award_id)
 
@@ -132,7 +133,7 @@ def _write_any_row(form: "Form", case: Any) -> str:
     """Write a row that mostly competes with the case for a place, or repeats what was declared."""
     records = form.view.records
     declared = [one for one in form.view.read_facts() if one.standing == "declared" and one.kind != "discipline"]
-    if declared and form.chance(0.5):
+    if declared and form.chance(0.7):
         fact = form.pick(declared)
         said = fact.content.get("award_id", ""), fact.content.get("level", "")
         return write_row(form, records[fact.subject_id], fact.year, *said)

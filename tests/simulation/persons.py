@@ -52,7 +52,9 @@ class Fact:
 
     def must_be(self, other: "Fact") -> bool:
         is_alike = (self.kind, self.what, self.number) == (other.kind, other.what, other.number)
-        is_same_decision = bool(self.number and self.day) and self.day == other.day
+        is_same_decision = bool(self.number) and (
+            self.day == other.day if self.day and other.day else self.year == other.year
+        )
         return is_alike and (is_same_decision or (self.year, self.day) == (other.year, other.day))
 
 

@@ -202,6 +202,7 @@ class Player:
         if case.stage == "in_signing":
             draft = self._view.states[f"decision:{case.state.decision_id}"]
             case = Case(draft.chain, draft.stage, draft)
+            act = self._pick((act, act, "issue_on_paper")) if act == "sign" else act
         return self._start(MOVES.get(f"nomination.{act}") or MOVES[f"decision.{act}"], case)
 
     def _disturb(self) -> Step:
@@ -306,6 +307,8 @@ class Player:
         holders = list_holders(self._view, self._now, move, row.roles, case)
         if move.name == "nomination.propose" and self._is_about_people:
             holders = [UNITS[2], *holders]  # which has a parent, and can be merged
+        elif move.noun == "unit":
+            return self._fill(move, case, self._pick(holders))
         return self._fill(move, case, self._pick(holders[:1] * len(holders) + holders))
 
     def _count_open(self) -> int:

@@ -105,7 +105,7 @@ class RecordChecks:
     def _check_row_counts(self, fact: Fact, shown: dict[str, list]) -> Findings:
         def counts_on(record_id: str) -> bool:
             newest = (self._read_shown(one, shown) for one in self._list_newest(record_id))
-            return all(any(fact.may_be(one) for one, _ in facts) for facts in newest)
+            return any(any(fact.may_be(one) for one, _ in facts) for facts in newest)
 
         if not any(map(counts_on, fact.record_ids)):
             yield Finding(_RULE, f"an imported {fact.kind} does not count on its person", str(fact))
