@@ -94,7 +94,7 @@ class OwnRules:
             person = persons.find_person(min(fact.record_ids))
             is_here = all(pool.unit_id in {"", self._view.records[one].unit_id} for one in person)
             has_case = any(one.honoured_id in person for one in cases)
-            if is_here and not has_case and fact in persons.list_earlier_awards(person, case):
+            if is_here and not has_case and fact in persons.list_earlier_awards(person):
                 holders.add(person)
         return len(holders) + sum(allowance in self.list_refusing_allowances(one) for one in granted)
 

@@ -90,9 +90,9 @@ class Persons:
         facts = (one for one in self.list_possible_facts() if one.kind == kind and not one.is_in_doubt)
         return [one for one in facts if one.record_ids and one.record_ids <= person]
 
-    def list_earlier_awards(self, person: frozenset[str], case) -> list[Fact]:
-        """List the person's awards from outside the service that are no copy of this case's, or of another's."""
-        granted = list(map(Fact.from_case, (case, *self.list_cases(person, *GRANTED_STAGES))))
+    def list_earlier_awards(self, person: frozenset[str], *open_cases) -> list[Fact]:
+        """List the person's awards from outside the service that are no copy of a grant, or of these cases' awards."""
+        granted = list(map(Fact.from_case, (*open_cases, *self.list_cases(person, *GRANTED_STAGES))))
         return [one for one in self.list_facts(person, "honour") if not any(map(one.may_be, granted))]
 
     def is_disciplined(self, case) -> bool:
