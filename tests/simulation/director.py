@@ -60,8 +60,8 @@ class Director:
         number = self._run.next_number
         try:
             by = by or list_holders(view, now, move, row.roles, case)[0]
-            is_free = move.noun == "history_import" and case is not None and move.opens
-            form = Form(self.rng if is_free else _Typical(), view, move, case, by, number, now, given)
+            is_list_about_case = name == "history_import.import_history" and case is not None
+            form = Form(self.rng if is_list_about_case else _Typical(), view, move, case, by, number, now, given)
             path, body = form.fill()
         except (NothingFits, IndexError):
             self._give_up(f"nothing fits {name} on {case and (case.chain, case.stage)}")

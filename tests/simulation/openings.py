@@ -251,7 +251,8 @@ async def scarce_places(d: Director) -> None:
     await d.attempt("nomination.pass_appraisal", second)
     await d.do_all(second, "justify_excess", "pass_appraisal")
     await d.issue(first, second)
-    await d.do("nomination.justify_excess", await d.propose(UNITS[0], "letter_of_praise"), by=UNITS[0])
+    letter = await d.propose(UNITS[0], LETTER, achievement="Hiến máu")
+    await d.do("nomination.justify_excess", letter, by=UNITS[0])
     await d.do_all(await d.do("movement.launch_movement"), "set_movement_allowance", "remove_movement_allowance")
 
 
@@ -320,6 +321,7 @@ async def rules_and_places_change(d: Director) -> None:
     for cells in ({"award": MERIT}, {"award": LETTER, "number": "5/QĐ-CĐ", "body": "Công đoàn ngành"}):
         await d.do("history_import.import_history", pasted=d.write_list([d.states[case].subject_id], 2026, **cells))
     other = {"subject_id": "other", "subject_name": "Hà Văn Sơn"}
+    await d.propose(UNITS[0], OWN_TITLE, **other)
     await d.attempt("nomination.propose", by=UNITS[0], award_id=LETTER, kind="sudden", **other)
     for move in ("decision.number", "decision.issue"):
         await d.attempt(move, draft)
