@@ -23,7 +23,7 @@ class RecordChecks:
         """Check an accepted act before the ledger has it."""
         if turn.step.move == "nomination.destroy_dossier":
             yield from self._check_erasure(turn.records.keys() - self._view.records.keys())
-        elif not turn.step.body.get("subject_id"):
+        elif turn.step.move != "record.carry" and not turn.step.body.get("subject_id"):  # a return opens a new record
             yield from self._check_new_records(turn.records)
 
     def _check_erasure(self, erased_ids: set[str]) -> Findings:
