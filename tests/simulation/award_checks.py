@@ -34,12 +34,15 @@ class Irregular:
 class AwardChecks:
     def __init__(self, view: View, ledger: Ledger, persons: Persons, rules: OwnRules) -> None:
         self._view, self._ledger, self._persons, self._rules = view, ledger, persons, rules
+        self._judged_as: dict[str, frozenset[str]] = {}
+        """By case: the records that were its person at its last check."""
 
     def check_act(self, turn: Turn) -> tuple[list[Finding], list[Irregular]]:
         """Judge an accepted act by what was known when it was done."""
         move, found, irregular = turn.step.move, [], []
         cases = self._list_advanced_cases(turn) if move in _CHECKED else []
         for case in cases:
+            self._judged_as[case.id] = self._persons.find_person(case.honoured_id)
             conflicts = [*self._list_repeats(case, cases), *self._list_prize_excess(case)]
             if move != "nomination.pass_appraisal":
                 conflicts += self._list_allowance_excess(case)
@@ -154,7 +157,7 @@ class AwardChecks:
         cases = [case for one in ids if (case := self._view.states.get(f"nomination:{one}"))]
         explain = {
             Invariant.ONCE_ONLY: self._may_be_repeated,
-            Invariant.MONEY_FOLLOWS_DATE: lambda case: any(self._list_prize_excess(case)),
+            Invariant.MONEY_FOLLOWS_DATE: self._may_have_wrong_prize,
             Invariant.WITHIN_ALLOWANCE: self._may_have_lost_place,
         }.get(violation.invariant)
         return explain is not None and any(map(explain, cases))
@@ -166,6 +169,12 @@ class AwardChecks:
             return True
         listed = (one for one in self._persons.list_possible_facts() if one.record_ids & person)
         return any(one.what == case.award_id and (case.is_once_only or one.year == case.year) for one in listed)
+
+    def _may_have_wrong_prize(self, case) -> bool:
+        """Return whether it pays too much, or bears a deduction for a record that was since parted from its person."""
+        prize = self._find_prize(case)
+        was_parted = not self._judged_as.get(case.id, frozenset()) <= self._persons.find_person(case.honoured_id)
+        return any(self._list_prize_excess(case)) or bool(prize and prize[1].paid_before_vnd and was_parted)
 
     def _may_have_lost_place(self, case) -> bool:
         rules, cases = self._rules, self._view.list_states("nomination")
