@@ -12,14 +12,12 @@ from tests.simulation.people import FIGHTER
 from tests.simulation.persons import Persons
 from tests.simulation.view import View
 
-_GRANTING = {"decision.issue", "nomination.record_unit_decision"}
-_ON_PAPER = {"decision.issue_on_paper", "nomination.record_higher_decision"}
+_ON_PAPER = {"decision.issue_on_paper", "nomination.record_unit_decision", "nomination.record_higher_decision"}
 """These enter what is already signed, so the service lists a conflict and does not refuse it."""
 _CHECKED = {
-    *_GRANTING,
     *_ON_PAPER,
     "nomination.pass_appraisal",
-    *(f"decision.{act}" for act in ("draft", "sign", "hand_in_signed", "number", "annul_entry")),
+    *(f"decision.{act}" for act in ("draft", "sign", "hand_in_signed", "number", "issue", "annul_entry")),
 }
 
 
@@ -54,7 +52,7 @@ class AwardChecks:
             if self._persons.is_disciplined(case):
                 if move == "nomination.pass_appraisal":
                     found.append(Finding("eligibility", "somebody under discipline passes the appraisal", case.id))
-                elif move in {*_GRANTING, "decision.issue_on_paper"} and case.stage == "awarded":
+                elif move in {"decision.issue", *_ON_PAPER} and case.stage == "awarded":
                     irregular.append(Irregular(case, "an award under discipline"))
             found += self._check_prize_due(case)
         return found, irregular

@@ -139,15 +139,15 @@ GUARDS = {
         once_in_a_life_twice,
         other_functions=(
             "suyton.adapters.persistence.subject_records._list_parallel_case_stages",
-            "api.services.queries.rechecks.check_not_already_held",
+            "suyton.domain.nomination.final_check.FinalCheck.list_repeats",
         ),
     ),
-    Invariant.NO_DEAD_END: Guard("suyton.domain.nomination.tasks._list_complaint_tasks", complaint_about_a_refusal),
+    Invariant.NO_DEAD_END: Guard("suyton.domain.nomination.tasks.list_complaint_tasks", complaint_about_a_refusal),
     Invariant.OUTCOME_ANNOUNCED: Guard(
         "suyton.adapters.persistence.member_notices._list_notice_codes_and_members", sitting_is_cancelled
     ),
     Invariant.WITHIN_ALLOWANCE: Guard(
-        "suyton.domain.nomination.allowance_use.check_within_allowances", two_awards_for_one_place
+        "suyton.domain.nomination.allowance_use.AllowanceUse.lacks_place_for", two_awards_for_one_place
     ),
     Invariant.VISIBILITY: Guard(
         "api.services.visibility.may_read_unit_data", outsider_reads_a_refusal, lambda *_: True

@@ -37,7 +37,7 @@ from suyton.adapters.persistence.mapping import (
 from suyton.adapters.persistence.member_notices import build_council_member_notices
 from suyton.adapters.persistence.movements import complete_movement_dossier_task
 from suyton.adapters.persistence.paper_entries import check_paper_entry_step, list_decision_nominations
-from suyton.adapters.persistence.record_links import lock_people
+from suyton.adapters.persistence.record_links import lock_people, read_linked_records
 from suyton.adapters.persistence.rulebooks import read_case_rulebook
 from suyton.adapters.persistence.score_keeping import store_score_sheets, store_score_table
 from suyton.adapters.persistence.signer_notices import build_signer_notices
@@ -433,7 +433,9 @@ def _complete_subject_details(session: Session, proposed: Nomination) -> None:
     row = session.get(SubjectRow, proposed.subject_id)
     if row is not None and row.unit_id == proposed.record_unit_id != row.id:
         row.workplace = proposed.workplace or row.workplace
-        row.birth = proposed.birth if proposed.birth.startswith(row.birth) else row.birth
+        is_more_exact = proposed.birth != row.birth and proposed.birth.startswith(row.birth)
+        if is_more_exact and read_linked_records(session, [row.id])[row.id].allows_birth(row.id, proposed.birth):
+            row.birth = proposed.birth
         row.staff_number = row.staff_number or proposed.staff_number
 
 

@@ -224,10 +224,10 @@ class SqlSubjectRecords(Queries):
         with self._transactions.open_write_session() as session:
             lock_people(session)  # the whole record is written, with its link
             head = lock_audit_chain(session, f"subject:{subject_id}")
-            subject = read_subject(session, subject_id)
-            if receipt := find_receipt_by_key(session, subject.chain, linking.CORRECTED, act):
+            file = _read_file(session, subject_id)
+            if receipt := find_receipt_by_key(session, file.subject.chain, linking.CORRECTED, act):
                 return receipt
-            return _save_subject_step(session, linking.correct_record_details(subject, details, act), head)
+            return _save_subject_step(session, linking.correct_record_details(file, details, act), head)
 
     def part(self, subject_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
         act = Act(key, actor, at, reason, asked=hash_user_input(subject_id, reason))
@@ -258,7 +258,10 @@ class SqlSubjectRecords(Queries):
                 return receipt
             if fact_id not in facts:
                 raise Unknown(noun="fact", id=fact_id)
-            receipt = _save_fact_step(session, owner, make_step(owner, facts[fact_id], act))
+            step = make_step(owner, facts[fact_id], act)
+            if fact_act is FactAct.CONFIRM:
+                linking.check_rating_fits(step.state, facts.values())
+            receipt = _save_fact_step(session, owner, step)
             # Otherwise a copy would take the place of a fact that was struck.
             copy_ids = (id_ for id_, original_id in map_copies(facts.values()).items() if original_id == fact_id)
             for copy in (facts[id_] for id_ in copy_ids):

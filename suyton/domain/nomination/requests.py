@@ -59,6 +59,7 @@ from suyton.domain.nomination.procedure import (
     NominationStage,
     list_audit_tags,
 )
+from suyton.domain.nomination.tasks import list_complaint_tasks
 from suyton.domain.procedure import Act, Change, Scopes, Step, drop_empty_values, may_undo_last_act, undo_last_act
 from suyton.domain.request import File, Files, LookedUp, Reason, Remark, Request, Text, find_requests
 from suyton.domain.rules.rulebook import Rulebook
@@ -930,7 +931,11 @@ class DestroyDossier(OnNomination):
     """The last day of the retention period by the rules; None if it is permanent."""
     endpoint = Endpoint("/destruction", "Destroy a dossier whose time is over", stage="awarded")
     example = {"reason": "Quyết định tiêu hủy tài liệu hết giá trị số 12/QĐ-SNV."}
-    refusals = "still_kept kept_for_good dossier_destroyed"
+    refusals = "still_kept kept_for_good dossier_destroyed complaint_unsettled"
+
+    def check_before_accepting(self, case: Nomination, at: datetime) -> None:
+        if any(list_complaint_tasks(case)):
+            raise errors.ComplaintUnsettled()
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if self.keep_until is None:

@@ -35,7 +35,7 @@ def list_open_tasks(nomination: Nomination) -> tuple[Task, ...]:
     return (
         *_list_next_step_tasks(nomination),
         *_list_consultation_tasks(nomination),
-        *_list_complaint_tasks(nomination),
+        *list_complaint_tasks(nomination),
     )
 
 
@@ -70,7 +70,7 @@ def _list_consultation_tasks(nomination: Nomination) -> Iterator[Task]:
             yield _make_task(nomination, act, role, consultation.asked_at, consultation.due_at, consultation.agency_id)
 
 
-def _list_complaint_tasks(nomination: Nomination) -> Iterator[Task]:
+def list_complaint_tasks(nomination: Nomination) -> Iterator[Task]:
     """Yield the tasks to answer a complaint, and to correct an award after an upheld one."""
     if complaint := nomination.open_complaint:
         role = complaint.answerer

@@ -5,6 +5,7 @@ from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass
 
 from suyton.domain.record.fact_acts import ClosedYear, RecordedFact, Subject
+from suyton.domain.record.identity import do_births_agree
 
 
 @dataclass(frozen=True)
@@ -35,6 +36,10 @@ class LinkedRecords:
         """Whether a record is continued by two others, or the links form a cycle."""
         continued = [record.earlier_id for record in self.records if record.earlier_id in self.ids]
         return len(set(continued)) < len(continued) or len(continued) == len(self.records)
+
+    def allows_birth(self, record_id: str, birth: str) -> bool:
+        """Return whether one record may get this date of birth, given those on the others."""
+        return all(do_births_agree(birth, other.birth) for other in self.records if other.id != record_id)
 
     def readable_by(self, unit_ids: Container[str] | None) -> "LinkedRecords":
         """Keep the records of these units and those that they continue; a unit reads nothing that came later.

@@ -116,6 +116,12 @@ def _link_people(later: SubjectFile, earlier: SubjectFile, record_act: RecordAct
     return step
 
 
+def check_rating_fits(fact: RecordedFact, others: Iterable[RecordedFact]) -> None:
+    """Raise RatingsDiffer if a fact that is being confirmed gives its person a second rating for a year."""
+    if isinstance(fact.content, Rating) and fact.year in list_years_rated_differently((fact, *others)):
+        raise RatingsDiffer(years=fact.year, variant="confirming")
+
+
 def list_years_rated_differently(facts: Iterable[RecordedFact]) -> list[int]:
     """List the years with two different confirmed ratings. A person gets one rating a year."""
     confirmed = (fact.content for fact in facts if fact.standing is FactStanding.CONFIRMED)
@@ -129,18 +135,21 @@ def list_differing_births(linked: LinkedRecords) -> list[str]:
     return [] if all(do_births_agree(birth, linked.birth) for birth in births) else births
 
 
-def correct_record_details(record: Subject, details: RecordDetails, act: Act) -> Step[Subject]:
+def correct_record_details(file: SubjectFile, details: RecordDetails, act: Act) -> Step[Subject]:
     """Replace a record's details. The audit log is kept for ever, so its entry has none of them.
 
     Raises:
         NotAuthorised, BirthInvalid.
         ParticularUnfit: a unit has no workplace, and only a person has a date of birth or a staff number.
+        BirthsDiffer: a linked record has another date of birth.
     """
-    status = get_record_link_status(record)
+    record, status = file.subject, get_record_link_status(file.subject)
     permission = PROCEDURE.permit(RecordAct.CORRECT, status, act.actor, build_role_scopes(record), act.at)
     if details.workplace and record.id == record.unit_id:
         raise ParticularUnfit(particular="address")
     check_personal_details(record.kind, details.birth, details.staff_number, act.at.astimezone(HANOI).date())
+    if details.birth != record.birth and not file.linked.allows_birth(record.id, details.birth):
+        raise BirthsDiffer(birth=format_birth(details.birth), variant="correcting")
     corrected = replace(record, **vars(details))
     return Step(corrected, build_audit_entry(permission, act, record.chain, status, status, {}))
 

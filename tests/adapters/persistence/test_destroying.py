@@ -15,10 +15,10 @@ from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.adapters.rules.retention import load_retention_periods
 from suyton.domain.authority import Role
 from suyton.domain.bulk_acts import BulkAct, BulkActResult
-from suyton.domain.errors import DossierDestroyed, KeptForGood, StillKept, Unknown
+from suyton.domain.errors import ComplaintUnsettled, DossierDestroyed, KeptForGood, StillKept, Unknown
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.nomination.requests import Complain, DestroyDossier, KeepDossier
+from suyton.domain.nomination.requests import AnswerComplaint, Complain, DestroyDossier, KeepDossier
 from suyton.domain.procedure import Act
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.history_import import HistoryImport, ImportStage
@@ -61,6 +61,17 @@ def test_it_is_retained_while_the_rules_or_somebody_needs_it():
     retained = done(case, KeepDossier(CLERK, later, "Thanh tra"), "k").state
     with pytest.raises(StillKept):
         done(retained, DestroyDossier(CLERK, WHY, date.min), "k")
+
+
+def test_it_is_retained_until_a_complaint_is_answered_and_the_award_corrected():
+    case = replace(samples.at_stage(NominationStage.AWARDED).state, decision_id="qd")
+    contested = done(case, Complain(samples.officer(case.unit_id), "Sai họ tên"), "complain").state
+    chair = person("chu-tich", (Role.CHAIRMAN, case.province_id))
+    upheld, dismissed = (done(contested, AnswerComplaint(chair, one, "Đã xem"), "k").state for one in (True, False))
+    for unsettled in (contested, upheld):
+        with pytest.raises(ComplaintUnsettled):
+            DestroyDossier(CLERK, WHY).check_before_accepting(unsettled, NOW)
+    DestroyDossier(CLERK, WHY).check_before_accepting(dismissed, NOW)
 
 
 def test_only_what_was_granted_above_the_province_is_retained_for_ever():

@@ -11,6 +11,7 @@ from suyton.domain.errors import BirthsDiffer, RatingsDiffer, RecordsNotJoinable
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.appraisal import build_evidence_query, judge_nomination_eligibility
 from suyton.domain.record.identity import MatchOutcome, SubjectIdentity, match_identity
+from suyton.domain.record.linking import RecordDetails
 from suyton.domain.record.record import Answer, Discipline, Honour, Rating, RatingLevel
 from suyton.domain.rules.allowance import AllowanceScope
 from suyton.domain.rules.terms import SubjectKind
@@ -94,6 +95,18 @@ def test_different_ratings_of_one_year_stop_a_join_and_a_move_until_one_is_struc
             link()
     office.database.subject_records.strike("a", wrong, "Ghi nhầm", *office.stamp)
     assert office.join("a", "b").id == "a"
+
+
+def test_no_later_act_makes_linked_records_disagree(office):
+    office.propose("a", birth="1970"), office.propose("b")
+    office.join("a", "b")
+    office.confirmed("a", Rating(2024, RatingLevel.GOOD))
+    with pytest.raises(RatingsDiffer):
+        office.confirmed("b", Rating(2024, RatingLevel.EXCELLENT))
+    with pytest.raises(BirthsDiffer):
+        office.database.subject_records.correct_details("b", RecordDetails("", "1992", ""), *office.stamp)
+    office.propose("b", "fire", birth="1992")
+    assert office.database.subject_records.subject("b").birth == ""
 
 
 def test_discipline_on_a_later_record_counts_but_the_former_unit_does_not_read_it(office):
