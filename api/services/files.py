@@ -17,6 +17,7 @@ from api.services.visibility import (
     compute_visibility,
     get_visible_decision,
     get_visible_nomination,
+    log_sensitive_record_read,
     may_read_case,
     may_read_decision,
 )
@@ -115,6 +116,11 @@ class FileAccess:
         Raises DocumentMissing, DocumentDamaged or StoreAway if the store cannot deliver it.
         """
         check_visible(self.can_read_file(actor, sha256, at), "document", sha256[:64])
+        for chain in self._database.handed_in.list_referring_chains(sha256):
+            if chain.startswith("subject:"):
+                file = self._database.subject_records.file(chain.removeprefix("subject:"))
+                proven = tuple(one for one in file.facts if one.evidence == sha256)
+                log_sensitive_record_read(self._database, replace(file, facts=proven), actor, at)
         return self._store.open(sha256)
 
     def check_may_attach(self, actor: Actor, papers: Iterable[DocumentReference]) -> None:

@@ -216,5 +216,16 @@ class NomineeFinder:
         return new_id
 
 
+def may_be_on_record_at(database: Database, candidature: Candidature, unit_id: str) -> bool:
+    """Return whether a person or household that is new to its unit's records may be on those of another unit."""
+    if candidature.subject_kind not in NON_UNIT_SUBJECT_KINDS:
+        return False
+    here = TypedNominee(candidature, True).to_identity()
+    there = replace(here, unit_id=unit_id)
+    candidates = database.subject_records.load_candidates({here, there})
+    is_new = candidature.subject_id not in candidates.by_id
+    return is_new and match_identity(there, candidates.list_for(there)).outcome is not MatchOutcome.NEW
+
+
 def _has_workplace(record: Subject, identity: SubjectIdentity) -> bool:
     return is_same_name(record.workplace, identity.workplace or "")

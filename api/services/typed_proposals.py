@@ -58,7 +58,8 @@ def match_achievement(database: Database, candidature: Candidature) -> Candidatu
 
 def check_movement_and_year(database: Database, candidature: Candidature, rule: AwardRule, today: date) -> None:
     """Check that neither the movement's name nor the year takes the proposal out of its allowances."""
-    if candidature.kind is CommendationKind.MOVEMENT:
+    is_for_movement = candidature.kind is CommendationKind.MOVEMENT
+    if is_for_movement or (candidature.achievement_id and rule.ways(CommendationKind.MOVEMENT)):
         records, movements = database.records, database.movements.list_movements()
         province_id = records.get_province_of_unit(candidature.unit_id).id
         own_ids = {id_ for id_ in {one.province_id for one in movements} if records.get_province(id_).id == province_id}

@@ -344,9 +344,14 @@ def load_subject_record_and_log_read(
 ) -> SubjectRecord:
     """Load a subject's record, logging the reader if a verdict could reveal a disciplinary measure."""
     record = get_visible_subject_record(database.subject_records, subject_id, visibility)
+    log_verdict_read(database, record, actor, at)
+    return record
+
+
+def log_verdict_read(database: Database, record: SubjectRecord, actor: Actor, at: datetime) -> None:
+    """Record the reader of a verdict on this record, if it could reveal a disciplinary measure."""
     if record.disciplines:
         log_discipline_read(database.personal, record.subject_id, record.unit_id, actor, at)
-    return record
 
 
 def read_nominee_record(

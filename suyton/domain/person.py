@@ -179,6 +179,7 @@ class OnPerson(Request[Person]):
     """Base class of an administrator's acts on an account."""
 
     procedure = PROCEDURE
+    prefers_own_role = True
     by_oneself: ClassVar[bool] = False
     """Whether users may also do this to their own account."""
 
@@ -195,7 +196,9 @@ class OnPerson(Request[Person]):
         return False
 
     def require_permission(self, case: Person, at: datetime) -> Permit[Any, Any]:
-        permission = super().require_permission(case, at)
+        # One's own absence is entered in a role that one holds now, and as a substitute only for lack of another.
+        current = sorted((one for one in case.offices if one.is_live(at)), key=lambda one: one.is_own)
+        permission = super().require_permission(replace(case, offices=tuple(current)), at)
         if self.actor.account_id == case.id and not self.by_oneself:
             raise errors.OwnAccount()
         return permission

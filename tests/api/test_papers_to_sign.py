@@ -10,6 +10,7 @@ import docx
 import pytest
 
 from suyton.domain.authority import Role
+from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Discipline
 from tests.adapters.persistence.samples import someone, store
@@ -60,7 +61,7 @@ async def test_a_draft_shows_no_record_of_another_unit(without_temporal, sqlite_
         assert code(refused) == (404, "unknown")
 
 
-async def test_reading_a_disciplinary_measure_in_a_report_is_noted(caller, service):
+async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evidence_is_noted(caller, service):
     unit, office = await sign_in_client(caller, "so-khoa-hoc"), await sign_in_client(caller, "so-noi-vu")
     proposal = await unit.sudden_proposal("so-khoa-hoc", "Vớt người") | PERSON
     case = await unit.open_case("/nominations", proposal)
@@ -69,11 +70,18 @@ async def test_reading_a_disciplinary_measure_in_a_report_is_noted(caller, servi
     body = someone("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
     body = replace(body, appointments=(replace(body.appointments[0], valid_from=long_ago),))
     measure = Discipline("warning", date(2019, 1, 1), date(2019, 7, 1))
-    database.subject_records.declare(subject, "measure", measure, None, body, "d", long_ago)
+    evidence = DocumentReference(**(await unit.dossier())[0])
+    database.subject_records.declare(subject, "measure", measure, evidence, body, "d", long_ago)
     database.subject_records.confirm(subject, "measure", body, "c", long_ago)
     for reader in (unit, office):
         assert (await reader.ask(f"/nominations/{case}/drafts/achievement_report")).is_success
     assert [who for _, who in database.personal.list_discipline_record_readers(subject)] == ["so-noi-vu"]
+    for login, url in {
+        "thu-ky": f"/nominations/{case}/eligibility",
+        "kiem-toan": f"/documents/{evidence.sha256}",
+    }.items():
+        assert (await (await sign_in_client(caller, login)).ask(url)).is_success
+        assert login in dict(map(reversed, database.personal.list_discipline_record_readers(subject)))
 
 
 @pytest.mark.parametrize("kind", ["a" * 1500, "a\x7fb"])

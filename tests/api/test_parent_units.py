@@ -13,6 +13,7 @@ from suyton.domain.errors import NotOnRoll
 from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory
 from suyton.domain.units.parents import derive_child_unit_roles
 from tests.api.callers import FLAG, MERIT, code, sign_in_client
+from tests.factories.people_office import PeopleOffice
 from tests.factories.registrar import Registrar
 from tests.fixtures.province import rule_packs
 
@@ -94,3 +95,8 @@ async def test_a_parent_has_no_say_for_its_child_in_their_round_and_nominates_it
         assert code(await parent.act(url, body)) == (403, "parent_in_same_round"), url
     own = {"kind": "sudden", "subject_kind": "individual", "subject_name": "Lý Văn An", "home_unit_id": "so-y-te"}
     assert code(await parent.act("/nominations", proposal | own)) == (403, "parent_proposes_own_nominee")
+    PeopleOffice.open(sqlite_database).propose("an", unit_id="so-y-te", subject_name="Lý Văn An", birth="1980-02-03")
+    typed = proposal | own | {"home_unit_id": ""}
+    for details in ({}, {"birth": "1980"}, {"birth": "1980-02-03"}):
+        assert code(await parent.act("/nominations", typed | details)) == (403, "parent_proposes_own_nominee")
+    assert (await parent.act("/nominations", typed | {"birth": "1991"})).status_code != 403

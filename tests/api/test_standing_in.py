@@ -41,6 +41,16 @@ async def test_a_substitute_acts_under_both_names_until_the_other_is_back(withou
     assert code(await other.act("/movements", again)) == (403, "not_authorised")
 
 
+async def test_a_present_or_former_substitute_enters_their_own_absence_in_their_own_role(without_temporal, auditor):
+    absent, other = [await sign_in_client(without_temporal, one) for one in ("so-giao-duc", "so-y-te")]
+    await absent.do("/people/so-giao-duc/absences", AWAY)
+    await other.do("/people/so-y-te/absences", AWAY | {"substitute": "ban-dan-toc"})
+    await absent.do("/people/so-giao-duc/absences/end", {})
+    await other.do("/people/so-y-te/absences/end", {})
+    entries = [one["entry"] for one in await auditor.read_list("/history", chain="account:so-y-te")]
+    assert [one["facts"].get("in_place_of") for one in entries if ":absence:" in one["tag"]] == [None, None]
+
+
 async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(without_temporal, admin):
     for alone in ("chu-tich", "pho-chu-tich", "uy-vien-06", "kiem-toan"):
         refused = await admin.act(f"/people/{alone}/absences", AWAY)

@@ -181,10 +181,12 @@ async def test_a_movement_cannot_be_left_by_another_name_or_period(site):
 
     assert (await site.propose(**then, achievement="Vì người nghèo")).achievement_id == "vi-nguoi-ngheo"
     await site.do("so-noi-vu", f"/movements/{movement_id}/last-day", {"dossiers_due_on": "2024-07-31"})
-    for name in ("Mái ấm", None):
-        assert await site.refuse(**then, achievement=name) == "movement_not_entered"
-    earlier = {"kind": "movement", "achieved_from": "2016-01-01", "achieved_to": "2020-12-31"}
-    assert site.list_repairs(await site.propose(**earlier, achievement="Xóa nhà tạm 2016-2020")) == []
+    assert await site.refuse(**then, achievement=None) == "movement_not_entered"
+    assert site.list_repairs(await site.propose(**then, achievement="Hội thi điều dưỡng giỏi")) == []
+    afterwards = {"kind": "movement", "achieved_from": "2024-09-15", "achieved_to": "2024-09-15"}
+    assert await site.refuse(**afterwards, achievement="Xóa nhà tạm 2021-2024") == "movement_not_entered"
+    for name in ("Xóa nhà tạm", "Phong trào xóa nhà tạm 2024"):
+        assert await site.refuse(**then | {"kind": "sudden"}, achievement=name) == "movement_kind_needed"
 
     Awards(site.database).rewrite(case.chain, achievement_id="xoa-nha-tam-2021-2024")
     assert site.list_repairs(case) == [remedies.PROPOSE_AGAIN]

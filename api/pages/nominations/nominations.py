@@ -44,6 +44,7 @@ from api.services.visibility import (
     check_visible,
     get_visible_nomination,
     get_visible_subject_facts,
+    log_verdict_read,
     may_read_round,
     may_read_unit_data,
 )
@@ -203,6 +204,7 @@ class NominationView:
         judgement = judge_eligibility_for_reader(
             subject_records, self.nomination, self.rulebook, ctx.now, ctx.visibility
         )
+        log_verdict_read(ctx.container.database, judgement.evidence.record, ctx.actor, ctx.now)
         return build_eligibility_response(self.nomination, judgement, ctx.container.wording, ctx.language)
 
     @property

@@ -51,7 +51,7 @@ from api.services.typed_proposals import (
     lacks_occupation,
     suggest_fix_for_all_caps_name,
 )
-from api.services.visibility import check_visible, may_read_unit_data
+from api.services.visibility import check_visible, log_verdict_read, may_read_unit_data
 from api.web.files import build_paper_or_page_response
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
@@ -175,6 +175,7 @@ def _gather_award_requirements(
     known = next((one for one in at_home if one.id == (candidature.subject_id or candidature.unit_id)), None)
     case = build_initial_nomination(candidature, venue, rulebook, ctx.now)
     judgement = judge_eligibility_for_reader(records, case, rulebook, ctx.now, ctx.visibility)
+    log_verdict_read(ctx.container.database, judgement.evidence.record, ctx.actor, ctx.now)
     is_named = _needs_subject_name(rule, candidature)
     if is_named and not candidature.subject_name:  # nobody is named yet, and the unit's own record does not count
         nobody = SubjectRecord("", candidature.subject_kind, "", candidature.unit_id)

@@ -14,6 +14,7 @@ from uuid import NAMESPACE_URL, uuid5
 from api.services.acts.printable_text import check_printable
 from api.services.acts.proposal_defaults import fill_proposal_defaults
 from api.services.files import FileAccess
+from api.services.nominees import may_be_on_record_at
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
 from api.services.typed_proposals import check_movement_and_year, match_achievement
@@ -248,7 +249,7 @@ class CaseOpener:
         rulebook = choose_nomination_rulebook(self._rulebooks, candidature, venue, received_on)
         draft = build_initial_nomination(candidature, venue, rulebook, now)
         request.require_permission(draft, now)
-        check_parent_may_propose(request, draft, round_, now)
+        check_parent_may_propose(request, draft, round_, now, partial(may_be_on_record_at, self._database, candidature))
         route = validate_candidature_get_route(candidature, rulebook.award(candidature.award_id))
         check_movement_and_year(self._database, candidature, rulebook.award(candidature.award_id), received_on)
         self._check_not_proposed(draft.id, request, now)

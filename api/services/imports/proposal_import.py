@@ -31,7 +31,7 @@ from api.services.typed_proposals import (
     match_achievement,
     suggest_fix_for_all_caps_name,
 )
-from api.services.visibility import may_read_unit_data
+from api.services.visibility import log_verdict_read, may_read_unit_data
 from suyton.adapters.spreadsheets.choice_lists import FilledList, ListEntry
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
@@ -388,7 +388,9 @@ def _evaluate_row_eligibility(ctx: ImportContext, candidature: Candidature, summ
     except AlreadyProposed:
         return ListedProposal(candidature, summary)
     records = ctx.database.subject_records
-    verdict = judge_eligibility_for_reader(records, case.nomination, case.rulebook, ctx.now, ctx.visibility).verdict
+    judgement = judge_eligibility_for_reader(records, case.nomination, case.rulebook, ctx.now, ctx.visibility)
+    log_verdict_read(ctx.database, judgement.evidence.record, ctx.actor, ctx.now)
+    verdict = judgement.verdict
     why = () if verdict.answer is Answer.ELIGIBLE else list_decisive_findings(verdict, verdict.answer)
     findings = (format_finding(ctx.wording, ctx.language, one.code, dict(one.facts)) for one in why)
     return ListedProposal(candidature, summary, verdict.answer, tuple(findings), draft=case.nomination)

@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from datetime import date
 
-from suyton.domain.errors import ListFact, MovementNotEntered, PeriodOutsideMovement
+from suyton.domain.errors import ListFact, MovementKindNeeded, MovementNotEntered, PeriodOutsideMovement
 from suyton.domain.movement.movement import Movement
 from suyton.domain.names import slugify_name
 from suyton.domain.nomination.candidature import Candidature
@@ -13,30 +13,38 @@ _GENERIC_PHRASES = ("phong-trao", "thi-dua", "giai-doan")
 
 
 def check_movement_identified(candidature: Candidature, movements: Collection[Movement]) -> None:
-    """Check a proposal for a movement against the movements of its province.
+    """Check a proposal, for an award that is given for movements, against the movements of its province.
 
     A movement that was never entered here, such as a national one, may be named freely unless it could be one that was.
 
     Raises:
+        MovementKindNeeded: it names one of them, but as another kind of commendation.
         PeriodOutsideMovement: its dates are not within those of the movement that it names.
-        MovementNotEntered: it names none of them, although one of that time has a similar name, a last day for
-            dossiers, or an allowance for the award.
+        MovementNotEntered: it names none of them, although it may mean one.
     """
-    if candidature.kind is not CommendationKind.MOVEMENT:
-        return
     first, last = candidature.achieved_from, candidature.achieved_to
-    if named := next((one for one in movements if one.id == candidature.achievement_id), None):
+    if candidature.kind is not CommendationKind.MOVEMENT:
+        if named := next((one for one in movements if is_named_by(one, candidature.achievement_id)), None):
+            raise MovementKindNeeded(movement=named.name)
+    elif named := next((one for one in movements if one.id == candidature.achievement_id), None):
         if not all(named.begins_on <= day <= named.ends_on for day in (first, last) if day):
             raise PeriodOutsideMovement(first=named.begins_on.isoformat(), last=named.ends_on.isoformat())
-        return
-    possible = [
-        one.name
-        for one in movements
-        if overlaps_movement(one, first, last)
-        and (has_similar_name(one, candidature.achievement_id) or _restricts_award(one, candidature.award_id))
-    ]
-    if possible:
+    elif possible := [one.name for one in movements if _may_be_meant(one, candidature)]:
         raise MovementNotEntered(known=ListFact(possible, "; "))
+
+
+def _may_be_meant(movement: Movement, candidature: Candidature) -> bool:
+    """Return whether the name is similar, whatever the dates, or another name would escape a limit of that time."""
+    is_limited = limits_award(movement, candidature.award_id)
+    lacks_name = movement.dossiers_due_on is not None and not candidature.achievement_id
+    is_of_its_time = overlaps_movement(movement, candidature.achieved_from, candidature.achieved_to)
+    return has_similar_name(movement, candidature.achievement_id) or (is_of_its_time and (is_limited or lacks_name))
+
+
+def is_named_by(movement: Movement, achievement_id: str) -> bool:
+    """Return whether the names are the same, apart from numbers and words such as “movement”."""
+    given = _list_telling_words(achievement_id)
+    return achievement_id == movement.id or (bool(given) and given == _list_telling_words(slugify_name(movement.name)))
 
 
 def overlaps_movement(movement: Movement, first: date | None, last: date | None) -> bool:
@@ -55,6 +63,5 @@ def _list_telling_words(slug: str) -> set[str]:
     return {word for word in slug.split("-") if word and not word.isdigit()}
 
 
-def _restricts_award(movement: Movement, award_id: str) -> bool:
-    is_limited = any(one.award_id == award_id and one.is_binding for one in movement.allowances)
-    return is_limited or movement.dossiers_due_on is not None
+def limits_award(movement: Movement, award_id: str) -> bool:
+    return any(one.award_id == award_id and one.is_binding for one in movement.allowances)

@@ -1,5 +1,6 @@
 """What an officer of a parent unit may not do in the name of a unit under it."""
 
+from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
 from typing import Any
@@ -34,8 +35,16 @@ def limit_request_to_round(
     return replace(request, actor=limited)
 
 
-def check_parent_may_propose(request: Request[Any], draft: Nomination, round_: BlocRound | None, at: datetime) -> None:
+def check_parent_may_propose(
+    request: Request[Any],
+    draft: Nomination,
+    round_: BlocRound | None,
+    at: datetime,
+    may_be_on_record_at: Callable[[str], bool],
+) -> None:
     """Check a proposal that a parent makes in the name of a unit under it.
+
+    ``may_be_on_record_at`` says whether the records of a unit have somebody who may be the nominee.
 
     Raises:
         ParentInSameRound: both take part in its round.
@@ -43,6 +52,8 @@ def check_parent_may_propose(request: Request[Any], draft: Nomination, round_: B
     """
     if round_ is not None:
         limit_request_to_round(request, draft, round_, at)
-    direct = request.actor.without_inherited_roles()
-    if request.name_author(draft, at).inherited_from and direct.holds(Role.UNIT_OFFICER, draft.home_unit_id, at):
+    if not request.name_author(draft, at).inherited_from:
+        return
+    own_unit_ids = request.actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, at)
+    if draft.home_unit_id in own_unit_ids or any(map(may_be_on_record_at, own_unit_ids)):
         raise ParentProposesOwnNominee()
