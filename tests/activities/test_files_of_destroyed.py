@@ -18,8 +18,9 @@ from suyton.domain.nomination.requests import DestroyDossier
 from suyton.domain.procedure import Act
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, done
+from tests.factories.held_files import HeldFiles
 from tests.fixtures.service import NO_SERVER, settings_for
-from tests.support.plain_papers import HeldFiles, plain_paperwork
+from tests.support.plain_papers import plain_paperwork
 from workflows.connection import connect
 
 

@@ -13,8 +13,8 @@ from suyton.adapters.documents.offices import IssuingOffices
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Receipt
+from tests.factories.held_files import HeldFiles
 from tests.fixtures.province import rule_packs
-from tests.support.plain_papers import HeldFiles
 
 
 class Caught:

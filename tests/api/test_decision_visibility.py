@@ -17,9 +17,9 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, SIGNER, later
 from tests.api.callers import sign_in_client
+from tests.factories.held_files import HeldFiles
 from tests.fixtures.province import rule_packs
 from tests.pages.signing_in import sign_in
-from tests.support.plain_papers import HeldFiles
 
 DAY = NOW.astimezone(HANOI).date()
 ANNULLED, REPLACED, CURRENT = (replace(PAPER, sha256=letter * 64) for letter in "cde")

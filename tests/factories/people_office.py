@@ -27,9 +27,9 @@ from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.domain.units.province_settings import SetAllowance
 from tests.factories.blanks import MERIT, blank_nomination, pack_of
+from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
 from tests.factories.registrar import FILE, PAPER, Registrar
-from tests.support.plain_papers import HeldFiles
 
 NAME, UNIT, YEAR = "Lê Thị Hạnh", "so-y-te", 2025
 

@@ -19,11 +19,11 @@ from suyton.domain.round.score_table import Criterion
 from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
 from tests.api.callers import API, MERIT, code, sign_in_client
+from tests.factories.held_files import HeldFiles
 from tests.factories.populated import AWAITED, AWARDED, BY_TABLE, LEADER, MODEL
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
-from tests.support.plain_papers import HeldFiles
 
 HERE = f"/exemplars/{MODEL}"
 PUBLIC = f"{API}/exemplars/published/{MODEL}"

@@ -230,8 +230,8 @@ async def test_an_award_imported_before_it_was_created_counts_for_its_holder_and
     async def judge(client, case):
         return await client.read(f"/nominations/{case.id}/eligibility")
 
-    holder = await office.propose(office.health, **nominee, birth="1960")
-    assert (await judge(office.standing, holder))["answer"] == "not_eligible"
+    assert (await office.send(office.health, **nominee, birth="1960")).json()["code"] == "award_repeated"
+    holder = await office.propose(office.health, **person, birth="1960")
     honoured = await office.standing.read_list("/honours", unit_id="so-y-te", award_id=nominee["award_id"])
     assert honoured[-1]["subject_id"] == holder.subject_id
     assert "Thêm" not in str(

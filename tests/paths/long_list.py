@@ -12,8 +12,9 @@ async def long_list(office: Office) -> None:
     """Round, sitting and decision send their signals in batches, each once, before they end."""
     office.change_ballot("bloc_ballot", quota=None)
     await office.open_round()
+    unit = office.units[0]
     names = [
-        await office.propose(office.units[0], id=f"{office.of(office.units[0])}.{number:02}")
+        await office.propose(unit, id=f"{office.of(unit)}.{number:02}", subject_id=f"p{number}", subject_name="Lê Hà")
         for number in range(MAX_SYNCHRONOUS_LIST_SIZE + 1)
     ]
     # The first nomination's history stands for all.

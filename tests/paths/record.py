@@ -98,9 +98,10 @@ async def not_appraised_against_the_record(office: Office) -> None:
 
 
 async def refused_duplicate_achievement(office: Office) -> None:
+    """An award for the deed is entered only after the proposal."""
     asks(office)
-    on_record(office, FIRST, Honour("giay_khen", 2023, CommendationKind.SUDDEN, DEED))
     nomination = await _claim(office, FIRST, achievement_id=DEED)
+    on_record(office, FIRST, Honour("giay_khen", 2023, CommendationKind.SUDDEN, DEED))
     with pytest.raises(NotEligible, match=r"one_reward\.not_eligible"):
         await office.appraise(nomination)
     case = await office.refuse(nomination, "Đã khen thưởng", RefusalGround.STANDARDS)

@@ -50,16 +50,16 @@ async def test_the_tenth_outstanding_citizen_of_a_year_takes_the_last_place(prov
 
     late = await province.send_proposal(UNIT, **proposal, **nominee("Vũ Văn Mất"), is_posthumous=True)
     assert code(late)[1] == "award_not_posthumous"
-    names = ("Đỗ Văn Cũ", "Mai Văn Lỗi", "Lê Thị Hạnh", "Hà Văn Nam", "Ngô Thị Thu")
-    holder, disciplined, *cases = [await province.propose(UNIT, **proposal, **nominee(name)) for name in names]
+    assert code(await province.send_proposal(UNIT, **proposal, **nominee("Đỗ Văn Cũ")))[1] == "award_repeated"
+    names = ("Mai Văn Lỗi", "Lê Thị Hạnh", "Hà Văn Nam", "Ngô Thị Thu")
+    disciplined, *cases = [await province.propose(UNIT, **proposal, **nominee(name)) for name in names]
     facts = "/subjects/" + (await office.read(disciplined))["subject_id"] + "/facts"
     reprimand = {"kind": "discipline", "content": {"level": "reprimand", "since": "1999-01-01", "to": "2000-01-01"}}
     await (await province.sign_in(UNIT)).do(facts, reprimand, 201)
     for fact in (await office.read(facts.removesuffix("/facts")))["facts"]:
         await office.do(f"{facts}/{fact['id']}/confirm", {})
-    for case, finding in ((holder, "never_held.not_eligible"), (disciplined, "never_disciplined.not_eligible")):
-        await province.waive_if_late(case)
-        assert finding in (await office.act(f"{case}/appraisal", PASSING)).text
+    await province.waive_if_late(disciplined)
+    assert "never_disciplined.not_eligible" in (await office.act(f"{disciplined}/appraisal", PASSING)).text
 
     for case in cases:
         await province.appraise(case)
@@ -92,8 +92,8 @@ async def test_an_honorary_citizen_is_a_foreigner_on_whom_two_ministries_agree(p
     certificate = (await province.read_paper(await province.award(case), "certificate")).lower()
     assert all(one in certificate for one in ("công dân danh dự thủ đô", "sato hana", "nhật bản"))
 
-    again = await province.propose(UNIT, **proposal | {"achievement": "Học bổng"}, nationality="Nhật Bản")
-    assert "never_held.not_eligible" in (await province.office.act(f"{again}/appraisal", PASSING)).text
+    again = await province.send_proposal(UNIT, **proposal | {"achievement": "Học bổng"}, nationality="Nhật Bản")
+    assert code(again)[1] == "award_repeated"
 
 
 @pytest.mark.parametrize("rule_file", ["dak-lak"])

@@ -5,22 +5,18 @@ an altered paper, another's certificate, a wrong secret are noticed as they are 
 """
 
 import hashlib
-import io
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
-from typing import BinaryIO
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.certificates import BoundCertificate, Certificate, seal_holder_id
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.signing import Examination, SignatureFacts
-from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import (
     CertificateExpired,
     CertificateRevoked,
     CertificateUntrusted,
     DocumentAltered,
-    DocumentMissing,
     KeyMissing,
     NotSigned,
     WrongCertificate,
@@ -28,6 +24,7 @@ from suyton.domain.errors import (
 )
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.ports import DocumentStore, Paperwork, SigningWish
+from tests.factories.held_files import HeldFiles
 from tests.support.people import ADMINISTRATOR, LONG_AGO
 
 SECRET = "suyton-demo"
@@ -131,30 +128,6 @@ def _trouble(kind: type[Exception], certificate: Certificate) -> Exception:
     return CertificateUntrusted(
         subject=subject, issuer=certificate.issuer, cause="issuer_unknown", authority=certificate.issuer
     )
-
-
-class HeldFiles:
-    """The DocumentStore port in memory."""
-
-    def __init__(self) -> None:
-        self._files: dict[str, bytes] = {}
-
-    def put(self, content: BinaryIO, media_type: str, name: str, kind: str) -> DocumentReference:
-        whole = content.read()
-        sha256 = hashlib.sha256(whole).hexdigest()
-        self._files[sha256] = whole
-        return DocumentReference(sha256, len(whole), media_type, name, kind)
-
-    def open(self, sha256: str) -> BinaryIO:
-        if sha256 not in self._files:
-            raise DocumentMissing(sha256=sha256)
-        return io.BytesIO(self._files[sha256])
-
-    def has(self, sha256: str) -> bool:
-        return sha256 in self._files
-
-    def remove(self, sha256: str) -> None:
-        self._files.pop(sha256, None)
 
 
 def plain_paperwork(store: DocumentStore | None = None) -> Paperwork:

@@ -13,10 +13,11 @@ from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.demo.earlier_years import invent_history
 from suyton.domain.procedure import Act
 from suyton.domain.record import history_plan
+from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
 from tests.fixtures.province import actor, province_file, settle
 from tests.support.invariants import list_violations
-from tests.support.plain_papers import HeldFiles, plain_paperwork
+from tests.support.plain_papers import plain_paperwork
 from tests.support.waiting import until
 from worker import build_worker
 from workflows.base import options

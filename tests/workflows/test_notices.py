@@ -20,6 +20,7 @@ from suyton.adapters.persistence.exemplars import build_exemplar_notices, build_
 from suyton.adapters.persistence.home_unit_notices import build_home_unit_notices
 from suyton.adapters.persistence.member_notices import build_council_member_notices
 from suyton.adapters.persistence.movements import build_movement_invitations
+from suyton.adapters.persistence.parent_notices import build_parent_change_notices, make_parent_acted_notice
 from suyton.adapters.persistence.record_conflicts import make_conflict_notice
 from suyton.adapters.persistence.signer_notices import build_signer_notices
 from suyton.adapters.persistence.stalled_drafts import make_clerk_print_request_notice, make_signer_unable_notice
@@ -49,6 +50,7 @@ from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.domain.sitting.requests import REQUESTS as ON_SITTINGS
 from suyton.domain.sitting.requests import AddItems, Cancel
 from suyton.domain.sitting.state import Opinion, SittingStage
+from suyton.domain.units.organisation import UnitHistories, UnitHistory
 from suyton.ports import Notice
 from suyton.wording import LANGUAGES, Wording
 from tests.domain import cases
@@ -250,6 +252,13 @@ def home_unit_notices():
     yield from build_home_unit_notices(awarded, Step(case, entry))
 
 
+def parent_notices():
+    child = UnitHistory(UNIT, "Bệnh viện", parent_id=OTHER_UNIT)
+    units = UnitHistories({UNIT: child, **{one: UnitHistory(one, "Sở") for one in (OTHER_UNIT, "new")}})
+    yield from build_parent_change_notices(units, Step(replace(child, parent_id="new"), some_entry()))
+    yield make_parent_acted_notice(units, replace(some_entry(), scope_id=UNIT, facts={"inherited_from": OTHER_UNIT}))
+
+
 def test_every_notice_says_a_whole_sentence(sent):
     async def all_of_them() -> None:
         every = (nomination_notices, decision_notices, round_notices, sitting_notices)
@@ -267,6 +276,7 @@ def test_every_notice_says_a_whole_sentence(sent):
         *member_notices(),
         *substitute_notices(),
         *home_unit_notices(),
+        *parent_notices(),
         make_conflict_notice(Step(build_nomination_subject(CASE), some_entry()), 2),
         *build_casework_notices(CASE, replace(some_entry(), facts={"officer": "lan", "officer_before": "mai"})),
         make_undo_notice(some_entry(), some_entry(), decision().title),

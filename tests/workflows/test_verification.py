@@ -9,8 +9,9 @@ from temporalio.testing import ActivityEnvironment
 from activities.verification import VerificationActivities
 from suyton.adapters.persistence.database import Database
 from tests.adapters.persistence import samples
+from tests.factories.held_files import HeldFiles
 from tests.fixtures.temporal import running_dev_server
-from tests.support.plain_papers import HeldFiles, plain_paperwork
+from tests.support.plain_papers import plain_paperwork
 from tests.support.waiting import until
 from worker import build_worker
 from workflows.base.ids import VERIFICATION

@@ -22,6 +22,7 @@ from suyton.adapters.persistence.decision_queries import DecisionLine
 from suyton.adapters.rules.describing import describe_allowance
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import (
+    INHERITED_FROM_FACT,
     INPUT_HASH_FACT,
     UNMET_CONDITIONS_FACT,
     Cause,
@@ -427,7 +428,8 @@ class PageFormatter:
             "taken_back": partial(self.get_label, "act"),
             "to_bring": make_list_formatter(partial(self.get_label, "paper")),
             **dict.fromkeys(
-                ("member_units", "honours", "exemplary"), make_list_formatter(self.name_lookup.get_unit_name)
+                ("member_units", "honours", "exemplary", INHERITED_FROM_FACT),
+                make_list_formatter(self.name_lookup.get_unit_name),
             ),
             "keyed_roles": make_list_formatter(partial(self.get_label, "role")),
             "office": lambda value: self.format_role_and_scope(parse_role_and_scope(value)),

@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy import JSON, literal, select, type_coerce, union_all
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.tables.bodies import AccountRow, BlocRow, UnitRow
+from suyton.adapters.persistence.tables.bodies import AccountRow, BlocRow, MovementRow, UnitRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.history_imports import HistoryImportRow
 from suyton.adapters.persistence.tables.records import SubjectRow
@@ -18,6 +18,7 @@ _ID_AND_NAME_COLUMNS: Mapping[str, tuple[Any, Any]] = {
     "decision": (DecisionRow.id, DecisionRow.honoured_name),
     "round": (RoundRow.id, RoundRow.bloc_name),
     "sitting": (SittingRow.id, SittingRow.council_name),
+    "movement": (MovementRow.id, type_coerce(MovementRow.state, JSON)["name"].as_string()),
     "subject": (SubjectRow.id, SubjectRow.name),
     "history_import": (HistoryImportRow.id, type_coerce(HistoryImportRow.state, JSON)["file", "name"].as_string()),
     "account": (AccountRow.id, AccountRow.name),

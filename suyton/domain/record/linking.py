@@ -149,7 +149,8 @@ def correct_record_details(file: SubjectFile, details: RecordDetails, act: Act) 
         raise ParticularUnfit(particular="address")
     check_personal_details(record.kind, details.birth, details.staff_number, act.at.astimezone(HANOI).date())
     if details.birth != record.birth and not file.linked.allows_birth(record.id, details.birth):
-        raise BirthsDiffer(birth=format_birth(details.birth), variant="correcting")
+        # The other date is left out, because a unit may not read every linked record.
+        raise BirthsDiffer(birth=format_birth(details.birth), other="", variant="correcting")
     corrected = replace(record, **vars(details))
     return Step(corrected, build_audit_entry(permission, act, record.chain, status, status, {}))
 

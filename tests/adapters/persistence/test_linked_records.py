@@ -17,9 +17,9 @@ from suyton.domain.rules.allowance import AllowanceScope
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.organisation import UnitEnding
 from tests.factories.blanks import MERIT
+from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
 from tests.factories.people_office import NAME, UNIT, YEAR, PeopleOffice
-from tests.support.plain_papers import HeldFiles
 
 B, C = "ban-dan-toc", "so-tai-chinh"
 PRAISE = "letter_of_praise"

@@ -9,7 +9,8 @@ from PIL import Image
 
 from suyton.adapters.documents.uploads.scans import ScanReader
 from suyton.domain.errors import NotAScan, ScanInParts
-from tests.support.plain_papers import HeldFiles, pdf
+from tests.factories.held_files import HeldFiles
+from tests.support.plain_papers import pdf
 
 
 def photo(kind="JPEG", size=(600, 800), colour="white", mode="RGB", **options):
