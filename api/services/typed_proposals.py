@@ -61,8 +61,11 @@ def check_movement_and_year(database: Database, candidature: Candidature, rule: 
     is_for_movement = candidature.kind is CommendationKind.MOVEMENT
     if is_for_movement or (candidature.achievement_id and rule.ways(CommendationKind.MOVEMENT)):
         records, movements = database.records, database.movements.list_movements()
-        province_id = records.get_province_of_unit(candidature.unit_id).id
-        own_ids = {id_ for id_ in {one.province_id for one in movements} if records.get_province(id_).id == province_id}
+        own_ids = {
+            id_
+            for id_ in {one.province_id for one in movements}
+            if records.get_province(id_).id == records.get_province_of_unit(candidature.unit_id).id
+        }
         check_movement_identified(candidature, [one for one in movements if one.province_id in own_ids])
     check_year_follows_achievement(candidature, rule, today)
 

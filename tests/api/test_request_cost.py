@@ -19,7 +19,7 @@ MOST = {
     "first use of a token": (4, 2),
     "who am I": (1, 2),
     "upload": (5, 2),
-    "proposal": (23, 3),
+    "proposal": (27, 3),  # four are the final check's
     "a case, by its unit": (4, 2),
     "a case, by the office": (3, 2),
     "tasks": (5, 2),

@@ -6,6 +6,7 @@ import signal
 import subprocess
 import sys
 import threading
+import time
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -80,6 +81,14 @@ def replace_process(service, name):
     service.start(name, suyton(name))
 
 
+def wait_for_second_worker(service):
+    """The released API gives an act ten seconds, and on a busy machine a worker takes longer to start."""
+    give_up_at = time.monotonic() + START_SECONDS
+    while service.log("worker").count("worker.started") < 2:
+        assert time.monotonic() < give_up_at, service.log("worker")
+        time.sleep(0.1)
+
+
 def run_command(service, *arguments):
     ended = service.run(*arguments)
     assert ended.returncode == 0, ended.stdout + ended.stderr
@@ -121,6 +130,7 @@ def test_cases_at_every_stage_finish_across_a_rolling_upgrade(postgres_server, t
                 play("move_every_case")  # the old API and the old worker, on the new schema
                 assert list_tables_with_stale_rows(database_url) == ["nominations", "rounds", "sittings", "decisions"]
                 replace_process(service, "worker")
+                wait_for_second_worker(service)
                 play("move_every_case")  # the old API and the new worker
             replace_process(service, "api")
 
