@@ -64,7 +64,7 @@ class PeopleOffice(Registrar):
         self, record_id: str, deed: str = "", award_id: str = MERIT, unit_id: str = UNIT, **fields: Any
     ) -> Nomination:
         """Propose the person of a record for a sudden deed, which by default is their own."""
-        kind, rule, deed = CommendationKind.SUDDEN, self.rulebook.award(award_id), deed or record_id
+        kind, rule, deed = fields.get("kind", CommendationKind.SUDDEN), self.rulebook.award(award_id), deed or record_id
         known = {
             "id": f"{award_id}.{record_id}.{deed}",
             "subject_id": record_id,

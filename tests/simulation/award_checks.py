@@ -79,6 +79,9 @@ class AwardChecks:
                 yield Finding(rule, "a second award for a deed", where)
             if case.rewards_year and other.rewards_year and case.year == other.year:
                 yield Finding(rule, "a second award for a year's merit", where)
+            is_annual = case.kind == other.kind == "merit" and not case.particulars.state_order
+            if is_annual and (case.award_id, case.year) == (other.award_id, other.year):
+                yield Finding(rule, "one award twice for a year", where)
         if is_once_only and any(one.what == case.award_id for one in self._persons.list_earlier_awards(person, case)):
             yield Finding(rule, "a once-only award that is on record", case.id)
         is_granted_here = not case.is_decided_above

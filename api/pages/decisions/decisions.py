@@ -77,6 +77,7 @@ from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import requests as of_decision
+from suyton.domain.decision.briefing import Briefing
 from suyton.domain.decision.decision import (
     NO_CORRECTIONS,
     PROCEDURE,
@@ -453,6 +454,15 @@ def show_decision_history(decision_id: str, ctx: SignedInAsOfDay) -> Response:
     return _render_decision_page(ctx, decision_id, part="history")
 
 
+def _load_briefing_before_issue(ctx: PageContext, decision: Decision) -> dict[str, Briefing]:
+    """Load the signer's card. After the signature it stays only if the record speaks against an award."""
+    if decision.stage not in {DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED}:
+        return {}
+    briefings = load_briefings(ctx.container.database, ctx.container.rulebooks, ctx.visibility, [decision])
+    is_draft = decision.stage is DecisionStage.IN_SIGNING
+    return {id_: one for id_, one in briefings.items() if is_draft or one.has_findings}
+
+
 def _render_decision_page(ctx: PageContext, decision_id: str, part: str = "text") -> Response:
     records = ctx.queries_as_of_day
     decision = ctx.get_visible_decision(decision_id)
@@ -461,11 +471,9 @@ def _render_decision_page(ctx: PageContext, decision_id: str, part: str = "text"
     acts, may_change = _list_allowed_acts(ctx, decision, signing), _can_correct_or_cancel(ctx, decision)
     entries = records.list_chain_entries(decision.chain, ctx.visibility)
     changes = records.list_decision_changes(decision.id, ctx.visibility)
-    awaits_signer = part == "text" and decision.stage is DecisionStage.IN_SIGNING and not ctx.on
-    database, rulebooks = ctx.container.database, ctx.container.rulebooks
     return ctx.render_page(
         f"decision/{part}.html",
-        briefings=load_briefings(database, rulebooks, ctx.visibility, [decision]) if awaits_signer else {},
+        briefings=_load_briefing_before_issue(ctx, decision) if part == "text" and not ctx.on else {},
         decision=decision,
         steps=_build_progress_steps(ctx, decision, entries[0].entry.at),
         tabs=_build_decision_tabs(ctx, decision, len(entries)),

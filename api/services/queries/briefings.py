@@ -31,7 +31,9 @@ def load_briefings(
     entries = records.map_entries_by_chain([one.chain for one in cases.values()], BRIEFING_TAGS)
     rounds = records.find_rounds_by_id({one.round_id for one in cases.values()})
     uses = database.allowances.list_uses(list(cases.values()))
-    unmet = database.final_checks.map_findings(cases.values(), datetime.now(UTC), decisions)
+    now = datetime.now(UTC)
+    unmet = database.final_checks.map_findings(cases.values(), now, decisions)
+    of_namesakes = database.final_checks.map_namesake_findings(cases.values(), now)
     labels = records.label_nominees(
         {
             one.nomination_id: ", ".join(filter(None, (one.honoured_name, one.details)))
@@ -73,6 +75,8 @@ def load_briefings(
             is_over_allowance=is_over,
             differing=differing,
             unmet=unmet[case.id],
+            of_namesakes=of_namesakes[case.id],
+            is_prize_reduced=recipient.paid_before_vnd > 0,
         )
         return RecipientBriefing(recipient, label, votes, unusual)
 

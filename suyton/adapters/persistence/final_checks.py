@@ -4,12 +4,18 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
+from itertools import chain
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.allowances import list_uses_if_decided, list_uses_to_check
-from suyton.adapters.persistence.record_links import lock_people, split_for_queries
+from suyton.adapters.persistence.record_links import (
+    list_namesakes_to_check,
+    lock_people,
+    read_linked_records,
+    split_for_queries,
+)
 from suyton.adapters.persistence.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.subject_files import ReaderUnits, build_subject_records, read_subject_files
 from suyton.adapters.persistence.tables.audit_log import EntryRow
@@ -30,6 +36,7 @@ from suyton.domain.nomination.final_check import (
     Repeat,
     Repeated,
     list_claim_keys,
+    may_repeat_an_award,
 )
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
@@ -71,6 +78,23 @@ class FinalChecks(Queries):
             checks = _add_conditions(session, read_final_checks(session, list(cases), decisions))
         return {one.case.id: one.list_findings(at) for one in checks}
 
+    def map_namesake_findings(self, cases: Collection[Nomination], at: datetime) -> dict[str, tuple[Finding, ...]]:
+        """Map each case's id to what speaks against it on records that may be its nominee's, but are not joined."""
+        with self._transactions.open_read_session() as session:
+            named = {case.id: appraisal.build_nomination_subject(case) for case in cases}
+            linked = read_linked_records(session, (one.id for one in named.values()))
+            stored = {record.id: record for person in linked.values() for record in person.records}
+            nominees = [(stored.get(case.honoured_id, named[case.id]), case.is_once_only) for case in cases]
+            namesakes = dict(zip(named, list_namesakes_to_check(session, nominees), strict=True))
+            files = read_subject_files(session, [one for some in namesakes.values() for one in some])
+            records = {one.subject_id: one for one in build_subject_records(session, files)}
+            checks = read_final_checks(session, [case for case in cases if namesakes[case.id]])
+        found = dict.fromkeys(named, tuple[Finding, ...]())
+        for check in checks:
+            judged = (check.judge_namesake(records[one.id], at) for one in namesakes[check.case.id])
+            found[check.case.id] = tuple(dict.fromkeys(chain.from_iterable(judged)))
+        return found
+
 
 def is_decided_elsewhere(step: Step[Nomination]) -> bool:
     """Return whether a step reports what a vote, a decision or a signed paper has settled, so it cannot be refused."""
@@ -98,10 +122,10 @@ def _check_case(session: Session, case: Nomination, step: Progress, uses: Sequen
     # A refusal must not tell a unit what stands on a record that it may not read.
     own_unit_ids = {case.unit_id, *([] if case.home_unit_id else [case.merged_unit_id])}
     reader_units = own_unit_ids if step is Progress.PROPOSED else None
-    if any(list_claim_keys(case, [case.honoured_id])):
+    if may_repeat_an_award(case):
         (check,) = read_final_checks(session, [case], reader_units=reader_units)
         replace(check, evidence=replace(check.evidence, uses=uses)).check_may_reach(step)
-    else:  # the award repeats nothing, whatever the record says
+    else:
         check_within_allowances(case, uses)
 
 

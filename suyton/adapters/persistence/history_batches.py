@@ -34,7 +34,7 @@ from suyton.domain.record.history_import import (
     apply_import_act,
     build_process_act,
 )
-from suyton.domain.record.history_plan import KnownFacts, ListedFact, Overlap, RecordChange
+from suyton.domain.record.history_plan import KnownFacts, ListedFact, Overlap, RecordChange, list_copies
 from suyton.domain.record.record import get_fact_kind, get_fact_year
 
 _OVERLAP = TypeAdapter(Overlap)
@@ -73,6 +73,9 @@ def write_batch(
         change.subject.id: list(KnownFacts(recorded[change.subject.id]).take_new_facts(change.facts))
         for change in changes
     }
+    added = sum(map(len, new_facts.values()))
+    for id_, change in zip(ids, changes, strict=True):
+        new_facts[id_] += list_copies((*change.facts, *change.copies), id_, recorded[id_])
     subjects = [dataclass_to_columns(one.subject, SubjectRow) for one in changes if one.subject.id not in stored]
     facts = [
         _build_fact_columns(case, subject_id, number, content, at)
@@ -101,10 +104,14 @@ def write_batch(
     for row_kind, rows in ((FactRow, facts), (ImportedRecordRow, links)):
         if rows:
             session.connection().execute(insert(row_kind), rows)
-    units = {change.subject.id: change.subject.unit_id for change in changes if change.facts or change.closed_years}
+    units = {
+        change.subject.id: change.subject.unit_id
+        for change in changes
+        if change.facts or change.copies or change.closed_years
+    }
     counts = {subject_id: len(contents) for subject_id, contents in new_facts.items()}
     _log_record_changes(session, case, ImportAct.ADD_TO_RECORD, heads, units, counts, at)
-    return BatchCounts(facts_added=len(facts), records_created=len(created))
+    return BatchCounts(facts_added=added, records_created=len(created))
 
 
 def _build_fact_columns(

@@ -1,6 +1,7 @@
 """Queries on the links between records of one subject."""
 
-from collections.abc import Iterable, Iterator
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TypeVar
 
 from sqlalchemy import func, or_, select
@@ -76,29 +77,44 @@ def find_record_of_unit(session: Session, subject_id: str, unit_id: str) -> Subj
 
 def list_possible_duplicates(session: Session, record: Subject) -> list[Subject]:
     """List the standing body's other people who may be this one, each by their newest record of this name."""
-    namesakes = SELECT_SUBJECTS.filter_by(
-        name_key=build_name_key(record.name), standing_body_id=record.standing_body_id
-    )
-    ids = {row.id for row in session.execute(namesakes)} - {record.id}
-    linked = read_linked_records(session, [record.id, *ids]) if ids else {}
-    others = {linked[id_] for id_ in ids} - {linked.get(record.id)}
-    newest = (next(one for one in person.records if one.id in ids) for person in others)
-    return sorted((one for one in newest if may_be_same_subject(record, one)), key=lambda one: (one.unit_id, one.id))
+    return _read_possible_duplicates(session, [record])[0]
+
+
+def _read_possible_duplicates(session: Session, records: Sequence[Subject]) -> list[list[Subject]]:
+    ids: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
+    for keys in split_for_queries({build_name_key(record.name) for record in records}):
+        named = select(SubjectRow.name_key, SubjectRow.standing_body_id, SubjectRow.id)
+        for name_key, body_id, id_ in session.execute(named.where(SubjectRow.name_key.in_(keys))):
+            ids[name_key, body_id].add(id_)
+    pairs = [(one, ids[build_name_key(one.name), one.standing_body_id] - {one.id}) for one in records]
+    wanted = {id_ for record, namesake_ids in pairs if namesake_ids for id_ in (record.id, *namesake_ids)}
+    linked = read_linked_records(session, wanted) if wanted else {}
+
+    def list_duplicates(record: Subject, namesake_ids: set[str]) -> list[Subject]:
+        others = {linked[id_] for id_ in namesake_ids} - {linked.get(record.id)}
+        newest = (next(one for one in person.records if one.id in namesake_ids) for person in others)
+        alike = (one for one in newest if may_be_same_subject(record, one))
+        return sorted(alike, key=lambda one: (one.unit_id, one.id))
+
+    return [list_duplicates(*pair) for pair in pairs]
 
 
 def list_nominee_namesakes(session: Session, nominee: Subject, *, is_award_once_only: bool) -> list[Subject]:
     """List the possible duplicates of a nominee's record, in any unit or none, that its appraiser should check."""
     record = find_record_of_unit(session, nominee.id, nominee.unit_id) or nominee
-    others = list_possible_duplicates(session, record)
-    successors = read_merged_units(session) if others else {}
-    unit_id = successors.get(record.unit_id, record.unit_id)
+    return list_namesakes_to_check(session, [(record, is_award_once_only)])[0]
+
+
+def list_namesakes_to_check(session: Session, nominees: Sequence[tuple[Subject, bool]]) -> list[list[Subject]]:
+    """List them for many records at once. Each comes with whether its award is given only once."""
+    duplicates = _read_possible_duplicates(session, [record for record, _ in nominees])
+    successors = read_merged_units(session) if any(duplicates) else {}
+
+    def is_worth_checking(record: Subject, other: Subject, is_once_only: bool) -> bool:
+        is_same_unit = len({successors.get(one.unit_id, one.unit_id) for one in (record, other)}) == 1
+        return is_namesake_worth_checking(record, other, is_same_unit=is_same_unit, is_award_once_only=is_once_only)
+
     return [
-        other
-        for other in others
-        if is_namesake_worth_checking(
-            record,
-            other,
-            is_same_unit=successors.get(other.unit_id, other.unit_id) == unit_id,
-            is_award_once_only=is_award_once_only,
-        )
+        [other for other in others if is_worth_checking(record, other, is_once_only)]
+        for (record, is_once_only), others in zip(nominees, duplicates, strict=True)
     ]

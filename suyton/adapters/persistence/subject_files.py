@@ -90,7 +90,7 @@ def find_copied_honour_ids(session: Session, *where: ColumnElement[bool]) -> set
             other.id != FactRow.id,
             other.kind == FactKind.HONOUR,
             other.standing.in_(JUDGED_FACT_STATUSES),
-            ~and_(*is_imported),  # an import adds nothing that its record has
+            ~and_(*is_imported),  # an import adds nothing that another has put on its record
         ),
     )
     suspects = select(SubjectRow.id).join(FactRow, FactRow.subject_id == SubjectRow.id)

@@ -29,9 +29,7 @@ def read_same_day_prizes(
     """Add up, by nomination, the prize of a signed title and those of the nominee's other titles at these stages."""
     others = _map_other_titles(session, [decision], get_decision_date(decision), stages) if decision.is_title else {}
     return {
-        one.nomination_id: SameDayPrizes.add_up([one, *others[one.nomination_id]])
-        for one in decision.standing
-        if one.prize_vnd and others.get(one.nomination_id)
+        one.nomination_id: SameDayPrizes.add_up(one, others.get(one.nomination_id, ())) for one in decision.standing
     }
 
 

@@ -16,6 +16,7 @@ _DETAILS = {
     Repeated.AWARD: "its award is given only once, and {other} gave it already",
     Repeated.ACHIEVEMENT: "its achievement is rewarded only once, and {other} rewarded it already",
     Repeated.YEAR: "its year's merit is rewarded only once, and {other} rewarded it already",
+    Repeated.ANNUAL: "its award is given only once for a year, and {other} gave it already",
     Repeated.DECISION: "its decision gives the same nominee the award of {other} too",
 }
 
@@ -41,8 +42,9 @@ def verify_only_highest_prize_paid(titles: Iterable[Decision], nominees: Mapping
     for decision in titles:
         for one in decision.standing:
             own = earlier[nominees.get(one.nomination_id, one.nomination_id)]
+            prizes = SameDayPrizes.add_up(one, own)
             own.append(one)
-            if one.prize_vnd and (prizes := SameDayPrizes.add_up(own)).is_overpaid:
+            if prizes.is_overpaid:
                 detail = (
                     f"the titles of that day pay the nominee of {one.nomination_id} {prizes.paid_vnd}, "
                     f"but only the highest prize of {prizes.highest_vnd} is due"

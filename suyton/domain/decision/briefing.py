@@ -24,6 +24,7 @@ class UnusualKind(StrEnum):
     """In the order in which a signer should read them."""
 
     CONDITIONS_UNMET = "conditions_unmet"
+    NAMESAKE = "namesake"
     NEGATIVE_AFTER_COUNCIL = "negative_after_council"
     NEGATIVE_OPINION = "negative_opinion"
     OBJECTION = "objection"
@@ -31,6 +32,7 @@ class UnusualKind(StrEnum):
     DIFFERING_OPINION = "differing_opinion"
     COMPLAINT = "complaint"
     OVER_ALLOWANCE = "over_allowance"
+    PRIZE_REDUCED = "prize_reduced"
     HOLD = "hold"
     OPINION_MISSING = "opinion_missing"
     LATENESS_WAIVED = "lateness_waived"
@@ -53,7 +55,7 @@ class UnusualFact:
     answer: str = ""
     """How the standing body answered or concluded."""
     findings: tuple[Finding, ...] = ()
-    """The conditions that the record no longer meets."""
+    """The conditions that the record no longer meets, or that a namesake's record does not."""
 
 
 @dataclass(frozen=True)
@@ -98,6 +100,10 @@ class Briefing:
         return {kind: count for kind in UnusualKind if (count := sum(kind in own for own in kinds))}
 
     @property
+    def has_findings(self) -> bool:
+        return any(fact.findings for one in self.recipients for fact in one.unusual)
+
+    @property
     def citations(self) -> list[str]:
         return list(dict.fromkeys(one.recipient.merit for one in self.recipients if one.recipient.merit))
 
@@ -117,14 +123,18 @@ def list_unusual_facts(
     is_over_allowance: bool = False,
     differing: Iterable[DifferingOpinion] = (),
     unmet: tuple[Finding, ...] = (),
+    of_namesakes: tuple[Finding, ...] = (),
+    is_prize_reduced: bool = False,
 ) -> tuple[UnusualFact, ...]:
     """List what departed from the usual course of a case, gravest first. ``entries`` are in their order."""
     found = [*_list_opinion_facts(case), *_list_dispute_facts(case), *_list_undone_objections(case, entries)]
     found += [
         UnusualFact(_K.DIFFERING_OPINION, one.name, one.text) for one in differing if one.nomination_id in {"", case.id}
     ]
-    if unmet:
-        found.append(UnusualFact(_K.CONDITIONS_UNMET, findings=unmet))
+    judged = (_K.CONDITIONS_UNMET, unmet), (_K.NAMESAKE, of_namesakes)
+    found += [UnusualFact(kind, findings=findings) for kind, findings in judged if findings]
+    if is_prize_reduced:
+        found.append(UnusualFact(_K.PRIZE_REDUCED))
     appraisal = next((one for one in reversed(entries) if one.tag in _APPRAISAL_TAGS), None)
     if appraisal and appraisal.facts.get("verdict", Answer.ELIGIBLE) != Answer.ELIGIBLE:
         found.append(UnusualFact(_K.CHECK_OVERRIDDEN, appraisal.account_name, appraisal.reason))

@@ -217,7 +217,7 @@ class Number(OnDecision):
     endpoint = Endpoint("/number", "Number a signed decision")
     example = {"number": None, "golden_number": None, "remark": ""}
     refusals = f"""document_not_prepared number_missing number_taken wage_changed grant_changed
-        earlier_signature_invalid
+        earlier_signature_invalid other_title_not_issued
         {FINAL_CHECK_REFUSALS}"""
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:

@@ -19,7 +19,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.award_names import recognise_imported_awards
 from suyton.domain.record.record import Answer, Finding, Honour, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import GeneralRuleId, Measure
+from suyton.domain.rules.terms import AwardCategory, CommendationKind, GeneralRuleId, Measure
 
 
 class Progress(IntEnum):
@@ -38,6 +38,8 @@ class Repeated(StrEnum):
     ACHIEVEMENT = "achievement"
     YEAR = "year"
     AWARD = "award"
+    ANNUAL = "annual"
+    """The same award for the same year."""
     DECISION = "decision"
     PRIZE = "prize"
 
@@ -62,14 +64,24 @@ class SameDayPrizes:
 
     paid_vnd: int = 0
     highest_vnd: int = 0
+    own_vnd: int = 0
+    own_full_vnd: int = 0
+    """This title's prize before any deduction."""
 
     @classmethod
-    def add_up(cls, titles: Sequence[Recipient]) -> "SameDayPrizes":
-        return cls(sum(one.prize_vnd for one in titles), max(one.prize_vnd + one.paid_before_vnd for one in titles))
+    def add_up(cls, own: Recipient, others: Iterable[Recipient]) -> "SameDayPrizes":
+        titles = (own, *others)
+        full = [one.prize_vnd + one.paid_before_vnd for one in titles]
+        return cls(sum(one.prize_vnd for one in titles), max(full), own.prize_vnd, full[0])
 
     @property
     def is_overpaid(self) -> bool:
-        return self.paid_vnd > self.highest_vnd
+        return self.own_vnd > 0 and self.paid_vnd > self.highest_vnd
+
+    @property
+    def is_underpaid(self) -> bool:
+        """Whether more was deducted from this title's prize than the others pay."""
+        return self.paid_vnd < self.own_full_vnd
 
 
 @dataclass(frozen=True)
@@ -104,18 +116,29 @@ class FinalCheck:
         Raises:
             AchievementRewarded, AwardHeldOnce: at the appraisal, another case has the achievement or the award.
             AwardAlreadyHeld, AwardRepeated, PrizeAlreadyPaid: the nominee would be rewarded twice.
+            OtherTitleNotIssued: its prize was reduced by one that has not been paid.
             AllowanceUsedUp, AllowanceReasonNeeded: the case lacks a place.
         """
         blocking = Progress.GRANTED if step is Progress.PROPOSED else step
         for repeat in self.list_repeats():
             if repeat.progress >= blocking or repeat.is_on_same_decision:
                 raise self._build_refusal(repeat, step)
+        if step is Progress.GRANTED and self.evidence.prizes.is_underpaid:
+            raise errors.OtherTitleNotIssued(name=self.case.honoured_name)
         check_within_allowances(self.case, self.evidence.uses)
 
     def list_findings(self, at: datetime, reached: Progress = Progress.PASSED) -> tuple[Finding, ...]:
         """List what speaks against the award: repeats that have ``reached`` this far, and unmet conditions."""
         repeats = (self.describe(repeat) for repeat in self.list_repeats() if repeat.progress >= reached)
         return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at))))
+
+    def judge_namesake(self, record: SubjectRecord, at: datetime) -> Iterator[Finding]:
+        """Yield the awards and disciplinary measures that would speak against the case, were this record its nominee's."""
+        yield from map(self.describe, list_repeated_honours(self.case, record, self.rulebook))
+        if self.rulebook and record.disciplines:
+            verdict = appraisal.judge_nomination_eligibility(self.case, Evidence(record), self.rulebook, at).verdict
+            failed = (one for one in verdict.findings if one.answer is Answer.NOT_ELIGIBLE)
+            yield from (one for one in failed if one.code.partition(".")[0] in _DISCIPLINE_RULES)
 
     def describe(self, repeat: Repeat) -> Finding:
         case, state = self.case, "granted" if repeat.progress is Progress.GRANTED else "pending"
@@ -161,6 +184,7 @@ class FinalCheck:
 
 
 _RESERVED = frozenset({Repeated.ACHIEVEMENT, Repeated.YEAR, Repeated.AWARD})
+_DISCIPLINE_RULES = GeneralRuleId.DISCIPLINE_PERIOD, Measure.NO_DISCIPLINE, Measure.NEVER_DISCIPLINED
 
 
 def _is_about_repeat(finding: Finding) -> bool:
@@ -177,6 +201,11 @@ def list_claim_keys(case: Nomination, record_ids: Iterable[str]) -> Iterator[tup
     for record_id in record_ids:
         for what, reservation in _map_reservations(case).items():
             yield what, record_id + reservation.key.removeprefix(case.honoured_id)
+
+
+def may_repeat_an_award(case: Nomination) -> bool:
+    """Return whether any record could make this case a repeat. If not, the record need not be read."""
+    return case.kind is CommendationKind.MERIT or bool(_map_reservations(case))
 
 
 def list_open_rivals(case: Nomination, nominee_cases: Iterable[Nomination]) -> Iterator[Repeat]:
@@ -205,8 +234,19 @@ def _list_shared_grounds(
         yield Repeated.ACHIEVEMENT
     if case.rewards_year and other.year == case.year and rulebook and rulebook.rewards_year(other.award_id, other.kind):
         yield Repeated.YEAR
+    elif not case.is_once_only and _is_same_annual_award(case, other, rulebook):
+        yield Repeated.ANNUAL
     if case.is_once_only and other.award_id == case.award_id:
         yield Repeated.AWARD
     decisions = {(one.award_id, one.decision_number, one.decided_on) for one in (own, other) if one}
     if own and len(decisions) == 1:
         yield Repeated.DECISION
+
+
+def _is_same_annual_award(case: Nomination, other: Honour, rulebook: Rulebook | None) -> bool:
+    """Return whether both are one award for one year's merit. All State orders share an id, so they are not compared."""
+    is_annual = case.kind is other.kind is CommendationKind.MERIT and not case.particulars.state_order
+    if not (is_annual and (other.award_id, other.year) == (case.award_id, case.year)):
+        return False
+    # A list seldom says for what a commendation was given, but a title is always for a year.
+    return bool(other.nomination_id or (rulebook and rulebook.award(case.award_id).category is AwardCategory.TITLE))

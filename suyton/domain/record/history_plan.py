@@ -67,6 +67,8 @@ class RecordChange:
     namesake_id: str = ""
     """A record that may be the same person's, and from which this one is kept apart."""
     overlap: Overlap | None = None
+    copies: tuple[Honour | Rating, ...] = ()
+    """What the person has already, but not from a list on this record. It counts once its twin is struck or parted."""
 
     @property
     def facts(self) -> tuple[ListedFact, ...]:
@@ -211,6 +213,19 @@ class KnownFacts:
                 yield content
 
 
+def list_copies(
+    listed: Iterable[ListedFact], record_id: str, of_person: Sequence[RecordedFact]
+) -> tuple[Honour | Rating, ...]:
+    """List the facts to store as `RecordChange.copies`. An initiative has an id of its own, and would count twice."""
+    counting = KnownFacts(fact for fact in of_person if fact.standing in JUDGED_FACT_STATUSES)
+    imported = KnownFacts(
+        fact for fact in of_person if fact.subject_id == record_id and get_import_file_hash(fact.content)
+    )
+    return tuple(
+        one for one in imported.take_new_facts(filter(counting.includes, listed)) if not isinstance(one, Initiative)
+    )
+
+
 def _build_key(content: Fact) -> Hashable:
     """Build a fact's key. An initiative is known by its name, since its id depends on the unit that recorded it."""
     return (Initiative, canonicalize_name(content.name)) if isinstance(content, Initiative) else build_fact_key(content)
@@ -235,10 +250,10 @@ def plan_history_import(
         known = KnownFacts((*recorded.get(subject_id, ()), *granted))
         new_by_record: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
         imported = KnownFacts(fact for fact in recorded.get(subject_id, ()) if _is_imported_and_confirmed(fact))
-        repeated: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
+        listed: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
         for position in own:
             facts, record = rows[position].facts, matches[position].named or match.subject
-            repeated[record] += filter(imported.includes, facts)
+            listed[record] += facts
             if any(known.contradicts(fact) and not known.includes(fact) for fact in facts):
                 plan.conflicts.append(position)
             new = list(known.take_new_facts(facts))
@@ -247,12 +262,14 @@ def plan_history_import(
         for record, new in new_by_record.items():
             years = tuple(year for year in complete_years if year not in closed.get(record.id, ()))
             closed_before = tuple(year for year in complete_years if year not in years)
-            overlap = Overlap(tuple(repeated[record]), closed_before) if repeated[record] or closed_before else None
-            if new or overlap or (years and not match.is_new):
+            repeated = tuple(filter(imported.includes, listed[record]))
+            overlap = Overlap(repeated, closed_before) if repeated or closed_before else None
+            copies = list_copies(listed[record], record.id, recorded.get(subject_id, ()))
+            if new or overlap or copies or (years and not match.is_new):
                 plan.new_record_count += match.is_new
                 named = replace(match, subject=record)
                 change = _build_record_change(named, sorted(new, key=get_fact_year), years)
-                plan.changes.append(replace(change, overlap=overlap))
+                plan.changes.append(replace(change, overlap=overlap, copies=copies))
     return plan
 
 
@@ -280,7 +297,7 @@ def split_into_batches(changes: Iterable[RecordChange]) -> Iterator[list[RecordC
     batch, size = list[RecordChange](), 0
     for change in changes:
         batch.append(change)
-        size += _ROWS_PER_RECORD + len(change.facts) + len(change.closed_years)
+        size += _ROWS_PER_RECORD + len(change.facts) + len(change.copies) + len(change.closed_years)
         if size >= ROWS_PER_BATCH:
             yield batch
             batch, size = [], 0

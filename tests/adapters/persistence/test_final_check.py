@@ -8,8 +8,9 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import UNMET_CONDITIONS_FACT
+from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.decision.decision import DecisionStage
-from suyton.domain.decision.issue import deduct_other_title_prizes, with_recipients
+from suyton.domain.decision.issue import deduct_other_title_prizes, record_numbered_paper, with_recipients
 from suyton.domain.decision.requests import AnnulEntry, Number
 from suyton.domain.errors import (
     AchievementRewarded,
@@ -17,6 +18,7 @@ from suyton.domain.errors import (
     AwardAlreadyHeld,
     AwardHeldOnce,
     AwardRepeated,
+    NotNow,
     PrizeAlreadyPaid,
 )
 from suyton.domain.invariants import Invariant
@@ -24,12 +26,14 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import RecordUnitDecision
 from suyton.domain.record.record import Discipline, Honour
 from suyton.domain.rules.allowance import AllowanceScope
+from suyton.domain.rules.terms import CommendationKind
 from tests.adapters.persistence.racing import race
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import YEAR, PeopleOffice
+from tests.factories.registrar import FILE
 from tests.support.not_run import needs_postgresql
 
-PRAISE, OTHER_NAME = "letter_of_praise", "Vũ Văn Cường"
+PRAISE, FIGHTER, OTHER_NAME = "letter_of_praise", "provincial_emulation_fighter", "Vũ Văn Cường"
 
 
 @pytest.fixture
@@ -138,6 +142,40 @@ def test_titles_of_one_day_pay_a_person_once_whenever_the_records_are_joined(off
     office.record_and_reload(office.build_issue(first))
     with pytest.raises(PrizeAlreadyPaid):
         office.record_and_reload(office.build_issue(second))
+
+
+def test_a_reduced_prize_is_issued_only_after_the_title_that_pays_it(office):
+    higher, lower = office.signed(draft_title(office, "a")), draft_title(office, "b")
+    office.join("a", "b")
+    lower = office.signed(deduct_other_title_prizes(lower, {lower.recipients[0].nomination_id: 5}))
+    with pytest.raises(NotNow, match="other_title_not_issued"):
+        office.done(lower, Number(office.actor("van-thu")))
+    numbered = office.done(higher, Number(office.actor("van-thu")))
+    numbered = office.record_and_reload(record_numbered_paper(numbered, FILE, office.act(SYSTEM_ACTOR)))
+    office.record_and_reload(office.build_issue(numbered))
+    assert office.done(lower, Number(office.actor("van-thu"))).stage is DecisionStage.NUMBERED
+
+
+def test_a_title_is_given_once_for_a_year_on_all_records(office):
+    office.propose("a")
+    office.import_facts(Honour(FIGHTER, YEAR, decision_number="705/QĐ-UBND"))
+    annual = {"award_id": FIGHTER, "kind": CommendationKind.MERIT, "achievement_id": "", "unit_id": "ban-dan-toc"}
+    moved_id = office.move("a", "ban-dan-toc")
+    with pytest.raises(AwardRepeated, match=r"repeat\.annual"):
+        office.propose(moved_id, **annual)
+    assert office.propose(moved_id, **annual, year=YEAR + 1).year == YEAR + 1
+
+
+def test_the_signer_learns_what_speaks_against_the_award_on_a_namesakes_record(office):
+    office.awarded(office.passed("a", "flood", birth="1980-05-01"), 1)
+    office.confirmed("a", Discipline("warning", date(YEAR, 1, 1)))
+    same, other = (
+        office.propose(id_, "flood", unit_id="ban-dan-toc", birth=birth)
+        for id_, birth in (("b", "1980-05-01"), ("c", "1991"))
+    )
+    found = office.database.final_checks.map_namesake_findings([same, other], office.now)
+    assert [one.code for one in found[same.id]] == ["repeat.achievement_granted", "discipline_period.not_eligible"]
+    assert found[other.id] == ()
 
 
 def test_a_sheet_that_was_signed_with_the_full_prize_is_entered_and_noted(office):

@@ -193,3 +193,25 @@ def test_links_that_the_last_release_allowed_make_one_person_and_are_reported(of
     assert len(office.list_violations(Invariant.ONE_SOURCE)) == 1
     office.database.subject_records.part("b", "Nối lại", *office.stamp)
     assert office.list_violations(Invariant.ONE_SOURCE) == []
+
+
+def test_a_listed_award_stays_when_its_twin_that_was_entered_by_hand_is_struck(office):
+    office.propose("a")
+    fact_id = office.confirmed("a", Honour(MERIT, 2019))
+    import_id = office.import_facts(Honour(MERIT, 2019, decision_number="5/QĐ-UBND"))
+    assert len(office.list_awards("a")) == 1
+    assert office.database.history_imports.get_progress(import_id).facts_added == 0
+    office.database.subject_records.strike("a", fact_id, "Trùng", *office.stamp)
+    assert office.list_awards("a") == [(2019, "5/QĐ-UBND")]
+
+
+def test_a_listed_award_that_a_joined_record_had_too_stays_when_they_are_parted(office):
+    award = Honour(MERIT, 2019, decision_number="5/QĐ-UBND")
+    office.propose("a")
+    office.propose("b", unit_id=B)
+    office.import_facts(award)
+    office.join("b", "a")
+    office.import_facts(award, unit_id=B)
+    assert len(office.list_awards("b")) == 1
+    office.database.subject_records.part("b", "Hai người", *office.stamp)
+    assert office.list_awards("a") == office.list_awards("b") == [(2019, "5/QĐ-UBND")]
