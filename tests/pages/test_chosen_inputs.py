@@ -15,7 +15,7 @@ from suyton.domain.calendar import HANOI, deadline_in_working_days
 from suyton.domain.consistency import remedies
 from suyton.domain.decision.decision import build_recipients
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import DayTooEarly
+from suyton.domain.errors import DayTooEarly, MovementNotEntered
 from suyton.domain.nomination.bodies import BodyAct
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import AnswerConsultation, SetDayOfReceipt, TakeBack
@@ -190,6 +190,19 @@ async def test_a_movement_cannot_be_left_by_another_name_or_period(site):
 
     Awards(site.database).rewrite(case.chain, achievement_id="xoa-nha-tam-2021-2024")
     assert site.list_repairs(case) == [remedies.PROPOSE_AGAIN]
+
+
+async def test_a_case_that_named_a_movement_before_it_was_entered_does_not_escape_its_allowance(site):
+    then = {"kind": "movement", "achieved_from": "2019-01-01", "achieved_to": "2020-06-30"}
+    case = await site.propose(**then, achievement="Phong trào Dân vận khéo 2020")
+    plan = {"name": "Dân vận khéo", "begins_on": "2019-01-01", "ends_on": "2020-06-30", "plan": "Kế hoạch"}
+    movement_id = await site.do("so-noi-vu", "/movements", plan)
+    draft = blank_decision("d-8", MERIT, "Tặng Bằng khen", site.registrar.now, recipients=build_recipients([case]))
+    site.database.final_checks.check_next_step(draft)
+    allowance = {"name": "Mỗi đơn vị", "per": "unit", "award_id": MERIT, "number": 1, "if_exceeded": "refuse"}
+    await site.do("so-noi-vu", f"/movements/{movement_id}/allowances", allowance)
+    with pytest.raises(MovementNotEntered):
+        site.database.final_checks.check_next_step(draft)
 
 
 # --- the day of receipt --------------------------------------------------------------------------

@@ -158,7 +158,7 @@ def judge_eligibility_for_reader(
     evidence = records.evidence(build_evidence_query(nomination), visibility.record_unit_ids)
     visible = replace(evidence, record=redact_holds_in_subject_record(evidence.record, visibility))
     if not visibility.can_read_whole_province(nomination.province_id):
-        visible = replace(visible, namesake_awards=())
+        visible = replace(visible, namesake_awards=(), is_namesake_rewarded=False)
     return judge_nomination_eligibility(nomination, visible, rulebook, at)
 
 

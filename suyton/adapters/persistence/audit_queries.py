@@ -68,6 +68,7 @@ from suyton.domain.nomination.redaction import (
     remove_hold_cause_from_entry,
     remove_verdict_from_entry,
 )
+from suyton.domain.record.record import FactKind
 from suyton.domain.round.bloc_round import split_round_id
 from suyton.domain.units.organisation import Seat
 from suyton.ports import DocumentStore
@@ -273,6 +274,9 @@ def _redact_entries_for_reader(
         chained = chained_entry_from_row(row)
         if row.chain in foreign:
             return redact_decision_entry(chained)
+        is_central = visibility.everything or visibility.is_provincial_staff
+        if row.facts.get("fact_kind") == FactKind.DISCIPLINE and not is_central:
+            return redact_entry_for_other_units(chained)  # a unit reads it on the record, which logs its readers
         if row.noun != "nomination" or visibility.everything:
             return chained
         if row.unit_id not in visibility.unit_ids:

@@ -19,6 +19,7 @@ from suyton.adapters.persistence.record_links import (
 from suyton.adapters.persistence.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.subject_files import ReaderUnits, build_subject_records, read_subject_files
 from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, ReservationRow, RoundRow
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow
 from suyton.adapters.persistence.title_prizes import read_same_day_prizes
@@ -27,6 +28,7 @@ from suyton.domain.audit import UNMET_CONDITIONS_FACT
 from suyton.domain.authority import Role
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.decision import SIGNED_STAGES, Decision, DecisionKind, DecisionStage
+from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
 from suyton.domain.nomination.final_check import (
@@ -36,6 +38,7 @@ from suyton.domain.nomination.final_check import (
     Repeat,
     Repeated,
     list_claim_keys,
+    list_objections,
     may_repeat_an_award,
 )
 from suyton.domain.nomination.nomination import Nomination
@@ -44,6 +47,7 @@ from suyton.domain.procedure import Step
 from suyton.domain.record.linked_records import SubjectFile
 from suyton.domain.record.record import Finding
 from suyton.domain.round.score_table import list_top_scoring_units
+from suyton.domain.rules.terms import CommendationKind
 
 _GRANTED_STAGES = frozenset({NominationStage.AWARDED, NominationStage.FORWARDED})
 _PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
@@ -114,7 +118,7 @@ def check_nomination_step(session: Session, before: Nomination | None, step: Ste
     if after.stage not in _GRANTED_STAGES or after.stage is stage_before:
         return {}
     (check,) = _add_conditions(session, read_final_checks(session, [after]))
-    findings = _add_prizes(session, check).list_findings(step.entry.at, Progress.GRANTED)
+    findings = (*_add_prizes(session, check).list_findings(step.entry.at, Progress.GRANTED), *list_objections(after))
     return {UNMET_CONDITIONS_FACT: appraisal.findings_to_json(findings)} if findings else {}
 
 
@@ -192,10 +196,17 @@ def read_final_checks(
     rivals = _read_rivals(session, cases, files, decisions)
     editions = {(case.pack_id, case.pack_sha256) for case in cases}
     rules = {edition: find_archived_rulebook(session, *edition) for edition in editions}
+    provinces = {case.province_id for case in cases if case.kind is CommendationKind.MOVEMENT}
+    movements: defaultdict[str, list[Movement]] = defaultdict(list)
+    of_provinces = select(MovementRow.state).where(MovementRow.province_id.in_(provinces))
+    for one in session.scalars(of_provinces) if provinces else ():
+        movements[one.province_id].append(one)
     return [
         FinalCheck(
             case,
-            FinalEvidence(replace(record, kind=case.subject_kind), tuple(rivals[case.id])),
+            FinalEvidence(
+                replace(record, kind=case.subject_kind), tuple(rivals[case.id]), movements=movements[case.province_id]
+            ),
             rules[case.pack_id, case.pack_sha256],
         )
         for case, record in zip(cases, build_subject_records(session, files), strict=True)

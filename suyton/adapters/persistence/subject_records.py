@@ -22,6 +22,7 @@ from suyton.adapters.persistence.record_candidates import RecordCandidates, load
 from suyton.adapters.persistence.record_conflicts import build_conflict_notices, list_case_conflicts, list_live_cases
 from suyton.adapters.persistence.record_links import (
     find_record_of_unit,
+    list_namesakes_to_check,
     list_nominee_namesakes,
     list_possible_duplicates,
     lock_people,
@@ -71,7 +72,7 @@ from suyton.domain.record.fact_acts import (
 from suyton.domain.record.fact_copies import map_copies
 from suyton.domain.record.identity import SubjectIdentity, build_new_record, match_identity
 from suyton.domain.record.linked_records import LinkedRecords, SubjectFile
-from suyton.domain.record.record import Fact, Finding, SubjectRecord
+from suyton.domain.record.record import Fact, Finding, Honour, SubjectRecord
 from suyton.domain.round.score_table import list_top_scoring_units
 from suyton.domain.rules.terms import SubjectKind
 
@@ -375,23 +376,27 @@ def read_eligibility_evidence(session: Session, query: EvidenceQuestion, reader_
     subject = find_record_of_unit(session, query.subject.id, query.subject.unit_id) or query.subject
     (file,) = read_subject_files(session, [subject], None, reader_units)
     (record,) = build_subject_records(session, [file])
+    of_namesakes = _list_namesake_awards(session, subject, query)
     return Evidence(
         # The case decides the subject's kind: a unit may be a collective or an enterprise.
         replace(record, kind=query.subject.kind),
         _is_top_scorer_in_round(session, query),
         _find_case_using_achievement(session, query, file.linked),
         _list_parallel_case_stages(session, query, file.linked) if query.once_only_award_id else (),
-        _list_namesake_awards(session, query) if query.once_only_award_id else (),
+        tuple(sorted({one.award_id for one in of_namesakes})) if query.once_only_award_id else (),
         file.is_partial,
+        any(one.achievement_id == query.achievement_id != "" for one in of_namesakes),
     )
 
 
-def _list_namesake_awards(session: Session, query: EvidenceQuestion) -> tuple[str, ...]:
-    """List the awards of the people who may be the nominee."""
-    namesakes = list_nominee_namesakes(session, query.subject, is_award_once_only=True)
+def _list_namesake_awards(session: Session, nominee: Subject, query: EvidenceQuestion) -> list[Honour]:
+    """List the awards of the people who may be the nominee, if the claim could repeat one."""
+    if not (query.once_only_award_id or query.achievement_id):
+        return []
+    (namesakes,) = list_namesakes_to_check(session, [(nominee, bool(query.once_only_award_id))])
     records = build_subject_records(session, read_subject_files(session, namesakes))
     honours = (honour for record in records for honour in record.honours if not honour.cancelled)
-    return tuple(sorted({honour.award_id for honour in honours if honour.nomination_id != query.nomination_id}))
+    return [honour for honour in honours if honour.nomination_id != query.nomination_id]
 
 
 def _list_parallel_case_stages(

@@ -10,10 +10,10 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.consistency import remedies
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.movement.matching import has_similar_name, is_named_by, limits_award, overlaps_movement
+from suyton.domain.movement.matching import is_named_by, is_renamed_by, limits_award
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import receipt, vote_order
-from suyton.domain.nomination.candidature import KINDS_DATED_BY_LAST_DAY, derive_achievement_year, get_stated_period
+from suyton.domain.nomination.candidature import KINDS_DATED_BY_LAST_DAY, derive_achievement_year
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.opinions import ScanUse
 from suyton.domain.nomination.procedure import (
@@ -145,13 +145,10 @@ def verify_year_follows_achievement(case: Nomination) -> Iterator[Violation]:
 
 def verify_movement_identified(case: Nomination, movements: Collection[Movement]) -> Iterator[Violation]:
     """Check that the case does not give another name or kind to one of the movements that were entered before it."""
-    is_for_movement = case.kind is CommendationKind.MOVEMENT
-    if is_for_movement and case.achievement_id in {one.id for one in movements}:
-        return
+    is_for_movement, ids = case.kind is CommendationKind.MOVEMENT, {one.id for one in movements}
     for one in movements:
-        is_renamed = has_similar_name(one, case.achievement_id) and overlaps_movement(one, *get_stated_period(case))
         is_other_kind = is_named_by(one, case.achievement_id) and limits_award(one, case.award_id)
-        if is_renamed if is_for_movement else is_other_kind:
+        if is_renamed_by(one, case, ids) if is_for_movement else is_other_kind:
             detail = f"it seems to be for {one.chain} under another name or kind, and does not count in its allowances"
             yield Violation(
                 Invariant.WITHIN_ALLOWANCE, case.chain, detail, _choose_remedy(case, remedies.PROPOSE_AGAIN)

@@ -16,7 +16,8 @@ from suyton.domain.sitting.state import DifferingOpinion
 
 _APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
 _OBJECTION_TAGS = list_audit_tags(NominationAct.RECORD_OBJECTION)
-BRIEFING_TAGS = frozenset({*_APPRAISAL_TAGS, *ANSWER_TAGS, *_OBJECTION_TAGS})
+_RECEIPT_TAGS = list_audit_tags(NominationAct.SET_DAY_OF_RECEIPT)
+BRIEFING_TAGS = frozenset({*_APPRAISAL_TAGS, *_RECEIPT_TAGS, *ANSWER_TAGS, *_OBJECTION_TAGS})
 """The audit entries that `list_unusual_facts` reads."""
 
 
@@ -36,6 +37,7 @@ class UnusualKind(StrEnum):
     HOLD = "hold"
     OPINION_MISSING = "opinion_missing"
     LATENESS_WAIVED = "lateness_waived"
+    RECEIPT_CHANGED = "receipt_changed"
     CHECK_OVERRIDDEN = "check_overridden"
     BLOC_VOTE_ON_PAPER = "bloc_vote_on_paper"
     COUNCIL_VOTE_ON_PAPER = "council_vote_on_paper"
@@ -138,6 +140,8 @@ def list_unusual_facts(
     appraisal = next((one for one in reversed(entries) if one.tag in _APPRAISAL_TAGS), None)
     if appraisal and appraisal.facts.get("verdict", Answer.ELIGIBLE) != Answer.ELIGIBLE:
         found.append(UnusualFact(_K.CHECK_OVERRIDDEN, appraisal.account_name, appraisal.reason))
+    if receipt := next((one for one in reversed(entries) if one.tag in _RECEIPT_TAGS), None):
+        found.append(UnusualFact(_K.RECEIPT_CHANGED, receipt.account_name, receipt.reason))
     if case.lateness and case.lateness.waived_by:
         found.append(UnusualFact(_K.LATENESS_WAIVED, case.lateness.waived_by, case.lateness.reason))
     if is_over_allowance:

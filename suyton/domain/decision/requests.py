@@ -48,7 +48,8 @@ from suyton.domain.request import File, Files, LookedUp, Reason, Remark, Request
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import BaseWage
 
-FINAL_CHECK_REFUSALS = "award_already_held award_repeated prize_already_paid allowance_used_up allowance_reason_needed"
+FINAL_CHECK_REFUSALS = """award_already_held award_repeated prize_already_paid allowance_used_up allowance_reason_needed
+    movement_not_entered"""
 
 
 class OnDecision(Request[Decision]):

@@ -1,12 +1,13 @@
 """Keep a proposal from escaping a movement's allowances and last day by giving the movement another name."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Container
 from datetime import date
 
 from suyton.domain.errors import ListFact, MovementKindNeeded, MovementNotEntered, PeriodOutsideMovement
 from suyton.domain.movement.movement import Movement
 from suyton.domain.names import slugify_name
-from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.nomination.candidature import Candidature, get_stated_period
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.terms import CommendationKind
 
 _GENERIC_PHRASES = ("phong-trao", "thi-dua", "giai-doan")
@@ -39,6 +40,20 @@ def _may_be_meant(movement: Movement, candidature: Candidature) -> bool:
     lacks_name = movement.dossiers_due_on is not None and not candidature.achievement_id
     is_of_its_time = overlaps_movement(movement, candidature.achieved_from, candidature.achieved_to)
     return has_similar_name(movement, candidature.achievement_id) or (is_of_its_time and (is_limited or lacks_name))
+
+
+def is_renamed_by(movement: Movement, case: Nomination, movement_ids: Container[str]) -> bool:
+    """Return whether a case for none of the entered movements seems to be for this one, by its name and dates."""
+    is_unidentified = case.kind is CommendationKind.MOVEMENT and case.achievement_id not in movement_ids
+    is_similar = is_unidentified and has_similar_name(movement, case.achievement_id)
+    return is_similar and overlaps_movement(movement, *get_stated_period(case))
+
+
+def check_movement_not_escaped(case: Nomination, movements: Collection[Movement]) -> None:
+    """Raise MovementNotEntered if a movement that was entered after the proposal limits the case's award."""
+    ids = {one.id for one in movements}
+    if escaped := [one.name for one in movements if limits_award(one, case.award_id) and is_renamed_by(one, case, ids)]:
+        raise MovementNotEntered(known=ListFact(escaped, "; "), name=case.honoured_name, variant="proposed_before")
 
 
 def is_named_by(movement: Movement, achievement_id: str) -> bool:

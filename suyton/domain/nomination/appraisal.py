@@ -59,6 +59,8 @@ class Evidence:
     """For such an award, the ids or imported names of all awards on records that may be the same subject's."""
     is_partial: bool = False
     """Whether the subject has later records, which were left out because the reader may not read them."""
+    is_namesake_rewarded: bool = False
+    """Whether a record that may be the same subject's has an award for the achievement."""
 
 
 @dataclass(frozen=True)
@@ -103,6 +105,7 @@ def judge_nomination_eligibility(
     claim = build_eligibility_check_input(nomination, evidence.leads_bloc, at)
     passed = sum(stage in RESERVING_STAGES for stage in evidence.parallel_stages)
     claim = replace(claim, open_cases=len(evidence.parallel_stages) - passed, passed_cases=passed)
+    claim = replace(claim, is_namesake_rewarded=evidence.is_namesake_rewarded)
     if evidence.namesake_awards:
         awards = index_awards_by_name(rulebook.awards)
         held = {find_award_id(award, awards) for award in evidence.namesake_awards}

@@ -12,11 +12,15 @@ from enum import IntEnum, StrEnum
 
 from suyton.domain import errors
 from suyton.domain.decision.decision import Recipient
+from suyton.domain.movement.matching import check_movement_not_escaped
+from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
 from suyton.domain.nomination.appraisal import Evidence, Reservation
+from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.award_names import recognise_imported_awards
+from suyton.domain.record.eligibility import is_discipline_in_year
 from suyton.domain.record.record import Answer, Finding, Honour, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import AwardCategory, CommendationKind, GeneralRuleId, Measure
@@ -93,6 +97,8 @@ class FinalEvidence:
     """Their other cases that have reserved the same achievement, year or once-only award, or share the decision."""
     uses: Sequence[AllowanceUse] = ()
     prizes: SameDayPrizes = SameDayPrizes()
+    movements: Sequence[Movement] = ()
+    """Those of its province. They may be left out unless the case is for a movement."""
     leads_bloc: bool | None = None
     appraisal_facts: Mapping[str, str] = field(default_factory=dict)
     """The audit facts of the appraisal that passed the case; empty if its route has none."""
@@ -117,7 +123,7 @@ class FinalCheck:
             AchievementRewarded, AwardHeldOnce: at the appraisal, another case has the achievement or the award.
             AwardAlreadyHeld, AwardRepeated, PrizeAlreadyPaid: the nominee would be rewarded twice.
             OtherTitleNotIssued: its prize was reduced by one that has not been paid.
-            AllowanceUsedUp, AllowanceReasonNeeded: the case lacks a place.
+            AllowanceUsedUp, AllowanceReasonNeeded, MovementNotEntered: the case lacks a place.
         """
         blocking = Progress.GRANTED if step is Progress.PROPOSED else step
         for repeat in self.list_repeats():
@@ -125,12 +131,13 @@ class FinalCheck:
                 raise self._build_refusal(repeat, step)
         if step is Progress.GRANTED and self.evidence.prizes.is_underpaid:
             raise errors.OtherTitleNotIssued(name=self.case.honoured_name)
+        check_movement_not_escaped(self.case, self.evidence.movements)
         check_within_allowances(self.case, self.evidence.uses)
 
     def list_findings(self, at: datetime, reached: Progress = Progress.PASSED) -> tuple[Finding, ...]:
         """List what speaks against the award: repeats that have ``reached`` this far, and unmet conditions."""
         repeats = (self.describe(repeat) for repeat in self.list_repeats() if repeat.progress >= reached)
-        return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at))))
+        return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at), *self._list_doubts())))
 
     def judge_namesake(self, record: SubjectRecord, at: datetime) -> Iterator[Finding]:
         """Yield the awards and disciplinary measures that would speak against the case, were this record its nominee's."""
@@ -164,6 +171,18 @@ class FinalCheck:
         variant = "same_decision" if repeat.what is Repeated.DECISION else step.name.lower()
         return errors.AwardRepeated(name=case.honoured_name, findings=findings, nomination=case.id, variant=variant)
 
+    def _list_doubts(self) -> Iterator[Finding]:
+        """Yield what the choice of a deed's name, or of the day of receipt, may have kept from the conditions."""
+        case, record = self.case, self.evidence.record
+        for one in record.honours:
+            is_other = not one.cancelled and one.nomination_id != case.id and one.year == case.year
+            if is_other and _is_reworded(case.achievement_id, one.achievement_id):
+                name, number = one.achievement_name or one.achievement_id, one.decision_number or "–"
+                yield _build_doubt("repeat.similar", achievement=name, decision=number)
+        is_disciplined = any(not one.of_member and is_discipline_in_year(one, case.year) for one in record.disciplines)
+        if is_disciplined and self.rulebook and not self.rulebook.general_rule(GeneralRuleId.DISCIPLINE_PERIOD):
+            yield _build_doubt("discipline_period.not_judged", year=str(case.year))
+
     def _list_unmet_conditions(self, at: datetime) -> Iterator[Finding]:
         """List each condition that fails now, or that is open although the appraisal found it proven."""
         evidence, passed = self.evidence, self.evidence.appraisal_facts
@@ -185,6 +204,22 @@ class FinalCheck:
 
 _RESERVED = frozenset({Repeated.ACHIEVEMENT, Repeated.YEAR, Repeated.AWARD})
 _DISCIPLINE_RULES = GeneralRuleId.DISCIPLINE_PERIOD, Measure.NO_DISCIPLINE, Measure.NEVER_DISCIPLINED
+
+
+def _build_doubt(code: str, **facts: str) -> Finding:
+    return Finding(code.partition(".")[0], Answer.CANNOT_TELL, "", True, code, tuple(facts.items()))
+
+
+def _is_reworded(achievement_id: str, other_id: str) -> bool:
+    """Return whether two ids differ, but one has all the words of the other."""
+    words, other = set(achievement_id.split("-")), set(other_id.split("-"))
+    return "" != achievement_id != other_id != "" and (words <= other or other <= words)
+
+
+def list_objections(case: Nomination) -> list[Finding]:
+    """List the agencies that objected to the award, for its audit entry. The signer sees what they wrote."""
+    objecting = (one.agency_name for one in case.consultations if one.answer is AgencyAnswer.NEGATIVE)
+    return [_build_doubt("opinion.negative", agency=name) for name in objecting]
 
 
 def _is_about_repeat(finding: Finding) -> bool:

@@ -155,7 +155,7 @@ class PassAppraisal(OnNomination):
     example = {"remark": "Hồ sơ đủ điều kiện trình Hội đồng.", "papers": []}
     refusals = """case_held consultation_open late_unwaived achievement_rewarded initiative_used award_held_once
         not_eligible eligibility_unproven pass_unexplained publication_needed publication_runs
-        objection_open allowance_used_up allowance_reason_needed"""
+        objection_open allowance_used_up allowance_reason_needed award_repeated movement_not_entered"""
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         late = case.lateness

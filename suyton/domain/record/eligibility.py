@@ -474,6 +474,8 @@ def _judge_achievement_rewarded_once(claim_facts: ClaimFacts) -> RuleResult:
     facts = ("achievement", claim.achievement_name or claim.achievement_id)
     if found := [one for one in named if one.achievement_id == claim.achievement_id]:
         return _reject_as_already_rewarded(found, facts, "achievement")
+    if claim.is_namesake_rewarded:
+        return RuleResult(Answer.CANNOT_TELL, facts=(facts,), code="one_reward.namesake")
     # The same achievement may have two names; list the others for the appraiser to check.
     of_year = {one.achievement_name or one.achievement_id for one in named if one.year == claim.year}
     others = ("others", "; ".join(sorted(of_year)))

@@ -7,6 +7,7 @@ from functools import partial
 import pytest
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.rules import RulePacks
 from suyton.domain.audit import UNMET_CONDITIONS_FACT
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.decision.decision import DecisionStage
@@ -22,12 +23,15 @@ from suyton.domain.errors import (
     PrizeAlreadyPaid,
 )
 from suyton.domain.invariants import Invariant
+from suyton.domain.nomination.appraisal import build_evidence_query, judge_nomination_eligibility
+from suyton.domain.nomination.incidents import AgencyAnswer, Consultation
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import RecordUnitDecision
 from suyton.domain.record.record import Discipline, Honour
 from suyton.domain.rules.allowance import AllowanceScope
 from suyton.domain.rules.terms import CommendationKind
 from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.wrong_data import Awards
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import YEAR, PeopleOffice
 from tests.factories.registrar import FILE
@@ -125,6 +129,47 @@ def test_a_units_award_to_somebody_under_discipline_is_noted(office):
     office.confirmed("a", Discipline("warning", date(YEAR, 1, 1)))
     case = office.done(case, RecordUnitDecision(office.actor(case.unit_id), "7/QĐ-SYT", date(YEAR, 12, 1)))
     assert "discipline_period.not_eligible" in read_unmet(office, case)
+
+
+def list_codes(office, case):
+    return [one.code for one in office.database.final_checks.map_findings([case], office.now)[case.id]]
+
+
+def test_a_deed_with_a_longer_name_than_a_rewarded_one_is_shown_and_noted(office):
+    office.awarded(office.passed("a", "cuu-nguoi"), 1)
+    assert list_codes(office, office.passed("a", "cuu-tai-san")) == []
+    reworded = office.passed("a", "dung-cam-cuu-nguoi")
+    assert list_codes(office, reworded) == ["repeat.similar"]
+    assert "repeat.similar" in read_unmet(office, office.awarded(reworded, 2))
+
+
+def test_a_measure_that_the_cases_rules_do_not_judge_is_shown(office):
+    office.rulebook = RulePacks.load().select_rulebook_for_year(2022)
+    office.database.rulebooks.save_rulebooks([office.rulebook], office.now)
+    case = office.propose("a")
+    office.confirmed("a", Discipline("warning", date(YEAR, 1, 1)))
+    assert "discipline_period.not_judged" in list_codes(office, case)
+
+
+def test_an_award_over_an_agencys_objection_is_noted(office):
+    case = office.passed("a")
+    objection = Consultation("c1", "cong-an", "Công an tỉnh", "Hỏi", office.now, office.now, AgencyAnswer.NEGATIVE)
+    Awards(office.database).rewrite(case.chain, consultations=(objection,))
+    assert "Công an tỉnh" in read_unmet(office, office.awarded(office.database.records.get_nomination(case.id), 1))
+
+
+def test_a_namesake_who_was_rewarded_for_the_deed_leaves_the_verdict_open(office):
+    office.awarded(office.passed("a", "flood", birth="1980-05-01"), 1)
+
+    def judge(record_id, birth):
+        case = office.propose(record_id, "flood", unit_id="ban-dan-toc", birth=birth)
+        evidence = office.database.subject_records.evidence(build_evidence_query(case))
+        return {
+            one.code
+            for one in judge_nomination_eligibility(case, evidence, office.rulebook, office.now).verdict.findings
+        }
+
+    assert "one_reward.namesake" in judge("b", "1980-05-01") - judge("c", "1991")
 
 
 def draft_title(office, record_id):

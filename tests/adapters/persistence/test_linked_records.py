@@ -215,3 +215,18 @@ def test_a_listed_award_that_a_joined_record_had_too_stays_when_they_are_parted(
     assert len(office.list_awards("b")) == 1
     office.database.subject_records.part("b", "Hai người", *office.stamp)
     assert office.list_awards("a") == office.list_awards("b") == [(2019, "5/QĐ-UBND")]
+
+
+def test_the_history_tells_no_unit_of_a_disciplinary_measure_unlogged(office):
+    office.propose("a")
+    office.confirmed("a", Discipline("warning", date(YEAR, 1, 1)))
+
+    def list_kinds(visibility):
+        return {
+            one.entry.facts.get("fact_kind")
+            for one in office.database.records.list_chain_entries("subject:a", visibility)
+        }
+
+    assert "discipline" in list_kinds(Visibility(everything=True)) - list_kinds(
+        Visibility(everything=False, unit_ids=(UNIT,))
+    )
