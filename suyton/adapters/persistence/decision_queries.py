@@ -139,7 +139,7 @@ class DecisionQueries(DatedQueries):
         return page.map_items(lambda one: _redact_decision_for_reader(visibility, one))
 
     def sum_prizes_of_same_day_titles(self, decisions: Collection[Decision], at: datetime) -> Mapping[str, int]:
-        """Return, by nomination, what other titles of the same day pay to these recipients."""
+        """Return, by nomination, what to deduct for these recipients' other titles of the same day."""
         with self._transactions.open_read_session() as session:
             return sum_prizes_of_same_day_titles(session, decisions, at.astimezone(HANOI).date())
 

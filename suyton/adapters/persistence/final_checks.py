@@ -1,6 +1,6 @@
 """Reads the evidence for the final check, and runs it in the transaction of each step towards an award."""
 
-from collections import defaultdict
+from collections import ChainMap, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -37,6 +37,7 @@ from suyton.domain.nomination.final_check import (
     Progress,
     Repeat,
     Repeated,
+    SameDayPrizes,
     list_claim_keys,
     list_objections,
     may_repeat_an_award,
@@ -80,7 +81,9 @@ class FinalChecks(Queries):
         """Map each case's id to what speaks against its award. Only for readers in the central offices."""
         with self._transactions.open_read_session() as session:
             checks = _add_conditions(session, read_final_checks(session, list(cases), decisions))
-        return {one.case.id: one.list_findings(at) for one in checks}
+            signed = (one for one in decisions if one.stage in SIGNED_STAGES)
+            prizes = ChainMap(*(read_same_day_prizes(session, one, SIGNED_STAGES) for one in signed))
+        return {one.case.id: _with_prizes(one, prizes).list_findings(at) for one in checks}
 
     def map_namesake_findings(self, cases: Collection[Nomination], at: datetime) -> dict[str, tuple[Finding, ...]]:
         """Map each case's id to what speaks against it on records that may be its nominee's, but are not joined."""
@@ -173,8 +176,7 @@ def _check_cases(session: Session, cases: Sequence[Nomination], decision: Decisi
     prizes = read_same_day_prizes(session, decision, stages) if decision.stage in SIGNED_STAGES else {}
     for check in read_final_checks(session, cases, [decision]):
         evidence = replace(check.evidence, uses=uses[check.case.id])
-        evidence = replace(evidence, prizes=prizes.get(check.case.id, evidence.prizes))
-        replace(check, evidence=evidence).check_may_reach(step)
+        _with_prizes(replace(check, evidence=evidence), prizes).check_may_reach(step)
 
 
 def _read_recipients(session: Session, decision: Decision) -> list[Nomination]:
@@ -298,4 +300,8 @@ def _add_prizes(session: Session, check: FinalCheck) -> FinalCheck:
         return check
     grant = session.scalar(select(DecisionRow.state).filter_by(id=case.decision_id))
     prizes = read_same_day_prizes(session, grant, {DecisionStage.ISSUED}) if grant else {}
-    return replace(check, evidence=replace(check.evidence, prizes=prizes.get(case.id, check.evidence.prizes)))
+    return _with_prizes(check, prizes)
+
+
+def _with_prizes(check: FinalCheck, prizes: Mapping[str, SameDayPrizes]) -> FinalCheck:
+    return replace(check, evidence=replace(check.evidence, prizes=prizes.get(check.case.id, SameDayPrizes())))

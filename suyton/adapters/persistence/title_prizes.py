@@ -18,9 +18,10 @@ from suyton.domain.nomination.final_check import SameDayPrizes
 
 
 def sum_prizes_of_same_day_titles(session: Session, decisions: Collection[Decision], day: date) -> Mapping[str, int]:
-    """Return, by nomination, what other signed titles pay to these decisions' recipients."""
+    """Return, by nomination, what to deduct for the other signed titles of these decisions' recipients."""
     others = _map_other_titles(session, decisions, day, SIGNED_STAGES)
-    return {id_: sum(one.prize_vnd for one in titles) for id_, titles in others.items()}
+    listed = (one for decision in decisions for one in decision.standing if one.nomination_id in others)
+    return {one.nomination_id: SameDayPrizes.add_up(one, others[one.nomination_id]).deduction_vnd for one in listed}
 
 
 def read_same_day_prizes(

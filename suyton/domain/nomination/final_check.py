@@ -79,6 +79,12 @@ class SameDayPrizes:
         return cls(sum(one.prize_vnd for one in titles), max(full), own.prize_vnd, full[0])
 
     @property
+    def deduction_vnd(self) -> int:
+        """By how much this title's prize must be reduced, so that all together pay the highest."""
+        excess = self.paid_vnd - self.own_vnd + self.own_full_vnd - self.highest_vnd
+        return min(max(excess, 0), self.own_full_vnd)
+
+    @property
     def is_overpaid(self) -> bool:
         return self.own_vnd > 0 and self.paid_vnd > self.highest_vnd
 
@@ -169,11 +175,15 @@ class FinalCheck:
             return errors.AwardAlreadyHeld(name=case.honoured_name, award=case.award_id, nomination=case.id)
         findings = appraisal.findings_to_json([self.describe(repeat)])
         variant = "same_decision" if repeat.what is Repeated.DECISION else step.name.lower()
+        if (repeat.what, step) == (Repeated.ACHIEVEMENT, Progress.PROPOSED):
+            variant = "proposed_deed"
         return errors.AwardRepeated(name=case.honoured_name, findings=findings, nomination=case.id, variant=variant)
 
     def _list_doubts(self) -> Iterator[Finding]:
-        """Yield what the choice of a deed's name, or of the day of receipt, may have kept from the conditions."""
+        """Yield a deduction without a ground, and what a deed's name or a day of receipt kept from the conditions."""
         case, record = self.case, self.evidence.record
+        if self.evidence.prizes.is_underpaid:
+            yield _build_doubt("repeat.prize_unpaid")
         for one in record.honours:
             is_other = not one.cancelled and one.nomination_id != case.id and one.year == case.year
             if is_other and _is_reworded(case.achievement_id, one.achievement_id):

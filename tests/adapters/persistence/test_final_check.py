@@ -172,10 +172,10 @@ def test_a_namesake_who_was_rewarded_for_the_deed_leaves_the_verdict_open(office
     assert "one_reward.namesake" in judge("b", "1980-05-01") - judge("c", "1991")
 
 
-def draft_title(office, record_id):
-    """Draft a title that pays 5, as the workflow would have calculated it."""
+def draft_title(office, record_id, prize_vnd=5):
+    """Draft a title with its prize, as the workflow would have calculated it."""
     draft = office.drafted(office.passed(record_id))
-    return with_recipients(replace(draft, is_title=True), [replace(draft.recipients[0], prize_vnd=5)])
+    return with_recipients(replace(draft, is_title=True), [replace(draft.recipients[0], prize_vnd=prize_vnd)])
 
 
 def test_titles_of_one_day_pay_a_person_once_whenever_the_records_are_joined(office):
@@ -199,6 +199,30 @@ def test_a_reduced_prize_is_issued_only_after_the_title_that_pays_it(office):
     numbered = office.record_and_reload(record_numbered_paper(numbered, FILE, office.act(SYSTEM_ACTOR)))
     office.record_and_reload(office.build_issue(numbered))
     assert office.done(lower, Number(office.actor("van-thu"))).stage is DecisionStage.NUMBERED
+
+
+def test_two_titles_are_not_each_reduced_for_the_other(office):
+    higher, lower = draft_title(office, "a", 8), draft_title(office, "b")
+    office.join("a", "b")
+    lower = office.signed(lower)
+    higher = office.signed(deduct_other_title_prizes(higher, {higher.recipients[0].nomination_id: 5}))
+    assert [one.prize_vnd for one in office.database.register.recipients_on(lower, higher.signed_at)] == [5]
+
+
+def test_a_signed_title_shows_that_its_prize_is_no_longer_right(office):
+    def list_codes_of(decision):
+        case = office.database.records.get_nomination(decision.recipients[0].nomination_id)
+        return [one.code for one in office.database.final_checks.map_findings([case], office.now, [decision])[case.id]]
+
+    first, second = (office.signed(draft_title(office, one)) for one in "ab")
+    reduced = draft_title(office, "c")
+    office.join("c", "a")
+    reduced = office.signed(deduct_other_title_prizes(reduced, {reduced.recipients[0].nomination_id: 5}))
+    assert list_codes_of(first) == list_codes_of(reduced) == []
+    office.database.subject_records.part("c", "Hai người", *office.stamp)
+    assert list_codes_of(reduced) == ["repeat.prize_unpaid"]
+    office.join("a", "b")
+    assert list_codes_of(second) == ["repeat.prize"]
 
 
 def test_a_title_is_given_once_for_a_year_on_all_records(office):
