@@ -17,20 +17,20 @@ from tests.support.waiting import until
 from workflows.messages import RoundCase
 
 
-async def _build_bloc_count(office: Office, yes_votes: dict[str, int]) -> on_round.EnterPaperCount:
+async def build_bloc_count(office: Office, yes_votes: dict[str, int]) -> on_round.EnterPaperCount:
     units = len(office.units)
     votes = tuple(PaperVotes(name, yes, units - yes) for name, yes in yes_votes.items())
     return on_round.EnterPaperCount(office.leader, await office.soon(hours=-1), units, votes, DOSSIER[0])
 
 
-def _build_bloc_confirmation(office: Office) -> on_round.ConfirmPaperCount:
+def build_bloc_confirmation(office: Office) -> on_round.ConfirmPaperCount:
     return on_round.ConfirmPaperCount(office.standing, office.round.paper_counts[-1].ballot_id)
 
 
 async def bloc_voted_on_paper(office: Office) -> None:
     """The count is refused, entered again and confirmed; after the report one result is annulled and entered anew."""
     wins, loses = await office.bring(2, "in_bloc")
-    entry = await _build_bloc_count(office, {wins: len(office.units), loses: 1})
+    entry = await build_bloc_count(office, {wins: len(office.units), loses: 1})
     await office.act(office.round_chain, entry)
     with pytest.raises(PaperCountPending):
         await office.open_ballot()
@@ -40,16 +40,16 @@ async def bloc_voted_on_paper(office: Office) -> None:
     await office.act(office.round_chain, entry)
     assert (await office.notices(office.standing))["paper_count_entered"] == 2
     with pytest.raises(OwnPaperCount):
-        await office.act(office.round_chain, replace(_build_bloc_confirmation(office), actor=office.leader))
+        await office.act(office.round_chain, replace(build_bloc_confirmation(office), actor=office.leader))
     assert office.stage(wins) == "in_bloc"
-    await office.act(office.round_chain, _build_bloc_confirmation(office))
+    await office.act(office.round_chain, build_bloc_confirmation(office))
     await office.reaches(wins, "acclaimed")
     await office.reaches(loses, "not_acclaimed")
     await office.send_up(wins)
 
     assert (await office.wake(loses, AnnulPaperVote(office.standing, "Nhập nhầm"))).stage == "awaiting_fresh_ballot"
-    entry = await _build_bloc_count(office, {loses: len(office.units)})
-    for build_request in (lambda: entry, lambda: _build_bloc_confirmation(office)):
+    entry = await build_bloc_count(office, {loses: len(office.units)})
+    for build_request in (lambda: entry, lambda: build_bloc_confirmation(office)):
         await office.client.get_workflow_handle(office.round_chain).result()
         woken = RoundCase(office.round, office.rulebook, woken=True)
         await office.start("BlocRoundWorkflow", office.round_chain, woken, build_request())

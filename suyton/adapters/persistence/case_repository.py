@@ -106,7 +106,7 @@ class SqlCaseRepository(Queries):
             writer.check_next_revision()
             stored = writer.stored_state
             before = stored.stage if stored else None
-            _check_undo_not_reserved(session, before, step)
+            _check_undo_not_overtaken(session, before, step)
             notify_author_of_undone_act(session, step, after.title)
             if stored is not None:
                 check_undo_keeps_corrections(session, stored, after)
@@ -353,9 +353,12 @@ def release_case_reservations(session: Session, case_type: str, holder_chain: st
     )
 
 
-def _check_undo_not_reserved(session: Session, before: NominationStage | None, step: Step[Nomination]) -> None:
-    """Refuse an undo on a nomination that a sitting or decision has just reserved."""
+def _check_undo_not_overtaken(session: Session, before: NominationStage | None, step: Step[Nomination]) -> None:
+    """Refuse an undo if a sitting or decision has just reserved the nomination, or its round has reported without it."""
     if step.entry.tag in UNDO_TAGS:
+        is_reported = select(RoundRow.is_closed).where(RoundRow.id == step.state.round_id)
+        if step.state.stage is NominationStage.ACCLAIMED and session.scalar(is_reported):
+            raise ActedOnSince()
         for case_type, (awaiting, _, _) in LISTING_STAGES.items():
             key = (step.state.id, case_type)
             if before is awaiting and session.get(ReservationRow, key) is not None:

@@ -1,0 +1,21 @@
+"""A bloc's result that was entered from paper, and annulled."""
+
+import pytest
+
+from suyton.domain.errors import ActedOnSince
+from suyton.domain.nomination.requests import AnnulPaperVote, TakeBack
+from tests.paths.paper_votes import build_bloc_confirmation, build_bloc_count
+
+
+async def test_an_annulment_is_not_undone_once_the_round_has_reported_without_the_case(office):
+    (case,) = await office.bring(1, "in_bloc")
+    await office.act(office.round_chain, await build_bloc_count(office, {case: len(office.units)}))
+    await office.act(office.round_chain, build_bloc_confirmation(office))
+    await office.reaches(case, "acclaimed")
+    annulment, undo = AnnulPaperVote(office.standing, "Nhập nhầm"), TakeBack(office.standing)
+    await office.on(case, annulment)
+    assert (await office.on(case, undo)).stage == "acclaimed"
+    await office.on(case, annulment)
+    await office.report()
+    with pytest.raises(ActedOnSince):
+        await office.on(case, undo)
