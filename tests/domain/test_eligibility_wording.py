@@ -38,7 +38,8 @@ def test_each_code_that_the_eligibility_check_can_give_has_a_sentence(language):
     codes |= {f"{rule}.not_eligible" for rule in ("hold", "discipline_period", "one_reward", "one_reward_a_year")}
     codes |= {f"{rule}.left_out" for rule in ("initiative_once", "no_sudden_toward_merit")}
     codes |= {f"repeat.{what}_{state}" for what in ("achievement", "year", "award") for state in ("granted", "pending")}
-    codes |= {"repeat.decision", "repeat.prize", "record.partly_hidden"}
+    codes |= {"repeat.decision", "repeat.prize", "repeat.prize_unpaid", "repeat.annual", "repeat.similar"}
+    codes |= {"record.partly_hidden", "one_reward.namesake", "discipline_period.not_judged", "opinion.negative"}
     codes = (codes | {"never_held.passed", "never_held.namesake", "record.hidden"}) - {"not_posthumous.cannot_tell"}
     written = {key for key in WORDING.sentences[language] if key.startswith("finding.")}
     assert written == {f"finding.{code}" for code in codes}

@@ -49,7 +49,7 @@ def plan(rows, records, *facts):
 )
 def test_an_award_on_record_is_not_added_again(on_record, standing, listed, is_new):
     fact = RecordedFact("f", LAN.id, on_record, FactStanding(standing), "process")
-    assert bool(plan([HistoryRow(LISTED, (listed,))], [LAN], fact).changes) is is_new
+    assert any(one.facts for one in plan([HistoryRow(LISTED, (listed,))], [LAN], fact).changes) is is_new
 
 
 def test_an_award_of_this_service_makes_no_record_for_a_possible_namesake():
@@ -70,8 +70,11 @@ def test_namesakes_are_kept_apart_and_listed_once(births, records):
     first = plan(rows, records)
     assert first.new_record_count == len(births)
     assert any(change.namesake_id for change in first.changes)
-    facts = [RecordedFact("f", one.subject.id, MERIT, FactStanding.CONFIRMED, "x") for one in first.changes]
-    assert plan(rows, [*records, *(one.subject for one in first.changes)], *facts).changes == []
+    imported = replace(MERIT, imported_from="9f")
+    facts = [RecordedFact("f", one.subject.id, imported, FactStanding.CONFIRMED, "x") for one in first.changes]
+    again = plan(rows, [*records, *(one.subject for one in first.changes)], *facts)
+    assert again.new_record_count == 0
+    assert not any(one.facts or one.copies for one in again.changes)
 
 
 @pytest.mark.parametrize(("first", "last"), [(2020, None), (None, 2020), (2021, 2020), (2020, 2026), (2000, 2025)])

@@ -49,9 +49,10 @@ async def test_the_card_shows_both_votes_and_says_when_one_came_from_paper(visit
 
 async def test_a_long_decision_begins_with_its_unusual_names_at_no_more_queries(visitor, populated, monkeypatch):
     monkeypatch.setattr("suyton.adapters.rules.archived_rulebooks.CACHE_MAX_AGE_SECONDS", 3600)
-    queries = []
-    for decision_id, size in (("d-31", 2), ("d-32", 40)):
+    queries, sizes = [], {"d-31": 2, "d-32": 40}
+    for decision_id, size in sizes.items():  # first both, so that each has namesakes
         store_draft(populated, decision_id, [(f"Lò Văn {nth}", "", FLOOD) for nth in range(1, size + 1)])
+    for decision_id, size in sizes.items():
         change_state(
             populated, NominationRow, f"{decision_id}-{size}", publication=build_objected_publication(populated)
         )

@@ -40,6 +40,7 @@ async def test_a_sudden_deed_stands_first_though_it_is_due_last_and_not_the_newe
         there.database.records.get_nomination(AWARDED),
         stage=NominationStage.NEW,
         revision=0,
+        year=2022,
         round_id="",
         route=(Station.APPRAISAL, Station.DECISION),
     )

@@ -46,9 +46,9 @@ async def too_few_vote_at_the_council(office: Office) -> None:
     for absent in office.members[13:]:
         await office.opine(sitting, absent, {nomination: Choice.YES})
     await office.environment.sleep(TWO_DAYS)
+    await office.becomes(nomination, "ballot_without_quorum")
     missed = office.sitting(sitting)
     assert (missed.stage, missed.tally and missed.tally.cast) == ("convened", 2)
-    await office.becomes(nomination, "ballot_without_quorum")
     await office.recommend(nomination)
 
 

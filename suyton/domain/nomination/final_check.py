@@ -284,7 +284,7 @@ def _list_shared_grounds(
     if case.is_once_only and other.award_id == case.award_id:
         yield Repeated.AWARD
     decisions = {(one.award_id, one.decision_number, one.decided_on) for one in (own, other) if one}
-    if own and len(decisions) == 1:
+    if own and own.decision_number and len(decisions) == 1:
         yield Repeated.DECISION
 
 

@@ -254,7 +254,7 @@ def test_an_awarded_case_is_named_with_its_decision(database):
     case = let_pass(database, in_appraisal(database, "n-1", initiatives=("sk-1",)))
     ready = replace(case, stage=NominationStage.IN_SIGNING)
     database.register.record_nomination(awarded(ready))
-    other = in_appraisal(database, "n-2", initiatives=("sk-1",))
+    other = in_appraisal(database, "n-2", year=2024, initiatives=("sk-1",))
     with pytest.raises(InitiativeUsed, match="2051/QĐ-UBND"):
         let_pass(database, other)
 
@@ -322,7 +322,7 @@ OWN_DECISION = RecordUnitDecision(samples.officer(UNIT), "12/QĐ-BDT", date(2023
 
 
 def test_only_a_corrected_name_renames_the_record(database):
-    first, other = (store(database, NominationStage.AWARDED, id=id_, **PERSON) for id_ in "12")
+    first, other = (store(database, NominationStage.AWARDED, id=id_, year=2020 + int(id_), **PERSON) for id_ in "12")
     record_signal(database, first, of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"}))
     for request in (
         KeepDossier(STANDING, date(2020, 1, 1), "Tòa yêu cầu"),

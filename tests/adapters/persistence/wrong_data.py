@@ -25,7 +25,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import build_notification_facts
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.ports import Notice
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import CLERK, NOW, STANDING
@@ -51,7 +51,12 @@ class Awards:
     def propose(self, case_id: str = "n1", **fields: Any) -> Nomination:
         """Store a person's nomination that awaits its decision."""
         person = {"subject_id": PERSON, "subject_name": "Lý Đức Tân"}
-        fields = person | pack_of(self.rulebook) | {"award_id": MERIT, "id": case_id} | fields
+        fields = (
+            person
+            | pack_of(self.rulebook)
+            | {"award_id": MERIT, "id": case_id, "kind": CommendationKind.SUDDEN}
+            | fields
+        )
         stage = fields.pop("stage", NominationStage.AWAITING_DECISION)
         return samples.store(self.database, stage, subject_kind=SubjectKind.INDIVIDUAL, **fields)
 
