@@ -10,6 +10,8 @@ from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.ballot.ballot import Voter, get_voter_for_actor
 from suyton.domain.errors import NotOnRoll
+from suyton.domain.invariants import Invariant
+from suyton.domain.nomination.requests import Withdraw
 from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory
 from suyton.domain.units.parents import derive_child_unit_roles
 from tests.api.callers import FLAG, MERIT, code, sign_in_client
@@ -100,3 +102,13 @@ async def test_a_parent_has_no_say_for_its_child_in_their_round_and_nominates_it
     for details in ({}, {"birth": "1980"}, {"birth": "1980-02-03"}):
         assert code(await parent.act("/nominations", typed | details)) == (403, "parent_proposes_own_nominee")
     assert (await parent.act("/nominations", typed | {"birth": "1991"})).status_code != 403
+
+
+async def test_a_parents_act_stays_right_when_its_name_is_corrected_later(without_temporal, sqlite_database):
+    office, admin = PeopleOffice.open(sqlite_database), await sign_in_client(without_temporal, "quan-tri")
+    await admin.do("/units/ban-dan-toc/parent", {"parent_id": "so-y-te"})
+    office.now = datetime.now(UTC)
+    office.done(office.propose("an", unit_id="ban-dan-toc"), Withdraw(office.actor("so-y-te"), "Rút"))
+    await admin.do("/units/ban-dan-toc/parent", {"parent_id": ""})
+    await admin.do("/units/so-y-te/spelling", {"name": "Sở Y tế tỉnh", "short_name": ""})
+    assert office.list_violations(Invariant.VISIBILITY) == []

@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime
 
 from sqlalchemy import ColumnElement, and_, or_, select
@@ -20,7 +21,7 @@ from suyton.domain.decision import assignment
 from suyton.domain.decision.decision import SIGNED_STAGES
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.person import ABSENCE_TAG, APPOINTED_TAG, account_chain_id
-from suyton.domain.units.changes import MERGED, PARENT_NAME_FACT, PARENT_SET
+from suyton.domain.units.changes import MERGED, PARENT_NAME_FACT, PARENT_SET, RESPELLED
 from suyton.domain.units.organisation import UNIT_LEVEL_ROLES
 
 _IN_PLACE_OF = EntryRow.facts[IN_PLACE_OF_FACT].as_string()
@@ -124,14 +125,20 @@ def _find_parent_acts_without_say(session: Session) -> Iterator[Violation]:
 
 
 def _read_unit_changes(session: Session) -> Sequence[UnitChange]:
-    row = EntryRow
-    query = select(row.id, row.chain, row.tag, row.account_id, row.at, row.facts[PARENT_NAME_FACT].as_string())
-    return [
-        UnitChange(id_, chain.partition(":")[2], tag, account_id, at, parent_name or "")
-        for id_, chain, tag, account_id, at, parent_name in session.execute(
-            query.where(row.tag.in_((PARENT_SET, MERGED)))
-        )
-    ]
+    """Read the new parents and the mergers. An entry names its parent, so later corrections of that name are applied."""
+    row, changes = EntryRow, list[UnitChange]()
+    query = select(row.id, row.chain, row.tag, row.account_id, row.at, row.facts)
+    for id_, chain, tag, account_id, at, facts in session.execute(
+        query.where(row.tag.in_((PARENT_SET, MERGED, RESPELLED))).order_by(row.id)
+    ):
+        if tag == RESPELLED:
+            former, new = facts["former_name"], facts["new_name"]
+            changes = [replace(one, parent_name=new) if one.parent_name == former else one for one in changes]
+        else:
+            changes.append(
+                UnitChange(id_, chain.partition(":")[2], tag, account_id, at, facts.get(PARENT_NAME_FACT, ""))
+            )
+    return changes
 
 
 def _read_appointments(session: Session) -> Appointments:
