@@ -25,7 +25,8 @@ async def test_the_next_nomination_goes_by_a_quorum_that_was_set_and_an_older_on
         await propose(browser, service.base_url, "so-khoa-hoc")
         async with hand(browser, service.base_url, "so-noi-vu") as office:
             for unit, share in (("so-y-te", "4/5"), ("so-khoa-hoc", "3/4")):
-                assert f"ít nhất {share} tổng số thành viên bỏ phiếu" in await rules_of(office, unit)
+                await open_rules_of(office, unit)
+                await office.sees(f"ít nhất {share} tổng số thành viên bỏ phiếu")
 
 
 async def set_quorum(keeper: Hand) -> None:
@@ -51,10 +52,9 @@ async def compare(keeper: Hand) -> None:
     await keeper.sees("So sánh hai bộ quy định", "3 điểm khác nhau", "ít nhất 4/5", "ít nhất 3/4")
 
 
-async def rules_of(office: Hand, unit: str) -> str:
-    """What the rules say that judge this unit's nomination."""
+async def open_rules_of(office: Hand, unit: str) -> None:
+    """Open the rules that judge this unit's nomination."""
     await office.open("/nominations")
     link = office.page.locator(f'main a[href*="{unit}"]').first
     await office.open(f"{await link.get_attribute('href')}/history")
     await office.page.locator(f'a[href^="/rules/"][href$="{AWARD}"]').first.click()
-    return await office.text()

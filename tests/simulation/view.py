@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow, TaskRow
@@ -67,8 +67,9 @@ class View:
     def _read_new(self, session: Session, table) -> list:
         newer = select(table).where(table.id > self._last_ids[table]).order_by(table.id)
         rows = list(session.scalars(newer))
-        if rows:
-            self._last_ids[table] = rows[-1].id
+        # Destroying a dossier deletes its notices, and SQLite gives their ids again.
+        last_read = rows[-1].id if rows else self._last_ids[table]
+        self._last_ids[table] = min(last_read, session.scalar(select(func.max(table.id))) or 0)
         return rows
 
     @property
