@@ -67,6 +67,14 @@ def compare(rule: Invariant, kind: str, where: str, found: Any, expected: Any) -
         yield Finding(rule, kind, f"{where} has {found!r}, expected {expected!r}")
 
 
+def _is_for_scope(turn: Turn, task) -> bool:
+    """Return whether the step is for the task's own unit or agency; a case can await several."""
+    if turn.step.move == "nomination.answer_consultation":
+        asked = next(one for one in turn.state.consultations if f"/consultations/{one.id}/" in turn.step.path)
+        return asked.agency_id == task.scope_id if task.role == Role.AGENCY_OFFICER else asked.is_on_paper
+    return turn.step.body.get("by_unit_id", task.scope_id) == task.scope_id
+
+
 class Checks:
     def __init__(self, world: World, view: View, ledger: Ledger) -> None:
         self._world, self._view, self._ledger = world, view, ledger
@@ -129,6 +137,7 @@ class Checks:
             (task.subject, task.account_id or step.login) == (step.chain, step.login)
             and task.act in MOVES[step.move].acts
             and turn.actor.holds(task.role, task.scope_id, step.at)
+            and _is_for_scope(turn, task)
             for task in turn.tasks
         )
 

@@ -143,7 +143,8 @@ class Persons:
     def _enter_import(self, import_id: str, pasted: str) -> None:
         """Note each row with the records that it can mean. Only where it was stored is read from the service."""
         stored = self._view.read_facts()
-        added = [one for one in self._list_new_rows(stored) if one.content.get("imported_from")]
+        # A row that an undo handed over is unseen too, and may have been struck since.
+        added = [one for one in self._list_new_rows(stored) if one.source == f"history_import:{import_id}"]
         for position, (fact, namesake_ids) in enumerate(self._read_rows(pasted)):
             persons = {id_ for one in namesake_ids for id_ in self.find_person(one)}
             copies = [one for one in stored if one.subject_id in persons and fact.may_be(Fact.from_row(one))]
