@@ -36,8 +36,8 @@ _WAYS = (
     (("withdraw",), None),
     (("pass_appraisal",), None),
     (_DRAFTED, None),
+    ((*_DRAFTED, "sign", "number"), None),  # first, since a title that is reduced for a signed one gets no number
     ((*_DRAFTED, "sign"), None),
-    ((*_DRAFTED, "sign", "number"), None),
     ((*_DRAFTED, "issue_on_paper"), None),
     (_CANCELLED, None),
     ((*_CANCELLED, "record_recovery"), None),
