@@ -172,10 +172,11 @@ class AwardChecks:
         return any(one.what == case.award_id and (case.is_once_only or one.year == case.year) for one in listed)
 
     def _may_have_wrong_prize(self, case) -> bool:
-        """Return whether it pays too much, or bears a deduction for a record that was since parted from its person."""
+        """Return whether it pays too much, or bears a deduction that was entered from paper or for a parted record."""
         prize = self._find_prize(case)
         was_parted = not self._judged_as.get(case.id, frozenset()) <= self._persons.find_person(case.honoured_id)
-        return any(self._list_prize_excess(case)) or bool(prize and prize[1].paid_before_vnd and was_parted)
+        is_unchecked = was_parted or case.id in self._rules.paper_ids
+        return any(self._list_prize_excess(case)) or bool(prize and prize[1].paid_before_vnd and is_unchecked)
 
     def _may_have_lost_place(self, case) -> bool:
         rules, cases = self._rules, self._view.list_states("nomination")
