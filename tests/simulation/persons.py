@@ -79,6 +79,12 @@ class Persons:
         unit_ids = {self._view.records[one].unit_id for one in self.find_person(record_id)}
         return unit_ids | {self._offices.successor_ids.get(one, one) for one in unit_ids}
 
+    def find_present_unit_id(self, unit_id: str) -> str:
+        """Return the unit's last successor, among all of whose records a name is looked for."""
+        while successor_id := self._offices.successor_ids.get(unit_id):
+            unit_id = successor_id
+        return unit_id
+
     def list_cases(self, person: frozenset[str], *stages: str) -> list[Any]:
         return [one for one in self._view.list_states("nomination", *stages) if one.honoured_id in person]
 
