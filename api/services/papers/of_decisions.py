@@ -290,7 +290,7 @@ def add_expected_prizes(sources: PaperSources, decisions: Iterable[Decision], at
 
     priced = tuple(map(add_prize_money, current))
     titles = {one.id: one for one in priced if one.is_title and one.stage is DecisionStage.IN_SIGNING}
-    paid = sources.records.sum_prizes_of_same_day_titles(titles.values(), at)
+    paid = sources.records.map_prize_deductions(titles.values(), at)
 
     return tuple(deduct_other_title_prizes(one, paid) if one.id in titles else one for one in priced)
 

@@ -36,7 +36,7 @@ from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow
 from suyton.adapters.persistence.tables.bodies import AssignmentRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
-from suyton.adapters.persistence.title_prizes import sum_prizes_of_same_day_titles
+from suyton.adapters.persistence.title_prizes import map_prize_deductions
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import Entry
 from suyton.domain.authority import SYSTEM_ACTOR, Role
@@ -177,9 +177,7 @@ def _recalculate_prizes(session: Session, head: ChainRow, row: DecisionRow, at: 
     rules = replace(rules, base_wages=table.wages, prize_rounding=table.rounding)
     after = with_calculated_prizes(before, rules, end_of_day(get_decision_date(before)))
     if after.is_title:
-        after = deduct_other_title_prizes(
-            after, sum_prizes_of_same_day_titles(session, [after], get_decision_date(after))
-        )
+        after = deduct_other_title_prizes(after, map_prize_deductions(session, [after], get_decision_date(after)))
     if after != before:
         row.state = replace(after, revision=before.revision + 1)
         facts = {"total_vnd": str(after.total_vnd), "total_vnd_before": str(before.total_vnd)}

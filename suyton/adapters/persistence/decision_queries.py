@@ -14,7 +14,7 @@ from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility, build_visibility_conditions
 from suyton.adapters.persistence.signing import NumberSeries, peek_next_number
 from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionRow
-from suyton.adapters.persistence.title_prizes import sum_prizes_of_same_day_titles
+from suyton.adapters.persistence.title_prizes import map_prize_deductions
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page, require_found
 from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, format_decision_number
@@ -138,10 +138,10 @@ class DecisionQueries(DatedQueries):
         visibility = (filters and filters.visible_to) or EVERYTHING
         return page.map_items(lambda one: _redact_decision_for_reader(visibility, one))
 
-    def sum_prizes_of_same_day_titles(self, decisions: Collection[Decision], at: datetime) -> Mapping[str, int]:
+    def map_prize_deductions(self, decisions: Collection[Decision], at: datetime) -> Mapping[str, int]:
         """Return, by nomination, what to deduct for these recipients' other titles of the same day."""
         with self._transactions.open_read_session() as session:
-            return sum_prizes_of_same_day_titles(session, decisions, at.astimezone(HANOI).date())
+            return map_prize_deductions(session, decisions, at.astimezone(HANOI).date())
 
     def list_decision_rows(self, filters: DecisionFilter, cursor: str = "") -> Page[DecisionLine]:
         """List decisions without loading their full states, since one may name hundreds of recipients."""

@@ -15,7 +15,7 @@ from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, AssignmentRow
 from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionPrintRow, DecisionRow, NominationRow
-from suyton.adapters.persistence.title_prizes import sum_prizes_of_same_day_titles
+from suyton.adapters.persistence.title_prizes import map_prize_deductions
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision import prints
@@ -147,9 +147,7 @@ def _update_prizes_for_new_date(session: Session, step: Step[Decision], before: 
     """Deduct the prizes of other titles awarded on the corrected date; add a changed total to the audit entry."""
     after = step.state
     if after.is_title and after.dated_on != before.dated_on:
-        after = deduct_other_title_prizes(
-            after, sum_prizes_of_same_day_titles(session, [after], get_decision_date(after))
-        )
+        after = deduct_other_title_prizes(after, map_prize_deductions(session, [after], get_decision_date(after)))
     if after.total_vnd == before.total_vnd:
         return Step(after, step.entry)
     totals = {"total_vnd": str(after.total_vnd), "total_vnd_before": str(before.total_vnd)}

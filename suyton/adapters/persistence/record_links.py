@@ -106,7 +106,7 @@ def list_nominee_namesakes(session: Session, nominee: Subject, *, is_award_once_
 
 
 def list_namesakes_to_check(session: Session, nominees: Sequence[tuple[Subject, bool]]) -> list[list[Subject]]:
-    """List them for many records at once. Each comes with whether its award is given only once."""
+    """List the namesakes to check for many nominees, each given as its record and whether its award is once-only."""
     duplicates = _read_possible_duplicates(session, [record for record, _ in nominees])
     successors = read_merged_units(session) if any(duplicates) else {}
 

@@ -30,7 +30,7 @@ from suyton.adapters.persistence.tables.signing import (
     SigningBatchItemRow,
     SigningBatchRow,
 )
-from suyton.adapters.persistence.title_prizes import sum_prizes_of_same_day_titles
+from suyton.adapters.persistence.title_prizes import map_prize_deductions
 from suyton.adapters.persistence.transactions import Queries
 from suyton.adapters.persistence.unit_histories import read_unit_histories
 from suyton.domain.audit import Receipt, hash_user_input
@@ -103,7 +103,7 @@ def list_recipients_as_of(session: Session, decision: Decision, at: datetime) ->
     named = with_current_recipient_names(session, decision.recipients, day)
     if not decision.is_title:
         return named
-    paid = sum_prizes_of_same_day_titles(session, [decision], day)
+    paid = map_prize_deductions(session, [decision], day)
     return tuple(deduct_prize_already_paid(one, paid.get(one.nomination_id, 0)) for one in named)
 
 

@@ -17,7 +17,7 @@ from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.nomination.final_check import SameDayPrizes
 
 
-def sum_prizes_of_same_day_titles(session: Session, decisions: Collection[Decision], day: date) -> Mapping[str, int]:
+def map_prize_deductions(session: Session, decisions: Collection[Decision], day: date) -> Mapping[str, int]:
     """Return, by nomination, what to deduct for the other signed titles of these decisions' recipients."""
     others = _map_other_titles(session, decisions, day, SIGNED_STAGES)
     listed = (one for decision in decisions for one in decision.standing if one.nomination_id in others)

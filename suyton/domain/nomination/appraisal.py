@@ -60,7 +60,7 @@ class Evidence:
     is_partial: bool = False
     """Whether the subject has later records, which were left out because the reader may not read them."""
     is_namesake_rewarded: bool = False
-    """Whether a record that may be the same subject's has an award for the achievement."""
+    """True if a record that may be the same subject's has an award for the achievement."""
 
 
 @dataclass(frozen=True)

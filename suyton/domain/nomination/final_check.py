@@ -80,7 +80,7 @@ class SameDayPrizes:
 
     @property
     def deduction_vnd(self) -> int:
-        """By how much this title's prize must be reduced, so that all together pay the highest."""
+        """Return the amount to deduct from this title's prize, so that all titles together pay the highest prize."""
         excess = self.paid_vnd - self.own_vnd + self.own_full_vnd - self.highest_vnd
         return min(max(excess, 0), self.own_full_vnd)
 
@@ -90,7 +90,7 @@ class SameDayPrizes:
 
     @property
     def is_underpaid(self) -> bool:
-        """Whether more was deducted from this title's prize than the others pay."""
+        """Return whether more was deducted from this title's prize than the others pay."""
         return self.paid_vnd < self.own_full_vnd
 
 
@@ -104,7 +104,7 @@ class FinalEvidence:
     uses: Sequence[AllowanceUse] = ()
     prizes: SameDayPrizes = SameDayPrizes()
     movements: Sequence[Movement] = ()
-    """Those of its province. They may be left out unless the case is for a movement."""
+    """The movements of its province. They may be left out unless the case is for a movement."""
     leads_bloc: bool | None = None
     appraisal_facts: Mapping[str, str] = field(default_factory=dict)
     """The audit facts of the appraisal that passed the case; empty if its route has none."""
@@ -180,7 +180,7 @@ class FinalCheck:
         return errors.AwardRepeated(name=case.honoured_name, findings=findings, nomination=case.id, variant=variant)
 
     def _list_doubts(self) -> Iterator[Finding]:
-        """Yield a deduction without a ground, and what a deed's name or a day of receipt kept from the conditions."""
+        """Yield warnings that refuse nothing: an unpaid deduction, a similar deed, and discipline that no rule judges."""
         case, record = self.case, self.evidence.record
         if self.evidence.prizes.is_underpaid:
             yield _build_doubt("repeat.prize_unpaid")
@@ -223,7 +223,8 @@ def _build_doubt(code: str, **facts: str) -> Finding:
 def _is_reworded(achievement_id: str, other_id: str) -> bool:
     """Return whether two ids differ, but one has all the words of the other."""
     words, other = set(achievement_id.split("-")), set(other_id.split("-"))
-    return "" != achievement_id != other_id != "" and (words <= other or other <= words)
+    are_different = bool(achievement_id and other_id) and achievement_id != other_id
+    return are_different and (words <= other or other <= words)
 
 
 def list_objections(case: Nomination) -> list[Finding]:

@@ -68,7 +68,7 @@ class RecordChange:
     """A record that may be the same person's, and from which this one is kept apart."""
     overlap: Overlap | None = None
     copies: tuple[Honour | Rating, ...] = ()
-    """What the person has already, but not from a list on this record. It counts once its twin is struck or parted."""
+    """Listed facts that the person has from another source. They count if that fact is struck, or its record parted."""
 
     @property
     def facts(self) -> tuple[ListedFact, ...]:

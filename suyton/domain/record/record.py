@@ -195,7 +195,7 @@ class Claim:
     is_held_by_namesake: bool = False
     """Whether a record that may be the same subject's has the award."""
     is_namesake_rewarded: bool = False
-    """Whether such a record has an award for the achievement."""
+    """True if a record that may be the same subject's has an award for the achievement."""
 
 
 class Answer(StrEnum):
