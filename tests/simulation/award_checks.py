@@ -61,7 +61,8 @@ class AwardChecks:
         """List the cases that the act has brought nearer to their award."""
         state = self._view.states[turn.answer["chain"]]
         if state.chain.startswith("nomination:"):
-            return [] if state.stage == "not_granted" else [state]
+            is_correction = turn.state.stage == "awarded"  # of the number or date of a higher level's award
+            return [] if state.stage == "not_granted" or is_correction else [state]
         is_restoring = turn.step.move == "decision.annul_entry"
         if state.kind != "cancel" if is_restoring else state.refers_to:
             return []

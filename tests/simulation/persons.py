@@ -79,12 +79,6 @@ class Persons:
         unit_ids = {self._view.records[one].unit_id for one in self.find_person(record_id)}
         return unit_ids | {self._offices.successor_ids.get(one, one) for one in unit_ids}
 
-    def find_present_unit_id(self, unit_id: str) -> str:
-        """Return the unit's last successor, among all of whose records a name is looked for."""
-        while successor_id := self._offices.successor_ids.get(unit_id):
-            unit_id = successor_id
-        return unit_id
-
     def list_cases(self, person: frozenset[str], *stages: str) -> list[Any]:
         return [one for one in self._view.list_states("nomination", *stages) if one.honoured_id in person]
 
@@ -172,7 +166,9 @@ class Persons:
             yield fact, {one.id for one in self.list_namesakes(name, units[unit_name], self._view.records.values())}
 
     def list_namesakes(self, name: str, unit_id: str, records: Iterable[Any]) -> list[Any]:
-        """List the records of this name at a unit, and at those that were merged into it."""
+        """List the records of this name at a unit's last successor, and at all units that were merged into that."""
+        while successor_id := self._offices.successor_ids.get(unit_id):
+            unit_id = successor_id
         unit_ids = self._offices.add_merged_units({unit_id})
         return [one for one in records if one.name == name and one.unit_id in unit_ids]
 

@@ -37,9 +37,7 @@ class RecordChecks:
     def _check_new_records(self, before: dict) -> Findings:
         """Check that a name and a date of birth that one record has open no second record."""
         for new in (one for one in self._view.records.values() if one.id not in before and one.birth):
-            known = self._persons.list_namesakes(
-                new.name, self._persons.find_present_unit_id(new.unit_id), before.values()
-            )
+            known = self._persons.list_namesakes(new.name, new.unit_id, before.values())
             people = (self._persons.find_person(one.id) & before.keys() for one in known)
             with_birth = [person for person in people if new.birth in {before[id_].birth for id_ in person}]
             if len(with_birth) == 1 and new.birth in {one.birth for one in known}:
