@@ -97,6 +97,9 @@ class View:
 
     def list_cases(self, case_type: str) -> list[Case]:
         """List what the acts of a procedure can be done to. An empty stage matches every row."""
+        if case_type == "certificate":  # Their ids differ in every process, and a seed must play the same game again.
+            bound = sorted(self.database.certificates.all_bound(PROVINCE), key=lambda one: (one.bound_at, one.holder))
+            return [Case(f"certificate:{one.certificate.fingerprint}", "", one) for one in bound]
         return sorted(self._find_cases(case_type), key=lambda case: case.chain)
 
     def _find_cases(self, case_type: str) -> list[Case]:
@@ -123,8 +126,5 @@ class View:
             cases = self.list_states("nomination")
             taken = database.casework.find_officers([one.id for one in cases], datetime.now(UTC))
             return [Case(f"casework:{one.id}", "assigned" if one.id in taken else "unassigned", one) for one in cases]
-        if case_type == "certificate":
-            bound = database.certificates.all_bound(PROVINCE)
-            return [Case(f"{case_type}:{one.certificate.fingerprint}", "", one) for one in bound]
         states = stored[case_type]() if case_type in stored else self.list_states(case_type)
         return [Case(one.chain, one.stage, one) for one in states]
