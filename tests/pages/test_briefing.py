@@ -6,16 +6,19 @@ from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.bodies import AccountRow
-from suyton.adapters.persistence.tables.cases import NominationRow, SittingRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.authority import Role
 from suyton.domain.ballot.paper_count import PaperCount
 from suyton.domain.decision.briefing import UnusualKind, list_unusual_facts
 from suyton.domain.namesakes import tell_namesakes_apart
 from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Lateness, Objection, Publication
+from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
+from suyton.domain.record.record import Honour
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.sitting.state import DifferingOpinion
 from tests.factories.blanks import MERIT
+from tests.factories.people_office import PeopleOffice
 from tests.factories.registrar import PAPER
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
@@ -70,6 +73,8 @@ def test_unusual_facts_are_listed_gravest_first(populated):
     entries = [one.entry for one in populated.database.records.list_chain_entries(case.chain)]
     assert list_unusual_facts(case, entries, ()) == ()
 
+    (receipt_tag,) = list_audit_tags(NominationAct.SET_DAY_OF_RECEIPT)
+    entries.append(replace(entries[-1], tag=receipt_tag))
     opinion = Consultation("c1", "", "Ban Thường vụ", "", now, now, AgencyAnswer.NEGATIVE, is_required=True)
     case = replace(
         case,
@@ -83,6 +88,7 @@ def test_unusual_facts_are_listed_gravest_first(populated):
         UnusualKind.OBJECTION,
         UnusualKind.OVER_ALLOWANCE,
         UnusualKind.LATENESS_WAIVED,
+        UnusualKind.RECEIPT_CHANGED,
         UnusualKind.CHECK_OVERRIDDEN,
     ]
 
@@ -121,3 +127,39 @@ async def test_the_card_shows_a_members_differing_opinion_on_the_case_or_the_who
     words = (await open_as(visitor, SIGNER, "/signing?decision_id=d-1")).words
     assert [text in words for text in said.values()] == [True, True, False]
     assert "Thành viên Hội đồng có ý kiến khác: Lý Đăng" in words
+
+
+def store_once_only_draft(there, decision_id, name):
+    draft = store_draft(there, decision_id, [(name, "", FLOOD)])
+    change_state(there, NominationRow, f"{decision_id}-1", is_once_only=True)
+    return draft
+
+
+def import_earlier_award(there, name, unit_id):
+    office = PeopleOffice(there.database, there.rulebook, there.now)
+    office.act = there.act  # so that no idempotency key is used twice
+    office.import_facts(Honour(MERIT, 2019), name=name, unit_id=unit_id)
+
+
+async def test_the_card_warns_of_a_once_only_award_on_a_namesakes_record(visitor, populated):
+    store_once_only_draft(populated, "d-34", "Ma Văn Kín")
+    assert "Có hồ sơ trùng tên" not in (await open_as(visitor, SIGNER, "/decisions/d-34")).words
+    import_earlier_award(populated, "Ma Văn Kín", "ban-dan-toc")
+    assert "Có hồ sơ trùng tên" in (await open_page(visitor, "/decisions/d-34")).words
+
+
+async def test_after_the_signature_the_card_stays_only_if_a_condition_is_not_met(visitor, populated):
+    populated.signed(store_once_only_draft(populated, "d-36", "Hà Thị Yến"))
+    assert 'id="briefing"' not in (await open_as(visitor, "so-noi-vu", "/decisions/d-36")).text
+    import_earlier_award(populated, "Hà Thị Yến", "so-y-te")
+    assert "Không còn đủ điều kiện" in (await open_page(visitor, "/decisions/d-36")).words
+
+
+async def test_the_card_says_that_a_prize_was_reduced_and_that_none_is_left(visitor, populated, monkeypatch):
+    monkeypatch.setattr("api.pages.decisions.decisions.add_expected_prizes", lambda _, decisions, at: decisions)
+    (recipient,) = store_draft(populated, "d-37", [("Nông Văn Dền", "", FLOOD)]).recipients
+    reduced = replace(recipient, prize_vnd=0, paid_before_vnd=2_340_000)
+    change_state(populated, DecisionRow, "d-37", recipients=(reduced,))
+    words = (await open_as(visitor, SIGNER, "/decisions/d-37")).words
+    assert "Tiền thưởng bị trừ" in words
+    assert "Quyết định này không kèm tiền thưởng" in words

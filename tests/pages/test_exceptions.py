@@ -5,9 +5,11 @@ from datetime import UTC, datetime, timedelta
 from urllib.parse import parse_qsl, urlsplit
 
 import pytest
+from sqlalchemy.orm import Session
 
 from api.services.queries.audit_exceptions import find_exceptions
 from suyton.adapters.persistence.audit_exceptions import ExceptionFilter
+from suyton.adapters.persistence.case_names import read_case_names
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility
 from suyton.domain.calendar import HANOI
 from suyton.domain.departures import ExceptionKind
@@ -266,3 +268,9 @@ def test_an_act_is_listed_under_the_kinds_that_it_declares(there, tag, stage, fa
     listed = [one for one in found if one.entry]
     assert {one.kind for one in listed} == kinds
     assert all(one.details == facts and one.name == case.honoured_name for one in listed)
+
+
+def test_a_movements_name_is_read_for_its_row(populated):
+    (movement,) = populated.database.movements.list_movements()
+    with Session(populated.database.engine) as session:
+        assert read_case_names(session, [movement.chain]) == {movement.chain: "Chuyển đổi số 2026-2030"}
