@@ -82,7 +82,7 @@ class View:
     def read_facts(self) -> list[FactRow]:
         """Read the facts as they are stored, with copies and struck ones."""
         with Session(self.database.engine) as session:
-            return list(session.scalars(select(FactRow)))
+            return list(session.scalars(select(FactRow).order_by(FactRow.id)))
 
     def get_unit_name(self, unit_id: str) -> str:
         return self.database.records.get_unit(unit_id).name

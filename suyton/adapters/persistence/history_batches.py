@@ -189,17 +189,22 @@ def _hand_over_overlaps(
     lost: Mapping[str, Sequence[RecordedFact]],
     at: datetime,
 ) -> None:
-    """Add the facts and closed years that an undo has just taken, as those of the first import that skipped them."""
+    """Add the facts and closed years that an undo has just taken, as those of the first import that skipped them.
+
+    As in `write_batch`, a fact that the person still has from another source is stored as a copy.
+    """
     recorded = read_facts_not_undone(session, {subject_id for _, subject_id, _ in overlaps})
-    known = {subject_id: KnownFacts(recorded[subject_id]) for _, subject_id, _ in overlaps}
     facts: list[dict[str, object]] = []
     closers: dict[tuple[str, int], str] = {}
     added = Counter[str]()
     for heir, subject_id, overlap in overlaps:
-        taken = filter(KnownFacts(lost.get(subject_id, ())).includes, overlap.facts)
-        for number, content in enumerate(known[subject_id].take_new_facts(taken)):
+        taken = list(filter(KnownFacts(lost.get(subject_id, ())).includes, overlap.facts))
+        of_person = recorded[subject_id]
+        new = list(KnownFacts(of_person).take_new_facts(taken))
+        added[heir.id] += len(new)
+        for number, content in enumerate((*new, *list_copies(taken, subject_id, of_person))):
             facts.append(_build_fact_columns(heir, subject_id, f"{undone.id}.{batch}.{number}", content, at))
-            added[heir.id] += 1
+            of_person.append(build_fact_from_row(FactRow(**facts[-1])))
         for year in overlap.closed_years:
             closers.setdefault((subject_id, year), heir.chain)
     if facts:

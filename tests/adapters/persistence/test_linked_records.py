@@ -171,6 +171,21 @@ def test_an_undo_keeps_what_a_standing_list_says_of_a_linked_record(office):
     assert list(office.database.records.find_broken_audit_links()) == []
 
 
+def test_an_undo_hands_a_row_over_although_a_linked_record_has_it_too(office):
+    award, records = Honour(MERIT, 2019), office.database.subject_records
+    for record_id, unit_id in (("a", UNIT), ("b", B)):
+        office.propose(record_id, unit_id=unit_id)
+    first = office.import_facts(award)
+    office.import_facts(award)
+    office.import_facts(award, unit_id=B)
+    office.join("b", "a")
+    office.database.history_imports.start_undo(first, "Nhầm danh sách", *office.stamp)
+    finish_running_imports(office.database, HeldFiles())
+    assert office.list_awards("b") == [(2019, "")]
+    records.part("b", "Hai người", *office.stamp)
+    assert office.list_awards("a") == office.list_awards("b") == [(2019, "")]
+
+
 def test_a_successor_finds_the_records_of_a_merged_unit(office):
     office.propose("a", birth="1980-05-06")
     assert match(office, B, "1980-05-06") == (MatchOutcome.NEW, [])
