@@ -158,9 +158,7 @@ def _match_or_build_record(
     alike = [record for record in records if _has_exactly_these_details(record, identity)]
     if kept := next((one for one in alike if len(alike) == 1 or one.id.startswith(_KEPT_APART)), None):
         return MatchedRecord(follow_joins(kept, records), named=kept)
-    record = build_new_record(identity, standing_body_id, candidates.by_id)
-    if alike:
-        record = replace(record, id=_KEPT_APART + record.id)
+    record = build_new_record(identity, standing_body_id, candidates.by_id, _KEPT_APART if alike else "")
     candidates.add(record)
     return MatchedRecord(record, True, tuple(one.id for one in match.records))
 

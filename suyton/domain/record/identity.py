@@ -155,7 +155,7 @@ def list_name_keys(identity: SubjectIdentity) -> set[str]:
     return set(map(build_name_key, names))
 
 
-def build_new_record_id(identity: SubjectIdentity, taken_ids: Container[str]) -> str:
+def build_new_record_id(identity: SubjectIdentity, taken_ids: Container[str], prefix: str = "") -> str:
     """Derive an id for a new record, given the ids of its namesakes.
 
     The id becomes part of case ids, which stay in the audit log for ever, so it is a hash. Date of birth and staff
@@ -163,12 +163,14 @@ def build_new_record_id(identity: SubjectIdentity, taken_ids: Container[str]) ->
     """
     parts = [identity.unit_id, *map(canonicalize_name, filter(None, (identity.name, identity.workplace)))]
     texts = ("/".join(parts) + (f"#{number}" if number else "") for number in count())
-    return next(id_ for text in texts if (id_ := sha256(text.encode()).hexdigest()[:12]) not in taken_ids)
+    return next(id_ for text in texts if (id_ := prefix + sha256(text.encode()).hexdigest()[:12]) not in taken_ids)
 
 
-def build_new_record(identity: SubjectIdentity, standing_body_id: str, taken_ids: Container[str]) -> Subject:
+def build_new_record(
+    identity: SubjectIdentity, standing_body_id: str, taken_ids: Container[str], prefix: str = ""
+) -> Subject:
     return Subject(
-        build_new_record_id(identity, taken_ids),
+        build_new_record_id(identity, taken_ids, prefix),
         identity.kind,
         identity.name,
         identity.unit_id,

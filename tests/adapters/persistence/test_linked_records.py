@@ -186,6 +186,17 @@ def test_an_undo_hands_a_row_over_although_a_linked_record_has_it_too(office):
     assert office.list_awards("a") == office.list_awards("b") == [(2019, "")]
 
 
+def test_a_row_that_is_kept_apart_does_not_take_the_id_of_an_earlier_one(office):
+    for record_id in "ab":
+        office.propose(record_id)
+    office.import_facts(Honour(MERIT, 2018))
+    (first,) = (one.id for one in office.database.subject_records.subjects_of(UNIT) if one.id.startswith("listed-"))
+    office.propose("c", birth="1980-05-06")
+    office.join(first, "c")
+    office.import_facts(Honour(MERIT, 2019))
+    assert office.list_awards(first) == [(2018, "")]
+
+
 def test_a_successor_finds_the_records_of_a_merged_unit(office):
     office.propose("a", birth="1980-05-06")
     assert match(office, B, "1980-05-06") == (MatchOutcome.NEW, [])
