@@ -121,6 +121,9 @@ async def test_a_consent_paper_is_not_published_and_not_reused_after_a_withdrawa
     await unit.do(f"{HERE}/consents/end", withdrawal)
     refused = await unit.act(f"{HERE}/consents", withdrawal | {"paper": paper})
     assert code(refused) == (422, "consent_paper_withdrawn")
+    await unit.do(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na", "Hà Na"]})
+    refused = await unit.act(f"{HERE}/consents", {"person": "Hà Na", "paper": paper})
+    assert code(refused) == (422, "consent_paper_withdrawn"), "nor under another spelling"
     await unit.do(f"{HERE}/consents", withdrawal | {"paper": await unit.hand_in("new_consent")})
     await unit.do(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na"]})
     assert (await publish(office)).is_success

@@ -20,11 +20,14 @@ def list_withdrawn_consents(entries: Iterable[Entry]) -> tuple[str, ...]:
 
 
 def check_consent_paper_is_new(consent: Entry, earlier: Sequence[Entry]) -> None:
-    """Refuse a consent form that was already on file when that person withdrew consent."""
-    name, on_file = consent.facts["person"], set[str]()
-    given = {paper.sha256 for paper in consent.attachments}
+    """Refuse a form that was entered for somebody who then withdrew, or was on file when this person withdrew."""
+    name, given = consent.facts["person"], {paper.sha256 for paper in consent.attachments}
+    entered_for: list[str] = []
     for one in earlier:
-        if one.tag == RECORDED:
-            on_file |= {paper.sha256 for paper in one.attachments}
-        elif one.tag == WITHDRAWN and is_same_name(one.facts.get("person", ""), name) and given & on_file:
-            raise ConsentPaperWithdrawn(name=name)
+        person = one.facts.get("person", "")
+        if one.tag == RECORDED and given & {paper.sha256 for paper in one.attachments}:
+            entered_for.append(person)
+        elif (
+            one.tag == WITHDRAWN and entered_for and any(is_same_name(person, known) for known in (name, *entered_for))
+        ):
+            raise ConsentPaperWithdrawn(name=person)
