@@ -138,8 +138,17 @@ class Checks:
             and task.act in MOVES[step.move].acts
             and turn.actor.holds(task.role, task.scope_id, step.at)
             and _is_for_scope(turn, task)
+            and (
+                turn.actor.without_inherited_roles().holds(task.role, task.scope_id, step.at)
+                or self._is_listed(turn, task)
+            )
             for task in turn.tasks
         )
+
+    def _is_listed(self, turn: Turn, task) -> bool:
+        """Return whether the user's own list has the task. A parent gets none in a round in which it takes part."""
+        listed = self._records.list_user_tasks(turn.actor, turn.step.at)
+        return any((one.subject, one.act, one.scope_id) == (task.subject, task.act, task.scope_id) for one in listed)
 
     def _check_who_acted(self, turn: Turn) -> Findings:
         step, rows = turn.step, MOVES[turn.step.move].rows
