@@ -85,6 +85,11 @@ async def register_attributes_and_schedules(client: Client, *, tells_portal: boo
     await _upsert_schedule(client, LETTERS_AT_ONCE, IMMEDIATE_EMAIL_SCHEDULE)
 
 
+async def start_verification_now(client: Client) -> None:
+    """Start a verification of the audit log, unless one is running."""
+    await client.get_schedule_handle(VERIFICATION).trigger()
+
+
 async def _upsert_schedule(client: Client, name: str, schedule: Schedule, *, at_once: bool = False) -> None:
     def keep_state(current: ScheduleUpdateInput) -> ScheduleUpdate:
         return ScheduleUpdate(replace(schedule, state=current.description.schedule.state))

@@ -16,10 +16,11 @@ from api.pages.admin import (
 )
 from api.pages.base import bulk_acts
 from api.pages.decisions import citations, decisions, papers, signing, signing_trials
-from api.pages.home import api_docs, home, live_events, personal
+from api.pages.home import api_docs, demo, home, live_events, personal
 from api.pages.movements import exemplar_work, exemplars, movements
 from api.pages.nominations import (
     casework,
+    conditions,
     nomination_list,
     nominations,
     proposal_upload,
@@ -45,6 +46,7 @@ ROUTERS = (
     live_events.router,
     subject_records.what_if_router,
     nominations.router,
+    conditions.router,
     casework.router,
     blocs.router,
     provinces.router,
@@ -84,6 +86,7 @@ ROUTERS = (
     yearly_tables.router,
     service_health.router,
     api_docs.router,
+    demo.router,
     certificates.router,
     subscriptions.router,
     units.assignments_router,

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import datetime
 from io import BytesIO
 from itertools import chain
 from typing import Any, BinaryIO
@@ -19,7 +19,7 @@ from api.services.queries.retention import (
     list_missing_papers,
 )
 from api.services.rate_limits import ExportSlots
-from api.web.case_files import build_case_file, build_zip_entry_name
+from api.web.case_files import build_case_file, list_named_papers
 from api.web.container import Container
 from suyton.adapters.evidence.bag import stream_bagit_zip
 from suyton.adapters.spreadsheets.list_writing import build_xlsx_bytes
@@ -87,23 +87,16 @@ class ArchivePackage:
         for number, case in enumerate(self.dossiers, start=1):
             path = f"ho-so/{make_safe_file_name(f'{number:04} {case.title}', 'zip')}"
             yield path, build_case_file(self.container, case)
-            dated_papers = self._list_dated_papers(case)
-            missing = [paper for _, paper in dated_papers if not self.container.store.has(paper.sha256)]
-            files.append(self._build_dossier_index_row(number, case, path, len(dated_papers), missing))
-            for position, (at, paper) in enumerate(dated_papers, start=1):
-                kind = self._translate_code("paper", paper.kind)
-                papers.append((number, position, kind, at, paper.size, build_zip_entry_name(paper), paper.sha256))
+            entries = self.container.records.list_chain_entries(case.chain)
+            named_papers = list_named_papers(self.container, (one.entry for one in entries))
+            missing = [paper for *_, paper in named_papers if not self.container.store.has(paper.sha256)]
+            files.append(self._build_dossier_index_row(number, case, path, len(named_papers), missing))
+            for position, (name, entry, paper) in enumerate(named_papers, start=1):
+                kind, day = self._translate_code("paper", paper.kind), entry.at.astimezone(HANOI).date()
+                papers.append((number, position, kind, day, paper.size, name, paper.sha256))
         yield "muc-luc-ho-so.xlsx", self._build_index_workbook("archive_file", files)
         yield "muc-luc-tai-lieu.xlsx", self._build_index_workbook("archive_paper", papers)
         yield "doc-truoc.txt", BytesIO(self._format_archive_text("read_me", year=self.year).encode("utf-8-sig"))
-
-    def _list_dated_papers(self, case: Dossier) -> list[tuple[date, DocumentReference]]:
-        """List each paper of a case once, with the date of its first audit entry."""
-        found: dict[str, tuple[date, DocumentReference]] = {}
-        for audit_entry in self.container.records.list_chain_entries(case.chain):
-            for paper in audit_entry.entry.attachments:
-                found.setdefault(paper.sha256, (audit_entry.entry.at.astimezone(HANOI).date(), paper))
-        return list(found.values())
 
     def _build_dossier_index_row(
         self, number: int, case: Dossier, path: str, paper_count: int, missing: Sequence[DocumentReference]

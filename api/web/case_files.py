@@ -1,31 +1,50 @@
 """Case files for inspectors and archives: ZIPs of audit entries, proofs, papers and counts."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from io import BytesIO
 from typing import BinaryIO
 
 from fastapi.responses import StreamingResponse
 
 from api.errors import ApiFault
+from api.services.papers.of_meetings import (
+    RoundPaper,
+    SittingPaper,
+    list_round_paper_kinds,
+    list_sitting_paper_kinds,
+    render_round_pdf,
+    render_sitting_pdf,
+)
+from api.services.papers.sources import FILE_NAMES
+from api.services.queries.case_summaries import load_case_summaries
 from api.services.queries.finding_text import format_entry_actor
+from api.services.queries.summary_text import list_summary_lines
 from api.services.visibility import check_visible, get_visible_nomination
 from api.web.container import Container
 from api.web.files import stream_file
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.evidence.case_file import build_case_file_zip
-from suyton.adapters.persistence.nomination_queries import Visibility
-from suyton.domain.audit import SealedEntry
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility
+from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.ballot.ballot import BallotStage
+from suyton.domain.ballot.paper_count import list_confirmed_counts
 from suyton.domain.decision.decision import Decision
 from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference, make_safe_file_name
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.rules.terms import Station
+from suyton.domain.sitting.state import Sitting
 from suyton.papers.case_history import build_case_history_paper
+from suyton.papers.years import format_year_span
+
+NamedFiles = Iterable[tuple[str, BinaryIO]]
 
 
 def stream_nomination_case_file(container: Container, visibility: Visibility, nomination_id: str) -> StreamingResponse:
     case = get_visible_nomination(container.records, visibility, nomination_id)
     check_visible(visibility.can_read_whole_province(case.province_id), "nomination", nomination_id)
-    return stream_file(build_case_file(container, case), f"{case.chain.replace(':', '-')}.zip")
+    packed = build_case_file(container, case, _list_minutes(container, case))
+    return stream_file(packed, f"{case.chain.replace(':', '-')}.zip")
 
 
 def stream_decision_case_file(container: Container, visibility: Visibility, decision_id: str) -> StreamingResponse:
@@ -35,7 +54,7 @@ def stream_decision_case_file(container: Container, visibility: Visibility, deci
     return stream_file(build_case_file(container, case), f"{case.chain.replace(':', '-')}.zip")
 
 
-def build_case_file(container: Container, case: Nomination | Decision) -> BinaryIO:
+def build_case_file(container: Container, case: Nomination | Decision, minutes: NamedFiles = ()) -> BinaryIO:
     """Build the ZIP, for a nomination with its ballots and decision; raise ApiFault without a signed log."""
     if isinstance(case, Decision):
         return _pack_case_zip(container, case)
@@ -49,11 +68,15 @@ def build_case_file(container: Container, case: Nomination | Decision) -> Binary
         if found.stage is BallotStage.COUNTED and any(one.nomination_id == case.id for one in found.ballot.slate)
     ]
     extra_chains = [f"decision:{case.decision_id}"] if case.decision_id else []
-    return _pack_case_zip(container, case, ballots, extra_chains)
+    return _pack_case_zip(container, case, ballots, extra_chains, minutes)
 
 
 def _pack_case_zip(
-    container: Container, case: Nomination | Decision, ballots: Collection[str] = (), extra_chains: Collection[str] = ()
+    container: Container,
+    case: Nomination | Decision,
+    ballots: Collection[str] = (),
+    extra_chains: Collection[str] = (),
+    minutes: NamedFiles = (),
 ) -> BinaryIO:
     log, chain = container.database.log, case.chain
     key, proofs = (
@@ -65,18 +88,19 @@ def _pack_case_zip(
     entries = log.list_entries_with_positions([chain, *extra_chains])
     content = build_case_history_paper(
         case.title,
+        _list_cover_lines(container, case),
         [(one.place, _format_entry_author(container, one.sealed), one.sealed.entry) for one in entries],
         container.papers.office_of(case.province_id),
         container.papers.get_vietnamese_label,
     )
     at = entries[-1].sealed.entry.at
     rendered = container.papers.renderer.render(DocumentKind.CASE_HISTORY, content, at)
-    papers = {paper.sha256: paper for one in entries for paper in one.sealed.entry.attachments}
+    papers = list_named_papers(container, (one.sealed.entry for one in entries))
 
     def list_attached_files() -> Iterator[tuple[str, BinaryIO]]:
-        for sha256, paper in papers.items():
-            if container.store.has(sha256):
-                yield build_zip_entry_name(paper), container.store.open(sha256)
+        for name, _, paper in papers:
+            if container.store.has(paper.sha256):
+                yield name, container.store.open(paper.sha256)
         for ballot in ballots:
             text = count_file.serialize_published_count(container.database.box.published(ballot))
             yield f"{ballot}.count.json", BytesIO(text.encode())
@@ -86,7 +110,39 @@ def _pack_case_zip(
             if edition.text:
                 yield f"{edition.id}.rules.json", BytesIO(edition.text.encode())
 
-    return build_case_file_zip(proofs, key, list_attached_files(), rendered.pdf)
+    return build_case_file_zip(proofs, key, list_attached_files(), rendered.pdf, minutes)
+
+
+def _list_cover_lines(container: Container, case: Nomination | Decision) -> Iterator[tuple[str, str]]:
+    wording, label = container.wording, container.papers.get_vietnamese_label
+    if isinstance(case, Decision):
+        yield wording.format_message("vi", "summary.award"), label("award", case.award_id)
+        return
+    summary = load_case_summaries(container.records, container.rulebooks, EVERYTHING, [case])[case.id]
+    award = f"{label('award', summary.award_id)}, {format_year_span(case)}"
+    yield wording.format_message("vi", "summary.award"), award
+    yield wording.format_message("vi", "summary.stage"), label("stage.office", case.stage)
+    yield from list_summary_lines(wording, "vi", summary)
+
+
+def _list_minutes(container: Container, case: Nomination) -> Iterator[tuple[str, BinaryIO]]:
+    """Yield the minutes of each body that voted on the case: rendered, or the scan of a vote on paper."""
+    sources = container.papers
+    for vote in load_case_summaries(container.records, container.rulebooks, EVERYTHING, [case])[case.id].votes:
+        voters: BlocRound | Sitting
+        if vote.body is Station.BLOC:
+            voters, kind = container.records.get_round(case.round_id), DocumentKind.BLOC_MINUTES
+            if RoundPaper.BLOC_MINUTES in list_round_paper_kinds(voters):
+                pdf = render_round_pdf(sources, voters.id, RoundPaper.BLOC_MINUTES, EVERYTHING)
+                yield f"{FILE_NAMES[kind]}.pdf", BytesIO(pdf.content)
+        else:
+            voters, kind = container.records.get_sitting(case.sitting_id), DocumentKind.COUNCIL_MINUTES
+            if SittingPaper.COUNCIL_MINUTES in list_sitting_paper_kinds(voters):
+                pdf = render_sitting_pdf(sources, voters.id, SittingPaper.COUNCIL_MINUTES, EVERYTHING)
+                yield f"{FILE_NAMES[kind]}.pdf", BytesIO(pdf.content)
+        scans = {one.minutes.sha256: one.minutes for one in list_confirmed_counts(voters.paper_counts)}
+        for scan in (one for one in scans.values() if container.store.has(one.sha256)):
+            yield _build_file_name(FILE_NAMES[kind], scan), container.store.open(scan.sha256)
 
 
 def _format_entry_author(container: Container, audit_entry: SealedEntry) -> str:
@@ -96,7 +152,20 @@ def _format_entry_author(container: Container, audit_entry: SealedEntry) -> str:
 _EXTENSION_BY_MEDIA_TYPE = {media_type: ending for ending, media_type in MEDIA_TYPES.items()}
 
 
-def build_zip_entry_name(paper: DocumentReference) -> str:
-    """Return a portable file name with a known extension; the given name is untrusted."""
-    extension = _EXTENSION_BY_MEDIA_TYPE.get(paper.media_type, "txt")
-    return f"{paper.sha256[:12]}-{make_safe_file_name(paper.name or paper.kind, extension)}"
+def list_named_papers(container: Container, entries: Iterable[Entry]) -> list[tuple[str, Entry, DocumentReference]]:
+    """List each attached paper once, with its file name and the first entry that has it."""
+    label, found = container.papers.get_vietnamese_label, dict[str, tuple[str, Entry, DocumentReference]]()
+    for entry in entries:
+        # A decision's draft, signed paper and issued paper are of one kind.
+        stage = label("stage.office", entry.stage_to) if entry.chain.startswith("decision:") else ""
+        for paper in (one for one in entry.attachments if one.sha256 not in found):
+            found[paper.sha256] = _build_file_name(f"{label('paper', paper.kind)} {stage}", paper), entry, paper
+    return list(found.values())
+
+
+def _build_file_name(title: str, paper: DocumentReference) -> str:
+    """Return a portable, unique file name with a known extension; the title may be untrusted."""
+    stem, _, extension = make_safe_file_name(title, _EXTENSION_BY_MEDIA_TYPE.get(paper.media_type, "txt")).rpartition(
+        "."
+    )
+    return f"{stem}-{paper.sha256[:12]}.{extension}"

@@ -34,6 +34,7 @@ from api.services.periodic_task import PeriodicTask
 from api.services.rate_limits import ExportSlots, PublicLimits, SignInLimits
 from api.services.temporal.lost_updates import LostUpdateRecovery
 from api.services.temporal.repairs import WorkflowRepairer
+from api.web.demonstration import Demonstration
 from api.web.templating import get_jinja_environment
 from suyton.adapters.documents.configured import build_upload_service
 from suyton.adapters.documents.drafts.docx_drafts import WordDraftRenderer
@@ -89,6 +90,7 @@ class Container:
     public_limits: PublicLimits = field(default_factory=PublicLimits)
     exports: ExportSlots = field(default_factory=ExportSlots)
     providers: Mapping[str, OpenIdProvider] = field(default_factory=dict)
+    demonstration: Demonstration | None = None
 
     @classmethod
     def build(

@@ -20,6 +20,7 @@ from temporalio.service import RPCError
 
 from api.app import create_app, warm_up
 from api.services.temporal.repairs import REPAIRABLE_GAPS, WorkflowRepairer
+from api.web.demonstration import Demonstration
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.documents.store import FolderStore
@@ -39,7 +40,7 @@ from suyton.client import NoAnswer
 from suyton.demo import earlier_years, province, signing, subject_records
 from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
-from suyton.demo.tour import DemoTour, Stopped, format_page_urls
+from suyton.demo.tour import FEATURED_LOGINS, DemoTour, Stopped, format_page_urls
 from suyton.domain.calendar import HANOI
 from suyton.process import CannotStart, StateFolder, check_port_free
 from suyton.settings import Settings, SettingsFault
@@ -129,7 +130,14 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         worker = build_worker(client, database, paperwork, mailer, webhooks)
         working = asyncio.create_task(worker.run())
         stack.push_async_callback(_stop_worker, working, worker.shutdown)
-        app = create_app(settings, database=database, paperwork=paperwork, rulebooks=rulebooks, client=client)
+        app = create_app(
+            settings,
+            database=database,
+            paperwork=paperwork,
+            rulebooks=rulebooks,
+            client=client,
+            demonstration=describe_demonstration(demonstration),
+        )
         server = ApiServer(uvicorn.Config(app, options.host, options.port, log_config=None, access_log=False))
         await server.start()
         stack.push_async_callback(server.stop)
@@ -197,6 +205,13 @@ def migrate_and_seed_database(database: Database, store: FolderStore, demo_id: s
 def find_demo_province_id(database: Database) -> str:
     there = (one.id for one in database.records.list_provinces() if one.id in province.DEMO_PROVINCE_FILES)
     return next(there, "")
+
+
+def describe_demonstration(demo_province_id: str) -> Demonstration | None:
+    if not demo_province_id:
+        return None
+    password = read_province_file(province.DEMO_PROVINCE_FILES[demo_province_id]).initial_password
+    return Demonstration(password, FEATURED_LOGINS)
 
 
 def _choose_demo_overlay(demo_province_id: str) -> str:

@@ -9,10 +9,15 @@ from suyton.papers.phrases import Content
 
 
 def build_case_history_paper(
-    title: str, entries: Iterable[tuple[int, str, Entry]], office: IssuingOffice, term: Callable[[str, str], str]
+    title: str,
+    summary: Iterable[tuple[str, str]],
+    entries: Iterable[tuple[int, str, Entry]],
+    office: IssuingOffice,
+    term: Callable[[str, str], str],
 ) -> Content:
     return {
         "title": title,
+        "summary": [list(line) for line in summary],
         "letterhead": office.build_letterhead(office.standing, ""),
         "lines": [
             {

@@ -86,7 +86,7 @@ async def test_the_auditor_sees_the_signer_and_who_entered_the_paper(caller, ser
         assert f"thay mặt {CHAIRMAN}" in answer
         assert f". Người ghi: {clerk}." in answer
         assert "Chưa hiểu" not in page
-    assert (await ask(caller, f"{clerk} đã ký gì?"))[0] == "Không có ai ký"
+    assert (await ask(caller, f"{clerk} đã ký gì?"))[0].startswith("Không tìm thấy việc “Ký”")
     issued, _ = await ask(caller, f"Ai ban hành {number}?")
     assert issued.startswith(f"{clerk} ban hành")
     assert CHAIRMAN not in issued
@@ -105,7 +105,7 @@ async def test_after_a_correction_the_corrected_signer_is_named_once(caller, ser
         answer, _ = await ask(caller, question)
         assert answer.startswith(f"{CHAIRMAN} ký Quyết định {old + 1}/QĐ-UBND"), question
         assert SIGNER not in answer
-    assert (await ask(caller, f"{SIGNER} ký cho Lý Thị Mây"))[0] == "Không có ai ký"
+    assert (await ask(caller, f"{SIGNER} ký cho Lý Thị Mây"))[0].startswith("Không tìm thấy việc “Ký”")
     history = (await open_page(caller, f"/nominations/{paper.nomination}/history")).text
     assert history.count(f"{CHAIRMAN} ký, {old + 1}/QĐ-UBND; người ghi: {paper.clerk_name}") == 2
     assert f"{paper.clerk_name} ký" not in history
@@ -130,8 +130,8 @@ async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(caller, serv
     await signer.do(f"{here}/annulment", {"reason": "Tôi chưa ký"})
     await until(lambda: records.get_nomination(paper.nomination).stage == "in_signing")
     await sign_in(caller, "kiem-toan")
-    assert (await ask(caller, question))[0] == "Không có ai ký"
-    assert (await ask(caller, f"Ai ký {paper.entry['number']}/QĐ-UBND"))[0] == "Không có ai ký"
+    assert (await ask(caller, question))[0].startswith("Không tìm thấy việc “Ký”")
+    assert (await ask(caller, f"Ai ký {paper.entry['number']}/QĐ-UBND"))[0].startswith("Không tìm thấy việc “Ký”")
     history = (await open_page(caller, f"/nominations/{paper.nomination}/history")).text
     assert f"ghi người ký là {SIGNER}; việc ghi này đã bị hủy" in history
     assert f"{SIGNER} ký" not in history
@@ -177,7 +177,7 @@ async def test_events_and_the_case_file_name_the_signer(caller, service, tmp_pat
     file = tmp_path / "case.zip"
     file.write_bytes((await auditor.ask(f"/decisions/{paper.id}/case-file")).content)
     with ZipFile(file) as archive:
-        (name,) = [one for one in archive.namelist() if one.endswith(".pdf") and "quet" not in one]
+        (name,) = [one for one in archive.namelist() if one == "history.pdf"]
         pages = PdfDocument(archive.read(name))
     text = " ".join(" ".join(one.get_textpage().get_text_range() for one in pages).split())
     assert f"{SIGNER} ký thay Chủ tịch; người ghi: {paper.clerk_name}" in text
@@ -190,7 +190,7 @@ async def test_an_officials_name_means_the_nominee_after_for(caller, service):
     await enter_paper(caller, service, "so-giao-duc", clerk)
     await sign_in(caller, "kiem-toan")
     assert (await ask(caller, f"Ai ký cho bà {clerk}?"))[0].startswith(f"{SIGNER} ký")
-    assert (await ask(caller, f"{clerk} đã ký gì?"))[0] == "Không có ai ký"
+    assert (await ask(caller, f"{clerk} đã ký gì?"))[0].startswith("Không tìm thấy việc “Ký”")
 
 
 async def test_a_unit_learns_nothing_of_another_units_nominee_by_name(caller, service):

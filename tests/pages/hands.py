@@ -44,8 +44,8 @@ class Hand:
     async def do(self, act: str, fields: Mapping[str, str] | None = None) -> None:
         """Unfold the form of ``act``, fill it in, submit it, and expect a receipt."""
         form = self.page.locator(f"form#{act}")
-        folded = self.page.locator("details.act:not([open])", has=form)
-        if await folded.count():
+        folded = self.page.locator("details:not([open])", has=form)
+        while await folded.count():
             await folded.locator("summary").first.click()
         await self.send(form, fields or {})
 

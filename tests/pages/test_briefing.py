@@ -14,6 +14,7 @@ from suyton.domain.decision.briefing import UnusualKind, list_unusual_facts
 from suyton.domain.namesakes import tell_namesakes_apart
 from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Lateness, Objection, Publication
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
+from suyton.domain.nomination.summary import CaseSummary, UnclearPass
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.sitting.state import DifferingOpinion
@@ -71,7 +72,8 @@ async def test_a_long_decision_begins_with_its_unusual_names_at_no_more_queries(
 def test_unusual_facts_are_listed_gravest_first(populated):
     now, case = populated.now, populated.database.records.get_nomination(f"2023.vhxh.ban-dan-toc.{MERIT}")
     entries = [one.entry for one in populated.database.records.list_chain_entries(case.chain)]
-    assert list_unusual_facts(case, entries, ()) == ()
+    summary = CaseSummary(case.id, case.honoured_name, MERIT, 2023, False, "", (), None, None)
+    assert list_unusual_facts(case, entries, summary) == ()
 
     (receipt_tag,) = list_audit_tags(NominationAct.SET_DAY_OF_RECEIPT)
     entries.append(replace(entries[-1], tag=receipt_tag))
@@ -82,8 +84,8 @@ def test_unusual_facts_are_listed_gravest_first(populated):
         publication=build_objected_publication(populated),
         lateness=Lateness(now, now, "Sơn", "Lũ"),
     )
-    unproven = [replace(one, facts={"verdict": "cannot_tell"}) for one in entries]
-    assert [one.kind for one in list_unusual_facts(case, unproven, (), is_over_allowance=True)] == [
+    unproven = replace(summary, unclear=UnclearPass((), "Sơn", "Đã xem bản giấy"))
+    assert [one.kind for one in list_unusual_facts(case, entries, unproven, is_over_allowance=True)] == [
         UnusualKind.NEGATIVE_AFTER_COUNCIL,
         UnusualKind.OBJECTION,
         UnusualKind.OVER_ALLOWANCE,

@@ -79,7 +79,7 @@ async def score(browser: Browser, site: str) -> None:
         await checker.sees("Một báo cáo chậm")
     async with hand(browser, site, "van-phong") as leader:
         await leader.open("/tasks")
-        await leader.follow("Thông qua điểm")
+        await leader.follow("Chốt điểm")
         await leader.send(leader.page.locator("main form"), {"remark": "Hội nghị nhất trí"})
         await leader.sees("Đã thông qua điểm")
 

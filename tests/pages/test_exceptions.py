@@ -26,6 +26,7 @@ from tests.support.statements import sent_to
 
 YEAR = datetime.now(UTC).year + 2
 """A year in which only these tests act."""
+AWARD_YEAR = 2023
 UNDONE, IN_TIME, AFTER_HOURS, OVERDUE = "so-giao-duc", "so-khoa-hoc", "so-lao-dong", "so-van-hoa"
 
 
@@ -158,8 +159,8 @@ def test_more_cases_cost_no_more_queries(there):
 
 async def test_page_export_and_api_say_what_was_undone_and_by_whom(visitor, populated):
     name, query = populated.actor("so-noi-vu").name, f"?year={YEAR}&kind=undone"
-    page = await open_as(visitor, "kiem-toan", f"/exceptions{query}")
-    export = (await visitor.get(f"/exceptions.csv{query}")).text
+    page = await open_as(visitor, "kiem-toan", f"/exceptions?year={AWARD_YEAR}&kind=undone")
+    export = (await visitor.get(f"/exceptions.csv?year={AWARD_YEAR}&kind=undone")).text
     for text in (page.words, export):
         assert f"Việc bị rút lại: Thẩm định không đạt, do {name} làm" in text
         assert "Bấm nhầm" in text
@@ -173,7 +174,7 @@ async def test_page_export_and_api_say_what_was_undone_and_by_whom(visitor, popu
 
 @pytest.mark.parametrize("kind", ["against_record", "substitute"])
 async def test_an_exception_that_was_undone_is_marked(visitor, populated, kind):
-    page = await open_as(visitor, "kiem-toan", f"/exceptions?year={YEAR}&kind={kind}")
+    page = await open_as(visitor, "kiem-toan", f"/exceptions?year={AWARD_YEAR}&kind={kind}")
     assert "Đã xem bản giấy" in page.words
     assert f"{populated.actor('so-noi-vu').name} đã rút lại lúc" in page.words
 
@@ -274,3 +275,16 @@ def test_a_movements_name_is_read_for_its_row(populated):
     (movement,) = populated.database.movements.list_movements()
     with Session(populated.database.engine) as session:
         assert read_case_names(session, [movement.chain]) == {movement.chain: "Chuyển đổi số 2026-2030"}
+
+
+@pytest.mark.parametrize("path", ["/exceptions?kind=undone&", "/history?act=undone&"])
+async def test_a_year_on_a_page_is_that_of_the_cases_and_not_that_of_the_acts(visitor, path):
+    assert "Bấm nhầm" in (await open_as(visitor, "kiem-toan", f"{path}year={AWARD_YEAR}")).words
+    assert "Bấm nhầm" not in (await open_page(visitor, f"{path}year={YEAR}")).words
+
+
+async def test_an_award_year_has_its_sittings_ballots_and_decisions(visitor):
+    log = (await open_as(visitor, "kiem-toan", f"/history?year={AWARD_YEAR}&act=signed")).words
+    assert "Quyết định 01/QĐ-UBND" in log
+    assert "Kỳ xét 2024" not in (await open_page(visitor, f"/history?year={AWARD_YEAR}&act=voted")).words
+    assert "Quyết định 01/QĐ-UBND" not in (await open_page(visitor, f"/history?year={YEAR - 2}&act=signed")).words

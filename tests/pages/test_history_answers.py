@@ -1,13 +1,19 @@
 """The history answers in words, in two clicks: the box, and the button."""
 
+import re
+from unittest.mock import AsyncMock
 from urllib.parse import parse_qs, urlsplit
 
 import httpx
 import pytest
 
 from api.pages.reports.history import TAGS_BY_ACTION
+from suyton.domain.calendar import HANOI
+from suyton.domain.record.record import Honour
 from suyton.wording import Wording
-from tests.pages.page_reading import open_page, read_page
+from tests.factories.blanks import MERIT
+from tests.factories.people_office import NAME, PeopleOffice
+from tests.pages.page_reading import csrf_of, open_page, read_page
 from tests.pages.signing_in import sign_in
 
 
@@ -102,3 +108,61 @@ async def test_what_is_not_understood_is_reported(visitor):
     assert "Chưa hiểu và chưa lọc theo: 13" in page
     _, page = await ask_history(visitor, "Ai ký năm 2023?")
     assert "Chưa hiểu" not in page
+
+
+@pytest.mark.parametrize(
+    "question", ["Ai bỏ phiếu cho Ban Dân tộc năm 2023?", "Ai ký cho Ban Dân tộc năm 2023, theo phiếu của ai?"]
+)
+async def test_who_voted_is_answered_with_both_votes(visitor, question):
+    await sign_in(visitor, "kiem-toan")
+    _, page = await ask_history(visitor, question)
+    assert "10/10 đồng ý" in page
+    assert "13/15 đồng ý, 2 không bỏ phiếu" in page
+    assert "Hội đồng: ai tham gia bỏ phiếu" in page
+    assert "Chưa hiểu" not in page
+
+
+async def test_an_empty_result_is_not_stated_as_a_fact(visitor):
+    await sign_in(visitor, "so-y-te")
+    _, page = await ask_history(visitor, "Ai bỏ phiếu cho Sở Tài chính năm 2024?")
+    assert "Không có hồ sơ nào trong phạm vi được xem" in page
+
+
+async def test_who_got_the_most_counts_a_persons_records_together_and_each_award_once(visitor, populated):
+    office = PeopleOffice(populated.database, populated.rulebook, populated.now)
+    office.act = populated.act  # so that no idempotency key is used twice
+    office.import_facts(Honour(MERIT, 2018), Honour(MERIT, 2019))
+    office.import_facts(Honour(MERIT, 2019), Honour(MERIT, 2020), unit_id="ban-dan-toc")
+    office.import_facts(Honour(MERIT, 2017), Honour(MERIT, 2018), name="Vũ Văn Cường")
+    records = populated.database.subject_records
+    first, second = (
+        one.id for unit in ("so-y-te", "ban-dan-toc") for one in records.subjects_of(unit) if one.name == NAME
+    )
+    office.join(first, second)
+    await sign_in(visitor, "kiem-toan")
+    for question in ("Ai được khen thưởng nhiều nhất?", "Who got the most?"):
+        _, page = await ask_history(visitor, question)
+        assert re.search(rf"{NAME}\D+3\s*Vũ Văn Cường\D+2\s*Ban Dân tộc\s*1", page), page
+        assert "Chưa hiểu" not in page
+    assert "Vũ Văn Cường" not in (await ask_history(visitor, "Ai được khen nhiều nhất năm 2020?"))[1]
+    await sign_in(visitor, "so-van-hoa")
+    assert NAME not in (await ask_history(visitor, "Ai được khen thưởng nhiều nhất?"))[1]
+
+
+@pytest.mark.parametrize(
+    "question", ["Có gì bị sửa đổi không?", "Dữ liệu có bị can thiệp không?", "Has anything been altered?"]
+)
+async def test_whether_anything_was_altered_is_answered_by_the_last_check(visitor, populated, question):
+    last = populated.database.verifications.verify("night")
+    await sign_in(visitor, "kiem-toan")
+    _, page = await ask_history(visitor, question)
+    assert ("phát hiện lịch sử" if last.broken else "Không có gì bị can thiệp") in page
+    assert f"{last.began_at.astimezone(HANOI):%H:%M}" in page
+
+
+@pytest.mark.parametrize(("login", "status", "checks"), [("kiem-toan", 303, 1), ("so-noi-vu", 404, 0)])
+async def test_only_the_auditor_starts_a_check(visitor, monkeypatch, login, status, checks):
+    monkeypatch.setattr("api.pages.reports.history.start_verification_now", start := AsyncMock())
+    await sign_in(visitor, login)
+    fields = {"csrf": await csrf_of(visitor), "act": "check_log", "key": "k"}
+    assert ((await visitor.post("/history/check", data=fields)).status_code, start.await_count) == (status, checks)

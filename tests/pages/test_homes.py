@@ -3,12 +3,13 @@
 import csv
 import re
 from dataclasses import replace
-from datetime import UTC, date, datetime
+from datetime import UTC, date, datetime, timedelta
 from io import BytesIO, StringIO
 
 import pytest
 from openpyxl import load_workbook
 
+from suyton.adapters.persistence.nomination_queries import EVERYTHING
 from suyton.domain.nomination.requests import Consult
 from suyton.domain.units.organisation import UnitName
 from tests.pages.page_reading import open_page
@@ -27,7 +28,7 @@ WAITS_FOR_OFFICE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
         ("van-phong", "Quyết định khi số phiếu bằng nhau"),
         ("pho-chu-tich", "1 quyết định chờ ký"),
         ("van-thu", "1 quyết định chờ đóng dấu"),
-        ("uy-vien-02", "Phiên họp sắp tới"),
+        ("uy-vien-02", "Phiên họp đang diễn ra và sắp tới"),
         ("kiem-toan", "Ai đã ký quyết định nào"),
         ("quan-tri", "Người và vai trò"),
     ],
@@ -150,3 +151,17 @@ async def test_what_waits_for_an_agency_is_not_asked_of_the_office(visitor, popu
     tasks = (await visitor.get("/api/v1/tasks")).json()["items"]
     assert [one["awaits"] for one in tasks if one["awaits"]] == [["so-cong-thuong"]]
     assert tasks[-1]["subject"] == case.chain
+
+
+async def test_the_secretary_sees_a_coming_sitting_but_gets_its_task_only_on_its_day(visitor, there):
+    records, secretary = there.database.records, there.actor("thu-ky")
+    sitting = next(one for one in records.list_open_sittings(EVERYTHING) if one.stage == "convened")
+    for days_before, has_task in ((2, False), (0, True)):
+        tasks = records.list_user_tasks(secretary, sitting.meets_at - timedelta(days=days_before))
+        assert (sitting.chain in {one.subject for one in tasks}) is has_task
+    assert f"/sittings/{sitting.id}" in (await open_as(visitor, "thu-ky", "/tasks")).links
+
+
+async def test_the_standing_body_is_led_to_a_bloc_that_has_no_members_for_the_year(visitor):
+    assert "/blocs/vhxh#act" in (await open_as(visitor, "so-noi-vu", "/tasks")).links
+    assert "/blocs/vhxh#act" not in (await open_as(visitor, "thu-ky", "/tasks")).links

@@ -122,7 +122,7 @@ async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
         await mouse.button("Gửi đề nghị")
         receipt = unit.page.locator(".note.done")
         assert "Đã ghi nhận: Đơn vị đề nghị khen thưởng" in await receipt.inner_text()
-        assert "Việc tiếp theo: Tự chấm điểm" in await receipt.inner_text()
+        assert "Việc khác đang chờ: Tự chấm điểm" in await receipt.inner_text()
     assert mouse.clicks == 3
 
 

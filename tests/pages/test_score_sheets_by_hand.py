@@ -42,7 +42,7 @@ async def adopt_the_table(browser: Browser, site: str) -> None:
         await leader.open("/blocs/noi-chinh")
         await leader.do("open_round", {"year": "2022", "scores_due_at": in_days(5)})
         await leader.open(f"/rounds/{ROUND}")
-        await leader.follow("Thông qua bảng điểm")
+        await leader.follow("Thông qua tiêu chí chấm điểm")
         await leader.page.get_by_text("Lấy từ bảng tính", exact=True).click()
         file = {"name": "bang-diem.csv", "mimeType": "text/csv", "buffer": TABLE.encode()}
         await leader.page.locator("main [type=file]").set_input_files(file)
@@ -114,7 +114,7 @@ async def adopt(browser: Browser, site: str) -> None:
             await unit.do("submit_self_sheet", points)
     async with hand(browser, site, LEADER) as leader:
         await leader.open(f"/rounds/{ROUND}")
-        await leader.follow("Thông qua điểm")
+        await leader.follow("Chốt điểm")
         place = f"{UNIT}:I.2"
         await leader.page.get_by_label("Chọn thêm một chỗ").select_option(place)
         await leader.page.get_by_role("button", name="Thêm vào danh sách").click()

@@ -73,6 +73,7 @@ CERTIFICATES = build_certificate_pages(ISSUED, OFFICE, RULES, ON, verification_u
 
 HISTORY = build_case_history_paper(
     "Ban Dân tộc",
+    [("Hình thức", "Cờ thi đua của Ủy ban nhân dân tỉnh, năm 2023"), ("Khối", "10/10 đồng ý")],
     [
         (place, who, Entry("nomination:1", "k", tag, AT, "", who, role, "", "", "", reason))
         for place, tag, who, role, reason in (

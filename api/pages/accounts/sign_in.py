@@ -101,7 +101,11 @@ def _is_same_origin(request: Request) -> bool:
 
 @router.get("/")
 def redirect_to_tasks(ctx: AnyContext) -> Response:
-    return RedirectResponse("/tasks" if ctx.is_signed_in else "/sign-in", 303)
+    return RedirectResponse("/tasks" if ctx.is_signed_in else _get_front_page_url(ctx), 303)
+
+
+def _get_front_page_url(ctx: PageContext) -> str:
+    return "/demo" if ctx.container.demonstration else "/sign-in"
 
 
 @router.get("/sign-in")
@@ -197,7 +201,7 @@ async def sign_in_with_passkey(ctx: AnyContext) -> Response:
 @router.post("/sign-out")
 async def sign_out(ctx: AnyContext) -> Response:
     form = await read_posted_form(ctx.request)
-    response = RedirectResponse("/sign-in", 303)
+    response = RedirectResponse(_get_front_page_url(ctx), 303)
     try:
         form.check_csrf_and_text_limits(ctx.csrf)
     except FormError:

@@ -6,9 +6,10 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from itertools import groupby
 
-from suyton.adapters.persistence.register_queries import RegisterQueries
+from api.pages.base.context import PageContext
 from suyton.domain.ballot.ballot import Candidate, Choice, Tally, TallyLine
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.summary import CaseSummary
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import compute_unit_ranks
 from suyton.domain.sitting.state import Opinion
@@ -18,6 +19,7 @@ from suyton.domain.sitting.state import Opinion
 class CandidateProfile:
     """The facts known about a candidate before the vote; unknown fields are empty."""
 
+    summary: CaseSummary
     name: str = ""
     details: str = ""
     """A person's unit, or a unit's bloc."""
@@ -28,22 +30,20 @@ class CandidateProfile:
     score: Decimal | None = None
     """The score adopted by the bloc; only units have one."""
     place: int = 0
-    bloc_yes: int = 0
-    bloc_of: int = 0
-    """How many in the bloc were entitled to vote on it; 0 if the bloc has not voted."""
     distinction: str = ""
     """A suffix for the name, such as `` (1985)``, if a namesake has the same details."""
 
 
-def load_candidate_profiles(records: RegisterQueries, candidates: Iterable[Candidate]) -> dict[str, CandidateProfile]:
+def load_candidate_profiles(ctx: PageContext, candidates: Iterable[Candidate]) -> dict[str, CandidateProfile]:
     """Load profiles by nomination id without checking visibility: whoever votes on a round may read it."""
-    cases = records.find_nominations_by_id(one.nomination_id for one in candidates)
-    return build_candidate_profiles(records, cases.values())
+    cases = ctx.queries_as_of_day.find_nominations_by_id(one.nomination_id for one in candidates)
+    return build_candidate_profiles(ctx, cases.values())
 
 
-def build_candidate_profiles(records: RegisterQueries, cases: Collection[Nomination]) -> dict[str, CandidateProfile]:
+def build_candidate_profiles(ctx: PageContext, cases: Collection[Nomination]) -> dict[str, CandidateProfile]:
+    records, summaries = ctx.queries_as_of_day, ctx.load_case_summaries(cases)
     rounds = records.find_rounds_by_id({one.round_id for one in cases})
-    profiles = {one.id: _build_candidate_profile(one, rounds.get(one.round_id)) for one in cases}
+    profiles = {one.id: _build_candidate_profile(one, rounds.get(one.round_id), summaries[one.id]) for one in cases}
     lines = {id_: f"{one.name}, {one.details}" for id_, one in profiles.items()}
     labels = records.label_nominees(lines)
     return {id_: replace(one, distinction=labels[id_].removeprefix(lines[id_])) for id_, one in profiles.items()}
@@ -55,17 +55,11 @@ def _format_nominee_and_affiliation(case: Nomination, bloc_name: str) -> tuple[s
     return case.particulars.name(case.subject_name), case.particulars.details(case.unit_name, case.subject_name)
 
 
-def _build_candidate_profile(case: Nomination, round_: BlocRound | None) -> CandidateProfile:
-    order = case.particulars.state_order
-    if round_ is None:
-        return CandidateProfile(*_format_nominee_and_affiliation(case, ""), order)
-    place, score = (0, None) if case.subject_id else _get_rank_and_score(round_, case.unit_id)
-    votes = 0, 0
-    if tally := round_.tally:
-        mine = (line for line in tally.counted_lines if line.nomination_id == case.id)
-        votes = next(((line.yes, tally.electorate - line.recused) for line in mine), votes)
-    name = _format_nominee_and_affiliation(case, round_.bloc_name)
-    return CandidateProfile(*name, order, round_.bloc_name, score, place, *votes)
+def _build_candidate_profile(case: Nomination, round_: BlocRound | None, summary: CaseSummary) -> CandidateProfile:
+    bloc_name = round_.bloc_name if round_ else ""
+    place, score = _get_rank_and_score(round_, case.unit_id) if round_ and not case.subject_id else (0, None)
+    name = _format_nominee_and_affiliation(case, bloc_name)
+    return CandidateProfile(summary, *name, case.particulars.state_order, bloc_name, score, place)
 
 
 def _get_rank_and_score(round_: BlocRound, unit_id: str) -> tuple[int, Decimal | None]:

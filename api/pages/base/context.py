@@ -5,7 +5,7 @@ JSON API, through `form_handling.py`.
 """
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime
 from enum import StrEnum
@@ -23,6 +23,7 @@ from api.errors import RETRY_AFTER_SECONDS
 from api.pages.base.back_button import allow_going_back
 from api.pages.base.case_page import QueuePosition, find_queue_position
 from api.pages.base.case_titles import CaseTitles, find_case_chain_in_audit_fact
+from api.pages.base.demo_guide import NextActor, find_next_actor
 from api.pages.base.formatting import PageFormatter
 from api.pages.base.forms import (
     RECEIPT_COOKIE,
@@ -33,9 +34,10 @@ from api.pages.base.forms import (
     receipt_from_cookie,
     receipt_to_cookie,
 )
-from api.pages.base.menu import REFERENCE_MENU, CountedBookmark, MenuItem, build_work_menu
+from api.pages.base.menu import CountedBookmark, Menu, build_menu
 from api.pages.base.nomination_filter import parse_nomination_filter, parse_past_day
 from api.services.imports.context import ImportContext
+from api.services.queries.case_summaries import load_case_summaries
 from api.services.queries.display_names import DisplayNames
 from api.services.queries.explanations import DeadlineSources
 from api.services.visibility import (
@@ -63,6 +65,8 @@ from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.decision import Decision
 from suyton.domain.documents import is_importable_table_kind, is_scanned_decision_kind
 from suyton.domain.errors import Unknown
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.summary import CaseSummary
 from suyton.domain.procedure import Procedure
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.edition import Edition
@@ -178,6 +182,9 @@ class PageContext(PageFormatter):
     def get_visible_decision(self, decision_id: str) -> Decision:
         return get_visible_decision(self.queries_as_of_day, self.visibility, decision_id)
 
+    def load_case_summaries(self, cases: Collection[Nomination]) -> dict[str, CaseSummary]:
+        return load_case_summaries(self.queries_as_of_day, self.container.rulebooks, self.visibility, cases)
+
     def get_employing_province_id(self) -> str:
         """Return the province in whose central offices the user works, or raise `Unknown`."""
         return get_staff_province_id(self.name_lookup.provinces_by_id.values(), self.actor, self.now)
@@ -217,8 +224,8 @@ class PageContext(PageFormatter):
             self._near[cases] = self.container.records.list_tasks_for_same_acts(cases, self.actor, self.now)
         return self._near[cases]
 
-    @property
-    def work_menu(self) -> tuple[MenuItem, ...]:
+    @cached_property
+    def menu(self) -> Menu:
         # Skip the count query if the tasks are already loaded.
         if "tasks" in vars(self):
             pieces = {one.piece: one.subject.partition(":")[0] for one in self.user_tasks}
@@ -226,11 +233,11 @@ class PageContext(PageFormatter):
         else:
             found = self.container.records.count_tasks_by_case_type(self.actor, self.now)
             waiting = Counter({noun: one.tasks for noun, one in found.items()})
-        return build_work_menu(self.actor, waiting, self.now)
+        return build_menu(self.actor, waiting, self.now)
 
     @property
-    def reference_menu(self) -> tuple[MenuItem, ...]:
-        return REFERENCE_MENU
+    def next_demo_actor(self) -> NextActor | None:
+        return find_next_actor(self.container, self.case_chain, self.actor, self.now) if self.case_chain else None
 
     @cached_property
     def sidebar_data(self) -> Sidebar:

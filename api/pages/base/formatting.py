@@ -9,6 +9,7 @@ from decimal import Decimal
 from functools import cached_property, partial
 
 from api.pages.base.forms import PAPER_FIELD_PREFIX, FieldError, FormError
+from api.services.queries import summary_text
 from api.services.queries.case_names import replace_ids_with_names
 from api.services.queries.display_names import DisplayNames
 from api.services.queries.finding_text import (
@@ -35,6 +36,7 @@ from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.limits import ExplanationLine
+from suyton.domain.nomination.summary import CaseSummary, UnclearPass, VoteResult
 from suyton.domain.person import Office, Person, parse_role_and_scope
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.allowance import Allowance
@@ -387,6 +389,15 @@ class PageFormatter:
     @property
     def person_choices(self) -> Options:
         return sort_options_by_name(self.name_lookup.names_by_account_id.items(), are_people=True)
+
+    def list_summary_lines(self, summary: CaseSummary) -> list[tuple[str, str]]:
+        return list(summary_text.list_summary_lines(self.container.wording, self.language, summary))
+
+    def format_vote(self, vote: VoteResult) -> str:
+        return summary_text.format_vote(self.container.wording, self.language, vote)
+
+    def format_unclear_conditions(self, unclear: UnclearPass) -> str:
+        return summary_text.format_unclear_conditions(self.container.wording, self.language, unclear)
 
     def format_vote_percentage(self, line: LineMinutes) -> str:
         return f"{self.format_number(Decimal(line.hundredths).scaleb(-2))} %"

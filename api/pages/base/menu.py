@@ -1,68 +1,124 @@
-"""The navigation menu, with the user's task counts."""
+"""The navigation menu: each role's own pages with the user's task counts, and the pages to look things up in."""
 
 from collections import Counter
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
 from datetime import datetime
 
-from api.services.visibility import OPERATOR_ROLES
+from api.services.visibility import CENTRAL_ROLES, OPERATOR_ROLES
 from suyton.adapters.persistence.personal import Bookmark
 from suyton.domain.authority import BLOC_ROLES, Actor, Role
+
+MAX_WORK_ENTRIES = 6
+_EVERYBODY = frozenset(Role)
+_SIGNING_ROLES = frozenset({Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.RECORDS_CLERK})
+_CASE_ROLES = frozenset({Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY, Role.AUDITOR, Role.UNIT_OFFICER, *BLOC_ROLES})
+_ADMINISTRATOR = frozenset({Role.ADMINISTRATOR})
 
 
 @dataclass(frozen=True)
 class MenuItem:
-    """A menu entry; `label` is a wording key and `icon` the name of an icon."""
+    """A menu entry or a tab of one; `label` is a wording key and `icon` the name of an icon."""
 
     address: str
     label: str
-    icon: str
+    icon: str = ""
+    roles: frozenset[Role] = _EVERYBODY
+    """The roles that are offered it."""
+    case_types: tuple[str, ...] = ()
+    """The cases whose tasks it counts."""
+    tabs: tuple["MenuItem", ...] = ()
+    """The pages that share this entry."""
     count: int = 0
-    """The number of the user's tasks on that page."""
+
+    def includes(self, path: str) -> bool:
+        return any(path == one.address or path.startswith(f"{one.address}/") for one in (self, *self.tabs))
 
 
-PROVINCE_STAFF_ROLES = frozenset({Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY, Role.AUDITOR})
-SIGNING_ROLES = frozenset({Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.RECORDS_CLERK})
-ASSIGNMENT_ROLES = frozenset({Role.CHAIRMAN, Role.STANDING_OFFICER, Role.RECORDS_CLERK})
-UNIT_AND_BLOC_ROLES = frozenset({Role.UNIT_OFFICER, *BLOC_ROLES})
-COUNCIL_ROLES = frozenset({Role.COUNCIL_MEMBER, Role.CHAIRMAN, Role.VICE_CHAIRMAN})
-
-_WORK_MENU_ENTRIES: tuple[tuple[str, str, str, frozenset[Role], tuple[str, ...]], ...] = (
-    ("/signing", "page.signing.title", "pen", SIGNING_ROLES, ("decision",)),
-    ("/nominations", "page.nominations.title", "file", PROVINCE_STAFF_ROLES | UNIT_AND_BLOC_ROLES, ("nomination",)),
-    ("/blocs", "page.blocs.title", "bloc", PROVINCE_STAFF_ROLES | UNIT_AND_BLOC_ROLES, ("round", "movement")),
-    ("/sittings", "page.sittings.title", "meet", PROVINCE_STAFF_ROLES | COUNCIL_ROLES, ("sitting",)),
-    ("/decisions", "page.decisions.title", "medal", frozenset(Role), ()),
-    ("/assignments", "page.assignments.title", "key", ASSIGNMENT_ROLES, ()),
-    ("/people", "page.people.title", "bloc", OPERATOR_ROLES, ()),
-    ("/certificates", "page.certificates.title", "pen", frozenset({Role.ADMINISTRATOR}), ()),
-    ("/subscriptions", "page.subscriptions.title", "bell", frozenset({Role.ADMINISTRATOR}), ("subscription",)),
-    ("/exceptions", "page.exceptions.title", "alert", frozenset({Role.AUDITOR}), ()),
-    ("/condition", "page.condition.title", "gear", OPERATOR_ROLES, ()),
+TASKS = MenuItem("/tasks", "page.tasks.title", "inbox")
+NOMINATIONS = MenuItem("/nominations", "page.nominations.title", "file", _CASE_ROLES, ("nomination",))
+BLOCS = MenuItem("/blocs", "page.blocs.title", "bloc", _CASE_ROLES, ("round", "movement"))
+SITTINGS = MenuItem(
+    "/sittings", "page.sittings.title", "meet", frozenset(CENTRAL_ROLES) - {Role.RECORDS_CLERK}, ("sitting",)
 )
-"""Each entry: URL, label, icon, the roles that see it, and the case types it counts."""
+DECISIONS = MenuItem("/decisions", "page.decisions.title", "medal")
+PEOPLE = MenuItem("/people", "page.people.title", "bloc", OPERATOR_ROLES)
+CERTIFICATES = MenuItem("/certificates", "page.certificates.title", "pen", _ADMINISTRATOR)
+SUBSCRIPTIONS = MenuItem("/subscriptions", "page.subscriptions.title", "bell", _ADMINISTRATOR, ("subscription",))
+HEALTH = MenuItem("/condition", "page.condition.title", "gear", OPERATOR_ROLES)
+AUDIT = MenuItem(
+    "/history",
+    "page.audit",
+    "clock",
+    tabs=(
+        MenuItem("/history", "page.history.title"),
+        MenuItem("/exceptions", "page.exceptions.title", roles=frozenset(CENTRAL_ROLES)),
+        MenuItem("/allowances", "page.allowances.short"),
+        MenuItem("/history?ask=altered", "page.log_check", roles=OPERATOR_ROLES),
+    ),
+)
+REPORTS = MenuItem(
+    "/statistics",
+    "page.reports",
+    "chart",
+    tabs=(
+        MenuItem("/statistics", "page.statistics.title"),
+        MenuItem("/honours", "page.honours.title"),
+        MenuItem("/prospects", "page.prospects.title"),
+    ),
+)
 
-REFERENCE_MENU = (
-    MenuItem("/history", "page.history.title", "clock"),
-    MenuItem("/statistics", "page.statistics.title", "chart"),
-    MenuItem("/allowances", "page.allowances.short", "alert"),
+_ALL_ENTRIES = (
+    *(TASKS, NOMINATIONS, BLOCS, SITTINGS, DECISIONS, AUDIT, REPORTS, PEOPLE, CERTIFICATES, SUBSCRIPTIONS, HEALTH),
+    MenuItem("/signing", "page.signing.title", "pen", _SIGNING_ROLES),
+    MenuItem(
+        "/assignments", "page.assignments.title", "key", _SIGNING_ROLES - {Role.VICE_CHAIRMAN} | {Role.STANDING_OFFICER}
+    ),
     MenuItem("/rules", "page.rulebook.title", "book"),
     MenuItem("/units", "page.units.title", "flag"),
     MenuItem("/exemplars", "page.exemplars.short", "seed"),
-    MenuItem("/prospects", "page.prospects.title", "medal"),
     MenuItem("/what-if", "page.what_if.title", "yes"),
 )
-"""The reference pages, shown to every role."""
+
+_WORK_ENTRIES_BY_ROLE: Mapping[Role, tuple[MenuItem, ...]] = {
+    **dict.fromkeys((Role.UNIT_OFFICER, *BLOC_ROLES), (NOMINATIONS, BLOCS, DECISIONS)),
+    Role.STANDING_OFFICER: (NOMINATIONS, BLOCS, SITTINGS, DECISIONS, REPORTS),
+    Role.COUNCIL_SECRETARY: (NOMINATIONS, SITTINGS),
+    Role.COUNCIL_MEMBER: (SITTINGS,),
+    **dict.fromkeys((Role.CHAIRMAN, Role.VICE_CHAIRMAN), (DECISIONS, REPORTS)),
+    Role.AUDITOR: (NOMINATIONS, DECISIONS, AUDIT, REPORTS),
+    Role.ADMINISTRATOR: (PEOPLE, CERTIFICATES, SUBSCRIPTIONS, HEALTH),
+}
+"""What each role works in besides its tasks. Any other role has the decisions."""
 
 
-def build_work_menu(actor: Actor, task_counts: Counter[str], now: datetime) -> tuple[MenuItem, ...]:
-    held = {one.role for one in actor.appointments if one.is_live(now)}
-    return (
-        MenuItem("/tasks", "page.tasks.title", "inbox", task_counts.total()),
-        *(
-            MenuItem(address, label, icon, sum(task_counts[noun] for noun in nouns))
-            for address, label, icon, roles, nouns in _WORK_MENU_ENTRIES
-            if held & roles
-        ),
+@dataclass(frozen=True)
+class Menu:
+    work: tuple[MenuItem, ...]
+    look_up: tuple[MenuItem, ...]
+
+    def list_tabs(self, path: str) -> tuple[MenuItem, ...]:
+        """List the tabs of the page at this path; none unless it shares its entry with others."""
+        shared = (one.tabs for one in (*self.work, *self.look_up) if any(tab.address == path for tab in one.tabs))
+        return next(shared, ())
+
+
+def build_menu(actor: Actor, task_counts: Counter[str], now: datetime) -> Menu:
+    """Build a user's menu. If their roles together have too many entries, those of their first roles stay in sight."""
+    held = [one.role for one in actor.appointments if one.is_live(now)]
+    own = dict.fromkeys((TASKS, *(one for role in held for one in _WORK_ENTRIES_BY_ROLE.get(role, (DECISIONS,)))))
+    in_sight = list(own)[:MAX_WORK_ENTRIES]
+
+    def is_offered(item: MenuItem) -> bool:
+        return item.roles == _EVERYBODY or not item.roles.isdisjoint(held)
+
+    def complete(item: MenuItem) -> MenuItem:
+        count = task_counts.total() if item is TASKS else sum(task_counts[one] for one in item.case_types)
+        return replace(item, count=count, tabs=tuple(filter(is_offered, item.tabs)))
+
+    return Menu(
+        tuple(complete(one) for one in _ALL_ENTRIES if one in in_sight),
+        tuple(complete(one) for one in _ALL_ENTRIES if one not in in_sight and is_offered(one)),
     )
 
 

@@ -20,6 +20,7 @@ from api.pages.base.grouping import group_by
 from api.pages.base.nomination_filter import OPEN_STATIONS, STAGES_BY_STATION, parse_sort_order
 from api.pages.decisions.signing_options import build_printable_draft_url, build_signing_options
 from api.pages.nominations.nomination_list import PAGE_SIZE, list_allowed_bulk_acts
+from api.pages.reports.answers import Topic, load_log_status
 from api.pages.rounds.rounds import find_case_rulebook, list_own_member_units
 from api.pages.sittings import list_convenable_provinces
 from api.services.papers.of_decisions import add_expected_prizes
@@ -41,10 +42,12 @@ from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import BLOC_ROLES, Role, build_bloc_year_scope, extract_bloc_id
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import SIGN_ON_PAPER, SIGNER_TASKS, Decision, DecisionAct, DecisionStage
+from suyton.domain.nomination.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.record import Answer
 from suyton.domain.round.bloc_round import BlocRound, build_round_id
 from suyton.domain.task import Task
+from suyton.domain.units.organisation import Bloc
 
 router = create_page_router()
 
@@ -77,6 +80,7 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
     tasks, urgent = _list_queued_tasks(ctx, first, PAGE_SIZE), _list_queued_tasks(ctx, 0, 1) if first else ()
     remaining = sum(n for one, n in sorts.items() if one.matches_filter(task_filter)) - first - len(tasks)
     stages = _count_cases_by_stage_group(ctx)
+    is_secretary = bool(ctx.actor.scopes(Role.COUNCIL_SECRETARY, ctx.now))
     return ctx.render_page(
         "home/office.html",
         every=sorts.total(),
@@ -96,7 +100,19 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
         acts=list_allowed_bulk_acts(ctx),
         letters=_count_cases_by_letter_agency(ctx, tasks),
         peek=_build_case_preview(ctx, tasks),
+        sittings=records.list_open_sittings(ctx.visibility) if is_secretary else (),
+        unplanned_blocs=_list_blocs_without_year(ctx),
     )
+
+
+def _list_blocs_without_year(ctx: PageContext) -> list[Bloc]:
+    """List the blocs whose members and leaders the user has yet to enter for the working year."""
+    province = ctx.name_lookup.provinces_by_id[ctx.province_id]
+    if not ctx.actor.holds(Role.STANDING_OFFICER, province.standing_body_id, ctx.now):
+        return []
+    planned = {one.bloc_id for one in ctx.container.database.units.list_bloc_years() if one.year >= ctx.year}
+    blocs = (one for one in ctx.name_lookup.blocs_by_id.values() if one.province_id == province.id)
+    return [one for one in blocs if one.id not in planned]
 
 
 def _count_cases_by_letter_agency(ctx: PageContext, tasks: Sequence[Todo]) -> Mapping[str, tuple[int, str]]:
@@ -223,6 +239,7 @@ class CasePreview:
     """The unit's rank and score in its bloc."""
     answers: Mapping[Answer, int] | None = None
     """How many conditions are met, not met and unclear."""
+    paper_count: int = 0
 
 
 def _build_case_preview(ctx: PageContext, tasks: Sequence[Todo]) -> CasePreview | None:
@@ -237,8 +254,9 @@ def _build_case_preview(ctx: PageContext, tasks: Sequence[Todo]) -> CasePreview 
         return CasePreview(todo, because)
     case = ctx.container.records.get_nomination(todo.case.id)
     check_visible(may_read_nomination(ctx.visibility, case), "nomination", case.id)
-    profile = build_candidate_profiles(ctx.container.records, (case,))[case.id]
-    return CasePreview(todo, because, case, profile, _count_eligibility_results(ctx, case))
+    profile = build_candidate_profiles(ctx, (case,))[case.id]
+    papers = sort_dossier_versions(case, ctx.container.records.list_chain_entries(case.chain)).current
+    return CasePreview(todo, because, case, profile, _count_eligibility_results(ctx, case), len(papers))
 
 
 def _count_eligibility_results(ctx: PageContext, case: Nomination) -> Mapping[Answer, int] | None:
@@ -411,7 +429,11 @@ def _render_auditor_home(ctx: PageContext) -> Response:
     links = [
         (f"/history?act={action}", icon, ctx.get_label("question", action)) for action, icon in AUDITOR_QUICK_SEARCHES
     ]
-    return ctx.render_page("home/auditor.html", todos=list_user_todos(ctx), questions=exceptions + links)
+    most = f"/history?ask={Topic.MOST}", "medal", ctx.get_label("topic", Topic.MOST)
+    questions = [*exceptions, most, *links]
+    return ctx.render_page(
+        "home/auditor.html", todos=list_user_todos(ctx), questions=questions, log=load_log_status(ctx)
+    )
 
 
 AUDITOR_EXCEPTION_QUESTIONS = (

@@ -59,12 +59,13 @@ from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference
 from suyton.domain.errors import DomainError, Unknown
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.allowance_use import LIVE_STAGES
+from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.casework import build_casework_chain
 from suyton.domain.nomination.copies import PossibleCopy
+from suyton.domain.nomination.dossier_versions import DossierVersions, sort_dossier_versions
 from suyton.domain.nomination.explanation import (
     ROUTE_COMPLETED_STAGES,
     Explanation,
-    Stop,
     explain_case_status,
     find_last_station_stage,
     map_station_exit_times,
@@ -73,17 +74,18 @@ from suyton.domain.nomination.explanation import StationStanding as Stand
 from suyton.domain.nomination.incidents import HoldCause, Outcome
 from suyton.domain.nomination.nomination import Nomination, build_role_scopes
 from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage
+from suyton.domain.nomination.summary import CaseSummary, VoteResult
 from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.identity import describe_record
-from suyton.domain.record.record import Answer
+from suyton.domain.record.record import Answer, FactKind, RatingLevel
 from suyton.domain.request import Request
 from suyton.domain.round.bloc_round import BlocRound, RoundAct, RoundStage
 from suyton.domain.round.score_table import ScoreLine, compute_unit_ranks
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import Station, SubjectKind, Unproven
 from suyton.domain.sitting.minutes import (
-    LineMinutes,
     MinutesData,
     RoundMinutes,
     build_round_minutes,
@@ -133,6 +135,10 @@ class NominationView:
     @cached_property
     def audit_entries(self) -> tuple[SealedEntry, ...]:
         return self._records.list_chain_entries(self.nomination.chain, self._ctx.visibility)
+
+    @cached_property
+    def dossier(self) -> DossierVersions:
+        return sort_dossier_versions(self.nomination, self.audit_entries)
 
     @cached_property
     def casework(self) -> CaseworkStatus:
@@ -195,7 +201,7 @@ class NominationView:
         return self._records.get_sitting(self.nomination.sitting_id)
 
     @cached_property
-    def eligibility(self) -> EligibilityShown | None:
+    def _judgement(self) -> Judgement | None:
         """Today's eligibility; None for a closed case, whose verdict is in the audit log."""
         if self.nomination.is_closed or not self.reads_record:
             return None
@@ -205,17 +211,33 @@ class NominationView:
             subject_records, self.nomination, self.rulebook, ctx.now, ctx.visibility
         )
         log_verdict_read(ctx.container.database, judgement.evidence.record, ctx.actor, ctx.now)
+        return judgement
+
+    @cached_property
+    def eligibility(self) -> EligibilityShown | None:
+        ctx, judgement = self._ctx, self._judgement
+        if judgement is None:
+            return None
         return build_eligibility_response(self.nomination, judgement, ctx.container.wording, ctx.language)
 
-    @property
-    def merit(self) -> str:
-        """The citation that a draft would start with; empty once there is a draft, whose own text counts."""
-        case = self.nomination
-        if self._ctx.on or case.is_closed or case.decision_id or Station.UNIT_DECISION in case.route:
-            return ""
-        if not (case.merit or case.ground_id or self.eligibility):
-            return ""  # the ground depends on a record that this user may not read
-        return format_merit_citation(case, self.eligibility.ground if self.eligibility else "")
+    def list_facts_to_settle(self, finding: FindingShown) -> Iterator[tuple[str, dict[str, str], str]]:
+        """Yield kind, parts and code of each fact with which the appraiser can settle a condition in one click."""
+        if not (self._judgement and self.eligibility and _is_appraising(self._ctx, self.nomination)):
+            return
+        judged = self._judgement.verdict.findings[self.eligibility.findings.index(finding)]
+        for code in judged.would_change if judged.answer is Answer.CANNOT_TELL else ():
+            kind, parts = parse_needed_fact_code(code)
+            if kind in {FactKind.ATTESTATION, FactKind.RATING}:
+                yield kind, parts, code
+
+    @cached_property
+    def summary(self) -> CaseSummary:
+        """The summary. Before the appraisal, its citation follows the ground that is nearest to being met today."""
+        case, ctx = self.nomination, self._ctx
+        summary = ctx.load_case_summaries([case])[case.id]
+        if summary.merit or ctx.on or case.decision_id or Station.UNIT_DECISION in case.route or not self.eligibility:
+            return summary
+        return replace(summary, merit=format_merit_citation(case, self.eligibility.ground))
 
     @cached_property
     def facts_to_confirm(self) -> list[tuple[RecordedFact, str]]:
@@ -312,11 +334,10 @@ class NominationView:
         return BodyVote(
             body=round_.bloc_name,
             is_secret=self.award_rule.bloc_ballot.secret,
-            at=round_.ballot_closes_at if is_on_latest else None,
             is_open=is_open,
             ballot_id=round_.ballot_id if second_ballot is None or is_on_latest else second_ballot.first.ballot_id,
             paper_counts=round_.paper_counts,
-            counted=None if is_open else self._find_vote_totals(minutes),
+            counted=None if is_open else self._find_vote_totals(round_.chain, minutes),
         )
 
     def _build_council_vote(self) -> "BodyVote":
@@ -330,17 +351,19 @@ class NominationView:
         return BodyVote(
             body=sitting.council_name,
             is_secret=is_secret,
-            at=sitting.meets_at,
+            meets_at=sitting.meets_at,
             is_open=sitting.stage is SittingStage.VOTING,
             ballot_id=sitting.second.first.ballot_id if is_first_count and sitting.second else sitting.ballot_id,
             paper_counts=sitting.paper_counts,
-            counted=self._find_vote_totals(build_sitting_minutes(sitting)) if is_counted else None,
+            counted=self._find_vote_totals(sitting.chain, build_sitting_minutes(sitting)) if is_counted else None,
         )
 
-    def _find_vote_totals(self, minutes: RoundMinutes | MinutesData | None) -> "VoteTotals | None":
-        lines = minutes.lines if minutes else ()
-        own_lines = (one for one in lines if one.nomination_id == self.nomination.id)
-        return next((VoteTotals(one, minutes.quorum_needed) for one in own_lines if minutes), None)
+    def _find_vote_totals(self, chain: str, minutes: RoundMinutes | MinutesData | None) -> "VoteTotals | None":
+        result = next((one for one in self.summary.votes if one.chain == chain), None)
+        if result is None or minutes is None:
+            return None
+        needed = next(one.needed for one in minutes.lines if one.nomination_id == self.nomination.id)
+        return VoteTotals(result, needed, minutes.quorum_needed)
 
 
 class PastNominationView(NominationView):
@@ -360,7 +383,8 @@ class PastNominationView(NominationView):
 
 @dataclass(frozen=True)
 class VoteTotals:
-    line: LineMinutes
+    line: VoteResult
+    needed: int
     quorum: int
 
 
@@ -368,8 +392,7 @@ class VoteTotals:
 class BodyVote:
     body: str
     is_secret: bool
-    at: datetime | None = None
-    """When the ballot closes or closed, or when the body meets."""
+    meets_at: datetime | None = None
     is_open: bool = False
     is_hidden: bool = False
     ballot_id: str = ""
@@ -385,7 +408,7 @@ class BodyVote:
 
 
 def build_progress_steps(case: NominationView, ctx: PageContext) -> Iterator[ProgressStep]:
-    """Yield the steps up to the case's end, each with its date, its deadline or the days allowed."""
+    """Yield the steps to the case's end, with the date of a past one and the deadline of the current."""
     nomination = case.nomination
     left_at = map_station_exit_times(nomination, (sealed.entry for sealed in case.audit_entries))
     if nomination.proposed_at:
@@ -399,8 +422,7 @@ def build_progress_steps(case: NominationView, ctx: PageContext) -> Iterator[Pro
             ended = ctx.build_deadline_view(nomination.stage_since).day
             yield ProgressStep(ctx.get_label("step", stop.station), StepStatus.ENDED, ended)
         elif stop.standing is Stand.TO_COME:
-            time_allowed = _format_days_allowed(ctx, stop)
-            yield ProgressStep(ctx.get_label("step", stop.station), StepStatus.TO_COME, time_allowed)
+            yield ProgressStep(ctx.get_label("step", stop.station), StepStatus.TO_COME)
     if nomination.stage is NominationStage.FORWARDED:
         awaited = ctx.say("page.nomination.decided_above")
         yield ProgressStep(ctx.get_label("step", "awarded"), StepStatus.NOW, awaited)
@@ -430,12 +452,6 @@ def _make_current_step(case: NominationView, ctx: PageContext, station: Station)
     return ProgressStep(
         name, StepStatus.NOW, ctx.format_days_to_deadline(until), ctx.build_deadline_view(until).is_late
     )
-
-
-def _format_days_allowed(ctx: PageContext, stop: Stop) -> str:
-    day_limits = (dict(one.facts).get("days") for one in stop.rules)
-    days = next(filter(None, day_limits), None)
-    return ctx.say("page.nomination.within", days=days) if days else ""
 
 
 def describe_who_has_case(case: NominationView, ctx: PageContext, awaited: list[PendingAct]) -> str:
@@ -474,16 +490,20 @@ class CasePaper:
     size: int = 0
     word: str = ""
     """The URL of an editable Word draft."""
+    is_folded: bool = False
+    """Whether it is an earlier version or a template, and so no paper of the case."""
 
 
 def list_case_papers(case: NominationView, ctx: PageContext) -> Iterator[CasePaper]:
-    """Yield the uploaded papers, the achievement report first, then the generated ones."""
-    nomination, folder = case.nomination, f"{case.address}/papers"
-    report = DocumentKind.ACHIEVEMENT_REPORT
-    for paper in sorted(nomination.dossier, key=lambda one: one.kind != report):
-        name, build_preview = (_format_upload_label(case, ctx, paper), partial(_preview_uploaded_paper, ctx, paper))
+    """Yield the current papers, new ones and the achievement report first, then earlier versions and generated ones."""
+    nomination, folder, dossier = case.nomination, f"{case.address}/papers", case.dossier
+    new = dossier.mending.new_papers if dossier.mending else ()
+    current = sorted(dossier.current, key=lambda one: (one not in new, one.kind != DocumentKind.ACHIEVEMENT_REPORT))
+    for paper in (*current, *dossier.replaced):
+        name = _format_upload_label(case, ctx, paper, is_new=paper in new and not nomination.is_closed)
         key, file = paper.sha256[:12], build_paper_download_url(paper)
-        yield CasePaper(key, name, file, build_preview, size=paper.size)
+        build_preview = partial(_preview_uploaded_paper, ctx, paper)
+        yield CasePaper(key, name, file, build_preview, size=paper.size, is_folded=paper in dossier.replaced)
     kinds = {paper.kind for paper in nomination.dossier}
     of_case = ctx.container.papers, nomination.id
     reader = sources.Reader(ctx.actor, ctx.now, ctx.visibility)
@@ -493,21 +513,25 @@ def list_case_papers(case: NominationView, ctx: PageContext) -> Iterator[CasePap
             name = ctx.say("page.nomination.by_template", name=name)
         word = f"{folder}/drafts/{kind}"
         render = partial(of_nominations.render_nomination_pdf, *of_case, kind, reader)
-        yield CasePaper(kind, name, file, partial(_preview_rendered_paper, ctx, render, file), word=word)
+        yield CasePaper(
+            kind, name, file, partial(_preview_rendered_paper, ctx, render, file), word=word, is_folded=True
+        )
     for notice in of_decisions.list_result_notices(ctx.visibility, nomination):
         name, file = ctx.get_label("drawn", notice), f"{folder}/notices/{notice}"
         render = partial(of_decisions.render_result_notice, *of_case, notice, ctx.visibility)
         yield CasePaper(notice, name, file, partial(_preview_rendered_paper, ctx, render, file))
 
 
-def _format_upload_label(case: NominationView, ctx: PageContext, paper: DocumentReference) -> str:
-    """Label an upload by its kind, adding sender and date if the dossier has several of that kind."""
-    name = ctx.get_label("paper", paper.kind)
-    if sum(one.kind == paper.kind for one in case.nomination.dossier) == 1:
+def _format_upload_label(case: NominationView, ctx: PageContext, paper: DocumentReference, *, is_new: bool) -> str:
+    """Label an upload by its kind. Say if it is new or replaced, or who sent it if there are several of that kind."""
+    name, dossier = ctx.get_label("paper", paper.kind), case.dossier
+    if is_new:
+        return ctx.say("page.nomination.new_paper", name=name)
+    if paper in dossier.current and sum(one.kind == paper.kind for one in dossier.current) == 1:
         return name
     sent = next(sealed.entry for sealed in case.audit_entries if paper in sealed.entry.attachments)
-    is_own = sent.role == Role.UNIT_OFFICER
-    key = "page.nomination.by_unit" if is_own else "page.nomination.by_bloc"
+    key = "page.nomination.by_unit" if sent.role == Role.UNIT_OFFICER else "page.nomination.by_bloc"
+    key = "page.nomination.replaced_paper" if paper in dossier.replaced else key
     return ctx.say(key, name=name, day=ctx.build_deadline_view(sent.at).day)
 
 
@@ -543,7 +567,7 @@ def build_nomination_tabs(case: NominationView, ctx: PageContext) -> Iterator[Ta
         yield Tab(case_url, say("page.to_bring.title"), str(count) if count else "")
         papers_url = f"{case_url}?paper={papers[0].key}"
     is_open = "paper" in ctx.query_params
-    yield Tab(papers_url, say("page.nomination.papers"), str(len(papers)), is_open)
+    yield Tab(papers_url, say("page.nomination.papers"), str(sum(not one.is_folded for one in papers)), is_open)
     if case.reads_record:
         unclear = len(case.findings_by_answer[Answer.CANNOT_TELL])
         summary = say("page.nomination.unclear", count=unclear) if unclear else ""
@@ -682,6 +706,7 @@ def _render_nomination_tab(
         forms=sorted(forms, key=lambda form: form.name not in awaited_acts),
         may_propose=of_nomination.Propose in offered,
         done_here=done_here,
+        rating_levels=tuple(RatingLevel),
         duplicates=_list_duplicates_for_appraiser(ctx, nomination),
         namesakes=_find_namesakes_for_appraiser(ctx, nomination),
         awaited=awaited,
@@ -693,21 +718,21 @@ def _render_nomination_tab(
 def _build_appraisal_form_options(
     ctx: PageContext, case: NominationView, suggested_remarks: tuple[str, ...]
 ) -> FormOptions:
-    """Build the options; a remark is required if conditions are unclear and the rules still allow a pass."""
+    """Build the options. A pass despite unclear conditions needs a remark, for which no phrase is offered."""
     papers = [FileField("appraisal")]
     if case.eligibility is None or case.eligibility.answer is not Answer.CANNOT_TELL:
         return FormOptions(papers=papers, phrases={"remark": suggested_remarks})
     may_pass = case.rulebook.unproven is Unproven.NOTE
     unclear = len(case.findings_by_answer[Answer.CANNOT_TELL])
     lead = [ctx.say("page.eligibility.open", count=unclear)] if may_pass else []
-    return FormOptions(papers=papers, lead=lead, required={"remark": may_pass}, phrases={"remark": suggested_remarks})
+    return FormOptions(papers=papers, lead=lead, required={"remark": may_pass})
 
 
 def _build_act_form_options(
     ctx: PageContext, case: NominationView, offered: Collection[type[Request[Nomination]]]
 ) -> FormOptionsByRequest:
     say, term, nomination = ctx.say, ctx.get_label, case.nomination
-    file_names = {paper.kind: paper.name for paper in nomination.dossier}
+    file_names = {paper.kind: paper.name for paper in case.dossier.current}
     open_questions, body = nomination.open_consultations, nomination.standing_body_id
     consultations = [(one.id, ": ".join(filter(None, (one.agency_name, one.question)))) for one in open_questions]
     required_ids = {one.id for one in open_questions if one.is_required}
@@ -779,14 +804,16 @@ def _build_act_form_options(
 @router.post("/acts/{name}")
 @allow_uploads_for(of_nomination.REQUESTS)
 async def do_nomination_act(nomination_id: str, name: str, ctx: SignedIn) -> Response:
+    chain = f"nomination:{nomination_id}"
+
     def add_unreplaced_papers(request: Request[Nomination]) -> Request[Nomination]:
         if not isinstance(request, of_nomination.Resubmit):
             return request
         replaced = {paper.kind for paper in request.dossier}
-        before = ctx.container.records.get_nomination(nomination_id).dossier
+        records = ctx.container.records
+        before = sort_dossier_versions(records.get_nomination(nomination_id), records.list_chain_entries(chain)).current
         unreplaced = (paper for paper in before if paper.kind not in replaced)
         return replace(request, dossier=(*unreplaced, *request.dossier))
 
     redisplay = partial(show_nomination_papers, nomination_id, ctx)
-    chain = f"nomination:{nomination_id}"
     return await submit_act_form(ctx, chain, of_nomination.REQUESTS, name, redisplay, add_unreplaced_papers)

@@ -84,11 +84,16 @@ def build_fact_questions(
 
 def read_declared_facts(ctx: PageContext, form: Form, candidature: Candidature) -> dict[str, Fact]:
     """Return the form's facts by code; raise FormError for those that the record would refuse."""
-    facts, errors = _parse_facts(ctx, form, candidature.record_unit_id)
-    if errors:
-        raise FormErrors(errors)
+    facts = parse_form_facts(ctx, form, candidature.record_unit_id)
     if facts and not may_declare_facts(ctx, candidature):
         raise FormError("facts_of_other_unit", unit=ctx.name_lookup.get_unit_name(candidature.record_unit_id))
+    return facts
+
+
+def parse_form_facts(ctx: PageContext, form: Form, unit_id: str) -> dict[str, Fact]:
+    facts, errors = _parse_facts(ctx, form, unit_id)
+    if errors:
+        raise FormErrors(errors)
     return facts
 
 

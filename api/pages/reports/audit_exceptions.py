@@ -15,7 +15,7 @@ from api.pages.reports.history import list_unknown_words
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.queries.audit_exceptions import find_exceptions
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.audit_exceptions import ExceptionFilter, YearExceptions
+from suyton.adapters.persistence.audit_exceptions import ExceptionFilter, ExceptionPeriod, YearExceptions
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.audit import SealedEntry
@@ -42,13 +42,14 @@ class ExceptionRow:
 
 @router.get("/exceptions")
 def show_exceptions(ctx: SignedIn, cursor: str = "", question: str = "") -> Response:
-    """Show a year's exceptions, newest first, with the count of each kind."""
+    """Show the exceptions of an award year or of the last twelve months, newest first, with the count of each kind."""
     filters, kind = _parse_filter(ctx), _parse_kind(ctx)
     found = find_exceptions(ctx.container.database, filters)
     page = found.load_page(kind, cursor)
     return ctx.render_page(
         "exceptions.html",
         filters=filters,
+        year=filters.year if filters.period is ExceptionPeriod.AWARD_YEAR else None,
         kind=kind,
         question=question[:MAX_SEARCH_LENGTH],
         unknown=list_unknown_words(ctx, question[:MAX_SEARCH_LENGTH]),
@@ -67,8 +68,9 @@ def export_exceptions(kind: FileKind, ctx: SignedIn) -> Response:
 
 
 def _parse_filter(ctx: PageContext) -> ExceptionFilter:
-    year = parse_year(ctx.query_params.get("year", "")) or ctx.today.year
-    return ExceptionFilter(year, ctx.now, ctx.visibility, ctx.query_params.get("unit_id", ""))
+    year = parse_year(ctx.query_params.get("year", ""))
+    period = ExceptionPeriod.AWARD_YEAR if year else ExceptionPeriod.LAST_TWELVE_MONTHS
+    return ExceptionFilter(year or ctx.today.year, ctx.now, ctx.visibility, ctx.query_params.get("unit_id", ""), period)
 
 
 def _parse_kind(ctx: PageContext) -> ExceptionKind | None:

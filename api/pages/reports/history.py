@@ -6,15 +6,20 @@ from datetime import date, datetime, timedelta
 from functools import partial
 from urllib.parse import urlencode
 
+from fastapi import HTTPException
 from starlette.datastructures import QueryParams
 from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time, truncate_export
-from api.pages.base.forms import parse_year
+from api.pages.base.form_handling import form_route
+from api.pages.base.forms import Form, parse_year
+from api.pages.reports.answers import Topic, list_most_honoured, load_cases_answer, load_log_status
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.queries.history_search import Names, ParsedQuestion, parse_audit_search_query
+from api.services.temporal.errors import NotRunning, translate_temporal_errors
+from api.services.visibility import may_see_service_health
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.transactions import iterate_pages
@@ -25,9 +30,11 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.decision.signatures import SIGNATURE_TAGS
 from suyton.domain.departures import ExceptionKind
+from suyton.domain.errors import EngineAway
 from suyton.domain.procedure import drop_empty_values
 from suyton.domain.short_forms import ALIASES_BY_CODE
 from suyton.wording import LANGUAGES
+from workflows.schedules import start_verification_now
 
 router = create_page_router()
 
@@ -85,6 +92,8 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         return RedirectResponse(build_answer_url(ctx, question, convert_question_to_filters(ctx, question)), 303)
     params = ctx.query_params
     question = params.get("question", "")[:MAX_SEARCH_LENGTH]
+    if params.get("ask") in tuple(Topic):
+        return _render_topic(ctx, Topic(params["ask"]), question)
     filters = _parse_audit_filter(ctx)
     oldest_first = params.get("order") == "oldest"
     found = ctx.container.records.list_audit_entries(filters, cursor, oldest_first=oldest_first)
@@ -94,6 +103,7 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         "history.html",
         history=found,
         answer=summary,
+        cases=load_cases_answer(ctx),
         asked=params,
         unknown=list_unknown_words(ctx, question),
         chips=tuple(_list_active_filter_chips(ctx, params)),
@@ -108,6 +118,30 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         tags=ctx.list_vocabulary_codes("tag"),
         stages=ctx.list_vocabulary_codes("stage.office"),
     )
+
+
+def _render_topic(ctx: PageContext, topic: Topic, question: str = "") -> Response:
+    is_ranking = topic is Topic.MOST
+    return ctx.render_page(
+        "history_topic.html",
+        topic=topic,
+        question=question,
+        unknown=list_unknown_words(ctx, question),
+        chips=tuple(_list_active_filter_chips(ctx, ctx.query_params)) if is_ranking else (),
+        found=list_most_honoured(ctx) if is_ranking else load_log_status(ctx),
+    )
+
+
+@router.post("/history/check")
+@form_route(partial(_render_topic, topic=Topic.ALTERED), "/history?ask=altered&checking=1")
+async def start_log_check(ctx: SignedIn, form: Form) -> None:
+    if not may_see_service_health(ctx.actor, ctx.now):
+        raise HTTPException(404)
+    try:
+        with translate_temporal_errors():
+            await start_verification_now(ctx.container.client)
+    except NotRunning as error:  # the first worker creates the schedule
+        raise EngineAway() from error
 
 
 EXPORT_COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book", "undo")
@@ -222,6 +256,10 @@ def _find_recipients_in_question(ctx: PageContext, parsed: ParsedQuestion) -> li
 def build_answer_url(ctx: PageContext, question: str, filters: Mapping[str, str]) -> str:
     """Build the URL of the page that answers a question: the exceptions if it asks for some, else the audit log."""
     params = dict(filters)
+    if topic := params.get("ask"):
+        used = ("unit_id", "award_id", "year") if topic == Topic.MOST else ()
+        chosen = {name: params.get(name, "") for name in ("ask", *used)}
+        return f"/history?{urlencode({**drop_empty_values(chosen), 'question': question})}"
     kind, action = params.pop("exception", ""), params.get("act") or params.get("about")
     # In “returned to be corrected” and “who signed on paper”, the other action is what is asked for.
     if (kind == ExceptionKind.CORRECTED and action) or (kind == ExceptionKind.ON_PAPER and action in SIGNING_ACTIONS):
@@ -229,8 +267,8 @@ def build_answer_url(ctx: PageContext, question: str, filters: Mapping[str, str]
     has_other_filters = params.keys() - {"year", "unit_id", "act", "about"}
     needs_audit_log = "chain" in params or (kind in TAGS_BY_ACTION and has_other_filters)
     if kind and ctx.visibility.is_provincial_staff and not needs_audit_log:
-        year = params.get("year") or (params.get("since") or params.get("until", ""))[:4]
-        chosen = {"kind": "" if kind == "all" else kind, "year": year, "unit_id": params.get("unit_id", "")}
+        chosen = {name: params.get(name, "") for name in ("year", "unit_id")}
+        chosen = {"kind": "" if kind == "all" else kind, **chosen}
         return f"/exceptions?{urlencode({**drop_empty_values(chosen), 'question': question})}"
     if kind == ExceptionKind.LATE and not needs_audit_log:
         return "/nominations?only=late"
@@ -281,6 +319,12 @@ def _map_search_terms_by_filter(ctx: PageContext) -> Mapping[str, Names]:
             if action not in EXCEPTION_RULES
             for word in ctx.get_label("deed_asked", action).split(", ")
         ],
+        "ask": [
+            (topic, word)
+            for topic in Topic
+            for language in LANGUAGES
+            for word in ctx.container.wording.get_label(language, "topic_asked", topic).split(", ")
+        ],
         "exception": [
             (kind, word)
             for kind in ("all", *ExceptionKind)
@@ -300,15 +344,13 @@ def _parse_audit_filter(ctx: PageContext, action: str = "") -> HistoryFilter:
     since, before = (_parse_filter_time(params.get("since", "")), _parse_filter_time(params.get("before", "")))
     if until := _parse_filter_time(params.get("until", "")):
         before = until + timedelta(days=1)
-    if year and not (unit_id or honoured):
-        # Without a unit or person, the year is that of the entry rather than of the case.
-        since = since or datetime(year, 1, 1, tzinfo=HANOI)
-        before = before or datetime(year + 1, 1, 1, tzinfo=HANOI)
+    is_about_cases = bool(honoured or (unit_id and not by_unit))
     return HistoryFilter(
         chain=params.get("chain", ""),
         noun=params.get("noun", ""),
         unit_id=unit_id if by_unit else "",
-        cases_of=(unit_id, year) if honoured or (unit_id and not by_unit) else None,
+        cases_of=(unit_id, year) if is_about_cases else None,
+        award_year=0 if is_about_cases else year,
         honoured=honoured,
         bloc_id=params.get("bloc_id", ""),
         award_id=params.get("award_id", ""),
@@ -348,7 +390,7 @@ class FilterChip:
 
 
 def _list_active_filter_chips(ctx: PageContext, params: QueryParams) -> Iterator[FilterChip]:
-    names, year_of_case = ctx.name_lookup, bool(params.get("unit_id") or params.get("honoured"))
+    names = ctx.name_lookup
     formatters: dict[str, Callable[[str], str]] = {
         "chain": lambda chain: CaseTitles(ctx, ctx.visibility, {chain}).format_case_title(chain),
         "unit_id": names.get_unit_name,
@@ -366,8 +408,7 @@ def _list_active_filter_chips(ctx: PageContext, params: QueryParams) -> Iterator
     }
     for name, format_value in formatters.items():
         if value := params.get(name):
-            label = "year_of_case" if name == "year" and year_of_case else name
-            words = f"{ctx.get_label('history_field', label)}: {format_value(value)}"
+            words = f"{ctx.get_label('history_field', name)}: {format_value(value)}"
             yield FilterChip(words, ctx.build_url_with_params(**{name: "", "question": ""}))
 
 
@@ -444,6 +485,8 @@ class HistorySummary:
 def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummary | None:
     """Group the action's entries by who did it; None if it is the only filter or too many entries match."""
     action = params.get("about") or params.get("act", "")
+    if params.get("about") == "voted":  # ballot papers belong to no case, so the cases' summaries answer this
+        return None
     if action not in TAGS_BY_ACTION or not any(params.get(name) for name in (*FILTER_PARAMS, *DATE_PARAMS)):
         return None
     found = ctx.container.records.list_audit_entries(_parse_audit_filter(ctx, action), limit=MAX_SUMMARY_ENTRIES)

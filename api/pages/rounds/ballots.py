@@ -104,7 +104,7 @@ def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
         "ballot": ballot,
         "secrecy": assess_ballot_secrecy(len(ballot.roll), [line.rule for line in ballot.rules]),
         "parts": split_paper_by_award(ballot.slate, ballot.rules),
-        "known": load_candidate_profiles(ctx.container.records, ballot.slate),
+        "known": load_candidate_profiles(ctx, ballot.slate),
         "gone": _find_removed_candidates(ctx.container.records, ballot.owner),
     }
     if voter is not None:

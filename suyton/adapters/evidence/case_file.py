@@ -13,7 +13,7 @@ from suyton.transparency.notes import Verifier
 from suyton.transparency.proofs import Proof, ProvedEntry
 from suyton.transparency.tree import ProofFault
 
-LINES, FILES, KEY, HISTORY = "lines/", "files/", "log.txt", "history.pdf"
+LINES, FILES, KEY, HISTORY, MINUTES = "lines/", "files/", "log.txt", "history.pdf", "minutes/"
 IN_MEMORY, PIECE = 10_000_000, 1_000_000
 MAX_PROOF_BYTES = 2_000_000
 """The bytes read of one proof: more than any act needs, and a guard against ZIP bombs."""
@@ -24,18 +24,23 @@ class NoCaseFile(Exception):
 
 
 def build_case_file_zip(
-    proofs: Iterable[Proof], key: Verifier, files: Iterable[tuple[str, BinaryIO]], history: bytes
+    proofs: Iterable[Proof],
+    key: Verifier,
+    files: Iterable[tuple[str, BinaryIO]],
+    history: bytes,
+    minutes: Iterable[tuple[str, BinaryIO]] = (),
 ) -> BinaryIO:
-    """Return the ZIP rewound. ``history`` is a human-readable PDF of the entries, and proves nothing."""
+    """Return the ZIP rewound. The ``history``, a PDF, and the ``minutes`` are for reading, and prove nothing."""
     packed = SpooledTemporaryFile(max_size=IN_MEMORY)  # noqa: SIM115 (whoever asked reads it)
     with ZipFile(packed, "w", ZIP_DEFLATED) as archive:
         archive.writestr(HISTORY, history)
         archive.writestr(KEY, f"{key}\n")
         for proof in proofs:
             archive.writestr(f"{LINES}{proof.index + 1:09}.txt", str(proof))
-        for name, content in files:
-            with content, archive.open(FILES + name, "w", force_zip64=True) as target:
-                shutil.copyfileobj(content, target)
+        for folder, members in ((FILES, files), (MINUTES, minutes)):
+            for name, content in members:
+                with content, archive.open(folder + name, "w", force_zip64=True) as target:
+                    shutil.copyfileobj(content, target)
     packed.seek(0)
     return cast(BinaryIO, packed)
 

@@ -3,7 +3,8 @@
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import datetime, timedelta
+from enum import Enum, auto
 from typing import Any
 
 from sqlalchemy import ColumnElement, and_, literal, or_, select, true
@@ -42,16 +43,39 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.departures import Departure, ExceptionKind
 from suyton.domain.undo_links import LINKED_TAGS, UNDO_RULES, UndoLinks
 
+_NEVER = datetime(9000, 1, 1, tzinfo=HANOI)
+
+
+class ExceptionPeriod(Enum):
+    CALENDAR_YEAR = auto()
+    """What happened in the year. For allowances it is the award year."""
+    AWARD_YEAR = auto()
+    """What happened to the year's cases, and in the year to anything else."""
+    LAST_TWELVE_MONTHS = auto()
+
 
 @dataclass(frozen=True)
 class ExceptionFilter:
-    """A calendar year, as it is known at ``now``. For allowances it is the emulation year."""
+    """A period, as it is known at ``now``."""
 
     year: int
     now: datetime
     visible_to: Visibility
     unit_id: str = ""
     """Only this unit's nominations, and their rounds, sittings and decisions."""
+    period: ExceptionPeriod = ExceptionPeriod.CALENDAR_YEAR
+
+    def compute_time_range(self) -> tuple[datetime, datetime]:
+        if self.period is ExceptionPeriod.LAST_TWELVE_MONTHS:
+            return self.now - timedelta(days=366), _NEVER
+        if self.period is ExceptionPeriod.AWARD_YEAR:  # a school year begins in the year before
+            return datetime(self.year - 1, 1, 1, tzinfo=HANOI), _NEVER
+        return datetime(self.year, 1, 1, tzinfo=HANOI), datetime(self.year + 1, 1, 1, tzinfo=HANOI)
+
+    @property
+    def allowance_years(self) -> range:
+        first = self.year - 1 if self.period is ExceptionPeriod.LAST_TWELVE_MONTHS else self.year
+        return range(first, self.year + 1)
 
 
 @dataclass(frozen=True)
@@ -103,8 +127,12 @@ class YearExceptions(Queries):
 
 class ExceptionQueries(Queries):
     def find_exceptions(self, filters: ExceptionFilter, kinds: Iterable[ExceptionKind]) -> YearExceptions:
-        since, before = (datetime(year, 1, 1, tzinfo=HANOI) for year in (filters.year, filters.year + 1))
-        cases = HistoryFilter(visible_to=filters.visible_to, cases_of=(filters.unit_id, 0) if filters.unit_id else None)
+        since, before = filters.compute_time_range()
+        cases = HistoryFilter(
+            visible_to=filters.visible_to,
+            cases_of=(filters.unit_id, 0) if filters.unit_id else None,
+            award_year=filters.year if filters.period is ExceptionPeriod.AWARD_YEAR else 0,
+        )
         readable = build_audit_filter_conditions(cases)
         if filters.unit_id:  # the filter for a unit's cases lets in every province's issued decisions
             readable += build_audit_filter_conditions(HistoryFilter(visible_to=filters.visible_to))
@@ -112,7 +140,7 @@ class ExceptionQueries(Queries):
         def match_chain(column: Any) -> ColumnElement[bool]:
             return select(EntryRow.id).where(EntryRow.chain == column, *readable).exists() if readable else true()
 
-        scope, matches = SearchScope(since, before, filters.now, match_chain), list[_Match]()
+        scope, matches = SearchScope(since, before, filters.now, match_chain, filters.allowance_years), list[_Match]()
         with self._transactions.open_read_session() as session:
             for kind in kinds:
                 rule = EXCEPTION_RULES[kind]
@@ -162,7 +190,7 @@ def _find_unmarked_parent_acts(session: Session, where: Sequence[ColumnElement[b
 def _find_excesses(session: Session, scope: SearchScope) -> Iterator[AuditException]:
     """Yield each case that is over an allowance once, with the one that it exceeds most."""
     readable = scope.match_chain(literal("nomination:").concat(NominationRow.id))
-    found = AllowanceReader(session).list_excesses(NominationRow.year == scope.since.year, readable)
+    found = AllowanceReader(session).list_excesses(NominationRow.year.in_(scope.allowance_years), readable)
     for excess in {one.case.id: one for one in sorted(found, key=lambda one: one.use.used - one.use.size)}.values():
         case, given = excess.case, excess.case.allowance_reason
         yield AuditException(

@@ -10,6 +10,7 @@ from sqlalchemy import (
     JSON,
     ColumnElement,
     CompoundSelect,
+    Select,
     Text,
     and_,
     bindparam,
@@ -52,7 +53,7 @@ from suyton.adapters.persistence.tables.signing import CertificateRow
 from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page
 from suyton.domain.audit import BrokenLink, Entry, Receipt, SealedEntry
-from suyton.domain.calendar import end_of_day
+from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.decision.redaction import redact_decision_entry
 from suyton.domain.decision.signatures import SIGNATURE_TAGS, read_recorded_signature
@@ -106,6 +107,8 @@ class HistoryFilter:
     """Only this person's signatures, whoever entered them; with ``for_another``, also those on their behalf."""
     honoured: str = ""
     """Only acts on the cases of whoever is honoured under this name."""
+    award_year: int = 0
+    """Only acts on that year's cases, whenever they were done, and that year's acts that belong to no case."""
 
 
 # Built once: building a frequent statement costs more than running it.
@@ -339,6 +342,8 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
     is_about_cases = bool(filters.cases_of or filters.honoured)
     if is_about_cases:
         wheres.extend(_build_case_entry_conditions(filters))
+    if filters.award_year:
+        wheres.append(_match_award_year(filters.award_year))
     if filters.signatures or filters.signer_id:
         wheres.extend(_build_signature_conditions(filters))
     else:
@@ -348,6 +353,41 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
     if visibility is not None and not visibility.everything:
         wheres.append(_build_visible_entry_condition(visibility, include_issued=is_about_cases))
     return wheres
+
+
+def _match_award_year(year: int) -> ColumnElement[bool]:
+    """Match a year's nominations, rounds, sittings, ballots and decisions. Any other entry goes by its date."""
+    of_year = NominationRow.year == year
+    own = union(
+        *(select(literal(f"{noun}:").concat(NominationRow.id)).where(of_year) for noun in ("nomination", "casework")),
+        *_select_list_chains(of_year),
+    )
+    since, before = (datetime(one, 1, 1, tzinfo=HANOI) for one in (year, year + 1))
+    return or_(
+        EntryRow.chain.in_(own),
+        *(EntryRow.chain.startswith(f"{noun}:{year}.") for noun in ("round", "ballot")),
+        and_(
+            EntryRow.at >= since,
+            EntryRow.at < before,
+            EntryRow.noun.not_in(("nomination", "casework", "round")),
+            EntryRow.chain.not_in(union(*_select_list_chains(true()), _SELECT_BLOC_BALLOT_CHAINS)),
+        ),
+    )
+
+
+_SELECT_BLOC_BALLOT_CHAINS = select(literal("ballot:").concat(BallotRow.id)).where(BallotRow.owner.startswith("round:"))
+
+
+def _select_list_chains(cases: ColumnElement[bool]) -> list[Select[str]]:
+    """Select the chains of these nominations' sittings and decisions, with their ballots and corrections."""
+    sittings = select(literal("sitting:").concat(NominationRow.sitting_id)).where(cases)
+    grant_ids = select(NominationRow.decision_id).where(cases, NominationRow.decision_id != "")
+    is_own_decision = or_(DecisionRow.id.in_(grant_ids), DecisionRow.refers_to.in_(grant_ids))
+    return [
+        sittings,
+        select(literal("ballot:").concat(BallotRow.id)).where(BallotRow.owner.in_(sittings)),
+        select(literal("decision:").concat(DecisionRow.id)).where(is_own_decision),
+    ]
 
 
 def _build_signature_conditions(filters: HistoryFilter) -> list[ColumnElement[bool]]:

@@ -36,6 +36,7 @@ class SearchScope:
     now: datetime
     match_chain: Callable[[Any], ColumnElement[bool]]
     """Builds the condition that a column names one of the cases."""
+    allowance_years: range
 
 
 @dataclass(frozen=True)

@@ -109,6 +109,7 @@ class NominationFilter:
     on: date | None = None
     """Query the cases as of the end of this day in Hanoi; None for now."""
     ids: tuple[str, ...] = ()
+    honoured_name: str = ""
     is_credited: bool = False
     """Whether ``unit_id`` means the unit credited with the award, after mergers."""
 
@@ -440,7 +441,11 @@ def _build_non_count_table_filters(filters: NominationFilter, row: type[Nominati
         merged = [unit_id for unit_id, _, to in filters.units.successions if to == filters.unit_id]
         wheres.append(row.unit_id.in_([filters.unit_id, *merged]))  # an index serves this
         wheres.append(build_credited_unit_column(filters.units, row) == filters.unit_id)
-    equal = (row.round_id, filters.round_id), (row.occupation, filters.occupation)
+    equal = (
+        (row.round_id, filters.round_id),
+        (row.occupation, filters.occupation),
+        (row.honoured_name, filters.honoured_name),
+    )
     wheres += [column == value for column, value in equal if value]
     if filters.is_free:
         wheres.append(~row.is_held)

@@ -17,6 +17,7 @@ from suyton.adapters.persistence.as_of import (
 from suyton.adapters.persistence.audit_queries import AuditQueries
 from suyton.adapters.persistence.decision_queries import DecisionQueries
 from suyton.adapters.persistence.mapping import build_ballot_from_row, build_fact_from_row, build_turnout_from_row
+from suyton.adapters.persistence.most_honoured import MostHonouredQueries
 from suyton.adapters.persistence.nomination_queries import (
     EVERYTHING,
     CaseLists,
@@ -95,7 +96,9 @@ def _build_past_ballot_view(row: BallotRow, entries: Sequence[Entry]) -> BallotV
     )
 
 
-class RegisterQueries(OrganisationQueries, DecisionQueries, AuditQueries, CaseLists, Tasks, Todos, Search, Statistics):
+class RegisterQueries(
+    OrganisationQueries, DecisionQueries, AuditQueries, CaseLists, Tasks, Todos, Search, Statistics, MostHonouredQueries
+):
     """Joins all read-only database queries on cases, organisation, tasks, audit log, search and statistics."""
 
     def count_cases_without_snapshot(self, case_type: str, visibility: Visibility) -> int:

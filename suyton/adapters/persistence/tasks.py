@@ -14,6 +14,8 @@ from suyton.adapters.persistence.tables.bodies import AppointmentRow, BlocMember
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page
 from suyton.domain.authority import BLOC_ROLES, Actor, Role, extract_bloc_id
+from suyton.domain.sitting.requests import compute_first_time_too_early_to_open
+from suyton.domain.sitting.state import SittingAct
 from suyton.domain.task import SETTLED_TOGETHER, Task
 from suyton.ports import Notice
 
@@ -99,13 +101,20 @@ def extract_case_type(subject: ColumnElement[str] | InstrumentedAttribute[str]) 
 
 
 def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type[NoticeRow]) -> ColumnElement[bool]:
-    """Match tasks or notices that name the actor, or name nobody and a role they hold."""
+    """Match tasks or notices that name the actor, or name nobody and a role they hold.
+
+    Opening a sitting is a task only from its day on, since it is refused before.
+    """
     held = {(one.role, one.scope_id) for one in actor.without_inherited_roles().appointments if one.is_live(at)}
     role_filters = (
         and_(row.role == kind, or_(row.scope_id == scope, *_build_bloc_years_filter(kind, scope, row)))
         for kind, scope in sorted(held)
     )
-    unnamed = (and_(row.account_id == "", role_filter) for role_filter in role_filters)
+    is_due: list[ColumnElement[bool]] = []
+    if row is TaskRow and any(role is Role.COUNCIL_SECRETARY for role, _ in held):
+        too_early = compute_first_time_too_early_to_open(at)
+        is_due.append(or_(TaskRow.act != SittingAct.RECORD_PRESENCE.value, TaskRow.until < too_early))
+    unnamed = (and_(row.account_id == "", role_filter, *is_due) for role_filter in role_filters)
     inherited = sorted(id_ for id_ in actor.scopes(Role.UNIT_OFFICER, at) if (Role.UNIT_OFFICER, id_) not in held)
     if not inherited:
         return or_(row.account_id == actor.account_id, *unnamed)

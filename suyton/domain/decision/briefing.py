@@ -10,14 +10,14 @@ from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.opinions import ANSWER_TAGS
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
-from suyton.domain.record.record import Answer, Finding
+from suyton.domain.nomination.summary import CaseSummary, UnclearPass, VoteResult
+from suyton.domain.record.record import Finding
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.state import DifferingOpinion
 
-_APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
 _OBJECTION_TAGS = list_audit_tags(NominationAct.RECORD_OBJECTION)
 _RECEIPT_TAGS = list_audit_tags(NominationAct.SET_DAY_OF_RECEIPT)
-BRIEFING_TAGS = frozenset({*_APPRAISAL_TAGS, *_RECEIPT_TAGS, *ANSWER_TAGS, *_OBJECTION_TAGS})
+BRIEFING_TAGS = frozenset({*_RECEIPT_TAGS, *ANSWER_TAGS, *_OBJECTION_TAGS})
 """The audit entries that `list_unusual_facts` reads."""
 
 
@@ -58,14 +58,7 @@ class UnusualFact:
     """How the standing body answered or concluded."""
     findings: tuple[Finding, ...] = ()
     """The conditions that the record no longer meets, or that a namesake's record does not."""
-
-
-@dataclass(frozen=True)
-class VoteResult:
-    body: Station
-    yes: int
-    of: int
-    is_from_paper: bool = False
+    unclear: UnclearPass | None = None
 
 
 @dataclass(frozen=True)
@@ -74,6 +67,7 @@ class RecipientBriefing:
     label: str
     """Name, post and unit, distinct from any namesake's."""
     votes: tuple[VoteResult, ...] = ()
+    """Those of the case's summary."""
     unusual: tuple[UnusualFact, ...] = ()
 
 
@@ -120,7 +114,7 @@ class Briefing:
 def list_unusual_facts(
     case: Nomination,
     entries: Sequence[Entry],
-    votes: Iterable[VoteResult],
+    summary: CaseSummary,
     *,
     is_over_allowance: bool = False,
     differing: Iterable[DifferingOpinion] = (),
@@ -137,9 +131,8 @@ def list_unusual_facts(
     found += [UnusualFact(kind, findings=findings) for kind, findings in judged if findings]
     if is_prize_reduced:
         found.append(UnusualFact(_K.PRIZE_REDUCED))
-    appraisal = next((one for one in reversed(entries) if one.tag in _APPRAISAL_TAGS), None)
-    if appraisal and appraisal.facts.get("verdict", Answer.ELIGIBLE) != Answer.ELIGIBLE:
-        found.append(UnusualFact(_K.CHECK_OVERRIDDEN, appraisal.account_name, appraisal.reason))
+    if unclear := summary.unclear:
+        found.append(UnusualFact(_K.CHECK_OVERRIDDEN, unclear.passed_by, unclear.reason, unclear=unclear))
     if receipt := next((one for one in reversed(entries) if one.tag in _RECEIPT_TAGS), None):
         found.append(UnusualFact(_K.RECEIPT_CHANGED, receipt.account_name, receipt.reason))
     if case.lateness and case.lateness.waived_by:
@@ -149,7 +142,7 @@ def list_unusual_facts(
         found.append(UnusualFact(_K.OVER_ALLOWANCE, *((reason.given_by, reason.text) if reason else ())))
     found += [
         UnusualFact(_K.BLOC_VOTE_ON_PAPER if one.body is Station.BLOC else _K.COUNCIL_VOTE_ON_PAPER)
-        for one in votes
+        for one in summary.votes
         if one.is_from_paper
     ]
     return tuple(sorted(found, key=lambda one: _RANKS[one.kind]))

@@ -6,7 +6,7 @@ on the sitting; see the ballot.
 
 from collections.abc import Mapping
 from dataclasses import field, replace
-from datetime import date, datetime, timedelta
+from datetime import date, datetime, time, timedelta
 from typing import Annotated, Self
 
 from suyton.domain import errors
@@ -144,8 +144,13 @@ EARLY_OPENING_MARGIN = timedelta(hours=1)
 
 def has_sitting_day_come(sitting: Sitting, at: datetime) -> bool:
     """Return whether the sitting may be opened, so that nobody is marked absent before its day."""
+    return sitting.meets_at < compute_first_time_too_early_to_open(at)
+
+
+def compute_first_time_too_early_to_open(at: datetime) -> datetime:
+    """Return the start of the first day whose sittings cannot be opened yet."""
     today = (at + EARLY_OPENING_MARGIN).astimezone(HANOI).date()
-    return today >= sitting.meets_at.astimezone(HANOI).date()
+    return datetime.combine(today + timedelta(days=1), time(), HANOI)
 
 
 class RecordPresence(OnSitting):

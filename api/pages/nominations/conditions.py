@@ -1,0 +1,32 @@
+"""Lets the appraiser settle an unclear condition on the nomination's own page."""
+
+from api.pages.base.context import SignedIn
+from api.pages.base.form_handling import form_route
+from api.pages.base.forms import AnyReceipt, Form, FormError
+from api.pages.nominations.nominations import NominationView, show_eligibility
+from api.pages.nominations.proposal_facts import choose_evidence, parse_form_facts
+from api.services.acts.openings import derive_id_from_key, derive_part_act_id
+from api.services.visibility import check_visible
+from api.web.routing import create_page_router
+from suyton.domain.authority import Role
+
+router = create_page_router("/nominations/{nomination_id}")
+
+
+@router.post("/conditions")
+@form_route(show_eligibility, "/nominations/{nomination_id}#act")
+def settle_condition(nomination_id: str, ctx: SignedIn, form: Form) -> AnyReceipt | None:
+    """Declare and confirm a fact as the record's page does in two steps, with the dossier as its evidence."""
+    case, records, receipt = NominationView(ctx, nomination_id), ctx.container.database.subject_records, None
+    nominee_id, standing_body_id = case.nomination.honoured_id, case.nomination.standing_body_id
+    check_visible(ctx.actor.holds(Role.STANDING_OFFICER, standing_body_id, ctx.now), "nomination", nomination_id)
+    facts = parse_form_facts(ctx, form, case.nomination.record_unit_id)
+    if not facts:
+        raise FormError("no_fact_ticked")
+    evidence = choose_evidence(case.dossier.current)
+    for code, content in facts.items():
+        declare_id, confirm_id = (derive_part_act_id(ctx.actor, form.idempotency_key, f"{code}:{n}") for n in (1, 2))
+        fact_id = derive_id_from_key(declare_id, "f")
+        records.declare(nominee_id, fact_id, content, evidence, ctx.actor, declare_id, ctx.now)
+        receipt = records.confirm(nominee_id, fact_id, ctx.actor, confirm_id, ctx.now)
+    return receipt

@@ -1,0 +1,120 @@
+"""Loads the summaries of cases as far as a reader may see them, with the same number of queries for any list."""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from datetime import datetime
+
+from api.services.annulled_votes import mark_annulled_results
+from api.services.queries.explanations import find_rulebook
+from api.services.visibility import may_read_decision, may_read_round, may_read_unit_data
+from suyton.adapters.persistence.audit_verification import COUNTED_TAG
+from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.domain.audit import Entry
+from suyton.domain.consistency.nominations import find_decision_date
+from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.summary import (
+    APPRAISAL_TAGS,
+    AwardGrant,
+    CaseSummary,
+    VoteResult,
+    find_standing_pass,
+    find_unclear_pass,
+    map_ballot_ids,
+    map_vote_results,
+)
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.rules.terms import Station
+from suyton.domain.sitting.minutes import LineMinutes, build_round_minutes, build_sitting_minutes
+from suyton.domain.sitting.sitting import COUNTED_STAGES
+from suyton.domain.sitting.state import Sitting
+from suyton.papers.merits import format_merit_citation
+from suyton.ports import Rulebooks
+
+
+def load_case_summaries(
+    records: RegisterQueries, rulebooks: Rulebooks, visibility: Visibility, cases: Collection[Nomination]
+) -> dict[str, CaseSummary]:
+    """Map each case's id to its summary. The caller has checked that the reader may open these cases."""
+    if not cases:
+        return {}
+    rounds = [mark_annulled_results(records, one) for one in _list_readable_rounds(records, visibility, cases)]
+    sittings = [mark_annulled_results(records, one) for one in _list_counted_sittings(records, visibility, cases)]
+    voters: list[BlocRound | Sitting] = [*rounds, *sittings]
+    boxes = {f"ballot:{id_}": id_ for one in voters for id_ in map_ballot_ids(one).values()}
+    entries = records.map_entries_by_chain([*boxes, *(one.chain for one in cases)], {COUNTED_TAG, *APPRAISAL_TAGS})
+    times: dict[str, datetime] = {id_: entries[chain][0].at for chain, id_ in boxes.items() if chain in entries}
+    votes = {one.chain: map_vote_results(one, _list_minutes_lines(rulebooks, one), times) for one in voters}
+    decisions = _map_readable_decisions(records, visibility, cases)
+    recipients = {(id_, one.nomination_id): one for id_, decision in decisions.items() for one in decision.standing}
+
+    def summarise(case: Nomination) -> CaseSummary:
+        reads_record = may_read_unit_data(visibility, case.record_unit_id)
+        passed = find_standing_pass(case, entries.get(case.chain, ())) if reads_record else None
+        recipient = recipients.get((case.decision_id, case.id))
+        return CaseSummary(
+            nomination_id=case.id,
+            name=case.honoured_name,
+            award_id=case.named_award,
+            year=case.year,
+            is_school_year=case.is_school_year,
+            merit=recipient.merit if recipient else _find_proposed_merit(case, passed),
+            votes=tuple(_list_votes(case, votes)),
+            unclear=find_unclear_pass(passed),
+            grant=_find_grant(case, decisions.get(case.decision_id), recipient),
+        )
+
+    return {one.id: summarise(one) for one in cases}
+
+
+def _list_readable_rounds(
+    records: RegisterQueries, visibility: Visibility, cases: Collection[Nomination]
+) -> list[BlocRound]:
+    ids = {one.round_id for one in cases} - {""}
+    return [one for one in records.find_rounds_by_id(ids).values() if may_read_round(visibility, one)] if ids else []
+
+
+def _list_counted_sittings(
+    records: RegisterQueries, visibility: Visibility, cases: Collection[Nomination]
+) -> list[Sitting]:
+    ids = {one.sitting_id for one in cases if visibility.can_read_whole_province(one.province_id)} - {""}
+    return [one for one in map(records.get_sitting, sorted(ids)) if one.stage in COUNTED_STAGES]
+
+
+def _map_readable_decisions(
+    records: RegisterQueries, visibility: Visibility, cases: Collection[Nomination]
+) -> dict[str, Decision]:
+    ids = {one.decision_id for one in cases} - {""}
+    found = records.find_decisions_by_id(ids) if ids else {}
+    return {id_: one for id_, one in found.items() if may_read_decision(visibility, one)}
+
+
+def _list_minutes_lines(rulebooks: Rulebooks, voters: BlocRound | Sitting) -> Sequence[LineMinutes]:
+    if isinstance(voters, Sitting):
+        return build_sitting_minutes(voters).lines
+    minutes = build_round_minutes(voters, find_rulebook(rulebooks, voters))
+    return minutes.lines if minutes else ()
+
+
+def _list_votes(case: Nomination, votes: Mapping[str, Mapping[str, VoteResult]]) -> Iterator[VoteResult]:
+    for chain in (f"round:{case.round_id}", f"sitting:{case.sitting_id}"):
+        if vote := votes.get(chain, {}).get(case.id):
+            yield vote
+
+
+def _find_proposed_merit(case: Nomination, passed: Entry | None) -> str:
+    """Return the citation that a draft would start with, or "" if it is not known to this reader."""
+    ground_id = passed.facts.get("verdict_ground", "") if passed else ""
+    if case.decision_id or case.is_closed or Station.UNIT_DECISION in case.route:
+        return ""
+    return format_merit_citation(case, ground_id) if case.merit or case.ground_id or passed else ""
+
+
+def _find_grant(case: Nomination, decision: Decision | None, recipient: Recipient | None) -> AwardGrant | None:
+    if case.stage is not NominationStage.AWARDED:
+        return None
+    if decision is None or recipient is None or case.is_decided_above:
+        return AwardGrant(case.decision_number, find_decision_date(case))
+    is_for_chairman = decision.capacity == "for_the_chairman"
+    return AwardGrant(decision.number, decision.dated_on, decision.signer_name, is_for_chairman, recipient.prize_vnd)

@@ -1,0 +1,139 @@
+"""The summary of a case: who, for what, both votes, the unclear conditions and the decision.
+
+Every page and paper that sums up a case shows this one value.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+
+from suyton.domain.audit import Entry
+from suyton.domain.ballot.ballot import LineResult
+from suyton.domain.ballot.paper_count import find_paper_count
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.record.record import Answer
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.rules.terms import Station
+from suyton.domain.sitting.items import find_item_vote
+from suyton.domain.sitting.minutes import LineMinutes
+from suyton.domain.sitting.state import Sitting
+
+APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
+_S = NominationStage
+_BEFORE_THE_PASS = {_S.IN_BLOC, _S.IN_BALLOT, _S.AWAITING_FRESH_BALLOT, _S.ACCLAIMED, _S.IN_APPRAISAL}
+
+
+@dataclass(frozen=True)
+class VoteResult:
+    """How a body voted on one case. The five counts add up to its members."""
+
+    body: Station
+    chain: str
+    """The round or the sitting."""
+    result: LineResult
+    of: int
+    """The base of the share in favour. Some rules leave the recused out of it."""
+    yes: int
+    no: int
+    abstain: int
+    recused: int
+    not_cast: int
+    """Members who neither cast a ballot paper nor answered in writing."""
+    counted_at: datetime | None
+    """When the box was counted, or the vote on paper was held."""
+    is_from_paper: bool
+
+
+@dataclass(frozen=True)
+class UnclearPass:
+    """An appraisal that passed a case although the record did not prove every condition."""
+
+    needed_facts: tuple[str, ...]
+    """The codes of the facts that were missing."""
+    passed_by: str
+    reason: str
+
+
+@dataclass(frozen=True)
+class AwardGrant:
+    """The decision that gave the award. The signer and the prize are known only for the province's own decisions."""
+
+    number: str
+    decided_on: date | None
+    signer_name: str = ""
+    is_signed_for_chairman: bool = False
+    prize_vnd: int | None = None
+
+
+@dataclass(frozen=True)
+class CaseSummary:
+    """What one reader may know of a case. A part that is hidden from them is left out."""
+
+    nomination_id: str
+    name: str
+    award_id: str
+    year: int
+    is_school_year: bool
+    merit: str
+    votes: tuple[VoteResult, ...]
+    unclear: UnclearPass | None
+    grant: AwardGrant | None
+
+
+def map_ballot_ids(voters: BlocRound | Sitting) -> dict[str, str]:
+    """Map each counted nomination to the ballot that decided on it: a second one, its item's, or the common one."""
+    if (tally := voters.tally) is None:
+        return {}
+
+    def find_item_ballot_id(nomination_id: str) -> str:
+        item = find_item_vote(voters, nomination_id) if isinstance(voters, Sitting) else None
+        return item.ballot_id if item else ""
+
+    return {
+        one.nomination_id: one.ballot_id or find_item_ballot_id(one.nomination_id) or tally.ballot_id
+        for one in tally.counted_lines
+    }
+
+
+def map_vote_results(
+    voters: BlocRound | Sitting, lines: Iterable[LineMinutes], count_times: Mapping[str, datetime]
+) -> dict[str, VoteResult]:
+    """Map each nomination of the minutes to its result. ``count_times`` are by ballot id."""
+    if (tally := voters.tally) is None:
+        return {}
+    body = voters.body if isinstance(voters, Sitting) else Station.BLOC
+    ballot_ids, recused = map_ballot_ids(voters), {one.nomination_id: one.recused for one in tally.lines}
+
+    def build_result(line: LineMinutes) -> VoteResult:
+        ballot_id, own = ballot_ids[line.nomination_id], recused[line.nomination_id]
+        on_paper = find_paper_count(voters.paper_counts, ballot_id)
+        return VoteResult(
+            body=body,
+            chain=voters.chain,
+            result=line.result,
+            of=line.of,
+            yes=line.yes,
+            no=line.no,
+            abstain=line.abstain,
+            recused=own,
+            not_cast=tally.electorate - line.yes - line.no - line.abstain - own,
+            counted_at=on_paper.held_at if on_paper else count_times.get(ballot_id),
+            is_from_paper=on_paper is not None,
+        )
+
+    return {one.nomination_id: build_result(one) for one in lines}
+
+
+def find_standing_pass(case: Nomination, entries: Sequence[Entry]) -> Entry | None:
+    """Return the last appraisal that passed a case, unless the case waits for a new one. ``entries`` are in order."""
+    if (case.returned_from or case.stage) in _BEFORE_THE_PASS:
+        return None
+    return next((one for one in reversed(entries) if one.tag in APPRAISAL_TAGS), None)
+
+
+def find_unclear_pass(appraisal: Entry | None) -> UnclearPass | None:
+    if appraisal is None or appraisal.facts.get("verdict", Answer.ELIGIBLE) == Answer.ELIGIBLE:
+        return None
+    needed = tuple(filter(None, appraisal.facts.get("open_questions", "").split(", ")))
+    return UnclearPass(needed, appraisal.account_name, appraisal.reason)

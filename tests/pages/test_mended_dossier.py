@@ -1,0 +1,60 @@
+"""A dossier that was mended opens on its new file, under what was asked for and what changed."""
+
+from io import BytesIO
+
+import pytest
+
+from suyton.domain.nomination.dossier_versions import sort_dossier_versions
+from suyton.domain.nomination.requests import Resubmit, ReturnForSupplement
+from tests.factories.blanks import MERIT
+from tests.pages.signing_in import open_as
+
+REPORT, LETTER = "achievement_report", "submission_letter"
+
+
+@pytest.fixture(scope="module")
+def files(app):
+    store = app.state.container.store
+    kinds = {"old": REPORT, "new": REPORT, "letter": LETTER, "second letter": LETTER}
+    return {
+        name: store.put(BytesIO(f"The {name} file".encode()), "text/plain", "a.txt", kind)
+        for name, kind in kinds.items()
+    }
+
+
+def send_again(there, unit_id, *dossiers):
+    """Have a case of the unit returned and sent again once for each dossier."""
+    case = there.proposed(there.database.records.get_round("2024.vhxh"), unit_id, MERIT)
+    for papers in dossiers:
+        case = there.done(case, ReturnForSupplement(there.actor("pho-khoi"), "Thiếu số liệu", (REPORT,)))
+        case = there.done(case, Resubmit(there.actor(unit_id), dossier=papers, remark="Đã thêm số liệu"))
+    return case
+
+
+def list_versions(there, case, files):
+    versions = sort_dossier_versions(case, there.database.records.list_chain_entries(case.chain))
+    return [[name for name, file in files.items() if file in some] for some in (versions.current, versions.replaced)]
+
+
+async def test_the_case_opens_on_the_new_report_and_counts_no_earlier_version(visitor, populated, files):
+    case = send_again(populated, "so-y-te", (files["old"], files["letter"]), (files["new"], files["letter"]))
+    page = await open_as(visitor, "pho-khoi", f"/nominations/{case.id}")
+    assert "The new file" in page.words
+    assert "The old file" not in page.words
+    for text in ("Thiếu số liệu", "Cần bổ sung: Báo cáo thành tích", "Đã thêm số liệu", "Báo cáo thành tích (mới)"):
+        assert text in page.words
+    assert f"Giấy tờ {len({one.kind for one in case.dossier})}" in page.words
+    earlier = f"/nominations/{case.id}?paper={files['old'].sha256[:12]}"
+    assert earlier in page.links
+    assert "The old file" in (await open_as(visitor, "pho-khoi", earlier)).words
+
+
+async def test_an_earlier_file_that_is_sent_again_is_current_again(populated, files):
+    case = send_again(populated, "so-giao-duc", (files["old"],), (files["new"],), (files["old"],))
+    assert list_versions(populated, case, files) == [["old"], ["new"]]
+
+
+async def test_a_replaced_file_that_version_1_1_attached_again_stays_replaced(populated, files):
+    carried = files["old"], files["new"], files["second letter"]
+    case = send_again(populated, "so-lao-dong", (files["old"], files["letter"]), (files["new"],), carried)
+    assert list_versions(populated, case, files) == [["new", "second letter"], ["old", "letter"]]

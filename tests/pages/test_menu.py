@@ -1,0 +1,41 @@
+"""Each role has a short menu, and every other page that it may open is folded under “Look up”."""
+
+from collections import Counter
+from datetime import UTC, datetime
+
+import pytest
+
+from api.pages.base.menu import build_menu
+from suyton.domain.authority import Actor, Appointment, Role
+from tests.pages.signing_in import open_as
+
+NOW = datetime.now(UTC)
+
+
+def build_for(*roles):
+    appointments = tuple(Appointment(role, "anywhere", datetime(2000, 1, 1, tzinfo=UTC)) for role in roles)
+    return build_menu(Actor("a", "A", appointments), Counter(), NOW)
+
+
+def list_addresses(items):
+    return [one.address for one in items]
+
+
+@pytest.mark.parametrize("role", Role)
+def test_a_role_has_two_to_six_entries(role):
+    assert 2 <= len(build_for(role).work) <= 6
+
+
+def test_entries_of_a_second_role_that_do_not_fit_are_looked_up():
+    menu = build_for(Role.STANDING_OFFICER, Role.ADMINISTRATOR)
+    assert list_addresses(menu.work) == list_addresses(build_for(Role.STANDING_OFFICER).work)
+    assert "/people" in list_addresses(menu.look_up)
+
+
+@pytest.mark.parametrize(
+    ("login", "tabs"),
+    [("kiem-toan", {"/exceptions", "/allowances", "/history?ask=altered"}), ("so-y-te", {"/allowances"})],
+)
+async def test_the_audit_page_has_the_tabs_that_its_reader_may_open(visitor, login, tabs):
+    links = (await open_as(visitor, login, "/history")).links
+    assert {"/exceptions", "/allowances", "/history?ask=altered"}.intersection(links) == tabs
