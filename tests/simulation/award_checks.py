@@ -34,10 +34,14 @@ class AwardChecks:
         self._view, self._ledger, self._persons, self._rules = view, ledger, persons, rules
         self._judged_as: dict[str, frozenset[str]] = {}
         """By case: the records that were its person at its last check."""
+        self._redated_ids: set[str] = set()
+        """The decisions whose entry from paper was corrected, which can move their day past a later act."""
 
     def check_act(self, turn: Turn) -> tuple[list[Finding], list[Irregular]]:
         """Judge an accepted act by what was known when it was done."""
         move, found, irregular = turn.step.move, [], []
+        if move == "decision.correct_entry":
+            self._redated_ids.add(turn.state.id)
         cases = self._list_advanced_cases(turn) if move in _CHECKED else []
         for case in cases:
             self._judged_as[case.id] = self._persons.find_person(case.honoured_id)
@@ -157,6 +161,8 @@ class AwardChecks:
             return False
         ids = [one.nomination_id for one in getattr(state, "recipients", ())] or [state.id]
         cases = [case for one in ids if (case := self._view.states.get(f"nomination:{one}"))]
+        if "a name that had been corrected before" in violation.detail:
+            return state.decision_id in self._redated_ids
         explain = {
             Invariant.ONCE_ONLY: self._may_be_repeated,
             Invariant.MONEY_FOLLOWS_DATE: self._may_have_wrong_prize,
