@@ -98,10 +98,10 @@ def _play_sittings_and_drafts(player: StoryPlayer, province: ProvinceFile) -> No
         council_story.pass_appraisal(player, nomination)
 
     council_story.play_unanimous_sitting(player, f"{YEAR}.a", [agriculture, inspectorate], seats)
-    given = f"Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm {YEAR} cho"
-    for_vice = DecisionScript(CERTIFICATE, f"{given} Sở Nông nghiệp và Phát triển nông thôn", "pho-chu-tich")
+    title = f"Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm {YEAR}"
+    for_vice = DecisionScript(CERTIFICATE, title, "pho-chu-tich")
     council_story.draft_decision(player, f"{YEAR}.a1", for_vice, [agriculture])
-    for_chairman = DecisionScript(CERTIFICATE, f"{given} Thanh tra tỉnh", "chu-tich")
+    for_chairman = DecisionScript(CERTIFICATE, title, "chu-tich")
     council_story.draft_decision(player, f"{YEAR}.a2", for_chairman, [inspectorate])
 
     voting = council_story.convene_sitting(player, f"{YEAR}.b", [industry])

@@ -58,10 +58,13 @@ async def test_each_button_of_the_front_page_signs_in_as_its_role(visitor):
 
 
 @pytest.mark.usefixtures("demonstration")
-async def test_a_case_names_who_acts_next_unless_it_is_the_reader(visitor):
-    (button,) = (one for one in (await open_as(visitor, "so-van-hoa", IN_APPRAISAL)).forms if one.action == "/sign-in")
-    assert (button.value("login"), button.value("next")) == ("so-noi-vu", f"{IN_APPRAISAL}#pass_appraisal")
-    assert "Bước tiếp theo" not in (await open_as(visitor, "so-noi-vu", IN_APPRAISAL)).words
+async def test_every_page_leads_to_the_next_step_of_the_visitors_nomination(visitor):
+    (button,) = (one for one in (await open_as(visitor, "so-van-hoa", "/rules")).forms if one.action == "/sign-in")
+    step = f"{IN_APPRAISAL}#pass_appraisal"
+    assert (button.value("login"), button.value("next")) == ("so-noi-vu", step)
+    own = await open_as(visitor, "so-noi-vu", "/rules")
+    assert step in own.links
+    assert "/sign-in" not in {one.action for one in own.forms}
 
 
 @pytest.mark.usefixtures("demonstration")

@@ -121,6 +121,7 @@ async def test_a_task_leads_to_its_form_already_unfolded(browser, site):
 async def test_a_person_walks_from_the_rules_to_a_verdict(browser, site):
     async with window(browser, site) as page:
         await enter(page, "ban-dan-toc")
+        await page.locator("summary", has_text="Tra cứu").click()
         await page.get_by_role("link", name="Quy định", exact=True).click()
         await page.get_by_role("link", name="Luật 06/2022/QH15 và Nghị định 98/2023/NĐ-CP").click()
         await page.get_by_role("link", name="Bằng khen của Chủ tịch").first.click()

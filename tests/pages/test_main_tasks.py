@@ -296,7 +296,9 @@ async def test_a_dossier_is_passed_in_2_clicks_or_1_and_a_key(browser, site):
         async with clerk.page.expect_navigation():
             await clerk.page.keyboard.press("Control+Enter")
         await clerk.open(f"/nominations/{cases[1]}")
-        await mouse.tick(clerk.page.get_by_label("Đã đối chiếu bản giấy"))
+        assert await clerk.page.get_by_label("Đã đối chiếu bản giấy").count() == 0, "no ready phrase for an override"
+        await mouse.tick(remark)
+        await clerk.page.keyboard.type("Đã xem bản giấy")
         await mouse.click(clerk.page.locator("#pass_appraisal button.main"))
     assert mouse.clicks == 1 + 2
     passed = map(site.database.records.get_nomination, cases)

@@ -1,4 +1,4 @@
-"""Guides a visitor through a demonstration: the roles to sign in as, and who acts next on a case."""
+"""Guides a visitor through a demonstration: the roles to sign in as, and the next step of their nomination."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -6,10 +6,12 @@ from datetime import datetime
 
 from api.services.queries.explanations import list_nomination_and_parent_tasks
 from api.web.container import Container
-from api.web.templating import build_task_url
+from api.web.templating import build_case_url, build_task_url
 from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.nomination_queries import EVERYTHING
-from suyton.domain.authority import Actor
+from suyton.domain.authority import Actor, Role
+from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 from suyton.domain.task import Task
 
 
@@ -21,13 +23,13 @@ class DemoRole:
 
 
 @dataclass(frozen=True)
-class NextActor:
+class NextStep:
+    nominee: str
+    act: str
+    """Empty once the case has ended."""
+    role: Role
     account: Account
-    task: Task
-
-    @property
-    def address(self) -> str:
-        return build_task_url(self.task)
+    address: str
 
 
 def list_demo_roles(container: Container, logins: tuple[str, ...], now: datetime) -> Iterator[DemoRole]:
@@ -38,26 +40,33 @@ def list_demo_roles(container: Container, logins: tuple[str, ...], now: datetime
         yield DemoRole(login, tuple(dict.fromkeys(one.act for one in tasks)))
 
 
-def find_next_actor(container: Container, chain: str, user: Actor, now: datetime) -> NextActor | None:
-    """Find somebody whom a case waits for; None if it waits for nobody, or for this user.
+def find_next_step(container: Container, logins: tuple[str, ...], user: Actor, now: datetime) -> NextStep | None:
+    """Find the next step of the last nomination that the first role has sent. Once it has ended, the last role audits it.
 
     It reads more than the user may, which tells nothing new: the password of every account is public.
     """
-    accounts, found = container.database.accounts, None
-    for task in _list_case_tasks(container, chain):
-        if task.account_id:
-            holders = [accounts.get_account(task.account_id)]
-        else:
-            holders = [account for account, _ in accounts.list_role_holders({task.role}, task.scope_id, now)]
-        if any(one.id == user.account_id for one in holders):
-            return None
-        found = found or next((NextActor(one, task) for one in holders), None)
-    return found
+    records, accounts = container.records, {one.login: one for one in container.database.accounts.list_accounts()}
+    if not {logins[0], logins[-1]} <= accounts.keys():
+        return None
+    sent = HistoryFilter(account_id=accounts[logins[0]].id, tags=tuple(list_audit_tags(NominationAct.PROPOSE)))
+    last = next(iter(records.list_audit_entries(sent, limit=1).items), None)
+    if last is None:
+        return None
+    case = records.get_nomination(last.entry.chain.removeprefix("nomination:"))
+    if case.is_closed:
+        return NextStep(
+            case.honoured_name, "", Role.AUDITOR, accounts[logins[-1]], f"{build_case_url(case.chain)}/history"
+        )
+    steps = [
+        NextStep(case.honoured_name, task.act, task.role, account, build_task_url(task))
+        for task in list_nomination_and_parent_tasks(records, case, EVERYTHING)
+        for account in _list_task_holders(container, task, now)
+    ]
+    return min(steps, key=lambda one: one.account.id != user.account_id, default=None)
 
 
-def _list_case_tasks(container: Container, chain: str) -> tuple[Task, ...]:
-    records, (case_type, _, case_id) = container.records, chain.partition(":")
-    if case_type == "nomination":
-        cases = records.find_nominations_by_id([case_id]).values()
-        return tuple(task for one in cases for task in list_nomination_and_parent_tasks(records, one, EVERYTHING))
-    return records.list_case_tasks(chain)
+def _list_task_holders(container: Container, task: Task, now: datetime) -> list[Account]:
+    accounts = container.database.accounts
+    if task.account_id:
+        return [accounts.get_account(task.account_id)]
+    return [account for account, _ in accounts.list_role_holders({task.role}, task.scope_id, now)]

@@ -11,7 +11,7 @@ from suyton.domain.authority import BLOC_ROLES, Actor, Role
 
 MAX_WORK_ENTRIES = 6
 _EVERYBODY = frozenset(Role)
-_SIGNING_ROLES = frozenset({Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.RECORDS_CLERK})
+_ASSIGNMENT_ROLES = frozenset({Role.CHAIRMAN, Role.STANDING_OFFICER, Role.RECORDS_CLERK})
 _CASE_ROLES = frozenset({Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY, Role.AUDITOR, Role.UNIT_OFFICER, *BLOC_ROLES})
 _ADMINISTRATOR = frozenset({Role.ADMINISTRATOR})
 
@@ -29,13 +29,16 @@ class MenuItem:
     """The cases whose tasks it counts."""
     tabs: tuple["MenuItem", ...] = ()
     """The pages that share this entry."""
+    leads_to: tuple[str, ...] = ()
+    """Other pages on which it is marked as the current entry."""
     count: int = 0
 
     def includes(self, path: str) -> bool:
-        return any(path == one.address or path.startswith(f"{one.address}/") for one in (self, *self.tabs))
+        addresses = (self.address, *self.leads_to, *(one.address for one in self.tabs))
+        return any(path == one or path.startswith(f"{one}/") for one in addresses)
 
 
-TASKS = MenuItem("/tasks", "page.tasks.title", "inbox")
+TASKS = MenuItem("/tasks", "page.tasks.title", "inbox", leads_to=("/signing",))
 NOMINATIONS = MenuItem("/nominations", "page.nominations.title", "file", _CASE_ROLES, ("nomination",))
 BLOCS = MenuItem("/blocs", "page.blocs.title", "bloc", _CASE_ROLES, ("round", "movement"))
 SITTINGS = MenuItem(
@@ -70,10 +73,7 @@ REPORTS = MenuItem(
 
 _ALL_ENTRIES = (
     *(TASKS, NOMINATIONS, BLOCS, SITTINGS, DECISIONS, AUDIT, REPORTS, PEOPLE, CERTIFICATES, SUBSCRIPTIONS, HEALTH),
-    MenuItem("/signing", "page.signing.title", "pen", _SIGNING_ROLES),
-    MenuItem(
-        "/assignments", "page.assignments.title", "key", _SIGNING_ROLES - {Role.VICE_CHAIRMAN} | {Role.STANDING_OFFICER}
-    ),
+    MenuItem("/assignments", "page.assignments.title", "key", _ASSIGNMENT_ROLES),
     MenuItem("/rules", "page.rulebook.title", "book"),
     MenuItem("/units", "page.units.title", "flag"),
     MenuItem("/exemplars", "page.exemplars.short", "seed"),
