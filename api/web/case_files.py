@@ -165,7 +165,6 @@ def list_named_papers(container: Container, entries: Iterable[Entry]) -> list[tu
 
 def _build_file_name(title: str, paper: DocumentReference) -> str:
     """Return a portable, unique file name with a known extension; the title may be untrusted."""
-    stem, _, extension = make_safe_file_name(title, _EXTENSION_BY_MEDIA_TYPE.get(paper.media_type, "txt")).rpartition(
-        "."
-    )
+    extension = _EXTENSION_BY_MEDIA_TYPE.get(paper.media_type, "txt")
+    stem = make_safe_file_name(title, extension).removesuffix(f".{extension}")
     return f"{stem}-{paper.sha256[:12]}.{extension}"

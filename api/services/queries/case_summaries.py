@@ -1,6 +1,7 @@
-"""Loads the summaries of cases as far as a reader may see them, with the same number of queries for any list."""
+"""Loads the summaries of cases as far as a reader may see them. The queries grow only with their sittings."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
 from datetime import datetime
 
 from api.services.annulled_votes import mark_annulled_results
@@ -12,6 +13,7 @@ from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.audit import Entry
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.errors import Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.summary import (
@@ -79,7 +81,11 @@ def _list_counted_sittings(
     records: RegisterQueries, visibility: Visibility, cases: Collection[Nomination]
 ) -> list[Sitting]:
     ids = {one.sitting_id for one in cases if visibility.can_read_whole_province(one.province_id)} - {""}
-    return [one for one in map(records.get_sitting, sorted(ids)) if one.stage in COUNTED_STAGES]
+    found = []
+    for sitting_id in sorted(ids):
+        with suppress(Unknown):  # on a past day, a sitting from before the daily snapshots has none
+            found.append(records.get_sitting(sitting_id))
+    return [one for one in found if one.stage in COUNTED_STAGES]
 
 
 def _map_readable_decisions(
