@@ -156,10 +156,8 @@ def list_named_papers(container: Container, entries: Iterable[Entry]) -> list[tu
     """List each attached paper once, with its file name and the first entry that has it."""
     label, found = container.papers.get_vietnamese_label, dict[str, tuple[str, Entry, DocumentReference]]()
     for entry in entries:
-        # A decision's draft, signed paper and issued paper are of one kind.
-        stage = label("stage.office", entry.stage_to) if entry.chain.startswith("decision:") else ""
         for paper in (one for one in entry.attachments if one.sha256 not in found):
-            found[paper.sha256] = _build_file_name(f"{label('paper', paper.kind)} {stage}", paper), entry, paper
+            found[paper.sha256] = _build_file_name(label("paper", paper.kind), paper), entry, paper
     return list(found.values())
 
 

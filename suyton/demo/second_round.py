@@ -1,6 +1,6 @@
 """A second year, left unfinished so that every demo user has tasks to do."""
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 from decimal import Decimal
 
 from suyton.demo import bloc_story, council_story, score_table_story
@@ -8,13 +8,13 @@ from suyton.demo.exemplar_story import play_exemplar_story
 from suyton.demo.player import StoryPlayer
 from suyton.demo.province_file import ProvinceFile
 from suyton.demo.story_file import CandidateScript, DecisionScript, RoundScript
+from suyton.domain.calendar import HANOI
 
 YEAR = 2024
 STORY_ID = f"bac-kan-{YEAR}"
 FLAG = "provincial_emulation_flag"
 CERTIFICATE = "provincial_certificate_of_merit"
 FOR_WEEKS = timedelta(days=30)
-IN_A_WEEK = timedelta(days=7)
 
 # Everything below is invented: no source tells how this year went.
 
@@ -90,7 +90,7 @@ def _start_culture_bloc_round(player: StoryPlayer) -> None:
 
 
 def _play_sittings_and_drafts(player: StoryPlayer, province: ProvinceFile) -> None:
-    """Leave three sittings: one over with decisions to sign, one voting, one yet to open."""
+    """Leave three sittings: one over with decisions to sign, one voting, one to open today."""
     seats = tuple(seat.account_id for seat in province.council.seats)
     flag, _, agriculture, industry = bloc_story.list_nomination_ids(ECONOMY)
     inspectorate, _, _ = bloc_story.list_nomination_ids(INTERNAL_AFFAIRS)
@@ -106,4 +106,6 @@ def _play_sittings_and_drafts(player: StoryPlayer, province: ProvinceFile) -> No
 
     voting = council_story.convene_sitting(player, f"{YEAR}.b", [industry])
     council_story.record_presence_and_open_vote(player, voting, seats[:12], FOR_WEEKS)
-    council_story.convene_sitting(player, f"{YEAR}.c", [flag], IN_A_WEEK)
+    now = datetime.now(HANOI)
+    later_today = max(now.replace(hour=23, minute=0) - now, council_story.SITTING_LEAD_TIME)
+    council_story.convene_sitting(player, f"{YEAR}.c", [flag], later_today)

@@ -162,7 +162,7 @@ async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(pla
         assert sum(name.endswith(".rules.json") for name in names) == judged
         minutes = ["minutes/bien-ban-hoi-nghi-khoi.pdf", "minutes/bien-ban-hop-hoi-dong.pdf"]
         assert [name for name in names if name.startswith("minutes/")] == minutes * judged
-        assert any(name.startswith("files/Quyet-dinh-Da-ban-hanh-") for name in names), names
+        assert any(name.startswith("files/Ban-da-dong-dau-") for name in names), names
         assert code(await unit.ask(f"{case}/case-file")) == (404, "unknown")
     tags = {entry.said["tag"] for _, entry in found.lines}
     assert "clerk:decision:issued" in tags
