@@ -110,12 +110,12 @@ def test_a_late_dossier_names_who_accepted_it(populated):
 def test_a_decision_that_was_signed_late_is_listed(there):
     draft = there.database.records.get_decision("d-1")
     there.now = draft.due_at + timedelta(days=8)  # the registrar acts five days before
-    there.signed(draft)
+    signed_at = there.signed(draft).signed_at
     year = draft.due_at.astimezone(HANOI).year
     (one,) = (
         one for one in list_late(there, there.now, year=year) if (one.chain, one.stage) == (draft.chain, draft.stage)
     )
-    assert (one.due_at, one.ended_on) == (draft.due_at, (draft.due_at + timedelta(days=3)).astimezone(HANOI).date())
+    assert (one.due_at, one.ended_on) == (draft.due_at, signed_at.astimezone(HANOI).date())
 
 
 def test_a_reader_sees_only_their_province_even_with_a_unit_in_another(populated):
