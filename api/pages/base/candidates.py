@@ -57,16 +57,17 @@ def _format_nominee_and_affiliation(case: Nomination, bloc_name: str) -> tuple[s
 
 def _build_candidate_profile(case: Nomination, round_: BlocRound | None, summary: CaseSummary) -> CandidateProfile:
     bloc_name = round_.bloc_name if round_ else ""
-    place, score = _get_rank_and_score(round_, case.unit_id) if round_ and not case.subject_id else (0, None)
+    place, score = find_rank_and_score(case, round_)
     name = _format_nominee_and_affiliation(case, bloc_name)
     return CandidateProfile(summary, *name, case.particulars.state_order, bloc_name, score, place)
 
 
-def _get_rank_and_score(round_: BlocRound, unit_id: str) -> tuple[int, Decimal | None]:
-    """Return the unit's rank and score, or (0, None) before scores are adopted. Tied units share a rank."""
-    finals = {one.unit_id: one.final_score for one in round_.scores}
-    final = finals.get(unit_id)
-    return (0, None) if final is None else (compute_unit_ranks(round_.scores)[unit_id], final)
+def find_rank_and_score(case: Nomination, round_: BlocRound | None) -> tuple[int, Decimal | None]:
+    """Return a unit's rank and score, or (0, None) for a person and before scores are adopted. Ties share a rank."""
+    if round_ is None or case.subject_id:
+        return 0, None
+    final = next((one.final_score for one in round_.scores if one.unit_id == case.unit_id), None)
+    return (0, None) if final is None else (compute_unit_ranks(round_.scores)[case.unit_id], final)
 
 
 @dataclass(frozen=True)

@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
+from decimal import Decimal
 from functools import partial
 
 from starlette.datastructures import QueryParams
@@ -12,7 +13,7 @@ from starlette.responses import Response
 from api.pages.admin.provinces import render_new_province_form, render_setup_checklist
 from api.pages.base.act_forms import list_agency_options
 from api.pages.base.bulk_acts import build_bulk_act_url
-from api.pages.base.candidates import CandidateProfile, build_candidate_profiles
+from api.pages.base.candidates import find_rank_and_score
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.base.forms import parse_count_or_none
@@ -235,7 +236,8 @@ class CasePreview:
     because: str
     """The legal clause behind the deadline; empty if a person set the deadline."""
     case: Nomination | None = None
-    known: CandidateProfile | None = None
+    place: int = 0
+    score: Decimal | None = None
     """The unit's rank and score in its bloc."""
     answers: Mapping[Answer, int] | None = None
     """How many conditions are met, not met and unclear."""
@@ -254,9 +256,10 @@ def _build_case_preview(ctx: PageContext, tasks: Sequence[Todo]) -> CasePreview 
         return CasePreview(todo, because)
     case = ctx.container.records.get_nomination(todo.case.id)
     check_visible(may_read_nomination(ctx.visibility, case), "nomination", case.id)
-    profile = build_candidate_profiles(ctx, (case,))[case.id]
+    round_ = ctx.container.records.find_rounds_by_id([case.round_id]).get(case.round_id)
+    place, score = find_rank_and_score(case, round_)
     papers = sort_dossier_versions(case, ctx.container.records.list_chain_entries(case.chain)).current
-    return CasePreview(todo, because, case, profile, _count_eligibility_results(ctx, case), len(papers))
+    return CasePreview(todo, because, case, place, score, _count_eligibility_results(ctx, case), len(papers))
 
 
 def _count_eligibility_results(ctx: PageContext, case: Nomination) -> Mapping[Answer, int] | None:
