@@ -23,7 +23,7 @@ from api.errors import RETRY_AFTER_SECONDS
 from api.pages.base.back_button import allow_going_back
 from api.pages.base.case_page import QueuePosition, find_queue_position
 from api.pages.base.case_titles import CaseTitles, find_case_chain_in_audit_fact
-from api.pages.base.demo_guide import NextStep, find_next_step
+from api.pages.base.demo_guide import DemoStep, find_demo_step
 from api.pages.base.formatting import PageFormatter
 from api.pages.base.forms import (
     RECEIPT_COOKIE,
@@ -236,9 +236,9 @@ class PageContext(PageFormatter):
         return build_menu(self.actor, waiting, self.now)
 
     @property
-    def next_demo_step(self) -> NextStep | None:
+    def next_demo_step(self) -> DemoStep | None:
         demonstration = self.container.demonstration
-        return find_next_step(self.container, demonstration.logins, self.actor, self.now) if demonstration else None
+        return find_demo_step(self.container, demonstration.logins, self.actor, self.now) if demonstration else None
 
     @cached_property
     def sidebar_data(self) -> Sidebar:

@@ -23,7 +23,7 @@ class DemoRole:
 
 
 @dataclass(frozen=True)
-class NextStep:
+class DemoStep:
     nominee: str
     act: str
     """Empty once the case has ended."""
@@ -40,7 +40,7 @@ def list_demo_roles(container: Container, logins: tuple[str, ...], now: datetime
         yield DemoRole(login, tuple(dict.fromkeys(one.act for one in tasks)))
 
 
-def find_next_step(container: Container, logins: tuple[str, ...], user: Actor, now: datetime) -> NextStep | None:
+def find_demo_step(container: Container, logins: tuple[str, ...], user: Actor, now: datetime) -> DemoStep | None:
     """Find the next step of the last nomination that the first role has sent. Once it has ended, the last role audits it.
 
     It reads more than the user may, which tells nothing new: the password of every account is public.
@@ -54,11 +54,11 @@ def find_next_step(container: Container, logins: tuple[str, ...], user: Actor, n
         return None
     case = records.get_nomination(last.entry.chain.removeprefix("nomination:"))
     if case.is_closed:
-        return NextStep(
+        return DemoStep(
             case.honoured_name, "", Role.AUDITOR, accounts[logins[-1]], f"{build_case_url(case.chain)}/history"
         )
     steps = [
-        NextStep(case.honoured_name, task.act, task.role, account, build_task_url(task))
+        DemoStep(case.honoured_name, task.act, task.role, account, build_task_url(task))
         for task in list_nomination_and_parent_tasks(records, case, EVERYTHING)
         for account in _list_task_holders(container, task, now)
     ]
