@@ -1,4 +1,4 @@
-"""What the pages know of a built-in demonstration. Only `suyton serve` creates one."""
+"""The password and accounts of a built-in demonstration. Only `suyton serve` creates one."""
 
 from dataclasses import dataclass
 

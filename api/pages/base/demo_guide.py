@@ -41,7 +41,7 @@ def list_demo_roles(container: Container, logins: tuple[str, ...], now: datetime
 
 
 def find_demo_step(container: Container, logins: tuple[str, ...], user: Actor, now: datetime) -> DemoStep | None:
-    """Find the next step of the last nomination that the first role has sent. Once it has ended, the last role audits it.
+    """Find the next step of the demo unit's latest nomination. For a closed case, it is to read the history.
 
     It reads more than the user may, which tells nothing new: the password of every account is public.
     """

@@ -89,7 +89,7 @@ _WORK_ENTRIES_BY_ROLE: Mapping[Role, tuple[MenuItem, ...]] = {
     Role.AUDITOR: (NOMINATIONS, DECISIONS, AUDIT, REPORTS),
     Role.ADMINISTRATOR: (PEOPLE, CERTIFICATES, SUBSCRIPTIONS, HEALTH),
 }
-"""What each role works in besides its tasks. Any other role has the decisions."""
+"""The menu entries of each role, besides its tasks. A role that is not listed gets the decisions."""
 
 
 @dataclass(frozen=True)

@@ -491,7 +491,7 @@ class CasePaper:
     word: str = ""
     """The URL of an editable Word draft."""
     is_folded: bool = False
-    """Whether it is an earlier version or a template, and so no paper of the case."""
+    """True for an earlier version or a template, which the page folds away and does not count."""
 
 
 def list_case_papers(case: NominationView, ctx: PageContext) -> Iterator[CasePaper]:

@@ -48,9 +48,9 @@ _NEVER = datetime(9000, 1, 1, tzinfo=HANOI)
 
 class ExceptionPeriod(Enum):
     CALENDAR_YEAR = auto()
-    """What happened in the year. For allowances it is the award year."""
+    """Exceptions dated in the year. Allowances are selected by award year."""
     AWARD_YEAR = auto()
-    """What happened to the year's cases, and in the year to anything else."""
+    """Exceptions of the year's cases. An exception that belongs to no case is selected by its date."""
     LAST_TWELVE_MONTHS = auto()
 
 

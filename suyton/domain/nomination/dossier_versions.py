@@ -1,4 +1,4 @@
-"""Which papers of a dossier are current, and what a unit changed after a return.
+"""Separates a dossier's current papers from replaced ones, and finds the unit's changes after a return.
 
 A dossier keeps every file that was ever sent, so its audit entries say which of them were replaced.
 """

@@ -26,7 +26,7 @@ _BEFORE_THE_PASS = {_S.IN_BLOC, _S.IN_BALLOT, _S.AWAITING_FRESH_BALLOT, _S.ACCLA
 
 @dataclass(frozen=True)
 class VoteResult:
-    """How a body voted on one case. The five counts add up to its members."""
+    """The result of one body's vote on a case. The five counts add up to the number of its members."""
 
     body: Station
     chain: str
@@ -41,7 +41,7 @@ class VoteResult:
     not_cast: int
     """Members who neither cast a ballot paper nor answered in writing."""
     counted_at: datetime | None
-    """When the box was counted, or the vote on paper was held."""
+    """The time of the count or, for a vote on paper, of the vote."""
     is_from_paper: bool
 
 
@@ -68,7 +68,7 @@ class AwardGrant:
 
 @dataclass(frozen=True)
 class CaseSummary:
-    """What one reader may know of a case. A part that is hidden from them is left out."""
+    """A case's summary for one reader, without the parts that they may not read."""
 
     nomination_id: str
     name: str
