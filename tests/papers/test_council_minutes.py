@@ -8,12 +8,13 @@ import pytest
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentKind
 from suyton.domain.sitting.timeline import SittingTimeline, read_sitting_timeline
+from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.council_minutes import build_council_minutes
 from suyton.papers.vote_count import build_sitting_vote_record
 from tests.adapters.documents.samples import render_paper
 from tests.adapters.documents.test_papers_look import by_pypdf, squeezed
 from tests.papers.earlier import AWARDS
-from tests.papers.earlier_states import AT, SITTING
+from tests.papers.earlier_states import AT, ROUND, SITTING
 from tests.papers.samples import OFFICE
 
 UNSEATED = replace(SITTING, seats=SITTING.seats[:-1])
@@ -77,3 +78,17 @@ def test_the_record_of_a_count_without_its_quorum_has_no_figures():
     found = by_pypdf(render_paper(record, DocumentKind.VOTE_COUNT_RECORD).pdf)
     assert squeezed("phiếu được hủy, không mở và không kiểm") in found
     assert squeezed(unread[0].unit_name) not in found
+
+
+def test_the_minutes_list_a_case_in_the_count_and_in_the_conclusion_only():
+    found = read_minutes(replace(SITTING, opinions=()))
+    assert found.count(squeezed("Sở Văn hóa, Thể thao và Du lịch")) == 2
+    assert squeezed("Bảng số phiếu của từng trường hợp") in found
+    assert squeezed("(02/05 phiếu, đạt 40%): không đủ số phiếu") in found
+
+
+def test_the_minutes_of_a_cluster_name_its_leader_as_offices_do():
+    content = build_bloc_minutes(replace(ROUND, bloc_name="Cụm thi đua số 1"), AT, (), OFFICE, AWARDS, None)
+    found = by_pypdf(render_paper(content, DocumentKind.BLOC_MINUTES).pdf)
+    assert squeezed("Cụm trưởng") in found
+    assert squeezed("khối trưởng") not in found.lower()

@@ -54,5 +54,5 @@
 
 #let sheet-title(title) = {
   title-block(title, "")
-  centred(above: 0pt, below: 16pt, emph("(Theo " + decision-words() + ")"))
+  centred(above: 0pt, below: 16pt, balanced(emph("(Theo " + decision-words() + ")")))
 }

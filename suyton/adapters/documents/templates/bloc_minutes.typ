@@ -10,8 +10,8 @@
 #section-title("I. THỜI GIAN, ĐỊA ĐIỂM, THÀNH PHẦN")
 #para("1. Thời gian: " + facts.held + ".")
 #told-or-blank("Địa điểm", facts.place)
-#para("2. Chủ trì: đại diện " + facts.leader + ", Khối trưởng.")
-#if facts.deputy != "" { para("Khối phó: đại diện " + facts.deputy + ".") }
+#para("2. Chủ trì: đại diện " + facts.leader + ", " + facts.kind + " trưởng.")
+#if facts.deputy != "" { para(facts.kind + " phó: đại diện " + facts.deputy + ".") }
 #blank-line("3. Thư ký")
 #told-or-blank("4. Tổ kiểm phiếu", team(facts.tellers))
 #para("5. Đơn vị thành viên: " + two-digits(facts.units.len()) + " đơn vị, gồm: " + facts.units.join("; ") + ".")
@@ -59,7 +59,6 @@
 #if vote.quorum_met or facts.lines.len() > 0 {
   count-table(facts.lines)
   count-notes(facts.lines)
-  result-table(facts.lines)
 } else { para(unopened-words) }
 
 #section-title("IV. KẾT LUẬN")

@@ -45,15 +45,16 @@
 }
 
 #section-title("II. NỘI DUNG")
-#keep-with-next(para("Hội đồng xem xét hồ sơ của " + two-digits(facts.agenda.len()) + " trường hợp sau:"))
-#listing(
-  (
-    (title: "TT", width: 10, align: "center"),
-    (title: "Tập thể, cá nhân, hộ gia đình"),
-    (title: "Hình thức đề nghị", width: 75),
-  ),
-  facts.agenda.map(one => (one.number, one.name, one.award)),
+#let unvoted = facts.agenda.filter(one => one.number not in facts.lines.map(line => line.number))
+#para(
+  "Hội đồng xem xét hồ sơ của "
+    + two-digits(facts.agenda.len())
+    + if unvoted.len() == 0 { " trường hợp có tên tại mục III." } else { " trường hợp." },
 )
+#if unvoted.len() > 0 {
+  keep-with-next(para("Trường hợp có trong chương trình nhưng không có kết quả bỏ phiếu:"))
+  items(unvoted.map(one => one.name + ": " + one.award))
+}
 #if facts.added.len() > 0 {
   keep-with-next(para("Trường hợp bổ sung vào chương trình sau khi triệu tập:"))
   items(facts.added.map(one => one.name + ": lúc " + one.at))
@@ -86,7 +87,6 @@
 #if facts.lines.len() > 0 {
   count-table(facts.lines)
   count-notes(facts.lines)
-  result-table(facts.lines)
 }
 #if facts.tie != none {
   para("Số phiếu bằng nhau ở vị trí cuối: " + facts.tie.names.join("; ") + ".")

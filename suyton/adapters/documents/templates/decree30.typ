@@ -196,7 +196,7 @@
 // term or a name.
 #let balanced(body) = {
   let whole-terms = {
-    show regex("(?i:chủ tịch|ủy ban|nhân dân|thi đua|khen thưởng|bằng khen|tập thể|cá nhân)|\\p{Lu}\\pL* \\p{Lu}\\pL*"): box
+    show regex("(?i:chủ tịch|ủy ban nhân dân|hội đồng nhân dân|ủy ban|nhân dân|thi đua|khen thưởng|bằng khen|tập thể|cá nhân)|\\p{Lu}\\pL* \\p{Lu}\\pL*"): box
     body
   }
   layout(room => {

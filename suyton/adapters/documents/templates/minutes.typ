@@ -83,8 +83,9 @@
     one.yes,
     one.no,
     one.abstain,
-    one.yes + "/" + one.of + "\n" + one.percent + "%",
+    one.yes + "/" + one.of + "\n" + one.percent + "%\ncần " + one.needed,
   )
+  keep-with-next(par(emph("Bảng số phiếu của từng trường hợp:")))
   listing(columns, lines.enumerate().map(((nth, one)) => row(nth, one)), size: 11pt)
 }
 
@@ -120,10 +121,11 @@
     )),
 )
 
-// "- Ban Dân tộc: Cờ thi đua … (09/10 phiếu, đạt 90%);"
+// "- Ban Dân tộc: Cờ thi đua … (09/10 phiếu, đạt 90%);", with the cause if it was not carried.
 #let voted-items(lines) = items(
   lines.map(one => (
     one.name + ": " + one.award + " (" + one.yes + "/" + one.of + " phiếu, đạt " + one.percent + "%)"
+      + if one.result != "carried" { ": " + lowered(result-words.at(one.result, default: one.result)) }
   )),
 )
 

@@ -29,6 +29,7 @@
 #if facts.quorum_met or facts.lines.len() > 0 {
   count-table(facts.lines)
   count-notes(facts.lines)
+  keep-with-next(par(emph("Bảng kết quả:")))
   result-table(facts.lines)
 } else { para(unopened-words) }
 #ended
