@@ -52,7 +52,7 @@ def submit_nomination(player: StoryPlayer, script: RoundScript, candidate: Candi
         "unit_id": unit,
         "award_id": candidate.award_id,
         "summary": _invent_unit_achievement(unit, script.year),
-        "dossier": [_upload_dossier_paper(player, unit, kind, script.year) for kind in DOSSIER_PAPER_KINDS],
+        "dossier": [upload_dossier_paper(player, unit, kind, script.year) for kind in DOSSIER_PAPER_KINDS],
     }
     award = "Cờ thi đua" if candidate.award_id.endswith("flag") else "Bằng khen"
     message = f"Gửi đề nghị {award} kèm {len(DOSSIER_PAPER_KINDS)} tài liệu"
@@ -144,7 +144,7 @@ def upload_bloc_minutes(player: StoryPlayer, leader: str, round_id: str) -> Json
     return person.upload_document(f"{name}.pdf", "selection_minutes", pdf)
 
 
-def _upload_dossier_paper(player: StoryPlayer, login: str, kind: str, year: int) -> Json:
+def upload_dossier_paper(player: StoryPlayer, login: str, kind: str, year: int) -> Json:
     person, title = player.site.get_or_sign_in_user(login), player.translate_term("paper", kind)
     province = read_province_file(BAC_KAN)
     try:

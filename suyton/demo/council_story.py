@@ -27,7 +27,7 @@ def pass_appraisal(player: StoryPlayer, nomination: str) -> None:
         STANDING_OFFICER,
         f"/nominations/{nomination}/appraisal",
         f"{nomination}:appraise",
-        {"remark": "Hồ sơ đủ điều kiện trình Hội đồng."},
+        {"remark": "Đã đối chiếu từng điều kiện với báo cáo thành tích và biên bản của khối."},
         f"Thẩm định đạt: {nomination}",
     )
 

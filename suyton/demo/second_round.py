@@ -3,7 +3,7 @@
 from datetime import datetime, timedelta
 from decimal import Decimal
 
-from suyton.demo import bloc_story, council_story, score_table_story
+from suyton.demo import bloc_story, council_story, exceptions_story, score_table_story
 from suyton.demo.exemplar_story import play_exemplar_story
 from suyton.demo.player import StoryPlayer
 from suyton.demo.province_file import ProvinceFile
@@ -68,6 +68,9 @@ def play_year_leaving_open_tasks(player: StoryPlayer, province: ProvinceFile) ->
     bloc_story.play_bloc_round(player, INTERNAL_AFFAIRS, bloc_story.submit_check_and_adopt_scores)
     player.print_step_heading("next_province")
     _play_sittings_and_drafts(player, province)
+    player.print_step_heading("next_exceptions")
+    exceptions_story.play_late_dossier(player, CERTIFICATE)
+    exceptions_story.play_undone_refusal(player, bloc_story.list_nomination_ids(INTERNAL_AFFAIRS)[1])
 
 
 def _start_culture_bloc_round(player: StoryPlayer) -> None:

@@ -4,9 +4,10 @@ import asyncio
 import json
 import re
 import sys
+import time
 from collections.abc import AsyncIterator
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import UTC, datetime
 from typing import Any
 
 import httpx
@@ -205,8 +206,8 @@ async def test_no_audit_entry_reveals_a_vote(played):
     [
         ("cao-dang", {"submit_self_score"}),
         ("so-van-hoa", {"resubmit"}),
-        ("pho-khoi", {"adopt_scores", "submit_self_score"}),
-        ("so-noi-vu", {"pass_appraisal"}),
+        ("pho-khoi", {"submit_self_score"}),
+        ("so-noi-vu", {"pass_appraisal", "review_movement"}),
         ("thu-ky", {"record_presence"}),
         ("uy-vien-01", {"cast"}),
         ("uy-vien-15", {"give_opinion"}),
@@ -225,12 +226,21 @@ async def test_the_leader_of_the_first_round_is_asked_for_nothing_in_the_second(
     assert "adopt_scores" not in {task["act"] for task in waiting}
 
 
+async def test_the_auditor_finds_a_late_dossier_and_an_undone_act(reader):
+    for kind in ("late", "undone"):
+        assert (await asyncio.to_thread(reader.fetch_json, "kiem-toan", "/exceptions", kind=kind))["items"], kind
+
+
 async def test_opening_the_second_round_again_does_nothing(played):
     before = played.database.records.list_chain_entries("round:2024.vhxh")
     lines: list[str] = []
 
     def play_again() -> None:
         with Site(played.base_url, PASSWORD) as site:
+            # The player tells earlier acts from its own by the Date header, which counts whole seconds.
+            story_ended_by = datetime.now(UTC)
+            while site.fetch_server_time() <= story_ended_by:
+                time.sleep(0.2)
             play_year_leaving_open_tasks(StoryPlayer(site, STORY_ID, lines.append), read_province_file(BAC_KAN))
 
     await asyncio.to_thread(play_again)
