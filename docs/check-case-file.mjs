@@ -8,6 +8,10 @@ import { readFileSync } from "node:fs";
 import { inflateRawSync } from "node:zlib";
 
 const [file, key] = process.argv.slice(2);
+if (!key) {
+  console.error("Usage: node check-case-file.mjs FILE.zip KEY");
+  process.exit(2);
+}
 const faults = [];
 const sum = (...parts) => parts.reduce((hash, part) => hash.update(part), createHash("sha256")).digest();
 

@@ -32,6 +32,9 @@ function follow(page) {
       old.contains(document.activeElement) ||
       [...old.querySelectorAll('[type="file"]')].some((one) => one.files.length);
     const fresh = page.getElementById(old.id);
-    if (fresh && !isBusy) old.replaceChildren(...fresh.childNodes);
+    if (!fresh || isBusy) continue;
+    for (const unfolded of old.querySelectorAll("details[id][open]")) page.getElementById(unfolded.id)?.setAttribute("open", "");
+    // Left alone if unchanged: a file dialog that is open belongs to the old input.
+    if (!old.isEqualNode(fresh)) old.replaceChildren(...fresh.childNodes);
   }
 }

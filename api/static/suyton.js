@@ -7,7 +7,7 @@ import "./live.js";
 document.cookie = "suyton_scripted=1; path=/; samesite=lax";
 
 const list = document.querySelector("#keys");
-const find = document.querySelector(".find input");
+const find = document.querySelector(".question input") ?? document.querySelector(".find input");
 
 const rows = () =>
   [...document.querySelectorAll("main .rows tbody tr, main .stack li")].filter(

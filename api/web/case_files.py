@@ -1,6 +1,7 @@
 """Case files for inspectors and archives: ZIPs of audit entries, proofs, papers and counts."""
 
 from collections.abc import Collection, Iterable, Iterator
+from datetime import UTC, datetime
 from io import BytesIO
 from typing import BinaryIO
 
@@ -16,9 +17,9 @@ from api.services.papers.of_meetings import (
     render_sitting_pdf,
 )
 from api.services.papers.sources import FILE_NAMES
-from api.services.queries.case_summaries import load_case_summaries
+from api.services.queries.case_summaries import load_case_summaries, load_summaries_for_today, summarise_decision
 from api.services.queries.finding_text import format_entry_actor
-from api.services.queries.summary_text import list_summary_lines
+from api.services.queries.summary_text import list_grant_lines, list_summary_lines
 from api.services.visibility import check_visible, get_visible_nomination
 from api.web.container import Container
 from api.web.files import stream_file
@@ -28,7 +29,7 @@ from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibilit
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.ballot.paper_count import list_confirmed_counts
-from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference, make_safe_file_name
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
@@ -38,6 +39,7 @@ from suyton.papers.case_history import build_case_history_paper
 from suyton.papers.years import format_year_span
 
 NamedFiles = Iterable[tuple[str, BinaryIO]]
+NAMES_ON_COVER = 8
 
 
 def stream_nomination_case_file(container: Container, visibility: Visibility, nomination_id: str) -> StreamingResponse:
@@ -67,7 +69,10 @@ def build_case_file(container: Container, case: Nomination | Decision, minutes: 
         for found in container.records.list_ballot_views(owner)
         if found.stage is BallotStage.COUNTED and any(one.nomination_id == case.id for one in found.ballot.slate)
     ]
-    extra_chains = [f"decision:{case.decision_id}"] if case.decision_id else []
+    grant_ids = [case.decision_id] if case.decision_id else []
+    changes = container.records.list_issued_changes(grant_ids)
+    extra_chains = [f"decision:{one}" for one in grant_ids]
+    extra_chains += [one.chain for one in changes if any(to.nomination_id == case.id for to in one.standing)]
     return _pack_case_zip(container, case, ballots, extra_chains, minutes)
 
 
@@ -117,8 +122,22 @@ def _list_cover_lines(container: Container, case: Nomination | Decision) -> Iter
     wording, label = container.wording, container.papers.get_vietnamese_label
     if isinstance(case, Decision):
         yield wording.format_message("vi", "summary.award"), label("award", case.award_id)
+        yield wording.format_message("vi", "summary.stage"), label("stage.decision", case.stage)
+        names, others = (
+            "; ".join(one.honoured_name for one in case.standing[:NAMES_ON_COVER]),
+            case.names - NAMES_ON_COVER,
+        )
+        listed = wording.format_message("vi", "summary.and_others", names=names, count=others) if others > 0 else names
+        yield wording.format_message("vi", "summary.recipients"), listed
+        yield from list_grant_lines(wording, "vi", summarise_decision(container.records, case))
+        if case.kind is DecisionKind.CANCEL and case.total_vnd:
+            yield (
+                wording.format_message("vi", "summary.prize"),
+                wording.format_message("vi", "summary.to_recover", vnd=case.total_vnd),
+            )
         return
-    summary = load_case_summaries(container.records, container.rulebooks, EVERYTHING, [case])[case.id]
+    now = datetime.now(UTC)
+    summary = load_summaries_for_today(container.database, container.rulebooks, EVERYTHING, [case], now)[case.id]
     award = f"{label('award', summary.award_id)}, {format_year_span(case)}"
     yield wording.format_message("vi", "summary.award"), award
     yield wording.format_message("vi", "summary.stage"), label("stage.office", case.stage)
@@ -157,7 +176,7 @@ def list_named_papers(container: Container, entries: Iterable[Entry]) -> list[tu
     label, found = container.papers.get_vietnamese_label, dict[str, tuple[str, Entry, DocumentReference]]()
     for entry in entries:
         for paper in (one for one in entry.attachments if one.sha256 not in found):
-            found[paper.sha256] = _build_file_name(label("paper", paper.kind), paper), entry, paper
+            found[paper.sha256] = _build_file_name(label("paper", paper.kind).partition(" (")[0], paper), entry, paper
     return list(found.values())
 
 

@@ -93,6 +93,7 @@ _ACT_URL_PATTERNS = {
     "cross_check_score": "/rounds/{id}/mine/cross_check_score",
     "adopt_scores": "/rounds/{id}/scores#decide",
     "place_on_fresh_ballot": "/rounds/{year}.{scope}",
+    "pass_appraisal": "/nominations/{id}",  # its form is open anyway, and the dossier comes first
     "place_on_agenda": "/sittings/new",
     "give_opinion": "/sittings/{id}/opinion",
     "place_on_decision": "/decisions/new",

@@ -108,6 +108,7 @@ async def test_after_a_correction_the_corrected_signer_is_named_once(caller, ser
     assert (await ask(caller, f"{SIGNER} ký cho Lý Thị Mây"))[0].startswith("Không tìm thấy việc “Ký”")
     history = (await open_page(caller, f"/nominations/{paper.nomination}/history")).text
     assert history.count(f"{CHAIRMAN} ký, {old + 1}/QĐ-UBND; người ghi: {paper.clerk_name}") == 2
+    assert history.count("(theo lần sửa sau đó)") == 1
     assert f"{paper.clerk_name} ký" not in history
     own = (await open_page(caller, f"/decisions/{paper.id}/history")).text
     assert f"ghi người ký là {SIGNER}; lần ghi này sau đó có sửa đổi" in own
@@ -158,6 +159,7 @@ async def test_api_clients_find_signatures_by_their_signer(caller, service, reco
         "entered_by": paper.clerk_name,
         "dated_on": paper.entry["signed_on"],
         "status": "current",
+        "is_from_later_correction": False,
     }
     for signer, signed in (("chu-tich", [second]), ("pho-chu-tich", []), ("van-thu", [])):
         assert await auditor.read_list("/history", chain=chain, signer_id=signer) == signed

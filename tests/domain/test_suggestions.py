@@ -16,7 +16,7 @@ def suggest(given, kind=CommendationKind.MERIT, rules=RULES):
 
 
 def test_an_empty_record_gets_awards_that_need_no_past():
-    assert list(suggest(record())) == [CERTIFICATE, "letter_of_praise", GRASSROOTS]
+    assert list(suggest(record())) == [CERTIFICATE, "letter_of_praise", GRASSROOTS, "advanced_worker"]
     assert list_missing_facts(suggest(record())[GRASSROOTS].open_findings) == [("rating:2024",)]
     assert next(iter(suggest(record(), CommendationKind.SUDDEN))) == CERTIFICATE
 

@@ -72,6 +72,9 @@ class Hand:
     async def _fill(form: Locator, name: str, value: str) -> None:
         field = form.locator(f'[name="{name}"]')
         kind = await field.first.get_attribute("type")
+        folded = form.locator("details.field:not([open])", has=form.page.locator(f'[name="{name}"]'))
+        if kind != "hidden" and await folded.count():
+            await folded.locator("summary").first.click()
         if kind == "file":
             await field.set_input_files(pdf(value))
         elif kind == "hidden":

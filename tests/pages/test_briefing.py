@@ -5,6 +5,7 @@ from dataclasses import replace
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
+from api.services.queries import briefings
 from suyton.adapters.persistence.tables.bodies import AccountRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
 from suyton.adapters.persistence.tables.records import SubjectRow
@@ -72,7 +73,7 @@ async def test_a_long_decision_begins_with_its_unusual_names_at_no_more_queries(
 def test_unusual_facts_are_listed_gravest_first(populated):
     now, case = populated.now, populated.database.records.get_nomination(f"2023.vhxh.ban-dan-toc.{MERIT}")
     entries = [one.entry for one in populated.database.records.list_chain_entries(case.chain)]
-    summary = CaseSummary(case.id, case.honoured_name, MERIT, 2023, False, "", (), None, None)
+    summary = CaseSummary(case.id, case.honoured_name, MERIT, 2023, False, "", "", (), None, None)
     assert list_unusual_facts(case, entries, summary) == ()
 
     (receipt_tag,) = list_audit_tags(NominationAct.SET_DAY_OF_RECEIPT)
@@ -117,8 +118,9 @@ async def test_namesakes_differ_on_the_card_in_lists_and_among_accounts(visitor,
         words = (await open_as(visitor, "so-noi-vu", url)).words
         assert "Sở Y tế (1985)" in words, url
         assert "Sở Y tế (1990)" in words, url
-    assert "Lê Minh (chu-tich)" in words
-    assert f"Lê Minh ({SIGNER})" in words
+    assert "Lê Minh, Chủ tịch UBND tỉnh" in words
+    assert "Lê Minh, Phó Chủ tịch UBND tỉnh" in words
+    assert "Lê Minh (Phó Chủ tịch UBND tỉnh)" in (await open_as(visitor, "so-noi-vu", "/decisions/d-33")).words
 
 
 async def test_the_card_shows_a_members_differing_opinion_on_the_case_or_the_whole_agenda(visitor, populated):
@@ -165,3 +167,20 @@ async def test_the_card_says_that_a_prize_was_reduced_and_that_none_is_left(visi
     words = (await open_as(visitor, SIGNER, "/decisions/d-37")).words
     assert "Tiền thưởng bị trừ" in words
     assert "Quyết định này không kèm tiền thưởng" in words
+
+
+async def test_unchecked_legal_bases_are_put_to_the_drafter_and_not_to_the_signer(visitor):
+    notice = "chưa đối chiếu được với văn bản chính thức"
+    assert notice in (await open_as(visitor, "so-noi-vu", "/decisions/d-1")).words
+    for url in ("/decisions/d-1", "/signing?decision_id=d-1"):
+        assert notice not in (await open_as(visitor, SIGNER, url)).words
+
+
+async def test_the_card_misses_no_vote_on_a_route_without_one(visitor, monkeypatch):
+    load = briefings.load_case_summaries
+
+    def load_without_votes(*arguments):
+        return {id_: replace(one, votes=(), needs_vote=False) for id_, one in load(*arguments).items()}
+
+    monkeypatch.setattr(briefings, "load_case_summaries", load_without_votes)
+    assert "không phải qua bỏ phiếu" in (await open_as(visitor, SIGNER, "/signing?decision_id=d-1")).words

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 import httpx
 import pytest
-from playwright.async_api import Browser
+from playwright.async_api import Browser, expect
 
 from suyton.demo.council_story import KEY_PASSWORD
 from tests.pages.hands import hand, in_days
@@ -50,13 +50,14 @@ async def propose(browser: Browser, site: str) -> None:
     async with hand(browser, site, "thanh-tra") as unit:
         await unit.open(f"/rounds/{ROUND}")
         await unit.follow("Đề nghị khen thưởng")
-        await unit.follow("Cờ thi đua")
+        await unit.page.get_by_role("button", name="Cờ thi đua").click()
+        await expect(unit.page.get_by_role("button", name="Cờ thi đua", pressed=True)).to_be_visible()
         papers = {
             f"paper:{kind}": f"{kind}.pdf" for kind in ("submission_letter", "achievement_report", "selection_minutes")
         }
         form = unit.page.locator("main form")
         await unit.send(form, {"summary": "Dẫn đầu phong trào thi đua của khối."} | papers)
-        await unit.sees("Khối đã nhận, chờ bình xét", "Tờ trình")
+        await unit.sees("Chờ khối bình xét", "Tờ trình")
         await unit.follow("Báo cáo thành tích")
         async with unit.page.expect_download() as download:
             await unit.follow("Tải về")

@@ -9,6 +9,7 @@ from suyton.domain.decision.decision import DecisionKind, strike_nomination
 from suyton.domain.decision.requests import SendBack, StrikeRecipient
 from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as, sign_in
+from tests.pages.test_citations_and_namesakes import store_draft
 
 UNITS = ("so-giao-duc", "ban-dan-toc")
 
@@ -59,3 +60,13 @@ async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_submitted_
     assert "ỦY BAN NHÂN DÂN" in page.text, "the paper itself"
     assert "/decisions/new?sent_back=d-10" in page.links
     assert (await clerk.get("/decisions/new?sent_back=d-10")).status_code == 200
+
+
+async def test_a_drafts_standard_title_follows_the_ticked_cases(clerk, recorded, populated):
+    store_draft(populated, "d-50", [("Lò Văn Sử", "", "Tốt")])  # leaves a case that awaits a decision
+    page = await open_as(clerk, "so-noi-vu", "/decisions/new?award_id=provincial_certificate_of_merit")
+    form, stale = page.form("draft"), "Tặng Bằng khen năm 1999"
+    for standard, year in ((stale, "2023"), ("another sentence", "1999")):
+        typed = {"title": stale, "standard_title": standard, "signer_id": "pho-chu-tich"}
+        await clerk.post(form.action, data=form.untouched | typed)
+        assert f"năm {year}" in repr(recorded.last)

@@ -8,7 +8,7 @@ BOOK = rule_packs().select_rulebook_for_year(2023)
 APPRAISAL = BOOK.appraisal_limit_working_days.citation.source
 SIGNING = BOOK.signing_limit_working_days.citation.source
 RETURNED = "2023.vhxh.so-y-te.provincial_certificate_of_merit"
-SET_BY_BODY = "do người mở việc đặt"
+SET_BY_BODY = "hạn tự đặt, không theo quy định nào"
 
 
 async def test_the_case_beside_the_queue_says_why_it_is_due(visitor):

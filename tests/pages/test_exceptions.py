@@ -211,7 +211,7 @@ ANSWERS = {
     "Việc nào bị rút lại ngày 4/3/2026?": "/history?since=2026-03-04&until=2026-03-04&act=undone",
     "Hồ sơ nào bị trả lại để sửa?": "/history?act=returned",
     "Ai rút hồ sơ?": "/history?act=withdrawn",
-    "Ai ký 1?": "/history?act=signed&chain=decision:d-0",
+    "Ai ký 1?": "/history?about=signed&chain=decision:d-0",
 }
 UNIT_ANSWERS = {"Việc nào bị rút lại?": "/history?act=undone", "Hồ sơ nào quá hạn?": "/nominations?only=late"}
 

@@ -7,7 +7,7 @@ from urllib.parse import parse_qs, urlsplit
 import httpx
 import pytest
 
-from api.pages.reports.history import TAGS_BY_ACTION
+from api.pages.reports.questions import TAGS_BY_ACTION
 from suyton.domain.calendar import HANOI
 from suyton.domain.record.record import Honour
 from suyton.wording import Wording
@@ -166,3 +166,58 @@ async def test_only_the_auditor_starts_a_check(visitor, monkeypatch, login, stat
     await sign_in(visitor, login)
     fields = {"csrf": await csrf_of(visitor), "act": "check_log", "key": "k"}
     assert ((await visitor.post("/history/check", data=fields)).status_code, start.await_count) == (status, checks)
+
+
+@pytest.mark.parametrize(
+    ("login", "question", "left_out"),
+    [
+        ("kiem-toan", "Ngoại lệ từ 01/03/2024 đến 31/03/2024", "01/03/2024"),
+        ("kiem-toan", "Ai được khen thưởng nhiều nhất ở Khối thi đua Kinh tế?", "Khối thi đua Kinh tế"),
+        ("kiem-toan", "Ai ký nhiều nhất?", "Ký"),
+        ("kiem-toan", "Dữ liệu của Sở Y tế có bị can thiệp không?", "Sở Y tế"),
+        ("so-y-te", "Ngoại lệ năm 2023", "Ngoại lệ"),
+    ],
+)
+async def test_an_answer_names_the_part_of_the_question_that_it_ignores(visitor, login, question, left_out):
+    await sign_in(visitor, login)
+    _, page = await ask_history(visitor, question)
+    assert left_out in page.partition("chưa tính đến:")[2][:80]
+
+
+@pytest.mark.parametrize(
+    "question",
+    ["Ai được khen thưởng nhiều nhất năm 2023?", "Ngoại lệ của Sở Y tế năm 2023", "Việc nào đã bị rút lại, do ai?"],
+)
+async def test_an_answer_that_uses_the_whole_question_has_no_warning(visitor, question):
+    await sign_in(visitor, "kiem-toan")
+    assert "chưa tính đến" not in (await ask_history(visitor, question))[1]
+
+
+async def test_a_decision_that_a_unit_sees_in_part_raises_no_alarm(visitor):
+    await sign_in(visitor, "ban-dan-toc")
+    _, page = await ask_history(visitor, "Ai ký cho Ban Dân tộc?")
+    assert "Quyết định 01/QĐ-UBND" in page
+    assert "không khớp" not in page
+
+
+@pytest.mark.parametrize(
+    ("question", "answer"),
+    [
+        ("Ai bỏ phiếu cho quyết định 01/QĐ-UBND?", "10/10 đồng ý"),
+        ("Ai ban hành quyết định 01/QĐ-UBND?", "Triệu Thị Nga ban hành,"),
+        ("Who got the most votes?", "chưa tính đến: Việc: Bỏ phiếu"),
+        ("Hồ sơ nào không bị trả lại?", "chưa lọc theo: không"),
+    ],
+)
+async def test_a_question_is_answered_as_it_was_asked(visitor, question, answer):
+    await sign_in(visitor, "kiem-toan")
+    assert answer in (await ask_history(visitor, question))[1]
+
+
+async def test_a_year_among_the_decisions_is_the_award_year(visitor, populated):
+    await sign_in(visitor, "kiem-toan")
+    drafted_in = populated.database.records.get_decision("d-0").dated_on.year
+    found = [
+        "/decisions/d-0" in (await open_page(visitor, f"/decisions?year={one}")).links for one in (2023, drafted_in)
+    ]
+    assert found == [True, False]

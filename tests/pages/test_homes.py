@@ -163,5 +163,9 @@ async def test_the_secretary_sees_a_coming_sitting_but_gets_its_task_only_on_its
 
 
 async def test_the_standing_body_is_led_to_a_bloc_that_has_no_members_for_the_year(visitor):
-    assert "/blocs/vhxh#act" in (await open_as(visitor, "so-noi-vu", "/tasks")).links
-    assert "/blocs/vhxh#act" not in (await open_as(visitor, "thu-ky", "/tasks")).links
+    for login, count in (("so-noi-vu", 1), ("thu-ky", 0)):
+        links = (await open_as(visitor, login, "/tasks")).links
+        found = [one for one in links if re.fullmatch(r"/blocs/vhxh\?year=\d{4}#act", one)]
+        assert len(found) == count
+        for url in found:
+            assert (await open_page(visitor, url)).form("rotate_bloc").value("year") in url

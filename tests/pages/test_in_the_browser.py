@@ -138,3 +138,14 @@ async def test_a_person_walks_from_the_rules_to_a_verdict(browser, site):
         await page.get_by_role("button", name="Xem kết quả").click()
         answer = page.locator("#answer")
         assert (await answer.inner_text()).strip() == "Đủ điều kiện"
+
+
+async def test_the_appraisers_choices_and_fields_are_on_a_laptops_first_screen(browser, site):
+    async with window(browser, site, width=1366, height=768) as page:
+        await enter(page, "so-noi-vu")
+        await page.goto("/nominations/2023.vhxh.so-van-hoa.provincial_certificate_of_merit")
+        parts = (".acts > .act > summary", ".rare > summary", "#pass_appraisal-remark", "#pass_appraisal button.main")
+        boxes = [await page.locator(one).first.bounding_box() for one in parts]
+    edges = [edge for box in boxes for edge in (box["y"], box["y"] + box["height"])]
+    assert edges == sorted(edges), "nothing covers anything else"
+    assert edges[-1] <= 768

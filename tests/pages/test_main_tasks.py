@@ -227,7 +227,8 @@ async def test_a_decision_is_read_and_signed_in_2_clicks(browser, site):
         await signer.sees("Nông Thị Hoa")
         await signer.page.locator('[name="secret"]').fill(SECRET)
         await mouse.click(signer.page.get_by_role("button", name="Ký văn bản này"))
-        await signer.sees("Đã ký 1/1 văn bản")
+        await signer.page.get_by_role("heading", name="Đã ký", exact=True).wait_for()
+        assert "còn lại" not in await signer.page.locator("main header").inner_text()
     assert mouse.clicks == 2
 
 
@@ -265,7 +266,7 @@ async def test_a_clerks_hour_takes_four_clicks_a_dossier(browser, site):
     cases = {case for several in came for case in several}
     async with hand(browser, site.base_url, "so-noi-vu", script=True) as clerk:
         mouse, page = Mouse(clerk), clerk.page
-        await mouse.click(page.locator('main a[href$="#pass_appraisal"]'))
+        await mouse.click(page.locator('main tbody th a[href^="/nominations/"]'))
         for number in range(len(cases)):
             for paper in PAPERS:
                 await mouse.click(page.locator(".desk").get_by_role("link", name=paper, exact=True))

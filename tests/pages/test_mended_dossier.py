@@ -1,5 +1,6 @@
 """A dossier that was mended opens on its new file, under what was asked for and what changed."""
 
+from dataclasses import replace
 from io import BytesIO
 
 import pytest
@@ -58,3 +59,19 @@ async def test_a_replaced_file_that_version_1_1_attached_again_stays_replaced(po
     carried = files["old"], files["new"], files["second letter"]
     case = send_again(populated, "so-lao-dong", (files["old"], files["letter"]), (files["new"],), carried)
     assert list_versions(populated, case, files) == [["new", "second letter"], ["old", "letter"]]
+
+
+async def test_the_blocs_paper_is_never_the_units_new_one(populated, files):
+    case = send_again(populated, "so-thong-tin", (files["letter"],), (files["old"], files["letter"]))
+    proposed, returned, by_bloc, *later = populated.database.records.list_chain_entries(case.chain)
+    by_bloc = replace(by_bloc, entry=replace(by_bloc.entry, tag="bloc:nomination:reported"))
+    assert sort_dossier_versions(case, [proposed, returned, by_bloc, *later]).mending.new_papers == (files["old"],)
+
+
+async def test_a_reworded_summary_is_pointed_out(visitor, populated):
+    case = populated.proposed(populated.database.records.get_round("2024.vhxh"), "bao-hiem", MERIT)
+    case = populated.done(case, ReturnForSupplement(populated.actor("pho-khoi"), "Sai số liệu"))
+    populated.done(case, Resubmit(populated.actor("bao-hiem"), summary="Giúp 200 trẻ em."))
+    words = (await open_as(visitor, "pho-khoi", f"/nominations/{case.id}")).words
+    assert "Nội dung đã sửa: tóm tắt thành tích" in words
+    assert "Giúp 200 trẻ em." in words

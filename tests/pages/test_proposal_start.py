@@ -158,3 +158,15 @@ async def test_long_service_does_not_ask_for_a_foreigners_contribution(visitor):
     occasion = next(one for form in start.forms for one in form.fields.get("occasion", ()) if "long_service" in one)
     page = await open_page(visitor, "/proposals", {"subject_name": "Lò Văn Lâu", "occasion": occasion})
     assert "đóng góp vào sự phát triển của tỉnh" in page.words.lower()
+
+
+async def test_changing_the_award_keeps_the_nominee_the_text_and_the_files(visitor, populated):
+    url = await find_form_url(visitor, "Lò Văn Đổi")
+    form = (await open_page(visitor, url)).form("propose")
+    assert "Thôn văn hóa" not in (await visitor.get(url.replace("sudden", "merit"))).text
+    answer = await send_form(visitor, replace(form, action="/proposals?award_id=letter_of_praise"), {"review": "look"})
+    moved = read_page(answer.text).form("propose")
+    wanted = {"award_id": "letter_of_praise", "subject_name": "Lò Văn Đổi", "subject_kind": "individual"}
+    assert {name: moved.value(name) for name in wanted} == wanted
+    assert TYPED["summary"] in answer.text
+    assert "a.pdf" in answer.text

@@ -125,3 +125,15 @@ async def test_an_invalid_file_is_answered_with_every_error_and_fills_nothing(cl
     assert (none.status_code, "Hãy chọn một tệp" in none.text) == (422, True)
     forged = await clerk.post(form.action, data=data | {"csrf": "x"}, files=files)
     assert (forged.status_code, "không thuộc phiên đăng nhập" in forged.text) == (422, True)
+
+
+async def test_the_leaders_links_are_in_the_order_of_the_work(visitor):
+    links = (await open_as(visitor, "pho-khoi", "/rounds/2024.vhxh")).links
+    steps = [links.index(f"/rounds/2024.vhxh/{one}") for one in ("score-table", "checks", "proposal")]
+    assert steps == sorted(steps)
+
+
+async def test_the_leader_is_not_led_to_adopt_scores_that_are_missing(visitor):
+    home = await open_as(visitor, "pho-khoi", "/tasks")
+    assert "/rounds/2024.vhxh/scores#decide" not in home.links
+    assert "đơn vị còn lại đã tự chấm" in home.words

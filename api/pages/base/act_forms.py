@@ -92,6 +92,8 @@ class FileField:
     have: str = ""
     draft: str = ""
     """The URL of a draft that the service has generated, if any."""
+    is_rare: bool = False
+    """True if the form folds it away."""
 
 
 @dataclass(frozen=True)
@@ -256,19 +258,17 @@ async def submit_act_form(
     requests: Iterable[type[Request[Any]]],
     name: str,
     render_form: ShowPage,
-    complete_request: Callable[[Request[Any]], Request[Any]] = lambda request: request,
     redirect_to: str = "",
 ) -> Response:
     """Submit the posted form as the act `name` on the case `type:id`.
 
-    Redirect to the case's page by default. `complete_request` adds what the form does not supply.
+    Redirect to the case's page by default.
     """
     kind = get_request_class_or_404(requests, name)
 
     async def review_and_submit_act(form: Form) -> AnyReceipt:
         papers = await store_uploaded_files(ctx, form)
-        parsed = parse_act_request(form, kind, ctx.actor, papers).with_input_hash()
-        request = await run_in_threadpool(complete_request, parsed)
+        request = parse_act_request(form, kind, ctx.actor, papers).with_input_hash()
         await require_review_confirmed(ctx, form, lambda: Review(_describe_next_stage_and_notice(ctx, case, request)))
         is_strict = kind.act in UNDO_ACTS or kind in _ACTS_WITHOUT_REVIEW_PAGE or form.is_review_confirmation
         seen = parse_count_or_none(form.get_text("seen")) if is_strict else None

@@ -37,6 +37,7 @@ from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.appraisal import list_decisive_findings
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import PROCEDURE
+from suyton.domain.nomination.summary import UnclearPass
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
 from workflows.base.ids import build_update_id
@@ -111,6 +112,7 @@ class ChosenCase:
     case: Nomination
     open: int = 0
     """The number of conditions that the record leaves unclear."""
+    unclear_names: str = ""
     refusal: str = ""
     """Why the act cannot be done on this case now; empty if it can."""
 
@@ -170,7 +172,9 @@ def _read_seen_revision(form: Form, case_id: str) -> int | None:
 
 
 def _build_bulk_form_options(ctx: PageContext, act: str, agency_id: str, fit: Sequence[ChosenCase]) -> FormOptions:
-    phrases = {name: list_recent_reasons(ctx, REQUESTS[act]) for name in _FIELDS_WITH_SUGGESTIONS.get(act, ())}
+    is_override = any(one.open for one in fit)
+    suggested = () if is_override else _FIELDS_WITH_SUGGESTIONS.get(act, ())
+    phrases = {name: list_recent_reasons(ctx, REQUESTS[act]) for name in suggested}
     papers = [UPLOAD_FIELDS[act]] if act in UPLOAD_FIELDS else []
     hidden = {"record_unit_decision": "remark", "answer_consultation": "consultation_id" if agency_id else ""}
     awaited = {asked.agency_id: asked.agency_name for one in fit for asked in one.case.open_consultations}
@@ -184,7 +188,7 @@ def _build_bulk_form_options(ctx: PageContext, act: str, agency_id: str, fit: Se
             "to_bring": ctx.build_select_options("paper", COMMON_PAPER_KINDS),
             "agency_id": list_agency_options(ctx) if act == "consult" else [],
         },
-        required={"remark": any(one.open for one in fit), "reason": False},
+        required={"remark": is_override, "reason": False},
         papers=papers,
         defaults={"consultation_id": agency_id},
         hidden=[hidden.get(act, "")],
@@ -216,7 +220,8 @@ def _dry_run_act(ctx: PageContext, act: str, case: Nomination) -> ChosenCase:
         return ChosenCase(case, refusal=ctx.format_domain_error(refusal))
     is_unclear = judgement.verdict.answer is Answer.CANNOT_TELL
     left = list_decisive_findings(judgement.verdict, Answer.CANNOT_TELL) if is_unclear else ()
-    return ChosenCase(case, open=len(left))
+    needed = UnclearPass(tuple(dict.fromkeys(code for one in left for code in one.would_change)), "", "")
+    return ChosenCase(case, len(left), ctx.format_unclear_conditions(needed) if left else "")
 
 
 def _raise_if_appraisal_needs_remark(ctx: PageContext, ids: tuple[str, ...]) -> None:

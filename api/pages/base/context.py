@@ -37,8 +37,7 @@ from api.pages.base.forms import (
 from api.pages.base.menu import CountedBookmark, Menu, build_menu
 from api.pages.base.nomination_filter import parse_nomination_filter, parse_past_day
 from api.services.imports.context import ImportContext
-from api.services.queries.case_summaries import load_case_summaries
-from api.services.queries.display_names import DisplayNames
+from api.services.queries.case_summaries import load_case_summaries, load_summaries_for_today
 from api.services.queries.explanations import DeadlineSources
 from api.services.visibility import (
     check_visible,
@@ -183,7 +182,11 @@ class PageContext(PageFormatter):
         return get_visible_decision(self.queries_as_of_day, self.visibility, decision_id)
 
     def load_case_summaries(self, cases: Collection[Nomination]) -> dict[str, CaseSummary]:
-        return load_case_summaries(self.queries_as_of_day, self.container.rulebooks, self.visibility, cases)
+        if self.on:
+            return load_case_summaries(self.queries_as_of_day, self.container.rulebooks, self.visibility, cases)
+        return load_summaries_for_today(
+            self.container.database, self.container.rulebooks, self.visibility, cases, self.now
+        )
 
     def get_employing_province_id(self) -> str:
         """Return the province in whose central offices the user works, or raise `Unknown`."""
@@ -235,10 +238,15 @@ class PageContext(PageFormatter):
             waiting = Counter({noun: one.tasks for noun, one in found.items()})
         return build_menu(self.actor, waiting, self.now)
 
-    @property
+    @cached_property
     def next_demo_step(self) -> DemoStep | None:
         demonstration = self.container.demonstration
         return find_demo_step(self.container, demonstration.logins, self.actor, self.now) if demonstration else None
+
+    @property
+    def is_on_demo_tour(self) -> bool:
+        """True on the pages of the case that a demonstration's visitor follows. They lead to no other case."""
+        return self.next_demo_step is not None and self.next_demo_step.chain == self.case_chain
 
     @cached_property
     def sidebar_data(self) -> Sidebar:
@@ -288,11 +296,15 @@ class PageContext(PageFormatter):
         return self.container.wording.translate_stored_reason(self.language, text)
 
     def find_task_queue_position(self, subject: str, act: str = "") -> QueuePosition | None:
-        return None if self.on else find_queue_position(self.list_tasks_for_same_acts(subject), subject, act)
+        return (
+            None
+            if self.on or self.is_on_demo_tour
+            else find_queue_position(self.list_tasks_for_same_acts(subject), subject, act)
+        )
 
     def find_next_task(self, finished_case: str) -> Task | None:
         """Find the user's next task, of the same case type if possible; None while this page's case has a task."""
-        if any(task.subject == self.case_chain for task in self.user_tasks):
+        if self.is_on_demo_tour or any(task.subject == self.case_chain for task in self.user_tasks):
             return None
         case_type = finished_case.partition(":")[0]
         return min(self.user_tasks, key=lambda task: task.subject.split(":")[0] != case_type, default=None)
@@ -503,7 +515,7 @@ def set_viewed_past_day(ctx: SignedIn, on: str = "") -> PageContext:
     ctx.on = parse_past_day(on, ctx.now)
     if ctx.on:
         # Show units under the names that they had on that day.
-        ctx.name_lookup = DisplayNames(ctx.container.records, ctx.container.database.accounts, ctx.on)
+        ctx.name_lookup = ctx.build_name_lookup(ctx.on)
     return ctx
 
 

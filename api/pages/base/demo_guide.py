@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import datetime, timedelta
+from urllib.parse import quote
 
 from api.services.queries.explanations import list_nomination_and_parent_tasks
 from api.web.container import Container
@@ -14,6 +15,9 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 from suyton.domain.task import Task
 
+GUIDE_STAYS = timedelta(minutes=5)
+"""How long after a case has ended the guide still leads to its history."""
+
 
 @dataclass(frozen=True)
 class DemoRole:
@@ -24,6 +28,7 @@ class DemoRole:
 
 @dataclass(frozen=True)
 class DemoStep:
+    chain: str
     nominee: str
     act: str
     """Empty once the case has ended."""
@@ -53,16 +58,31 @@ def find_demo_step(container: Container, logins: tuple[str, ...], user: Actor, n
     if last is None:
         return None
     case = records.get_nomination(last.entry.chain.removeprefix("nomination:"))
+    if case.round_id:  # one of the story's, or one that needs a whole bloc's votes
+        return None
+    if case.is_closed and now - case.stage_since > GUIDE_STAYS:
+        return None
     if case.is_closed:
         return DemoStep(
-            case.honoured_name, "", Role.AUDITOR, accounts[logins[-1]], f"{build_case_url(case.chain)}/history"
+            case.chain,
+            case.honoured_name,
+            "",
+            Role.AUDITOR,
+            accounts[logins[-1]],
+            f"{build_case_url(case.chain)}/history",
         )
     steps = [
-        DemoStep(case.honoured_name, task.act, task.role, account, build_task_url(task))
+        DemoStep(case.chain, case.honoured_name, task.act, task.role, account, _build_step_url(task, case.id))
         for task in list_nomination_and_parent_tasks(records, case, EVERYTHING)
         for account in _list_task_holders(container, task, now)
     ]
     return min(steps, key=lambda one: one.account.id != user.account_id, default=None)
+
+
+def _build_step_url(task: Task, nomination_id: str) -> str:
+    """Build the task's URL, for a draft decision with only this nomination ticked."""
+    url = build_task_url(task)
+    return f"{url}?nomination_id={quote(nomination_id)}" if task.act == NominationAct.PLACE_ON_DECISION else url
 
 
 def _list_task_holders(container: Container, task: Task, now: datetime) -> list[Account]:

@@ -191,8 +191,14 @@ def _format_refusal_and_field_errors(
 ) -> tuple[str, tuple[FieldError, ...]]:
     sentence = ctx.format_domain_error(error)
     if isinstance(error, DossierIncomplete):
-        missing = (f"{PAPER_FIELD_PREFIX}{kind}" for kind in error.facts["missing"].split(", "))
-        lacking = ctx.say("fault.paper_missing")
-        return sentence, tuple(FieldError(lacking, field) for field in missing)
+        # A paper that was chosen and is still missing is one that the dossier already had.
+        chosen = {one.kind for one in form.stored}
+        errors = tuple(
+            FieldError(
+                ctx.say("fault.paper_unchanged" if kind in chosen else "fault.paper_missing"), PAPER_FIELD_PREFIX + kind
+            )
+            for kind in error.facts["missing"].split(", ")
+        )
+        return errors[0].sentence if chosen.issuperset(error.facts["missing"].split(", ")) else sentence, errors
     field = next((one for one in error.concerns if one in form.fields), "")
     return sentence, (FieldError(sentence, field),)

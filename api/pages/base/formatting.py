@@ -16,8 +16,8 @@ from api.services.queries.finding_text import (
     format_entry_actor,
     format_findings,
     format_refusal_facts,
-    format_what_would_change_finding,
 )
+from api.services.queries.summary_text import format_results, format_unmet_conditions
 from api.web.container import Container
 from suyton.adapters.persistence.decision_queries import DecisionLine
 from suyton.adapters.rules.describing import describe_allowance
@@ -31,10 +31,11 @@ from suyton.domain.audit import (
     SealedEntry,
     SignatureStatus,
 )
-from suyton.domain.authority import Actor, Appointment, Role
+from suyton.domain.authority import BLOC_ROLES, Actor, Appointment, Role
 from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DomainError
+from suyton.domain.names import is_cluster_name
 from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.nomination.summary import CaseSummary, UnclearPass, VoteResult
 from suyton.domain.person import Office, Person, parse_role_and_scope
@@ -158,7 +159,12 @@ class PageFormatter:
 
     @cached_property
     def name_lookup(self) -> DisplayNames:
-        return DisplayNames(self.container.records, self.container.database.accounts, self.today)
+        return self.build_name_lookup(self.today)
+
+    def build_name_lookup(self, day: date) -> DisplayNames:
+        return DisplayNames(
+            self.container.records, self.container.database.accounts, day, partial(self.get_label, "role")
+        )
 
     def say(self, key: str, /, **facts: object) -> str:
         return self.container.wording.format_message(self.language, key, **facts)
@@ -244,6 +250,11 @@ class PageFormatter:
 
     def format_notice(self, notice: Notice) -> str:
         return self.say(f"notice.{notice.code}", **notice.told)
+
+    format_results = staticmethod(format_results)
+
+    def format_unmet_conditions(self, summary: CaseSummary) -> str:
+        return format_unmet_conditions(self.container.wording, self.language, summary)
 
     def format_actor_name(self, hashed_entry: SealedEntry, *extra_phrases: str) -> str:
         """Name who made the audit entry; for an automatic entry, the person who caused it."""
@@ -351,6 +362,11 @@ class PageFormatter:
     def get_localized_name(self, item: AwardRule | OwnAward | Ground | TableLine | YearlyTable) -> str:
         return item.name_vi if self.language == "vi" else item.name_en
 
+    def format_decision_money(self, kind: DecisionKind, vnd: int) -> str:
+        """Format a sum that a decision pays or, for a cancellation, recovers; empty for none."""
+        key = "page.decision.prize_back" if kind is DecisionKind.CANCEL else "page.decisions.money"
+        return self.say(key, vnd=vnd) if vnd else ""
+
     def format_decision_by_recipient(self, decision: Decision | DecisionLine) -> str:
         name = decision.honoured_name
         if decision.names > 1:
@@ -445,9 +461,10 @@ class PageFormatter:
             "keyed_roles": make_list_formatter(partial(self.get_label, "role")),
             "office": lambda value: self.format_role_and_scope(parse_role_and_scope(value)),
             **dict.fromkeys(("vice_chairs", "committee"), make_list_formatter(self.resolve_id_to_name)),
-            "open_questions": make_list_formatter(
-                partial(format_what_would_change_finding, self.container.wording, self.language)
+            "open_questions": lambda value: self.format_unclear_conditions(
+                UnclearPass(tuple(value.split(", ")), "", "")
             ),
+            "changed_texts": make_list_formatter(partial(self.get_label, "changed_text")),
             UNMET_CONDITIONS_FACT: lambda value: " ".join(
                 format_findings(self.container.wording, self.language, value)
             ),
@@ -475,7 +492,14 @@ class PageFormatter:
 
     def format_role_and_scope(self, appointment: Office | Appointment) -> str:
         where = self.name_lookup.get_role_scope_name(appointment.role, appointment.scope_id)
-        return f"{self.get_label('role', appointment.role)}, {where}"
+        return f"{self.get_role_label(appointment.role, where)}, {where}"
+
+    def format_name_and_role(self, account_id: str, role: str) -> str:
+        post = self.get_label("role", role)
+        return f"{self.name_lookup.names_by_account_id[account_id].removesuffix(f' ({post})')}, {post}"
+
+    def get_role_label(self, role: str, scope_name: str) -> str:
+        return self.get_label("cluster_role" if role in BLOC_ROLES and is_cluster_name(scope_name) else "role", role)
 
     def format_recipient_counts(self, decision: Decision) -> str:
         """Format the counts by kind of subject, as in “36 tập thể, 2 cá nhân”."""

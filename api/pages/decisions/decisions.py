@@ -252,7 +252,18 @@ files_router = create_page_router()
 
 @files_router.get("/decisions.{kind}")
 def export_decisions(kind: FileKind, ctx: SignedInAsOfDay) -> Response:
-    columns = ("honoured", "unit", "award", "number", "dated", "stage", "signer", "prize")
+    columns = (
+        "honoured",
+        "unit",
+        "award",
+        "number",
+        "dated",
+        "stage",
+        "signer",
+        "prize",
+        "decision_kind",
+        "to_recover",
+    )
     filters = _parse_decision_filter(ctx)
     pages = iterate_pages(lambda cursor: ctx.queries_as_of_day.list_decisions(cursor, 200, filters))
     decisions = (one for page in pages for one in add_expected_prizes(ctx.container.papers, page, ctx.as_of_time))
@@ -261,6 +272,7 @@ def export_decisions(kind: FileKind, ctx: SignedInAsOfDay) -> Response:
 
 
 def _build_recipient_export_rows(ctx: PageContext, decision: Decision) -> Iterator[tuple[Value, ...]]:
+    is_cancellation = decision.kind is DecisionKind.CANCEL
     for one in decision.standing:
         yield (
             one.honoured_name,
@@ -270,7 +282,9 @@ def _build_recipient_export_rows(ctx: PageContext, decision: Decision) -> Iterat
             decision.dated_on,
             ctx.get_label("stage.decision", decision.stage),
             decision.signer_name,
-            one.prize_vnd or None,
+            None if is_cancellation else one.prize_vnd or None,
+            ctx.get_label("decision_kind", decision.kind),
+            one.prize_vnd or None if is_cancellation else None,
         )
 
 
@@ -315,7 +329,8 @@ def build_decision_preview(ctx: PageContext, decision: Decision) -> dict[str, An
         office = ctx.container.papers.office_of(decision.province_id)
         return variables | {
             "paper": build_paper_preview(draft.content, f"{papers_url}/drawn/draft"),
-            "rests_on_unread": not all(one.confirmed for one in office.list_legal_bases_in_force(ctx.today)),
+            "rests_on_unread": bool(list_provinces_user_may_draft_in(ctx))
+            and not all(one.confirmed for one in office.list_legal_bases_in_force(ctx.today)),
         }
     except DomainError as error:
         return variables | {"paper_fault": ctx.format_domain_error(error)}
@@ -341,15 +356,15 @@ def show_draft_form(
     lines = sort_urgent_first(_list_awaiting_decision(ctx, chosen))
     listed = (one for one in lines if not chosen or one.id in chosen or award_id)
     awards = group_by(listed, lambda one: one.award_id)
-    if chosen and len(awards) == 1:
+    if len(awards) == 1 and (chosen or not award_id):
         award_id = next(iter(awards))
     nominations = [one for one in lines if one.award_id == award_id]
+    ticked = [one.id for one in nominations if one.id in chosen] or _list_alike_first(ctx, nominations)
     return ctx.render_page(
         "decision/new.html",
         sent_back=before,
-        subject=before.title
-        if before
-        else _build_default_grant_title(ctx, [one.id for one in nominations if one.id in chosen or not chosen]),
+        subject=before.title if before else _build_default_grant_title(ctx, ticked),
+        ticked=ticked,
         may_draft=bool(provinces),
         award_id=award_id,
         awards=awards,
@@ -359,6 +374,13 @@ def show_draft_form(
         titles=ctx.container.records.label_nominees({one.id: one.title for one in nominations}),
         signers=_list_ready_and_barred_signers(ctx, provinces, nominations[0].id) if nominations else None,
     )
+
+
+def _list_alike_first(ctx: PageContext, rows: Sequence[CaseListRow]) -> list[str]:
+    """List the cases that have the first one's year and rule pack, so that one decision can name them."""
+    cases = ctx.queries_as_of_day.find_nominations_by_id(one.id for one in rows)
+    alike = group_by(rows, lambda one: (one.year, cases[one.id].pack_id))
+    return [one.id for one in next(iter(alike.values()), ())]
 
 
 def _map_unmet_conditions(ctx: PageContext, rows: Sequence[CaseListRow]) -> dict[str, tuple[Finding, ...]]:
@@ -380,7 +402,8 @@ def read_decision_title(form: Form) -> str:
 
 
 def _build_default_grant_title(ctx: PageContext, nomination_ids: Sequence[str]) -> str:
-    nominations = list(ctx.queries_as_of_day.find_nominations_by_id(nomination_ids).values())
+    found = ctx.queries_as_of_day.find_nominations_by_id(nomination_ids).values()
+    nominations = [one for one in found if ctx.visibility.can_read_whole_province(one.province_id)]
     if not nominations:
         return ""
     return format_grant_title(
@@ -407,8 +430,9 @@ def _list_ready_and_barred_signers(
     offices, award = (Role.CHAIRMAN, Role.VICE_CHAIRMAN), _get_award_rule(ctx, nomination_id)
     database, ready, barred = ctx.container.database, [], []
     for province in provinces:
-        for account, role in database.accounts.list_role_holders(offices, province.id, ctx.now):
-            label = f"{ctx.name_lookup.names_by_account_id[account.id]}, {ctx.get_label('role', role)}"
+        holders = database.accounts.list_role_holders(offices, province.id, ctx.now)
+        for account, role in sorted(holders, key=lambda one: one[1] is Role.CHAIRMAN):  # a vice-chairman usually signs
+            label = ctx.format_name_and_role(account.id, role)
             assignment = database.register.assignment_for(account.id, province.id, ctx.now)
             if role is Role.CHAIRMAN:
                 ready.append((account.id, label))
@@ -435,6 +459,8 @@ def _redisplay_draft_form(ctx: PageContext) -> Response:
 @form_route(_redisplay_draft_form)
 async def draft_decision(ctx: SignedIn, form: Form) -> AnyReceipt:
     title, ticked, before = read_decision_title(form), form.get_all_values("nomination_id"), form.get_text("sent_back")
+    if title == form.get_text("standard_title"):  # not reworded, so it follows the cases that are ticked now
+        title = await run_in_threadpool(_build_default_grant_title, ctx, ticked) or title
     opening = parse_case_opening_request(form, Granting, title=title, nomination_ids=ticked, sent_back=before)
     return await ctx.container.acts.openings.open_case(ctx.actor, form.idempotency_key, opening)
 

@@ -64,9 +64,7 @@ def _build_paper_entry_form_options(ctx: PageContext, decision: Decision) -> For
     offices, is_entered = (Role.CHAIRMAN, Role.VICE_CHAIRMAN), decision.is_on_paper
     holders = ctx.container.database.accounts.list_role_holders(offices, decision.province_id, ctx.now)
     signers = {decision.signer_id: decision.signer_name}
-    signers |= {
-        one.id: f"{ctx.name_lookup.names_by_account_id[one.id]}, {ctx.get_label('role', role)}" for one, role in holders
-    }
+    signers |= {one.id: ctx.format_name_and_role(one.id, role) for one, role in holders}
     prints = _list_printed_versions(ctx, decision)
     is_letter = decision.kind is DecisionKind.FORWARD
     is_hidden = {

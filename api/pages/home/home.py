@@ -42,11 +42,20 @@ from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import BLOC_ROLES, Role, build_bloc_year_scope, extract_bloc_id
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import SIGN_ON_PAPER, SIGNER_TASKS, Decision, DecisionAct, DecisionStage
+from suyton.domain.decision.decision import (
+    SIGN_ON_PAPER,
+    SIGNER_TASKS,
+    Decision,
+    DecisionAct,
+    DecisionKind,
+    DecisionStage,
+)
 from suyton.domain.nomination.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.record import Answer
 from suyton.domain.round.bloc_round import BlocRound, build_round_id
+from suyton.domain.round.scores import count_scores_awaited
+from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.domain.task import Task
 from suyton.domain.units.organisation import Bloc
 
@@ -102,8 +111,14 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
         letters=_count_cases_by_letter_agency(ctx, tasks),
         peek=_build_case_preview(ctx, tasks),
         sittings=records.list_open_sittings(ctx.visibility) if is_secretary else (),
+        last_sitting=_find_last_concluded_sitting(ctx) if is_secretary else None,
         unplanned_blocs=_list_blocs_without_year(ctx),
     )
+
+
+def _find_last_concluded_sitting(ctx: PageContext) -> Sitting | None:
+    latest = ctx.container.records.list_sittings(limit=SITTINGS_READ, visible_to=ctx.visibility).items
+    return next((one for one in latest if one.stage is SittingStage.CONCLUDED), None)
 
 
 def _list_blocs_without_year(ctx: PageContext) -> list[Bloc]:
@@ -299,6 +314,7 @@ def _build_task_export_row(ctx: PageContext, todo: Todo) -> tuple[Value, ...]:
 
 MOST_SHOWN, MOST_READ = 40, 500
 HONOURS_SHOWN = 6
+SITTINGS_READ = 5
 MAX_SIMILAR_CASES_LISTED = 3
 
 
@@ -319,6 +335,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
         todos=[first for first, *_ in pieces.values()],
         together=Counter(one.task.piece for one in waiting),
         led=led,
+        scores_awaited={one.id: count_scores_awaited(one, ctx.now) for one, _ in led},
         unopened=_list_led_blocs_without_round(ctx),
         open_rounds=[one for one in rounds if _can_propose_in_round(ctx, one)],
         cases=alike[:MOST_SHOWN],
@@ -383,7 +400,7 @@ def _render_signing_home(ctx: PageContext) -> Response:
         papers=papers,
         doing=_choose_headline_act(ctx, *papers[0]) if papers else "",
         print_url=build_printable_draft_url,
-        money=sum(decision.total_vnd for _, decision in papers),
+        money=sum(decision.total_vnd for _, decision in papers if decision.kind is DecisionKind.GRANT),
         named=sum(len(decision.standing) for _, decision in papers),
         todos=[one for one in all_todos if not _is_signing_task(one)],
         laid=_list_taskless_paper_drafts(ctx, found) if is_clerk else (),

@@ -1,6 +1,6 @@
 """The page of one nomination, with a URL per tab: papers, eligibility, scores, votes and history."""
 
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property, partial
@@ -22,7 +22,8 @@ from api.pages.base.case_page import ProgressStep, StepStatus, Tab
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form, FormError
-from api.pages.nominations.proposal_facts import describe_fact, load_unconfirmed_facts
+from api.pages.base.grouping import group_by
+from api.pages.nominations.proposal_facts import describe_fact, load_nominee_facts, load_unconfirmed_facts
 from api.pages.rounds.scores import build_score_grid
 from api.services.acts.openings import derive_part_act_id
 from api.services.annulled_votes import mark_annulled_results
@@ -79,8 +80,9 @@ from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.identity import describe_record
-from suyton.domain.record.record import Answer, FactKind, RatingLevel
+from suyton.domain.record.record import Answer, FactKind, RatingLevel, build_fact_code
 from suyton.domain.request import Request
+from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.round.bloc_round import BlocRound, RoundAct, RoundStage
 from suyton.domain.round.score_table import ScoreLine, compute_unit_ranks
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -221,14 +223,33 @@ class NominationView:
         return build_eligibility_response(self.nomination, judgement, ctx.container.wording, ctx.language)
 
     def list_facts_to_settle(self, finding: FindingShown) -> Iterator[tuple[str, dict[str, str], str]]:
-        """Yield kind, parts and code of each fact with which the appraiser can settle a condition in one click."""
-        if not (self._judgement and self.eligibility and _is_appraising(self._ctx, self.nomination)):
-            return
-        judged = self._judgement.verdict.findings[self.eligibility.findings.index(finding)]
-        for code in judged.would_change if judged.answer is Answer.CANNOT_TELL else ():
+        """Yield kind, parts and code of each fact with which the appraiser can settle a condition in place.
+
+        An award or an initiative needs its decision's details, so it is entered on the nominee's record.
+        """
+        for code in self._list_needed_codes(finding):
             kind, parts = parse_needed_fact_code(code)
-            if kind in {FactKind.ATTESTATION, FactKind.RATING}:
+            if (
+                kind in {FactKind.ATTESTATION, FactKind.RATING, FactKind.SHARE, FactKind.MEMBER_HONOURS}
+                and code not in self._entered_facts
+            ):
                 yield kind, parts, code
+
+    def list_entered_facts(self, finding: FindingShown) -> list[RecordedFact]:
+        """List the facts on record that leave a condition unclear: they are unconfirmed, or contradict each other."""
+        return [one for code in self._list_needed_codes(finding) for one in self._entered_facts.get(code, ())]
+
+    def _list_needed_codes(self, finding: FindingShown) -> tuple[str, ...]:
+        if not (self._judgement and self.eligibility and _is_appraising(self._ctx, self.nomination)):
+            return ()
+        judged = self._judgement.verdict.findings[self.eligibility.findings.index(finding)]
+        return judged.would_change if judged.answer is Answer.CANNOT_TELL else ()
+
+    @cached_property
+    def _entered_facts(self) -> Mapping[str, Sequence[RecordedFact]]:
+        facts = load_nominee_facts(self._ctx, self.nomination)
+        live = (one for one in facts if one.standing in {FactStanding.DECLARED, FactStanding.CONFIRMED})
+        return group_by(live, lambda one: build_fact_code(one.content))
 
     @cached_property
     def summary(self) -> CaseSummary:
@@ -531,7 +552,8 @@ def _format_upload_label(case: NominationView, ctx: PageContext, paper: Document
         return name
     sent = next(sealed.entry for sealed in case.audit_entries if paper in sealed.entry.attachments)
     key = "page.nomination.by_unit" if sent.role == Role.UNIT_OFFICER else "page.nomination.by_bloc"
-    key = "page.nomination.replaced_paper" if paper in dossier.replaced else key
+    if paper in dossier.replaced:
+        return ctx.say("page.nomination.replaced_paper", name=name, at=sent.at)
     return ctx.say(key, name=name, day=ctx.build_deadline_view(sent.at).day)
 
 
@@ -567,7 +589,7 @@ def build_nomination_tabs(case: NominationView, ctx: PageContext) -> Iterator[Ta
         yield Tab(case_url, say("page.to_bring.title"), str(count) if count else "")
         papers_url = f"{case_url}?paper={papers[0].key}"
     is_open = "paper" in ctx.query_params
-    yield Tab(papers_url, say("page.nomination.papers"), str(sum(not one.is_folded for one in papers)), is_open)
+    yield Tab(papers_url, say("page.nomination.papers"), str(len(case.dossier.current)), is_open)
     if case.reads_record:
         unclear = len(case.findings_by_answer[Answer.CANNOT_TELL])
         summary = say("page.nomination.unclear", count=unclear) if unclear else ""
@@ -707,10 +729,12 @@ def _render_nomination_tab(
         may_propose=of_nomination.Propose in offered,
         done_here=done_here,
         rating_levels=tuple(RatingLevel),
+        describe_fact=partial(describe_fact, ctx),
         duplicates=_list_duplicates_for_appraiser(ctx, nomination),
         namesakes=_find_namesakes_for_appraiser(ctx, nomination),
         awaited=awaited,
         holder=describe_who_has_case(case, ctx, awaited),
+        missed_ballot=case.bloc_round and has_missed_ballot(case.bloc_round, nomination),
         **facts,
     )
 
@@ -719,7 +743,9 @@ def _build_appraisal_form_options(
     ctx: PageContext, case: NominationView, suggested_remarks: tuple[str, ...]
 ) -> FormOptions:
     """Build the options. A pass despite unclear conditions needs a remark, for which no phrase is offered."""
-    papers = [FileField("appraisal")]
+    papers = [FileField("appraisal", is_rare=True)]
+    if case.eligibility and case.eligibility.answer is Answer.NOT_ELIGIBLE:
+        return FormOptions(papers=papers, lead=[ctx.say("page.eligibility.unmet")])
     if case.eligibility is None or case.eligibility.answer is not Answer.CANNOT_TELL:
         return FormOptions(papers=papers, phrases={"remark": suggested_remarks})
     may_pass = case.rulebook.unproven is Unproven.NOTE
@@ -771,7 +797,9 @@ def _build_act_form_options(
             hidden=() if is_person else ("honorific", "post", "address"),
             papers=[
                 FileField(kind, kind in requested_papers, "" if kind in requested_papers else file_names.get(kind, ""))
-                for kind in dict.fromkeys((*requested_papers, *needed))
+                for kind in dict.fromkeys(
+                    (*requested_papers, *needed, *(one.kind for one in case.dossier.sent_by_unit))
+                )
             ],
         ),
         of_nomination.RecordUnitDecision: FormOptions(papers=[FileField("award_decision")]),
@@ -806,14 +834,5 @@ def _build_act_form_options(
 async def do_nomination_act(nomination_id: str, name: str, ctx: SignedIn) -> Response:
     chain = f"nomination:{nomination_id}"
 
-    def add_unreplaced_papers(request: Request[Nomination]) -> Request[Nomination]:
-        if not isinstance(request, of_nomination.Resubmit):
-            return request
-        replaced = {paper.kind for paper in request.dossier}
-        records = ctx.container.records
-        before = sort_dossier_versions(records.get_nomination(nomination_id), records.list_chain_entries(chain)).current
-        unreplaced = (paper for paper in before if paper.kind not in replaced)
-        return replace(request, dossier=(*unreplaced, *request.dossier))
-
     redisplay = partial(show_nomination_papers, nomination_id, ctx)
-    return await submit_act_form(ctx, chain, of_nomination.REQUESTS, name, redisplay, add_unreplaced_papers)
+    return await submit_act_form(ctx, chain, of_nomination.REQUESTS, name, redisplay)

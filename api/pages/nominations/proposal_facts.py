@@ -55,13 +55,16 @@ def may_declare_facts(ctx: PageContext, candidature: Candidature) -> bool:
     return ctx.actor.holds(Role.UNIT_OFFICER, candidature.record_unit_id, ctx.now)
 
 
-def load_unconfirmed_facts(ctx: PageContext, case: Nomination) -> list[RecordedFact]:
-    """Load the nominee's supporting facts that await confirmation; none if the user may read no such record."""
+def load_nominee_facts(ctx: PageContext, case: Nomination) -> Sequence[RecordedFact]:
+    """Load the facts on the nominee's record; none if the user may read no such record."""
     try:
-        file = get_visible_subject_facts(ctx.container.database.subject_records, case.honoured_id, ctx.visibility)
+        return get_visible_subject_facts(ctx.container.database.subject_records, case.honoured_id, ctx.visibility).facts
     except Unknown:
-        return []
-    return list_unconfirmed_facts(file.facts)
+        return ()
+
+
+def load_unconfirmed_facts(ctx: PageContext, case: Nomination) -> list[RecordedFact]:
+    return list_unconfirmed_facts(load_nominee_facts(ctx, case))
 
 
 def build_fact_questions(

@@ -62,7 +62,12 @@ def render_proposal_start(
     params = ctx.query_params
     unit_id = params["unit_id"] if params.get("unit_id") in unit_ids else unit_ids[0]
     occasions = {f"{one.kind}:{one.year}": one for one in openings if one.unit_id == unit_id}
-    occasions = dict(sorted(occasions.items(), key=lambda item: (list(CommendationKind).index(item[1].kind), item[0])))
+    occasions = dict(
+        sorted(
+            occasions.items(),
+            key=lambda item: (list(CommendationKind).index(item[1].kind), item[1].year != ctx.year, item[0]),
+        )
+    )
     chosen = occasions.get(params.get("occasion", ""))
     nominee = _find_nominee(ctx, unit_id) if chosen else None
     is_answered = nominee and (not nominee.namesakes or params.get("same_as") == nominee.id)

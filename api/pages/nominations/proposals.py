@@ -298,7 +298,7 @@ def _choose_draft_id(
     """Return the id of the latest draft for the chosen nominee and achievement, or else a new id."""
     for draft in ctx.saved_form_drafts:
         form = Form(FormData(list(draft.typed)))
-        if draft.place != _build_draft_url(round_, chosen, form.get_text("draft_id")):
+        if draft.place != build_draft_url(round_, chosen, form.get_text("draft_id")):
             continue
         drafted = parse_candidature(ctx, form, round_, chosen.unit_id, chosen.award_id)
         is_same_nominee = not is_nominee_chosen or drafted.subject_id == chosen.subject_id
@@ -307,7 +307,7 @@ def _choose_draft_id(
     return token_hex(6)
 
 
-def _build_draft_url(round_: BlocRound | None, candidature: Candidature, draft_id: str) -> str:
+def build_draft_url(round_: BlocRound | None, candidature: Candidature, draft_id: str) -> str:
     """Build the URL under which a draft is saved. The id keeps apart the drafts for one award."""
     url = build_proposal_form_url(round_, candidature)
     return f"{url}&{urlencode({'draft_id': draft_id})}" if draft_id else url
@@ -453,11 +453,13 @@ async def propose_in_bloc(round_id: str, ctx: SignedIn) -> Response:
 
 
 async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> Response:
+    """Handle the form. The query parameter `award_id` moves what was typed to another award's form."""
     posted = await read_posted_form(ctx.request)
-    candidature = await run_in_threadpool(
-        parse_candidature, ctx, posted, round_, posted.get_text("unit_id"), posted.get_text("award_id")
-    )
-    draft_id = posted.get_text("draft_id")
+    award_id, draft_id = ctx.query_params.get("award_id") or posted.get_text("award_id"), posted.get_text("draft_id")
+    candidature = await run_in_threadpool(parse_candidature, ctx, posted, round_, posted.get_text("unit_id"), award_id)
+    old_draft_url = build_draft_url(round_, replace(candidature, award_id=posted.get_text("award_id")), draft_id)
+    if award_id != posted.get_text("award_id"):
+        draft_id = token_hex(6)  # so that it overwrites no draft for the new award
     _set_form_draft_url_and_title(ctx, round_, candidature, draft_id)
 
     async def validate_and_propose(form: Form) -> AnyReceipt:
@@ -465,6 +467,9 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
         papers = tuple(one for one in uploads if one.kind != proposal_facts.EVIDENCE_PAPER)
         if form.get_text("review") == "look":
             await run_in_threadpool(save_form_draft, ctx, form)
+            if old_draft_url != ctx.form_draft_path:
+                drafts = ctx.container.database.form_drafts
+                await run_in_threadpool(drafts.delete_draft, ctx.actor.account_id, old_draft_url, form.act_name)
             raise ConfirmationNeeded
         is_sudden = candidature.kind is CommendationKind.SUDDEN
         readers: dict[str, Callable[[], Any]] = {
@@ -538,7 +543,7 @@ def _set_form_draft_url_and_title(
 ) -> None:
     """Set the URL and the title under which the form's draft is saved."""
     nominee = candidature.subject_name or ctx.name_lookup.get_unit_name(candidature.unit_id)
-    ctx.form_draft_path = _build_draft_url(round_, candidature, draft_id)
+    ctx.form_draft_path = build_draft_url(round_, candidature, draft_id)
     ctx.about = f"{ctx.get_label('award_short', candidature.award_id)}, {nominee}"
 
 

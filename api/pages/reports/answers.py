@@ -5,13 +5,13 @@ from enum import StrEnum
 
 from api.pages.base.context import PageContext
 from api.pages.base.forms import parse_year
-from api.services.visibility import may_see_service_health, redact_nomination
+from api.services.visibility import may_read_decision, may_see_service_health, redact_nomination
 from suyton.adapters.persistence.most_honoured import AwardCount, AwardFilter
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.domain.audit import Verification
 from suyton.domain.nomination.summary import CaseSummary
 
-ACTIONS_ANSWERED_BY_SUMMARY = frozenset({"voted", "signed", "signed_for", "awarded"})
+ACTIONS_ANSWERED_BY_SUMMARY = frozenset({"voted", "signed", "signed_for", "awarded", "cancelled"})
 CASES_SHOWN = 5
 RANKS_SHOWN = 10
 
@@ -33,15 +33,19 @@ class CasesAnswer:
 class LogStatus:
     may_check: bool
     last: Verification | None = None
+    is_checking: bool = False
+    """True until a check has ended since the user started one."""
 
 
 def load_cases_answer(ctx: PageContext) -> CasesAnswer | None:
-    """Sum up the latest cases of the unit or nominee whose vote, signature or award was asked about."""
+    """Sum up the latest cases of the unit, nominee or decision whose vote, signature or award was asked about."""
     params = ctx.query_params
-    unit_id, name = params.get("unit_id", ""), params.get("honoured", "")
-    if params.get("about") not in ACTIONS_ANSWERED_BY_SUMMARY or not (unit_id or name):
+    unit_id, name, action = params.get("unit_id", ""), params.get("honoured", ""), params.get("about", "")
+    ids = _list_nominations_of_decision(ctx, params.get("chain", ""), action) if action else ()
+    if not (ids or (action in ACTIONS_ANSWERED_BY_SUMMARY and (unit_id or name))):
         return None
     filters = NominationFilter(
+        ids=ids,
         unit_id=unit_id,
         honoured_name=name,
         bloc_id=params.get("bloc_id", ""),
@@ -54,6 +58,18 @@ def load_cases_answer(ctx: PageContext) -> CasesAnswer | None:
     return CasesAnswer(tuple(summaries.values()), bool(page.next_cursor))
 
 
+def _list_nominations_of_decision(ctx: PageContext, chain: str, action: str) -> tuple[str, ...]:
+    """List a decision's nominations; for a question about later decisions, only those that they name, if any."""
+    if not chain.startswith("decision:"):
+        return ()
+    records, decision_id = ctx.container.records, chain.removeprefix("decision:")
+    changes = records.list_issued_changes([decision_id]) if action in {"cancelled", "corrected"} else []
+    decisions = changes or records.find_decisions_by_id([decision_id]).values()
+    return tuple(
+        one.nomination_id for each in decisions if may_read_decision(ctx.visibility, each) for one in each.standing
+    )
+
+
 def list_most_honoured(ctx: PageContext) -> list[AwardCount]:
     params = ctx.query_params
     year = parse_year(params.get("year", "")) or 0
@@ -64,4 +80,5 @@ def list_most_honoured(ctx: PageContext) -> list[AwardCount]:
 def load_log_status(ctx: PageContext) -> LogStatus:
     if not may_see_service_health(ctx.actor, ctx.now):
         return LogStatus(may_check=False)
-    return LogStatus(True, next(iter(ctx.container.database.verifications.list_latest_results()), None))
+    last = next(iter(ctx.container.database.verifications.list_latest_results()), None)
+    return LogStatus(True, last, ctx.query_params.get("checking") == (last.id if last else ""))

@@ -1,12 +1,13 @@
-"""The audit log page, which turns a plain-language question into removable filters held in the URL."""
+"""The audit log page. Its filters are query parameters, which a question in plain words can set."""
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
-from datetime import date, datetime, timedelta
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import timedelta
 from functools import partial
-from urllib.parse import urlencode
+from urllib.parse import quote
 
 from fastapi import HTTPException
+from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import QueryParams
 from starlette.responses import RedirectResponse, Response
 
@@ -16,8 +17,17 @@ from api.pages.base.exports import FileKind, export_rows_as_file, format_export_
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import Form, parse_year
 from api.pages.reports.answers import Topic, list_most_honoured, load_cases_answer, load_log_status
+from api.pages.reports.questions import (
+    DATE_PARAMS,
+    SIGNING_ACTIONS,
+    TAGS_BY_ACTION,
+    build_answer_url,
+    convert_question_to_filters,
+    describe_filters,
+    find_unused_parts,
+    parse_filter_time,
+)
 from api.schemas.fields import MAX_SEARCH_LENGTH
-from api.services.queries.history_search import Names, ParsedQuestion, parse_audit_search_query
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
 from api.services.visibility import may_see_service_health
 from api.web.routing import create_page_router
@@ -25,44 +35,10 @@ from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.audit import SealedEntry, SignatureStatus, compute_entry_hash, personal_data_matches_hash
-from suyton.domain.audit_exceptions import EXCEPTION_RULES, list_tags_of_kind
-from suyton.domain.calendar import HANOI
-from suyton.domain.decision import assignment as assigning
-from suyton.domain.decision.signatures import SIGNATURE_TAGS
-from suyton.domain.departures import ExceptionKind
 from suyton.domain.errors import EngineAway
-from suyton.domain.procedure import drop_empty_values
-from suyton.domain.short_forms import ALIASES_BY_CODE
-from suyton.wording import LANGUAGES
 from workflows.schedules import start_verification_now
 
 router = create_page_router()
-
-SIGNING_ACTIONS = ("signed", "signed_for")
-"""Actions that are attributed to the signer, whoever made the audit entry."""
-TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
-    **dict.fromkeys(SIGNING_ACTIONS, SIGNATURE_TAGS),
-    "returned": (
-        "bloc:nomination:returned",
-        "standing:nomination:returned",
-        "council:nomination:sent_back",
-        "signer:decision:sent_back",
-    ),
-    "refused": ("standing:nomination:refused", "bloc:nomination:not_acclaimed", "council:nomination:not_recommended"),
-    "waived": ("standing:lateness:waived",),
-    "cancelled": ("decision:nomination:cancelled", "council:sitting:cancelled"),
-    "awarded": ("decision:nomination:awarded",),
-    "issued": ("clerk:decision:issued", "clerk:decision:issued_on_paper", "clerk:decision:numbered"),
-    "proposed": ("unit:nomination:proposed", "unit:nomination:resubmitted"),
-    "withdrawn": ("unit:nomination:withdrawn",),
-    "appraised": ("standing:nomination:appraised",),
-    "voted": ("voter:ballot:cast", "council:opinion:given"),
-    "scored": ("unit:score:submitted", "bloc:score:cross_checked", "bloc:score:adopted"),
-    "assigned": (assigning.GIVEN, assigning.REVOKED, assigning.ENTERED, assigning.ENDED),
-    "undone": list_tags_of_kind(ExceptionKind.UNDONE),
-    "corrected": list_tags_of_kind(ExceptionKind.CORRECTED),
-    "complained": ("unit:complaint:made", "standing:complaint:answered"),
-}
 
 SUGGESTED_ACTIONS = ("signed", "signed_for", "returned", "refused", "waived", "cancelled")
 
@@ -70,7 +46,7 @@ ACTIONS_DONE_BY_UNITS = frozenset({"voted"})
 """Actions for which a unit filter means “done by the unit”, not “done on the unit's cases”."""
 
 FILTER_PARAMS = ("chain", "unit_id", "honoured", "bloc_id", "award_id", "year", "account_id", "noun", "tag", "stage")
-DATE_PARAMS = ("since", "until", "before")
+REFRESH_SECONDS = 5
 CASE_TYPES = (
     "nomination",
     "round",
@@ -105,7 +81,7 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         answer=summary,
         cases=load_cases_answer(ctx),
         asked=params,
-        unknown=list_unknown_words(ctx, question),
+        unused=find_unused_parts(ctx, question),
         chips=tuple(_list_active_filter_chips(ctx, params)),
         offered=_suggest_filter_chips(ctx, params),
         turned=ctx.build_url_with_params(order="" if oldest_first else "oldest"),
@@ -122,26 +98,33 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
 
 def _render_topic(ctx: PageContext, topic: Topic, question: str = "") -> Response:
     is_ranking = topic is Topic.MOST
+    log = None if is_ranking else load_log_status(ctx)
     return ctx.render_page(
         "history_topic.html",
+        refresh=REFRESH_SECONDS if log and log.is_checking else 0,
         topic=topic,
         question=question,
-        unknown=list_unknown_words(ctx, question),
+        unused=find_unused_parts(ctx, question),
         chips=tuple(_list_active_filter_chips(ctx, ctx.query_params)) if is_ranking else (),
-        found=list_most_honoured(ctx) if is_ranking else load_log_status(ctx),
+        found=list_most_honoured(ctx) if is_ranking else log,
     )
 
 
 @router.post("/history/check")
-@form_route(partial(_render_topic, topic=Topic.ALTERED), "/history?ask=altered&checking=1")
-async def start_log_check(ctx: SignedIn, form: Form) -> None:
+@form_route(
+    partial(_render_topic, topic=Topic.ALTERED), lambda last_id: f"/history?ask=altered&checking={quote(last_id)}"
+)
+async def start_log_check(ctx: SignedIn, form: Form) -> str:
+    """Start a check, and return the id of the one before it, by which the page sees that a newer one has ended."""
     if not may_see_service_health(ctx.actor, ctx.now):
         raise HTTPException(404)
+    last = (await run_in_threadpool(load_log_status, ctx)).last
     try:
         with translate_temporal_errors():
             await start_verification_now(ctx.container.client)
     except NotRunning as error:  # the first worker creates the schedule
         raise EngineAway() from error
+    return last.id if last else ""
 
 
 EXPORT_COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book", "undo")
@@ -180,160 +163,6 @@ def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple
 EXPORT_BATCH_SIZE = 1000
 
 
-# --- from words to filters -----------------------------------------------------------------------
-
-
-def convert_question_to_filters(ctx: PageContext, question: str) -> dict[str, str]:
-    return {
-        name: value for name, value in _convert_question_to_url_params(_parse_search_question(ctx, question)) if value
-    }
-
-
-def list_unknown_words(ctx: PageContext, question: str) -> tuple[str, ...]:
-    """List the words that were not understood, except the filler words of any language."""
-    if not question:
-        return ()
-    lists = (ctx.container.wording.format_message(language, "page.history.passed_over") for language in LANGUAGES)
-    fillers = {word for words in lists for word in words.split(", ")}
-    unknown = _parse_search_question(ctx, question).unknown
-    return tuple(phrase for phrase in unknown if not fillers.issuperset(phrase.lower().split()))
-
-
-def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:
-    """Parse a question; a number that matches no single decision counts as an unknown word."""
-    stop_words = ctx.say("page.history.passed_over").split(", ")
-    parse = partial(
-        parse_audit_search_query, question, partial_fields=("unit_id",), stop_words=stop_words, today=ctx.today
-    )
-    known = dict(_map_search_terms_by_filter(ctx))
-    parsed = parse(known)
-    if parsed.unknown and parsed.meant.get("act") in SIGNING_ACTIONS:
-        known["account_id"] = _list_accounts_preferring_signers(ctx)
-        parsed = parse(known)
-    if honoured := _find_recipients_in_question(ctx, parsed):
-        parsed = parse({**known, "honoured": honoured})
-    if not parsed.number and (digits := next(filter(str.isdecimal, parsed.unknown), "")):
-        parsed = replace(parsed, number=digits, unknown=tuple(one for one in parsed.unknown if one != digits))
-    if not parsed.number:
-        return parsed
-    year = parsed.since.year if parsed.since else parsed.year
-    numbered = ctx.container.records.find_decisions_by_number(parsed.number, ctx.visibility, year)
-    if len(numbered) != 1:
-        return replace(parsed, number="", unknown=(parsed.number, *parsed.unknown))
-    # A date next to a decision's number is the decision's date, not a filter.
-    about = {**parsed.meant, "chain": numbered[0].subject}
-    return replace(parsed, meant=about, year=0, since=None, until=None)
-
-
-def _list_accounts_preferring_signers(ctx: PageContext) -> Names:
-    """List the accounts, except non-signers who have the same name as a signer."""
-    signers, people = (
-        ctx.container.database.accounts.list_all_chairman_and_vice_ids(),
-        ctx.container.database.accounts.list_names_by_id(),
-    )
-    taken = {people[one] for one in signers}
-    return [(one, name) for one, name in people.items() if one in signers or name not in taken]
-
-
-MAX_PHRASES = 4
-
-
-def _find_recipients_in_question(ctx: PageContext, parsed: ParsedQuestion) -> list[tuple[str, str]]:
-    """Look up the recipients whom a question may name; there are too many to preload.
-
-    The name of a user with an account means a recipient only after the word “for”.
-    """
-    official = ctx.name_lookup.names_by_account_id.get(parsed.meant.get("account_id", ""), "")
-    phrases = sorted(parsed.unknown, key=len, reverse=True)[:MAX_PHRASES]
-    names = ctx.container.records.search_honoured_names(filter(None, (official, *phrases)), ctx.visibility)
-    before = ctx.say("page.history.before_honoured").split(", ")
-    return [
-        *((name, f"{word} {name}") for name in names for word in before),
-        *((name, name) for name in names if name != official),
-    ]
-
-
-def build_answer_url(ctx: PageContext, question: str, filters: Mapping[str, str]) -> str:
-    """Build the URL of the page that answers a question: the exceptions if it asks for some, else the audit log."""
-    params = dict(filters)
-    if topic := params.get("ask"):
-        used = ("unit_id", "award_id", "year") if topic == Topic.MOST else ()
-        chosen = {name: params.get(name, "") for name in ("ask", *used)}
-        return f"/history?{urlencode({**drop_empty_values(chosen), 'question': question})}"
-    kind, action = params.pop("exception", ""), params.get("act") or params.get("about")
-    # In “returned to be corrected” and “who signed on paper”, the other action is what is asked for.
-    if (kind == ExceptionKind.CORRECTED and action) or (kind == ExceptionKind.ON_PAPER and action in SIGNING_ACTIONS):
-        kind = ""
-    has_other_filters = params.keys() - {"year", "unit_id", "act", "about"}
-    needs_audit_log = "chain" in params or (kind in TAGS_BY_ACTION and has_other_filters)
-    if kind and ctx.visibility.is_provincial_staff and not needs_audit_log:
-        chosen = {name: params.get(name, "") for name in ("year", "unit_id")}
-        chosen = {"kind": "" if kind == "all" else kind, **chosen}
-        return f"/exceptions?{urlencode({**drop_empty_values(chosen), 'question': question})}"
-    if kind == ExceptionKind.LATE and not needs_audit_log:
-        return "/nominations?only=late"
-    if kind in TAGS_BY_ACTION:
-        params["act"] = kind
-        params.pop("about", None)
-    return f"/history?{urlencode({**params, 'question': question})}"
-
-
-def _convert_question_to_url_params(parsed: ParsedQuestion) -> Iterator[tuple[str, str]]:
-    about = dict(parsed.meant)
-    action = about.pop("act", "")
-    yield from about.items()
-    yield "year", str(parsed.year or "")
-    yield "since", parsed.since.isoformat() if parsed.since else ""
-    yield "until", parsed.until.isoformat() if parsed.until else ""
-    # For one unit or person, list the whole history and highlight the action, not filter by it.
-    yield "about" if about.keys() & {"unit_id", "honoured"} else "act", action
-
-
-def _map_search_terms_by_filter(ctx: PageContext) -> Mapping[str, Names]:
-    return {
-        "unit_id": [
-            (unit.unit_id, name)
-            for unit in ctx.name_lookup.unit_histories.by_id.values()
-            for name in (
-                unit.founding_name,
-                unit.founding_short_name,
-                *(one.name for one in unit.names),
-                *(one.short_name for one in unit.names),
-            )
-            if name
-        ],
-        "bloc_id": [
-            (bloc.id, name)
-            for bloc in ctx.name_lookup.blocs_by_id.values()
-            for name in (bloc.name, bloc.name.replace(" thi đua", ""))
-        ],
-        "account_id": list(ctx.name_lookup.names_by_account_id.items()),
-        "award_id": [
-            (award_id, name)
-            for award_id, full in ctx.award_choices
-            for name in (full, ctx.get_label("award_short", award_id), *ALIASES_BY_CODE.get(award_id, ()))
-        ],
-        "act": [
-            (action, word)
-            for action in TAGS_BY_ACTION
-            if action not in EXCEPTION_RULES
-            for word in ctx.get_label("deed_asked", action).split(", ")
-        ],
-        "ask": [
-            (topic, word)
-            for topic in Topic
-            for language in LANGUAGES
-            for word in ctx.container.wording.get_label(language, "topic_asked", topic).split(", ")
-        ],
-        "exception": [
-            (kind, word)
-            for kind in ("all", *ExceptionKind)
-            for language in LANGUAGES
-            for word in ctx.container.wording.get_label(language, "exception_asked", kind).split(", ")
-        ],
-    }
-
-
 def _parse_audit_filter(ctx: PageContext, action: str = "") -> HistoryFilter:
     """Parse query parameters into a filter, ignoring invalid values; `action` overrides the parameter `act`."""
     params = ctx.query_params
@@ -341,8 +170,8 @@ def _parse_audit_filter(ctx: PageContext, action: str = "") -> HistoryFilter:
     by_unit = params.get("act") in ACTIONS_DONE_BY_UNITS
     person, honoured = params.get("account_id", ""), params.get("honoured", "")
     year = parse_year(params.get("year", ""))
-    since, before = (_parse_filter_time(params.get("since", "")), _parse_filter_time(params.get("before", "")))
-    if until := _parse_filter_time(params.get("until", "")):
+    since, before = (parse_filter_time(params.get("since", "")), parse_filter_time(params.get("before", "")))
+    if until := parse_filter_time(params.get("until", "")):
         before = until + timedelta(days=1)
     is_about_cases = bool(honoured or (unit_id and not by_unit))
     return HistoryFilter(
@@ -368,15 +197,6 @@ def _parse_audit_filter(ctx: PageContext, action: str = "") -> HistoryFilter:
     )
 
 
-def _parse_filter_time(text: str) -> datetime | None:
-    """Parse a `date` or `datetime-local` value as Vietnam time; return None if invalid."""
-    try:
-        parsed = datetime.fromisoformat(text).replace(tzinfo=HANOI)
-    except ValueError:
-        return None
-    return parsed if date.min.year < parsed.year < date.max.year else None
-
-
 # --- filter chips ---------------------------------------------------------------------------------
 
 
@@ -390,33 +210,8 @@ class FilterChip:
 
 
 def _list_active_filter_chips(ctx: PageContext, params: QueryParams) -> Iterator[FilterChip]:
-    names = ctx.name_lookup
-    formatters: dict[str, Callable[[str], str]] = {
-        "chain": lambda chain: CaseTitles(ctx, ctx.visibility, {chain}).format_case_title(chain),
-        "unit_id": names.get_unit_name,
-        "honoured": str,
-        "bloc_id": names.get_bloc_name,
-        "award_id": lambda award_id: ctx.get_label("award", award_id),
-        "account_id": lambda account_id: names.names_by_account_id.get(account_id, account_id),
-        "noun": lambda noun: ctx.get_label("noun", noun),
-        "tag": lambda tag: ctx.get_label("tag", tag),
-        "stage": lambda stage: ctx.get_label("stage.office", stage),
-        "act": lambda deed: ctx.get_label("deed", deed),
-        "to_bring": lambda paper: ctx.get_label("paper", paper),
-        "year": str,
-        **{name: lambda text: _format_filter_time(ctx, text) for name in DATE_PARAMS},
-    }
-    for name, format_value in formatters.items():
-        if value := params.get(name):
-            words = f"{ctx.get_label('history_field', name)}: {format_value(value)}"
-            yield FilterChip(words, ctx.build_url_with_params(**{name: "", "question": ""}))
-
-
-def _format_filter_time(ctx: PageContext, text: str) -> str:
-    parsed = _parse_filter_time(text)
-    if parsed is None:
-        return text
-    return ctx.format_time(parsed) if "T" in text else ctx.format_day(parsed.date())
+    for name, words in describe_filters(ctx, params).items():
+        yield FilterChip(words, ctx.build_url_with_params(**{name: "", "question": ""}))
 
 
 def _suggest_filter_chips(ctx: PageContext, params: QueryParams) -> tuple[FilterChip, ...]:
@@ -500,9 +295,9 @@ def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummar
 
 
 def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry) -> ActionPerformer:
-    """Return who did the action: the signer for a signature, but the clerk for issuing."""
+    """Return who did the action. A clerk's entry of a signature counts for its signer only as a signature."""
     entry, cause, signature = audit_entry.entry, audit_entry.caused_by, audit_entry.signature
-    if signature and action == "issued":
+    if signature and not cause and action not in SIGNING_ACTIONS:
         return ActionPerformer(
             entry.account_id, entry.account_name, ctx.name_lookup.get_role_scope_name(entry.role, entry.scope_id)
         )
@@ -515,8 +310,8 @@ def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry)
 
 def has_valid_entry_hash(audit_entry: SealedEntry) -> bool:
     """Verify the hash of as much of the audit entry as the user may see."""
-    if audit_entry.is_outline and not audit_entry.entry.told_sum:
-        return True  # hashed as a whole, and this user sees only a part
+    if audit_entry.is_outline and not (audit_entry.entry.told_sum and audit_entry.entry.key):
+        return True  # the hash covers a part that this user does not see
     is_hash_valid = (
         compute_entry_hash(audit_entry.previous_hash, audit_entry.sequence, audit_entry.entry) == audit_entry.hash
     )

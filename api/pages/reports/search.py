@@ -4,7 +4,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.context import SignedIn
 from api.pages.base.grouping import group_by
-from api.pages.reports.history import build_answer_url, convert_question_to_filters
+from api.pages.reports.questions import build_answer_url, convert_question_to_filters
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.queries.history_search import extract_first_year, split_off_decision_number
 from api.web.routing import create_page_router

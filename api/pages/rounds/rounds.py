@@ -55,7 +55,7 @@ from suyton.domain.round.bloc_round import PROCEDURE, BlocRound, RoundAct, Round
 from suyton.domain.round.parents import limit_actor_to_round
 from suyton.domain.round.plan import list_yearly_unit_merit_awards
 from suyton.domain.round.score_table import ScoreLine
-from suyton.domain.round.scores import may_cross_check
+from suyton.domain.round.scores import count_scores_awaited, may_cross_check
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.sitting.minutes import build_round_minutes
 from suyton.domain.units.kinds import is_award_open_to_unit_kind
@@ -170,6 +170,7 @@ def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts
         **facts,
         slate=group_candidates_by_award(ctx, round_, nominations),
         first=first,
+        scores_awaited=count_scores_awaited(round_, ctx.now) if RoundAct.ADOPT_SCORES in acts else 0,
         forms=[one for one in forms if one is not first],
         ways_on=[*_list_next_action_links(ctx, round_, acts, units), *_list_paper_count_links(ctx, round_, acts)],
         review=_build_ballot_preview(ctx, round_, acts, nominations),
@@ -239,9 +240,7 @@ def build_round_progress_steps(
     texts = (
         (
             "table",
-            last.get("bloc:year:launched")
-            or last.get("bloc:score_table:adopted")
-            or ctx.say("page.round.way.one_total"),
+            last.get("bloc:year:launched") or last.get("bloc:score_table:adopted", ""),
             ctx.say("page.round.way.registered", count=registered, of=unit_count),
         ),
         ("own", f"{self_scored}/{unit_count}", f"{self_scored}/{unit_count}, {until}"),
@@ -382,9 +381,16 @@ class RoundLink:
 def _list_next_action_links(
     ctx: PageContext, round_: BlocRound, acts: tuple[RoundAct, ...], units: tuple[str, ...]
 ) -> Iterator[RoundLink]:
+    """Yield the links in the order of the work."""
     round_url, act = f"/rounds/{round_.id}", partial(ctx.get_label, "act")
     if round_.stage is RoundStage.BALLOTING and not ctx.on:
         yield RoundLink(f"/ballots/{round_.ballot_id}", ctx.say("page.round.to_ballot"), True)
+    if RoundAct.ADOPT_SCORE_TABLE in acts:
+        edits = round_.table is not None
+        table = ctx.say("page.round.edit_table") if edits else act("adopt_score_table")
+        yield RoundLink(f"{round_url}/score-table", table)
+    if RoundAct.ASSIGN_CHECKS in acts:
+        yield RoundLink(f"{round_url}/checks", act("assign_checks"))
     if round_.stage is RoundStage.SCORING and round_.table is not None:
         for line in round_.scores:
             sheet = f"{round_url}/sheets/{line.unit_id}"
@@ -392,17 +398,10 @@ def _list_next_action_links(
                 yield RoundLink(sheet, act("submit_self_sheet"), line.self_score is None)
             if line.checker in units and line.is_to_check:
                 yield RoundLink(sheet, ctx.say("page.round.check", unit=line.unit_name), True)
-    if RoundAct.ADOPT_SCORES in acts:
-        is_ready = all(line.latest is not None for line in round_.scores)
-        yield RoundLink(f"{round_url}/scores#decide", act("adopt_scores"), is_ready)
-    if RoundAct.ADOPT_SCORE_TABLE in acts:
-        edits = round_.table is not None
-        table = ctx.say("page.round.edit_table") if edits else act("adopt_score_table")
-        yield RoundLink(f"{round_url}/score-table", table)
-    if RoundAct.ASSIGN_CHECKS in acts:
-        yield RoundLink(f"{round_url}/checks", act("assign_checks"))
     if any(can_unit_still_propose(round_, unit) and ctx.name_lookup.is_unit_active(unit) for unit in units):
         yield RoundLink(f"{round_url}/proposal", act("propose"))
+    if RoundAct.ADOPT_SCORES in acts and not count_scores_awaited(round_, ctx.now):
+        yield RoundLink(f"{round_url}/scores#decide", act("adopt_scores"), True)
 
 
 def _list_paper_count_links(ctx: PageContext, round_: BlocRound, acts: tuple[RoundAct, ...]) -> Iterator[RoundLink]:

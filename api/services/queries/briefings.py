@@ -54,6 +54,7 @@ def load_briefings(
             of_namesakes=of_namesakes[case.id],
             is_prize_reduced=recipient.paid_before_vnd > 0,
         )
-        return RecipientBriefing(recipient, label, summaries[case.id].votes, unusual)
+        summary = summaries[case.id]
+        return RecipientBriefing(recipient, label, summary.votes, unusual, summary.needs_vote)
 
     return {one.id: Briefing(tuple(map(brief_on_recipient, one.standing))) for one in decisions}

@@ -2,27 +2,33 @@
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from datetime import datetime
+from functools import reduce
 
 from api.services.annulled_votes import mark_annulled_results
 from api.services.queries.explanations import find_rulebook
 from api.services.visibility import may_read_decision, may_read_round, may_read_unit_data
 from suyton.adapters.persistence.audit_verification import COUNTED_TAG
+from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.audit import Entry
 from suyton.domain.consistency.nominations import find_decision_date
-from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.decision.changes import correct_recipient
+from suyton.domain.decision.decision import SIGNED_STAGES, Decision, DecisionKind, DecisionStage, Recipient
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.nomination.summary import (
     APPRAISAL_TAGS,
     AwardGrant,
     CaseSummary,
+    LaterDecision,
     VoteResult,
     find_standing_pass,
     find_unclear_pass,
+    is_vote_superseded,
     map_ballot_ids,
     map_vote_results,
 )
@@ -33,6 +39,16 @@ from suyton.domain.sitting.sitting import COUNTED_STAGES
 from suyton.domain.sitting.state import Sitting
 from suyton.papers.merits import format_merit_citation
 from suyton.ports import Rulebooks
+
+_APPRAISED_STAGES = frozenset(
+    {
+        NominationStage.AWAITING_COUNCIL,
+        NominationStage.IN_COUNCIL,
+        NominationStage.AWAITING_OPINIONS,
+        NominationStage.AWAITING_DECISION,
+        NominationStage.IN_SIGNING,
+    }
+)
 
 
 def load_case_summaries(
@@ -49,12 +65,16 @@ def load_case_summaries(
     times: dict[str, datetime] = {id_: entries[chain][0].at for chain, id_ in boxes.items() if chain in entries}
     votes = {one.chain: map_vote_results(one, _list_minutes_lines(rulebooks, one), times) for one in voters}
     decisions = _map_readable_decisions(records, visibility, cases)
-    recipients = {(id_, one.nomination_id): one for id_, decision in decisions.items() for one in decision.standing}
+    changes = records.list_issued_changes([id_ for id_, one in decisions.items() if one.stage is DecisionStage.ISSUED])
+    recipients = {(one.id, to.nomination_id): to for one in (*decisions.values(), *changes) for to in one.standing}
 
     def summarise(case: Nomination) -> CaseSummary:
         reads_record = may_read_unit_data(visibility, case.record_unit_id)
         passed = find_standing_pass(case, entries.get(case.chain, ())) if reads_record else None
         recipient = recipients.get((case.decision_id, case.id))
+        later = [(one, recipients[one.id, case.id]) for one in changes if (one.id, case.id) in recipients]
+        if recipient:
+            recipient = reduce(correct_recipient, (changed for _, changed in later), recipient)
         return CaseSummary(
             nomination_id=case.id,
             name=case.honoured_name,
@@ -62,12 +82,27 @@ def load_case_summaries(
             year=case.year,
             is_school_year=case.is_school_year,
             merit=recipient.merit if recipient else _find_proposed_merit(case, passed),
+            results=case.summary,
             votes=tuple(_list_votes(case, votes)),
             unclear=find_unclear_pass(passed),
-            grant=_find_grant(case, decisions.get(case.decision_id), recipient),
+            grant=_find_grant(case, decisions.get(case.decision_id), recipient, later),
+            stage=case.stage,
+            needs_vote=Station.BLOC in case.route or case.review_body is not None,
         )
 
     return {one.id: summarise(one) for one in cases}
+
+
+def load_summaries_for_today(
+    database: Database, rulebooks: Rulebooks, visibility: Visibility, cases: Collection[Nomination], now: datetime
+) -> dict[str, CaseSummary]:
+    """Load the summaries, and for the central offices check the appraised cases against today's records."""
+    summaries = load_case_summaries(database.records, rulebooks, visibility, cases)
+    appraised = [
+        one for one in cases if one.stage in _APPRAISED_STAGES and visibility.can_read_whole_province(one.province_id)
+    ]
+    unmet = database.final_checks.map_findings(appraised, now) if appraised else {}
+    return {id_: replace(one, unmet=unmet.get(id_, ())) for id_, one in summaries.items()}
 
 
 def _list_readable_rounds(
@@ -106,7 +141,7 @@ def _list_minutes_lines(rulebooks: Rulebooks, voters: BlocRound | Sitting) -> Se
 def _list_votes(case: Nomination, votes: Mapping[str, Mapping[str, VoteResult]]) -> Iterator[VoteResult]:
     for chain in (f"round:{case.round_id}", f"sitting:{case.sitting_id}"):
         if vote := votes.get(chain, {}).get(case.id):
-            yield vote
+            yield replace(vote, is_superseded=is_vote_superseded(case, vote))
 
 
 def _find_proposed_merit(case: Nomination, passed: Entry | None) -> str:
@@ -117,10 +152,44 @@ def _find_proposed_merit(case: Nomination, passed: Entry | None) -> str:
     return format_merit_citation(case, ground_id) if case.merit or case.ground_id or passed else ""
 
 
-def _find_grant(case: Nomination, decision: Decision | None, recipient: Recipient | None) -> AwardGrant | None:
-    if case.stage is not NominationStage.AWARDED:
-        return None
+def _find_grant(
+    case: Nomination,
+    decision: Decision | None,
+    recipient: Recipient | None,
+    later: Sequence[tuple[Decision, Recipient]],
+) -> AwardGrant | None:
+    was_awarded = case.stage in {NominationStage.AWARDED, *CANCELLED_STAGES}
     if decision is None or recipient is None or case.is_decided_above:
-        return AwardGrant(case.decision_number, find_decision_date(case))
-    is_for_chairman = decision.capacity == "for_the_chairman"
-    return AwardGrant(decision.number, decision.dated_on, decision.signer_name, is_for_chairman, recipient.prize_vnd)
+        return AwardGrant(case.decision_number, find_decision_date(case)) if was_awarded else None
+    if decision.stage not in SIGNED_STAGES:
+        return None
+    return AwardGrant(
+        number=decision.number,
+        decided_on=decision.dated_on,
+        signer_name=decision.signer_name,
+        is_signed_for_chairman=decision.capacity == "for_the_chairman",
+        prize_vnd=recipient.prize_vnd,
+        is_issued=decision.stage is DecisionStage.ISSUED,
+        changes=tuple(_summarise_change(change, changed.prize_vnd) for change, changed in later),
+    )
+
+
+def _summarise_change(change: Decision, recovered_vnd: int, *, is_partial: bool = False) -> LaterDecision:
+    names = "; ".join(one.honoured_name for one in change.standing) if is_partial else ""
+    return LaterDecision(change.kind, change.number, change.dated_on, change.signer_name, recovered_vnd, names)
+
+
+def summarise_decision(records: RegisterQueries, decision: Decision) -> AwardGrant:
+    """Sum up a whole decision as a case's summary does its part of it."""
+    return AwardGrant(
+        number=decision.number,
+        decided_on=decision.dated_on,
+        signer_name=decision.signer_name if decision.stage in SIGNED_STAGES else "",
+        is_signed_for_chairman=decision.capacity == "for_the_chairman",
+        prize_vnd=decision.total_vnd if decision.kind is DecisionKind.GRANT else None,
+        is_issued=decision.stage is DecisionStage.ISSUED,
+        changes=tuple(
+            _summarise_change(one, one.total_vnd, is_partial=one.names < decision.names)
+            for one in records.list_issued_changes([decision.id])
+        ),
+    )

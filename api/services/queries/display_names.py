@@ -1,6 +1,6 @@
 """Looks up the display names of units, blocs, bodies and people."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from datetime import date
 from functools import cached_property
 
@@ -16,7 +16,10 @@ from suyton.domain.units.organisation import Bloc, Province, UnitHistories
 class DisplayNames:
     """Cached display names of units, blocs, bodies and people. Unknown ids are shown as is."""
 
-    def __init__(self, records: RegisterQueries, accounts: Accounts, today: date) -> None:
+    def __init__(
+        self, records: RegisterQueries, accounts: Accounts, today: date, name_role: Callable[[str], str] | None = None
+    ) -> None:
+        self._name_role = name_role
         self._records = records
         self._accounts = accounts
         self._today = today
@@ -90,8 +93,8 @@ class DisplayNames:
 
     @cached_property
     def names_by_account_id(self) -> dict[str, str]:
-        """Map accounts to their names; a namesake's has their unit or username in brackets."""
-        return self._accounts.list_labels_by_id(end_of_day(self._today))
+        """Map accounts to their names; a namesake's has their unit, role or username in brackets."""
+        return self._accounts.list_labels_by_id(end_of_day(self._today), self._name_role)
 
     @cached_property
     def _body_names_by_id(self) -> dict[str, str]:

@@ -70,7 +70,10 @@ def format_entry_actor(wording: Wording, language: Language, audit_entry: Sealed
     """Format who is responsible for an audit entry, or "" if that is simply its actor."""
     signature, cause = audit_entry.signature, audit_entry.caused_by
     if signature and signature.entered_by:
-        return format_signer_and_entered_by(wording, language, signature, cause.number if cause else "", *details)
+        text = format_signer_and_entered_by(wording, language, signature, cause.number if cause else "", *details)
+        if signature.is_from_later_correction:
+            return wording.format_message(language, "signature.from_later_correction", signature=text)
+        return text
     return format_entry_cause(wording, language, cause, *details) if cause else ""
 
 

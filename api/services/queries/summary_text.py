@@ -2,14 +2,17 @@
 
 from collections.abc import Iterator
 from functools import partial
+from textwrap import shorten
 
-from api.services.queries.finding_text import format_what_would_change_finding
+from api.services.queries.finding_text import format_finding, format_what_would_change_finding
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.calendar import HANOI
-from suyton.domain.nomination.summary import CaseSummary, UnclearPass, VoteResult
+from suyton.domain.nomination.summary import AwardGrant, CaseSummary, LaterDecision, UnclearPass, VoteResult
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.record import FactKind
 from suyton.wording import Language, Wording
+
+MAX_RESULTS_CHARS = 240
 
 
 def list_summary_lines(wording: Wording, language: Language, summary: CaseSummary) -> Iterator[tuple[str, str]]:
@@ -17,20 +20,47 @@ def list_summary_lines(wording: Wording, language: Language, summary: CaseSummar
     say, label = partial(wording.format_message, language), partial(wording.get_label, language)
     if summary.merit:
         yield say("summary.merit"), summary.merit
+    if summary.results:
+        yield say("summary.results"), format_results(summary)
     for vote in summary.votes:
         yield label("voted_in", vote.body), format_vote(wording, language, vote)
     if summary.unclear:
         yield say("summary.unclear"), format_unclear_conditions(wording, language, summary.unclear)
-    if (grant := summary.grant) is None:
-        return
-    if grant.number:
-        key = "summary.number_and_day" if grant.decided_on else "summary.number"
-        yield say("summary.decision"), say(key, number=grant.number, day=grant.decided_on)
+    if summary.unmet:
+        yield label("unusual", "conditions_unmet"), format_unmet_conditions(wording, language, summary)
+    if summary.grant:
+        yield from list_grant_lines(wording, language, summary.grant)
+
+
+def format_unmet_conditions(wording: Wording, language: Language, summary: CaseSummary) -> str:
+    return " ".join(format_finding(wording, language, one.code, dict(one.facts)) for one in summary.unmet)
+
+
+def format_results(summary: CaseSummary) -> str:
+    return shorten(summary.results, MAX_RESULTS_CHARS, placeholder=" …")
+
+
+def list_grant_lines(wording: Wording, language: Language, grant: AwardGrant) -> Iterator[tuple[str, str]]:
+    say = partial(wording.format_message, language)
+
+    def format_number(decision: AwardGrant | LaterDecision) -> str:
+        key = "summary.number_and_day" if decision.decided_on else "summary.number"
+        return say(key, number=decision.number, day=decision.decided_on)
+
+    if not grant.is_issued:
+        yield say("summary.decision"), say("summary.not_issued")
+    elif grant.number:
+        yield say("summary.decision"), format_number(grant)
     if grant.signer_name:
         signed_for = say("summary.for_chairman", name=grant.signer_name)
         yield say("summary.signer"), signed_for if grant.is_signed_for_chairman else grant.signer_name
     if grant.prize_vnd is not None:
         yield say("summary.prize"), say("summary.money" if grant.prize_vnd else "summary.no_prize", vnd=grant.prize_vnd)
+    for change in grant.changes:
+        parts = [say("summary.only_for", names=change.names)] if change.names else []
+        parts += [format_number(change), say("summary.signed_by", name=change.signer_name)]
+        parts += [say("summary.to_recover", vnd=change.recovered_vnd)] if change.recovered_vnd else []
+        yield wording.get_label(language, "changed_by", change.kind), " · ".join(parts)
 
 
 def format_vote(wording: Wording, language: Language, vote: VoteResult) -> str:
@@ -44,6 +74,8 @@ def format_vote(wording: Wording, language: Language, vote: VoteResult) -> str:
         parts.append(say("summary.held_on_paper" if vote.is_from_paper else "summary.counted", day=day))
     if vote.result is not LineResult.CARRIED:
         parts.append(wording.get_label(language, "result", vote.result))
+    if vote.is_superseded:
+        parts.append(say("summary.superseded"))
     return " · ".join(parts)
 
 

@@ -84,10 +84,10 @@ class Accounts(Queries):
     def list_names_by_id(self) -> dict[str, str]:
         return dict(self._list_rows(select(AccountRow.id, AccountRow.name).order_by(AccountRow.id)))
 
-    def list_labels_by_id(self, at: datetime) -> dict[str, str]:
+    def list_labels_by_id(self, at: datetime, name_role: Callable[[str], str] | None = None) -> dict[str, str]:
         """Map every account to its name, with namesakes told apart."""
         query = select(AccountRow.id, AccountRow.login, AccountRow.name).order_by(AccountRow.id)
-        return self._disambiguate_names([Account(*row) for row in self._list_rows(query)], at)
+        return self._disambiguate_names([Account(*row) for row in self._list_rows(query)], at, name_role)
 
     def get_actor(self, account_id: str) -> Actor:
         return self.build_actor(self.get_account(account_id))
@@ -131,17 +131,24 @@ class Accounts(Queries):
             stored = from_row(row, Council)
         return sync_council_members(stored, self._disambiguate_names([account for account, _ in holders], at))
 
-    def _disambiguate_names(self, accounts: Sequence[Account], at: datetime) -> dict[str, str]:
-        """Return display names by id; namesakes get their unit in brackets, or their username if that is no help."""
+    def _disambiguate_names(
+        self, accounts: Sequence[Account], at: datetime, name_role: Callable[[str], str] | None = None
+    ) -> dict[str, str]:
+        """Return display names by id; namesakes get their unit in brackets, else their role, else their username."""
         names = {one.id: one.name for one in accounts}
         alike = {id_ for ids in group_namesakes(names) for id_ in ids}
         if not alike:
             return names
-        held = select(AppointmentRow.account_id, UnitRow.name).where(
-            AppointmentRow.account_id.in_(alike), AppointmentRow.scope_id == UnitRow.id, *_build_current_role_filter(at)
+        held = self._list_rows(
+            select(AppointmentRow.account_id, UnitRow.name, AppointmentRow.role)
+            .outerjoin(UnitRow, AppointmentRow.scope_id == UnitRow.id)
+            .where(AppointmentRow.account_id.in_(alike), *_build_current_role_filter(at))
+            .order_by(AppointmentRow.scope_id, AppointmentRow.role)
         )
-        units = dict(self._list_rows(held.order_by(UnitRow.id)))
-        return tell_namesakes_apart(names, {one.id: (units.get(one.id, ""), one.login) for one in accounts})
+        units = {id_: unit for id_, unit, _ in held if unit}
+        roles = {id_: name_role(role) for id_, _, role in held} if name_role else {}
+        details = {one.id: (units.get(one.id, ""), roles.get(one.id, ""), one.login) for one in accounts}
+        return tell_namesakes_apart(names, details)
 
     def list_staffed_scopes(self, role: Role, scope_ids: Collection[str], at: datetime) -> frozenset[str]:
         """Return those of these scopes in which somebody holds the role at ``at``."""

@@ -13,7 +13,7 @@ from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility, build_visibility_conditions
 from suyton.adapters.persistence.signing import NumberSeries, peek_next_number
-from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionRow
+from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionRow, NominationRow
 from suyton.adapters.persistence.title_prizes import map_prize_deductions
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page, require_found
 from suyton.domain.calendar import HANOI, end_of_day
@@ -24,7 +24,7 @@ from suyton.domain.decision.redaction import redact_decision
 
 @dataclass(frozen=True)
 class DecisionFilter:
-    """Filters for a list of decisions: empty fields match all; ``year`` is that of drafting, in Hanoi time."""
+    """Filters for a list of decisions: empty fields match all; ``year`` is the award year of their nominations."""
 
     award_id: str = ""
     stage: DecisionStage | None = None
@@ -84,12 +84,26 @@ def _build_decision_conditions(filters: DecisionFilter, day: date | None) -> lis
         is_central = DecisionRow.province_id.in_(filters.visible_to.province_ids)
         wheres.append(is_central | (DecisionRow.stage_since < end_of_day(day)))
     if filters.year:
-        first, after = (datetime(year, 1, 1, tzinfo=HANOI) for year in (filters.year, filters.year + 1))
-        wheres += [DecisionRow.drafted_at >= first, DecisionRow.drafted_at < after]
+        wheres.append(_build_award_year_condition(filters.year))
     if filters.dated_in:
         first_day, last_day = date(filters.dated_in, 1, 1), date(filters.dated_in, 12, 31)
         wheres.append(DecisionRow.dated_on.between(first_day, last_day))
     return wheres
+
+
+def _build_award_year_condition(year: int) -> ColumnElement[bool]:
+    """Match the decisions on nominations of this award year, with their corrections and cancellations.
+
+    A decision to which no nomination points, such as a draft that was sent back, goes by the day it was drafted.
+    """
+
+    def concerns(nominations: ColumnElement[bool]) -> ColumnElement[bool]:
+        grant_ids = select(NominationRow.decision_id).where(nominations, NominationRow.decision_id != "").distinct()
+        return DecisionRow.id.in_(grant_ids) | DecisionRow.refers_to.in_(grant_ids)
+
+    first, after = (datetime(one, 1, 1, tzinfo=HANOI) for one in (year, year + 1))
+    drafted_in_year = (DecisionRow.drafted_at >= first) & (DecisionRow.drafted_at < after)
+    return concerns(NominationRow.year == year) | (drafted_in_year & ~concerns(NominationRow.year != year))
 
 
 class DecisionQueries(DatedQueries):
@@ -126,6 +140,15 @@ class DecisionQueries(DatedQueries):
             .order_by(DecisionRow.drafted_at, DecisionRow.id)
         )
         return tuple(_redact_decision_for_reader(visible_to, one) for one in self._list_values(changes))
+
+    def list_issued_changes(self, decision_ids: Collection[str]) -> list[Decision]:
+        """List the issued corrections and cancellations of these decisions, in the order of their issue."""
+        if not decision_ids:
+            return []
+        changes = self._list_values(
+            select_case_states_as_of(DecisionRow, self.day).where(DecisionRow.refers_to.in_(decision_ids))
+        )
+        return sorted((one for one in changes if one.stage is DecisionStage.ISSUED), key=lambda one: one.stage_since)
 
     def list_decisions(
         self, cursor: str = "", limit: int = 50, filters: DecisionFilter | None = None

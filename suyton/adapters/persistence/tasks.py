@@ -6,7 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from sqlalchemy import ColumnElement, CompoundSelect, String, and_, case, cast, exists, func, or_, select, union_all
-from sqlalchemy.orm import InstrumentedAttribute
+from sqlalchemy.orm import InstrumentedAttribute, aliased
 
 from suyton.adapters.persistence.mapping import bundle_columns, from_row
 from suyton.adapters.persistence.tables.audit_log import NoticeRow, TaskRow
@@ -14,6 +14,7 @@ from suyton.adapters.persistence.tables.bodies import AppointmentRow, BlocMember
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page
 from suyton.domain.authority import BLOC_ROLES, Actor, Role, extract_bloc_id
+from suyton.domain.round.bloc_round import RoundAct
 from suyton.domain.sitting.requests import compute_first_time_too_early_to_open
 from suyton.domain.sitting.state import SittingAct
 from suyton.domain.task import SETTLED_TOGETHER, Task
@@ -103,7 +104,8 @@ def extract_case_type(subject: ColumnElement[str] | InstrumentedAttribute[str]) 
 def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type[NoticeRow]) -> ColumnElement[bool]:
     """Match tasks or notices that name the actor, or name nobody and a role they hold.
 
-    Opening a sitting is a task only from its day on, since it is refused before.
+    What would be refused is no task yet: opening a sitting before its day, and adopting scores while a unit still has
+    time to enter its own.
     """
     held = {(one.role, one.scope_id) for one in actor.without_inherited_roles().appointments if one.is_live(at)}
     role_filters = (
@@ -114,6 +116,12 @@ def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type
     if row is TaskRow and any(role is Role.COUNCIL_SECRETARY for role, _ in held):
         too_early = compute_first_time_too_early_to_open(at)
         is_due.append(or_(TaskRow.act != SittingAct.RECORD_PRESENCE.value, TaskRow.until < too_early))
+    if row is TaskRow and any(role in BLOC_ROLES for role, _ in held):
+        own = aliased(TaskRow)
+        is_scoring = exists().where(
+            own.subject == TaskRow.subject, own.act == RoundAct.SUBMIT_SELF_SCORE.value, own.until > at
+        )
+        is_due.append(or_(TaskRow.act != RoundAct.ADOPT_SCORES.value, ~is_scoring))
     unnamed = (and_(row.account_id == "", role_filter, *is_due) for role_filter in role_filters)
     inherited = sorted(id_ for id_ in actor.scopes(Role.UNIT_OFFICER, at) if (Role.UNIT_OFFICER, id_) not in held)
     if not inherited:

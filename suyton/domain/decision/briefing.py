@@ -69,6 +69,7 @@ class RecipientBriefing:
     votes: tuple[VoteResult, ...] = ()
     """Those of the case's summary."""
     unusual: tuple[UnusualFact, ...] = ()
+    needs_vote: bool = True
 
 
 @dataclass(frozen=True)

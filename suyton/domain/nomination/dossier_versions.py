@@ -6,11 +6,14 @@ A dossier keeps every file that was ever sent, so its audit entries say which of
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from suyton.domain.audit import Entry, SealedEntry
+from suyton.domain.audit import SealedEntry
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 from suyton.domain.undo_links import UndoLinks
+
+PaperId = tuple[str, str]
+"""A paper's kind and hash."""
 
 _PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
 _RESUBMISSION_TAGS = list_audit_tags(NominationAct.RESUBMIT)
@@ -29,6 +32,10 @@ class Mending:
     def requested_papers(self) -> str:
         return self.returned.entry.facts.get("to_bring", "")
 
+    @property
+    def changed_texts(self) -> str:
+        return self.resubmitted.entry.facts.get("changed_texts", "") if self.resubmitted else ""
+
 
 @dataclass(frozen=True)
 class DossierVersions:
@@ -36,31 +43,39 @@ class DossierVersions:
     replaced: tuple[DocumentReference, ...]
     """Newest first."""
     mending: Mending | None
+    sent_by_unit: tuple[DocumentReference, ...]
+    """The current papers without those that the bloc or an office added."""
 
 
 def sort_dossier_versions(case: Nomination, entries: Sequence[SealedEntry]) -> DossierVersions:
     """Sort a dossier by the case's entries, in order. The unit's papers replace its earlier ones of the same kind."""
     links = UndoLinks(entries)
-    sent: set[tuple[str, str]] = set()
-    latest: set[tuple[str, str]] = set()
+    sent: set[PaperId] = set()
+    latest: set[PaperId] = set()
+    added_by_others: set[PaperId] = set()
     mending = None
     for sealed in (one for one in entries if not links.get_link(one).undone_by):
         entry = sealed.entry
         if entry.tag in _RETURN_TAGS:
             mending = Mending(sealed)
         elif entry.tag in _PROPOSAL_TAGS or entry.tag in _RESUBMISSION_TAGS:
-            before, latest = latest, _replace_papers(latest, sent, entry)
+            # Version 1.1 attached the bloc's papers to the unit's resubmission too.
+            given = {_identify(one) for one in entry.attachments} - added_by_others
+            before, latest = latest, _replace_papers(latest, sent, given)
             sent |= latest
             new = tuple(one for one in entry.attachments if _identify(one) in latest - before)
             mending = Mending(mending.returned, sealed, new) if mending and entry.tag in _RESUBMISSION_TAGS else None
+        else:
+            added_by_others |= {_identify(one) for one in entry.attachments} - sent
     replaced = tuple(one for one in reversed(case.dossier) if _identify(one) in sent - latest)
-    return DossierVersions(tuple(one for one in case.dossier if one not in replaced), replaced, mending)
+    own = tuple(one for one in case.dossier if _identify(one) in latest)
+    return DossierVersions(tuple(one for one in case.dossier if one not in replaced), replaced, mending, own)
 
 
-def _replace_papers(latest: set[tuple[str, str]], sent: set[tuple[str, str]], entry: Entry) -> set[tuple[str, str]]:
+def _replace_papers(latest: set[PaperId], sent: set[PaperId], attached: set[PaperId]) -> set[PaperId]:
     result = set(latest)
-    for kind in {one.kind for one in entry.attachments}:
-        given = {_identify(one) for one in entry.attachments if one.kind == kind}
+    for kind in {kind for kind, _ in attached}:
+        given = {one for one in attached if one[0] == kind}
         standing = {one for one in latest if one[0] == kind}
         # Version 1.1 attached every earlier file of a kind that the unit did not touch.
         if not standing <= given <= sent:
@@ -68,5 +83,5 @@ def _replace_papers(latest: set[tuple[str, str]], sent: set[tuple[str, str]], en
     return result
 
 
-def _identify(paper: DocumentReference) -> tuple[str, str]:
+def _identify(paper: DocumentReference) -> PaperId:
     return paper.kind, paper.sha256

@@ -217,7 +217,14 @@ class Resubmit(OnNomination):
             particulars.check(case.subject_kind, rulebook.award(case.award_id))
         merit = normalize_merit(self.merit) or case.merit
         check_merit_length(merit)
-        return Change(replace(case, summary=self.summary or case.summary, particulars=particulars, merit=merit))
+        after = replace(case, summary=self.summary or case.summary, particulars=particulars, merit=merit)
+        is_changed = {
+            "summary": after.summary.split() != case.summary.split(),
+            "merit": merit != case.merit,
+            "particulars": particulars != case.particulars,
+        }
+        changed = ", ".join(name for name, differs in is_changed.items() if differs)
+        return Change(after, {"changed_texts": changed} if changed else {})
 
     def _merge_honorific_post_address(self, case: Nomination) -> Particulars:
         before = case.particulars

@@ -10,9 +10,10 @@ from datetime import date, datetime
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.ballot.paper_count import find_paper_count
+from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
-from suyton.domain.record.record import Answer
+from suyton.domain.record.record import Answer, Finding
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.items import find_item_vote
@@ -43,6 +44,8 @@ class VoteResult:
     counted_at: datetime | None
     """The time of the count or, for a vote on paper, of the vote."""
     is_from_paper: bool
+    is_superseded: bool = False
+    """True if the dossier was returned after this vote, so that the body votes again."""
 
 
 @dataclass(frozen=True)
@@ -56,6 +59,19 @@ class UnclearPass:
 
 
 @dataclass(frozen=True)
+class LaterDecision:
+    """An issued decision that corrects or cancels an award."""
+
+    kind: DecisionKind
+    number: str
+    decided_on: date | None
+    signer_name: str
+    recovered_vnd: int
+    names: str = ""
+    """Whom it concerns, if that is only some of the recipients who are summed up."""
+
+
+@dataclass(frozen=True)
 class AwardGrant:
     """The decision that gave the award. The signer and the prize are known only for the province's own decisions."""
 
@@ -64,6 +80,9 @@ class AwardGrant:
     signer_name: str = ""
     is_signed_for_chairman: bool = False
     prize_vnd: int | None = None
+    is_issued: bool = True
+    """False between the signature and the seal."""
+    changes: tuple[LaterDecision, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -76,9 +95,16 @@ class CaseSummary:
     year: int
     is_school_year: bool
     merit: str
+    """The sentence for the certificate."""
+    results: str
+    """The achievement in the unit's own words."""
     votes: tuple[VoteResult, ...]
     unclear: UnclearPass | None
     grant: AwardGrant | None
+    stage: NominationStage = _S.NEW
+    needs_vote: bool = True
+    unmet: tuple[Finding, ...] = ()
+    """What speaks against the award today although the case has passed its appraisal."""
 
 
 def map_ballot_ids(voters: BlocRound | Sitting) -> dict[str, str]:
@@ -123,6 +149,12 @@ def map_vote_results(
         )
 
     return {one.nomination_id: build_result(one) for one in lines}
+
+
+def is_vote_superseded(case: Nomination, vote: VoteResult) -> bool:
+    """Return whether the case has gone back to before the council that gave this vote."""
+    stage = case.returned_from or case.stage
+    return vote.body is not Station.BLOC and stage in {*_BEFORE_THE_PASS, _S.AWAITING_COUNCIL}
 
 
 def find_standing_pass(case: Nomination, entries: Sequence[Entry]) -> Entry | None:

@@ -263,6 +263,20 @@ def get_fact_kind(content: Fact) -> FactKind:
     return FACT_KIND_BY_CLASS[type(content)]
 
 
+def build_fact_code(content: Fact) -> str:
+    """Return the code under which a condition asks for this fact, such as ``rating:2023``; empty for other kinds."""
+    match content:
+        case Rating():
+            return f"{FactKind.RATING}:{content.year}"
+        case Attestation():
+            return f"{FactKind.ATTESTATION}:{content.what}:{content.year}"
+        case Share():
+            return f"{FactKind.SHARE}:{content.what}:{content.year}"
+        case MemberHonours():
+            return f"{FactKind.MEMBER_HONOURS}:{content.award_id}:{content.year}"
+    return ""
+
+
 def get_fact_year(content: Fact) -> int:
     if isinstance(content, Initiative):
         return content.recognised_on.year

@@ -9,7 +9,7 @@ from suyton.domain.record.record import Answer, Claim, Finding, SubjectRecord
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, Station
 
-MAX_SUGGESTIONS = 3
+MAX_SUGGESTIONS = 4
 
 _GENERAL_RULE_IDS = frozenset(GeneralRuleId)
 

@@ -189,6 +189,11 @@ def _build_score_change(round_: BlocRound, line: ScoreLine, scored: SheetScore, 
     return ScoredChange(with_unit_scores(round_, line), facts, (scored.sheet,))
 
 
+def count_scores_awaited(round_: BlocRound, at: datetime) -> int:
+    """Count the units for whose score the adoption has to wait; after the deadline it waits for none."""
+    return sum(line.latest is None for line in round_.scores) if at < round_.scores_due_at else 0
+
+
 def adopt_final_scores(
     round_: BlocRound, scale: Scale, finals: Sequence[FilledSheet], at: datetime, rulebook: Rulebook
 ) -> ScoredChange:

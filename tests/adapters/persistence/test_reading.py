@@ -202,6 +202,23 @@ def test_sittings_and_decisions_are_paged_from_the_latest(database):
         assert len(database.records.list_decisions(filters=filters).items) == there, filters
 
 
+def test_a_decision_is_listed_under_the_award_year_of_its_nominations(database):
+    year = samples.NOW.year
+    for decision_id, pointer, refers_to in (
+        ("granted", "granted", ""),
+        ("correction", "granted", "granted"),
+        ("sent-back", "", ""),
+    ):
+        case = samples.store(
+            database, NominationStage.AWAITING_DECISION, decision_id, year=year - 1, decision_id=pointer
+        )
+        database.register.record_decision(samples.altered(samples.drafted((case,), decision_id), refers_to=refers_to))
+    listed = {
+        one: set(_ids(database.records.list_decisions(filters=DecisionFilter(year=one)))) for one in (year - 1, year)
+    }
+    assert listed == {year - 1: {"granted", "correction"}, year: {"sent-back"}}
+
+
 def test_a_missing_subject_is_unknown(database):
     records = database.records
     for ask in (

@@ -158,8 +158,9 @@ def test_tasks_of_a_year_reach_its_leaders_and_whoever_leads_every_year(province
     leader, everywhere = officer_of(province, "so-y-te"), samples.LEADER
     province.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING, "k1", NOW)
     next_leader = officer_of(province, "x")
+    after_scoring = samples.later(days=21)
     for actor, awaited in ((leader, True), (everywhere, True), (next_leader, False)):
-        acts = [task.act for task in province.records.list_user_tasks(actor, NOW)]
+        acts = [task.act for task in province.records.list_user_tasks(actor, after_scoring)]
         assert ("adopt_scores" in acts) is awaited, actor.account_id
 
 

@@ -34,19 +34,19 @@ def test_who_has_waited_goes_on_waiting_since_then(database):
 def test_a_person_sees_what_waits_for_their_live_capacities(database):
     database.register.record_round(samples.opened_round())
 
-    def acts(*held: Appointment) -> list[str]:
+    def acts(*held: Appointment, at=NOW) -> list[str]:
         actor = replace(someone("x"), appointments=held)
-        return [task.act for task in database.records.list_user_tasks(actor, NOW)]
+        return [task.act for task in database.records.list_user_tasks(actor, at)]
 
     assert acts(Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO)) == ["submit_self_score"]
     assert acts(Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO, NOW)) == []
     assert acts(Appointment(Role.UNIT_OFFICER, "u1", later(days=1))) == []
     assert acts(Appointment(Role.BLOC_LEADER, "u1", LONG_AGO)) == []
+    both = (Appointment(Role.BLOC_LEADER, "vhxh", LONG_AGO), Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO))
+    # The scores cannot be adopted while a unit still has time to enter its own.
+    assert acts(*both) == ["submit_self_score"]
     # What has no limit comes after what has one.
-    assert acts(Appointment(Role.BLOC_LEADER, "vhxh", LONG_AGO), Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO)) == [
-        "submit_self_score",
-        "adopt_scores",
-    ]
+    assert acts(*both, at=later(days=21)) == ["submit_self_score", "adopt_scores"]
 
 
 def test_near_a_case_are_the_tasks_for_the_acts_that_it_awaits(database):

@@ -1,0 +1,148 @@
+"""One nomination goes through all seven roles in a real browser, on a phone and a laptop, in both languages.
+
+Each person starts on their home page and follows its main button or first task. axe checks every page on the way.
+"""
+
+import asyncio
+from contextlib import asynccontextmanager
+from datetime import datetime, timedelta
+
+import pytest
+from axe_playwright_python.base import AXE_SCRIPT
+from playwright.async_api import expect
+
+from suyton.domain.calendar import HANOI
+from suyton.domain.nomination.procedure import NominationStage
+from tests.api.callers import MERIT
+from tests.fixtures.browser import window
+from tests.fixtures.service import running
+from tests.fixtures.temporal import running_dev_server
+from tests.pages.hands import pdf
+from tests.pages.signing_in import enter
+from tests.pages.test_every_eye import VIOLATIONS
+from tests.pages.test_main_tasks import YEAR, calling
+from tests.support.not_run import needs_chromium
+from tests.support.plain_papers import SECRET
+from tests.support.waiting import until
+
+pytestmark = [needs_chromium, pytest.mark.timeout(300)]
+
+UNIT = "so-y-te"
+VOTER, *OTHER_VOTERS = (f"uy-vien-{number:02}" for number in range(1, 16))
+MAIN_BUTTON = "main :is(a.button, button).main:visible"
+
+
+@pytest.fixture(scope="module")
+async def site(tmp_path_factory):
+    async with running_dev_server() as temporal, running(temporal.client, tmp_path_factory.mktemp("roles")) as service:
+        yield service
+
+
+class Person:
+    def __init__(self, page):
+        self.page = page
+
+    async def check_page(self):
+        await self.page.evaluate(AXE_SCRIPT)
+        assert await self.page.evaluate(VIOLATIONS, {}) == [], self.page.url
+        assert await self.page.evaluate("document.documentElement.scrollWidth <= innerWidth"), self.page.url
+
+    async def click(self, selector=MAIN_BUTTON):
+        """Check the page, then click on something that leads to another."""
+        await self.check_page()
+        async with self.page.expect_navigation():
+            await self.page.locator(selector).first.click()
+        assert await self.page.locator(".note.refused").all_inner_texts() == []
+
+    async def fill(self, **fields):
+        for name, value in fields.items():
+            await self.page.locator(f'main [name="{name}"]:visible').fill(value)
+
+    async def confirm_with_pin(self):
+        await self.click()
+        await self.fill(secret=SECRET)
+        await self.click("button[value=this]")
+        await expect(self.page.locator("main tbody .dot.good")).to_be_visible(timeout=30_000)
+
+
+@pytest.mark.parametrize(
+    ("width", "language", "name"),
+    [(360, "vi", "Lò Thị An"), (360, "en", "Lò Văn Bình"), (1366, "vi", "Lò Thị Cúc"), (1366, "en", "Lò Văn Dũng")],
+)
+async def test_every_role_does_its_main_task(browser, site, width, language, name):
+    @asynccontextmanager
+    async def signed_in(login):
+        async with window(browser, site.base_url, width=width, height=768, script=True) as page:
+            await page.context.add_cookies([{"name": "language", "value": language, "url": site.base_url}])
+            await enter(page, login)
+            await expect(page.locator("html")).to_have_attribute("lang", language)
+            person = Person(page)
+            yield person
+            await person.check_page()
+
+    async with signed_in(UNIT) as unit:
+        case = await propose(unit, name)
+    async with signed_in("so-noi-vu") as appraiser:
+        await appraiser.click(f'main a[href$="{case}"]')
+        await appraiser.fill(remark="Đã xem xác nhận bản giấy")
+        await appraiser.click("#pass_appraisal button.main")
+    async with signed_in("thu-ky") as secretary:
+        await secretary.click('main a.button[href="/sittings/new"]')
+        await secretary.fill(meets_at=f"{await choose_time_later_today():%Y-%m-%dT%H:%M}")
+        await secretary.click()
+        await secretary.click("#record_presence button.main")
+    sitting = site.database.records.get_sitting(site.database.records.get_nomination(case).sitting_id)
+    for login in OTHER_VOTERS:
+        async with calling(site, login) as member:
+            assert (await member.act(f"/ballots/{sitting.ballot_id}/papers", {"choices": {case: "yes"}})).is_success
+    async with signed_in(VOTER) as member:
+        await member.click()
+        await member.page.locator("a.rest").click()
+        await member.click("main button.sent")
+    await wait_for_stage(site, case, NominationStage.AWAITING_DECISION)
+    async with signed_in("so-noi-vu") as drafter:
+        await drafter.click('main tbody a[href="/decisions/new"]')
+        await drafter.page.select_option("[name=signer_id]", "pho-chu-tich")
+        await drafter.click()
+    for login in ("pho-chu-tich", "van-thu"):
+        async with signed_in(login) as person:
+            await person.confirm_with_pin()
+    await wait_for_stage(site, case, NominationStage.AWARDED)
+    async with signed_in("kiem-toan") as auditor:
+        await auditor.fill(q={"vi": "Ai bỏ phiếu cho {}?", "en": "Who voted for {}?"}[language].format(name))
+        await auditor.click()
+        for fact in ("15/15", "Vi Thị Hoài An", site.database.records.get_nomination(case).decision_number):
+            await expect(auditor.page.locator(".facts.summary")).to_contain_text(fact)
+
+
+async def propose(unit, name):
+    """Nominate a person for a movement, filling in only what is in sight, and return the case's id."""
+    await unit.click()
+    await unit.page.locator("[name=subject_kind][value=individual]").check()
+    await unit.page.locator(f'[name=occasion][value="movement:{YEAR}"]').check()
+    await unit.fill(subject_name=name)
+    await unit.click()
+    await unit.click(f'#fitting a[href*="award_id={MERIT}"]')
+    await unit.page.select_option("[name=occupation]", "worker")
+    await unit.fill(achievement="Phong trào hiến máu", summary="Vận động được 300 người hiến máu.")
+    for paper in await unit.page.locator("#papers [type=file]").all():
+        await paper.set_input_files(pdf("giay-to.pdf"))
+    assert (
+        await unit.page.locator("#propose :is(input, select, textarea):visible:not([type=file], [type=radio])").count()
+        == 7
+    )
+    await unit.click()
+    await unit.click("form.last-look button.main")
+    return unit.page.url.partition("?")[0].partition("#")[0].rpartition("/")[2]
+
+
+async def choose_time_later_today():
+    """Choose a time at which a sitting can be both convened and opened now; just before midnight, wait for it."""
+    ahead = timedelta(minutes=2)
+    if (datetime.now(HANOI) + ahead).date() != datetime.now(HANOI).date():
+        await asyncio.sleep(ahead.total_seconds())
+    return datetime.now(HANOI) + ahead
+
+
+async def wait_for_stage(site, case, stage):
+    await until(lambda: site.database.records.get_nomination(case).stage is stage)
