@@ -82,7 +82,7 @@ MEDIA_TYPES = {
     "jpg": "image/jpeg",
 }
 
-_EXTENSION_ALIASES = {"jpeg": "jpg", "jpe": "jpg", "jfif": "jpg"}
+_EXTENSION_ALIASES = {"tsv": "txt", "jpeg": "jpg", "jpe": "jpg", "jfif": "jpg"}
 _MAX_EXTENSION_LENGTH = 5
 """A longer suffix after the last dot is part of the name, not an extension."""
 _FALLBACK_FILE_STEM = "tep"

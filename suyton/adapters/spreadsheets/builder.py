@@ -1,5 +1,7 @@
 """Collects the cells that a format's reader finds, and checks the size limits as they arrive."""
 
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from suyton.adapters.spreadsheets.cells import Cell, DisplayedValue, FileUnusable, Merged, Row, WorksheetPage
@@ -21,6 +23,7 @@ class _Sheet:
     columns: set[int] = field(default_factory=set)
     merged: list[Merged] = field(default_factory=list)
     hidden_rows: set[int] = field(default_factory=set)
+    hidden_columns: list[range] = field(default_factory=list)
 
 
 class WorkbookBuilder:
@@ -53,7 +56,19 @@ class WorkbookBuilder:
             sheet.columns.add(column)
             _check_limit(len(sheet.columns), MAX_COLUMNS, "too_many_columns")
         self._count_against_size_limits(1, displayed.text)
-        sheet.rows[row][column] = Cell(reference, displayed.text, displayed.number, displayed.fault, is_struck)
+        text, number, fault = displayed.text, displayed.number, displayed.fault
+        sheet.rows[row][column] = Cell(reference, text, number, fault, is_struck, displayed.is_date)
+
+    def check_size_in_advance(self, cells_per_row: Iterable[int]) -> None:
+        """Refuse a file by a quick count of its filled cells, since reading them takes twenty times as long."""
+        cells = 0
+        for rows, count in enumerate(filter(None, cells_per_row), 1):
+            cells += count
+            _check_limit(rows, self._limits.rows, "too_many_rows")
+            _check_limit(cells, self._limits.cells, "too_many_cells")
+
+    def hide_columns(self, columns: range) -> None:
+        self._sheets[-1].hidden_columns.append(columns)
 
     def hide_row(self, row: int) -> None:
         """Mark a row as hidden, after its cells were added."""
@@ -61,14 +76,14 @@ class WorkbookBuilder:
             self._sheets[-1].hidden_rows.add(row)
 
     def add_merged_range(self, area: Merged) -> None:
-        """Record a merged range, after its first cell was added. An empty range is ignored."""
         top, left, bottom, right = area
-        sheet = self._sheets[-1]
-        if left in sheet.rows.get(top, {}) and bottom >= top and right >= left:
-            sheet.merged.append(area)
+        if bottom >= top and right >= left:
+            self._sheets[-1].merged.append(area)
 
     def build(self) -> tuple[WorksheetPage, ...]:
         """Return the worksheets that are not empty."""
+        for sheet in self._sheets:
+            _drop_covered_cells(sheet)
         return tuple(self._build_worksheet(sheet) for sheet in self._sheets if sheet.rows)
 
     def _build_worksheet(self, sheet: _Sheet) -> WorksheetPage:
@@ -80,8 +95,10 @@ class WorkbookBuilder:
             self._count_against_size_limits(area[2] - top, sheet.rows[top][left].text)
             merged.append(area)
         rows = {number: dict(sorted(row.items())) for number, row in sorted(sheet.rows.items())}
+        hidden_rows = frozenset(sheet.hidden_rows & rows.keys())
+        hidden_columns = frozenset(c for c in sheet.columns if any(c in hidden for hidden in sheet.hidden_columns))
         return WorksheetPage(
-            sheet.title, rows, tuple(merged), sheet.is_hidden, frozenset(sheet.hidden_rows), self._lacks_formatting
+            sheet.title, rows, tuple(merged), sheet.is_hidden, hidden_rows, self._lacks_formatting, hidden_columns
         )
 
     def _count_against_size_limits(self, cell_count: int, text: str) -> None:
@@ -89,6 +106,18 @@ class WorkbookBuilder:
         self._characters += cell_count * len(text)
         _check_limit(self._cells, self._limits.cells, "too_many_cells")
         _check_limit(self._characters, self._limits.characters, "too_much_text")
+
+
+def _drop_covered_cells(sheet: _Sheet) -> None:
+    """Drop what a file still stores under the first cell of a merged range, and then the ranges that are empty."""
+    numbers = sorted(sheet.rows)
+    for top, left, bottom, right in sheet.merged:
+        for number in numbers[bisect_left(numbers, top) : bisect_right(numbers, bottom)]:
+            row = sheet.rows[number]
+            for column in [c for c in row if left <= c <= right and (number, c) != (top, left)]:
+                del row[column]
+    sheet.rows = {number: row for number, row in sheet.rows.items() if row}
+    sheet.merged = [area for area in sheet.merged if area[1] in sheet.rows.get(area[0], ())]
 
 
 def _check_limit(count: int, limit: int, error_code: str) -> None:

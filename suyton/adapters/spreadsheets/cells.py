@@ -31,6 +31,8 @@ class Cell:
     """A wording key under ``cell_fault`` if the cell has an error or an uncomputed formula."""
     is_struck: bool = False
     """Whether all of its text is struck through."""
+    is_date: bool = False
+    """Whether the file stores a date, which `text` then gives with the day first."""
 
 
 Row = dict[int, Cell]
@@ -52,6 +54,7 @@ class WorksheetPage:
     """The numbers of those ``rows`` that are hidden, collapsed or filtered out."""
     lacks_formatting: bool = False
     """Whether only values could be read, so that hidden and struck-through rows are not marked."""
+    hidden_columns: frozenset[int] = frozenset()
 
     def is_struck(self, row_number: int) -> bool:
         """Return whether a row is struck through: most of its cells, or most of its text."""
@@ -68,6 +71,7 @@ class DisplayedValue:
     text: str
     number: Decimal | None = None
     fault: str = ""
+    is_date: bool = False
 
     @property
     def is_blank(self) -> bool:

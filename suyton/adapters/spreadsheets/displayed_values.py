@@ -1,5 +1,6 @@
 """Formats a cell's stored value as a spreadsheet displays it: dates, percentages, numbers."""
 
+from dataclasses import replace
 import math
 import re
 from datetime import UTC, date, datetime, time, timedelta
@@ -13,6 +14,8 @@ _FORMAT_LENGTH = 255
 """Excel's own limit on a number format."""
 _LITERAL = re.compile(r'"[^"]*"|[\\_*].|\[(?![hms]+\])[^\]]*\]')
 """The literal parts of a number format: quoted text, padding, colours and locales."""
+_DECISION_SYMBOL = re.compile(r'[0#]+"(/[^"]*)"')
+"""A format that shows 123 as “123/QĐ-UBND”."""
 _DATE_CODE = re.compile("[dmyhs]")
 _FICTITIOUS_LEAP_DAY = 60
 """The serial number of 29/02/1900, which Excel counts although it did not exist."""
@@ -23,9 +26,11 @@ def format_as_displayed(value: object, number_format: str = GENERAL) -> Displaye
     if isinstance(value, bool):
         return DisplayedValue(str(value).upper())
     if isinstance(value, int | float):
-        return _format_number(value, _extract_number_format_codes(number_format))
+        shown = _format_number(value, _extract_number_format_codes(number_format))
+        symbol = _DECISION_SYMBOL.fullmatch(number_format[:_FORMAT_LENGTH])
+        return replace(shown, text=shown.text + symbol[1]) if symbol else shown
     if isinstance(value, date | time):
-        return DisplayedValue(_format_date(value, _extract_number_format_codes(number_format)))
+        return DisplayedValue(_format_date(value, _extract_number_format_codes(number_format)), is_date=True)
     return DisplayedValue("" if value is None else str(value))
 
 

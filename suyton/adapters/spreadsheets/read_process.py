@@ -20,6 +20,7 @@ from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_rows
 from suyton.adapters.spreadsheets.limits import get_read_limits
 
 GUESS_ENCODING, LONG_LIST = "--guess-encoding", "--long-list"
+_HIDDEN_PARTS = "hidden_rows", "hidden_columns"
 _CELLS_PER_LINE = 5_000
 """Parsing one line holds the interpreter lock, and so stops the service's event loop."""
 
@@ -56,16 +57,16 @@ def parse_worksheets_from_output(output: bytes) -> tuple[WorksheetPage, ...]:
         elif "error" in line:
             raise FileUnusable(line["error"], **line["facts"])
         else:
-            merged, hidden_rows = tuple(map(tuple, line["merged"])), frozenset(line["hidden_rows"])
-            pages.append(WorksheetPage(**line | {"merged": merged, "hidden_rows": hidden_rows}))
+            hidden = {name: frozenset(line[name]) for name in _HIDDEN_PARTS}
+            pages.append(WorksheetPage(**line | hidden | {"merged": tuple(map(tuple, line["merged"]))}))
     return tuple(pages)
 
 
 def _worksheet_to_json_lines(page: WorksheetPage) -> Iterator[object]:
     """Yield the worksheet without its cells, then the cells in portions."""
-    yield vars(page) | {"rows": {}, "hidden_rows": sorted(page.hidden_rows)}
+    yield vars(page) | {"rows": {}} | {name: sorted(getattr(page, name)) for name in _HIDDEN_PARTS}
     cells = (
-        (row, column, cell.text, cell.number, cell.fault, cell.is_struck)
+        (row, column, cell.text, cell.number, cell.fault, cell.is_struck, cell.is_date)
         for row, filled in page.rows.items()
         for column, cell in filled.items()
     )
@@ -74,9 +75,9 @@ def _worksheet_to_json_lines(page: WorksheetPage) -> Iterator[object]:
 
 
 def _add_cells_from_json(rows: dict[int, Row], title: str, cells: list[Any]) -> None:
-    for row, column, text, digits, fault, is_struck in cells:
+    for row, column, text, digits, fault, is_struck, is_date in cells:
         number = None if digits is None else Decimal(digits)
-        cell = Cell(format_cell_reference(title, column, row), text, number, fault, is_struck)
+        cell = Cell(format_cell_reference(title, column, row), text, number, fault, is_struck, is_date)
         rows.setdefault(row, {})[column] = cell
 
 

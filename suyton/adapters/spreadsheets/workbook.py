@@ -15,7 +15,7 @@ from suyton.domain.errors import FileTooHard
 
 __all__ = ["TABLE_ENDINGS", "format_cell_reference", "read_worksheets"]
 
-TABLE_ENDINGS = ".xlsx,.xlsm,.xls,.ods,.csv,.docx"
+TABLE_ENDINGS = ".xlsx,.xlsm,.xls,.ods,.csv,.tsv,.docx"
 _CACHED_FILES = 16
 _READ_PROCESS = "suyton.adapters.spreadsheets.read_process"
 

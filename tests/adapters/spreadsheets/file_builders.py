@@ -1,5 +1,6 @@
 """Builds small spreadsheet files in each format."""
 
+import re
 import zipfile
 from io import BytesIO
 
@@ -55,3 +56,9 @@ def build_ods_row(text, *, row="", cell=""):
     """Build the XML of a row with one cell, from the attributes of both."""
     paragraph = "" if text is None else f"<text:p>{text}</text:p>"
     return f"<table:table-row {row}><table:table-cell {cell}>{paragraph}</table:table-cell></table:table-row>"
+
+
+def rewrite_part(content, name, pattern, replacement):
+    """Replace a regular expression in one part of a zipped file."""
+    parts = unzip_parts(content)
+    return zip_parts(parts | {name: re.sub(pattern, replacement, parts[name].decode())})

@@ -39,6 +39,11 @@ class Archive:
     def stream_xml_events(self, name: str, *events: Literal["start", "end"]) -> Iterator[tuple[str, Element]]:
         return ElementTree.iterparse(self._open_xml(name), events)  # noqa: S314 (has no entities)
 
+    def count_cells_per_row(self, name: str, row_end: bytes, *filled_cell_marks: bytes) -> Iterator[int]:
+        """Count without parsing, by the tags that common programs write. Other spellings are not counted."""
+        for row in self.read(name).replace(b"<v></v>", b"").split(row_end):
+            yield sum(map(row.count, filled_cell_marks))
+
     def list_relationships(self, part: str) -> Iterator[tuple[str, str, str]]:
         """Yield the id, type and path of each part that an Office file's ``part`` refers to."""
         folder, name = posixpath.split(part)

@@ -27,6 +27,8 @@ def read_ods(archive: Archive, book: WorkbookBuilder) -> None:
     """Read each worksheet. Raises FileUnusable if the file is encrypted."""
     if archive.parse_xml_part("META-INF/manifest.xml").find(".//{*}encryption-data") is not None:
         raise FileUnusable("encrypted")
+    counts = archive.count_cells_per_row("content.xml", b"</table:table-row>", b"</text:p></table:table-cell>")
+    book.check_size_in_advance(counts)
     reader = _ContentReader(book)
     for style in archive.parse_xml_part("styles.xml").iter(f"{_STYLE}style"):
         reader.add_style(style)
@@ -38,7 +40,7 @@ def read_ods(archive: Archive, book: WorkbookBuilder) -> None:
             reader.read_row(element)
             element.clear()
         elif element.tag == f"{_TABLE}table-column":
-            reader.add_column_default_styles(element)
+            reader.add_columns(element)
         elif element.tag == f"{_STYLE}style":
             reader.add_style(element)
 
@@ -59,9 +61,12 @@ class _ContentReader:
         self._book.start_sheet(table.get(f"{_TABLE}name", ""), is_hidden=display == "false")
         self._column_styles, self._next_row = [], 1
 
-    def add_column_default_styles(self, columns: Element) -> None:
+    def add_columns(self, columns: Element) -> None:
         count = _get_repeat_count(columns, f"{_TABLE}number-columns-repeated")
         style = columns.get(f"{_TABLE}default-cell-style-name", "")
+        if columns.get(f"{_TABLE}visibility", "visible") != "visible":
+            first = len(self._column_styles) + 1
+            self._book.hide_columns(range(first, first + count))
         self._column_styles += [style] * min(count, _LAST_COLUMN - len(self._column_styles))
 
     def read_row(self, row: Element) -> None:

@@ -42,6 +42,8 @@ def read_delimited_text(data: bytes, book: WorkbookBuilder) -> None:
     book.start_sheet("")
     text = f"{text.rstrip()}\n{_END}"
     csv.field_size_limit(max(len(text), csv.field_size_limit()))  # the builder limits a cell
+    rows = csv.reader(StringIO(text.removesuffix(_END), newline=""), delimiter=separator)
+    book.check_size_in_advance(sum(map(bool, map(str.strip, row))) for row in rows)
     for number, row in enumerate(csv.reader(StringIO(text, newline=""), delimiter=separator), 1):
         if not any(row) or row == [_END]:
             continue

@@ -41,6 +41,9 @@ def read_xls(data: bytes, book: WorkbookBuilder) -> None:
                     book.add_cell(row + 1, column, _read_cell(source, cell), is_struck=is_struck)
             if (info := sheet.rowinfo_map.get(row)) and info.hidden:
                 book.hide_row(row + 1)
+        for column, column_info in sheet.colinfo_map.items():
+            if column_info.hidden or not column_info.width:
+                book.hide_columns(range(column + 1, column + 2))
         for top, bottom, left, right in sheet.merged_cells:
             book.add_merged_range((top + 1, left + 1, bottom, right))
 

@@ -4,6 +4,7 @@ openpyxl refuses workbooks for faults in parts that we do not need, and has to r
 tell a formula without a result. calamine does not report hidden rows, fonts or number formats.
 """
 
+from itertools import chain
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -25,7 +26,7 @@ _BUILT_IN_FORMATS = {
     "9": "0%",
     "10": "0.00%",
     "17": "mm-yy",
-    **dict.fromkeys(("14", "15", "16", "22"), "dd-mm-yy"),
+    **dict.fromkeys(("14", "15", "16", "22", "27", "28", "29", "30", "31", "36", "50", "54", "57", "58"), "dd-mm-yy"),
     **dict.fromkeys(("18", "19", "20", "21", "45", "47"), "h:mm"),
     "46": "[h]:mm",
 }
@@ -58,6 +59,8 @@ def read_xlsx(archive: Archive, book: WorkbookBuilder) -> None:
     worksheets = {key: path for key, kind, path in related if kind == "worksheet"}
     if not worksheets:
         raise ValueError("no worksheets")
+    counts = (archive.count_cells_per_row(part, b"</row>", b"</v>", b"</is>") for part in worksheets.values())
+    book.check_size_in_advance(chain.from_iterable(counts))
     reader = _SheetReader(
         archive,
         book,
@@ -81,14 +84,21 @@ def _read_styles(root: Element) -> dict[str, _Style]:
     }
     fonts = {
         str(index): (_get_font_property(font, "name", ""), _has_strike(font))
-        for index, font in enumerate(root.iterfind("{*}fonts//{*}font"))
+        for index, font in enumerate(_list_style_parts(root, "fonts"))
     }
     return {
         str(index): _Style(
             *fonts.get(style.get("fontId", "0"), ("", False)), formats.get(style.get("numFmtId", "0"), GENERAL)
         )
-        for index, style in enumerate(root.iterfind("{*}cellXfs//{*}xf"))
+        for index, style in enumerate(_list_style_parts(root, "cellXfs"))
     }
+
+
+def _list_style_parts(root: Element, name: str) -> Iterator[Element]:
+    """Yield the fonts or formats of a list. Of one that is given in several versions, take the fallback."""
+    for part in root.iterfind(f"{{*}}{name}/*"):
+        versions = part.findall("*/*") if part.tag.endswith("}AlternateContent") else []
+        yield versions[-1] if versions else part
 
 
 def _get_font_property(font: Element, name: str, default: str) -> str:
@@ -118,9 +128,11 @@ def _read_rich_text(item: Element, namespace: str) -> _Text:
         text += words
         if words.strip():
             struck.add(None if font is None else _has_strike(font))
-    if "_x" in text:
-        text = _ESCAPE.sub(lambda match: chr(int(match[1], 16)), text)
-    return _Text(text, False if False in struck else True if struck == {True} else None)
+    return _Text(_decode_escapes(text), False if False in struck else True if struck == {True} else None)
+
+
+def _decode_escapes(text: str) -> str:
+    return _ESCAPE.sub(lambda match: chr(int(match[1], 16)), text) if "_x" in text else text
 
 
 def _parse_cell_reference(reference: str) -> tuple[int, int]:
@@ -132,6 +144,18 @@ def _parse_cell_reference(reference: str) -> tuple[int, int]:
     for letter in match[1].upper():
         column = column * 26 + ord(letter) - ord("A") + 1
     return int(match[2]), column
+
+
+def _find_row_number(row: Element) -> int:
+    """Return the number that a row or its first cell states, or 0."""
+    if number := row.get("r"):
+        return int(float(number))
+    reference = next((cell.get("r") for cell in row), "")
+    return _parse_cell_reference(reference)[0] if reference else 0
+
+
+def _is_hidden(row_or_column: Element, size_attribute: str) -> bool:
+    return row_or_column.get("hidden") in _TRUE or row_or_column.get(size_attribute) in {"0", "0.0"}
 
 
 @dataclass(frozen=True)
@@ -146,9 +170,11 @@ class _SheetReader:
         number = 0
         for _, element in self.archive.stream_xml_events(part, "end"):
             if element.tag.endswith("}row"):
-                number = int(float(element.get("r", number + 1)))
+                number = _find_row_number(element) or number + 1
                 self._read_row(element, number)
                 element.clear()
+            elif element.tag.endswith("}col") and _is_hidden(element, "width"):
+                self.book.hide_columns(range(int(element.attrib["min"]), int(element.attrib["max"]) + 1))
             elif element.tag.endswith("}mergeCell") and ":" in element.get("ref", ""):
                 first, _, last = element.attrib["ref"].partition(":")
                 self.book.add_merged_range((*_parse_cell_reference(first), *_parse_cell_reference(last)))
@@ -163,7 +189,7 @@ class _SheetReader:
                 column = offset + (_parse_cell_reference(reference)[1] if reference else 0)
                 displayed, is_struck = self._read_cell(cell, namespace)
                 self.book.add_cell(number, column, displayed, is_struck=is_struck)
-        if row.get("hidden") in _TRUE:
+        if _is_hidden(row, "ht"):
             self.book.hide_row(number)
 
     def _read_cell(self, cell: Element, namespace: str) -> tuple[DisplayedValue, bool]:
@@ -175,7 +201,7 @@ class _SheetReader:
         elif kind == "s" and value:
             text = self.shared_texts[int(value)]
         elif kind in ("str", "inlineStr") and value is not None:  # a formula's result may be ""
-            text = _Text(value)
+            text = _Text(_decode_escapes(value))
         elif value:
             return self._format_non_text_value(kind, value, style.number_format), style.is_struck
         elif (formula := cell.findtext(f"{namespace}f")) is not None:
