@@ -11,15 +11,15 @@ from api.schemas.fields import Year
 from api.schemas.history_imports import HistoryImportStatus, HistoryListBody, HistoryUndoBody, ImportedAwardCounts
 from api.schemas.responses import Listed
 from api.services.imports.history_import import HistoryList
-from api.services.imports.list_preview import ListPreview, build_import_preview
-from api.services.imports.list_review import dry_run_spreadsheet_import
+from api.services.imports.list_preview import ListPreview, RowFilter
+from api.services.imports.list_review import ListSource
 from api.web.auth.identity import IdempotencyKey
 from api.web.openapi import build_database_act_openapi_args, build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.adapters.persistence.history_imports import RecordToReview
 from suyton.domain.audit import Receipt
 from suyton.domain.record.fact_acts import Subject
-from suyton.domain.record.history_import import STARTED, UNDO_STARTED, ImportStage
+from suyton.domain.record.history_import import STARTED, UNDO_STARTED, HistoryImport, ImportStage
 from suyton.domain.rules.terms import SubjectKind
 
 router = create_json_router(tags=["lists"])
@@ -31,8 +31,11 @@ _CHAIN = f"history_import:{_STATUS.id}"
 RECORDS_PER_PAGE = 200
 
 
-def _prepare_list(ctx: Importer, body: HistoryListBody) -> HistoryList:
-    return HistoryList(ctx, body.source, body.mapping.to_mapping(), body.complete_from, body.complete_to)
+def _prepare_list(ctx: Importer, body: HistoryListBody) -> tuple[HistoryList, HistoryImport | None]:
+    """Return the list, and the import whose file it is."""
+    earlier = ctx.acts.history.get_visible_progress(ctx.visibility, body.again).case if body.again else None
+    source = ListSource(earlier.file) if earlier else body.source
+    return HistoryList(ctx, source, body.mapping.to_mapping(), body.complete_from, body.complete_to), earlier
 
 
 @router.post(
@@ -40,8 +43,9 @@ def _prepare_list(ctx: Importer, body: HistoryListBody) -> HistoryList:
     **build_route_openapi_args("Preview a list of earlier awards", PREVIEW_EXAMPLE, *_READING_PROBLEMS),
 )
 def preview_history_import(body: HistoryListBody, ctx: Importer) -> ListPreview:
-    """Show how the list is read, with its first rows and errors, and count what it would add. This changes nothing."""
-    return build_import_preview(ctx, dry_run_spreadsheet_import(ctx, _prepare_list(ctx, body).request))
+    """Show how the list is read, with a page of its rows, and count what it would add. This changes nothing."""
+    listed, earlier = _prepare_list(ctx, body)
+    return listed.check(RowFilter(body.show, body.find, body.page), earlier).preview
 
 
 @router.post(
@@ -57,12 +61,11 @@ def preview_history_import(body: HistoryListBody, ctx: Importer) -> ListPreview:
     ),
 )
 async def import_history(body: HistoryListBody, ctx: Importer, key: IdempotencyKey) -> Receipt:
-    """Start to import up to 100,000 rows, as the standing body. Poll the import until `is_finished` is true."""
-    listed = await run_in_threadpool(_prepare_list, ctx, body)
+    """Start to import up to 110,000 rows, as the standing body. Poll the import until `is_finished` is true."""
+    listed, _ = await run_in_threadpool(_prepare_list, ctx, body)
     if receipt := await listed.find_start_receipt(key):
         return receipt
-    review = await run_in_threadpool(dry_run_spreadsheet_import, ctx, listed.request)
-    return await listed.start_import(review, key, body.confirms)
+    return await listed.start_import(await run_in_threadpool(listed.check), key, body.confirms)
 
 
 @router.get("/history-imports", **build_list_route_openapi_args("Imports of earlier awards", _STATUS))

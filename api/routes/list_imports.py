@@ -9,14 +9,14 @@ from api.schemas.list_imports import ImportProgress, ListBody
 from api.services.imports.context import ImportContext
 from api.services.imports.list_preview import (
     ColumnPreview,
-    ListOption,
+    FieldOption,
     ListPreview,
     PlannedChange,
     RowPreview,
     TablePreview,
-    build_import_preview,
 )
 from api.services.imports.list_review import ListImport, dry_run_spreadsheet_import, run_reviewed_import
+from api.services.imports.preview_building import build_list_preview
 from api.services.imports.proposal_import import (
     SharedAchievement,
     prepare_proposal_import,
@@ -54,7 +54,7 @@ PREVIEW_EXAMPLE = ListPreview(
             ],
         )
     ],
-    fields=[ListOption("-", "Not read"), ListOption("name", "Unit")],
+    fields=[FieldOption("-", "Not read"), FieldOption("name", "Unit")],
     questions=[],
     has_capitals=False,
     errors=[],
@@ -95,7 +95,8 @@ def preview_spreadsheet_import(list_kind: ListKind, body: ListBody, ctx: Importe
 
     Correct the reading with `mapping` until `is_ready` is true.
     """
-    return build_import_preview(ctx, dry_run_spreadsheet_import(ctx, _prepare_import(ctx, list_kind, body)))
+    review = dry_run_spreadsheet_import(ctx, _prepare_import(ctx, list_kind, body))
+    return build_list_preview(ctx, review.filled, review.plan)
 
 
 @router.post(

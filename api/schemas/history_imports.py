@@ -5,8 +5,9 @@ from typing import Self
 
 from pydantic import Field
 
-from api.schemas.fields import RequestBody, Text, Year, build_example_config
+from api.schemas.fields import Line, RequestBody, Text, Year, build_example_config
 from api.schemas.list_imports import ListSourceBody
+from api.services.imports.list_preview import RowState
 from suyton.domain.record.history_import import HistoryProgress, ImportStage
 
 
@@ -25,6 +26,15 @@ class HistoryListBody(ListSourceBody):
         None, description="The first year to close on the listed records: a fact missing there counts as absent."
     )
     complete_to: Year | None = Field(None, description="The last year to close. It must be over.")
+    again: Line = Field(
+        "", description="An import's id, in place of `file`. The preview of its file then has `differences`."
+    )
+    show: RowState | None = Field(None, description="Preview only: list only the rows in this state.")
+    find: Line = Field("", description="Preview only: list only the rows that have these words.")
+    page: int = Field(1, ge=1, le=10_000, description="Preview only: the page of 100 rows.")
+
+    def _count_sources(self) -> int:
+        return super()._count_sources() + bool(self.again)
 
 
 class HistoryUndoBody(RequestBody):

@@ -67,9 +67,12 @@ class ListSourceBody(RequestBody):
 
     @model_validator(mode="after")
     def _require_file_or_pasted_text(self) -> Self:
-        if bool(self.file) == bool(self.pasted):
+        if self._count_sources() != 1:
             raise ValueError("give either pasted or file")
         return self
+
+    def _count_sources(self) -> int:
+        return bool(self.file) + bool(self.pasted)
 
     @property
     def source(self) -> ListSource:

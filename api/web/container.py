@@ -28,6 +28,7 @@ from api.services.background.tasks import (
 )
 from api.services.files import FileAccess, PublicFileVerifier, store_upload
 from api.services.imports.context import ImportContext
+from api.services.imports.running_checks import RunningChecks
 from api.services.openid_providers import OpenIdProvider, load_sign_in_providers
 from api.services.papers.sources import PaperSources
 from api.services.periodic_task import PeriodicTask
@@ -89,6 +90,7 @@ class Container:
     sign_in_limits: SignInLimits = field(default_factory=SignInLimits)
     public_limits: PublicLimits = field(default_factory=PublicLimits)
     exports: ExportSlots = field(default_factory=ExportSlots)
+    running_checks: RunningChecks = field(default_factory=RunningChecks)
     providers: Mapping[str, OpenIdProvider] = field(default_factory=dict)
     demonstration: Demonstration | None = None
 

@@ -7,6 +7,7 @@ from io import BytesIO, StringIO
 from random import Random
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.history_imports import encode_batches
 from suyton.demo.province_file import ProvinceFile
 from suyton.domain.authority import Role
 from suyton.domain.procedure import Act
@@ -115,7 +116,7 @@ def import_demo_history(database: Database, store: DocumentStore, demo: Province
     plan = imports.plan_import(rows, demo.province.standing_body_id, range(last_year - YEARS + 1, last_year + 1))
     officer = database.accounts.get_actor(demo.get_role_holder_login(Role.STANDING_OFFICER))
     act = Act("demo-history", officer, datetime.now(UTC))
-    imports.start_import(IMPORT_ID, demo.province, file, plan.changes, store, act)
+    imports.start_import(IMPORT_ID, demo.province, file, encode_batches(plan.changes), store, act)
     batch: int | None = 0
     while batch is not None:
         batch = imports.import_batch(IMPORT_ID, batch, store)

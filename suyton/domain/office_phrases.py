@@ -16,108 +16,109 @@ from suyton.domain.personal_names import (
     strip_leading_titles,
     strip_trailing_titles,
 )
+from suyton.domain.phrases import find_all, find_key_by_start, match_start, match_whole, normalize_phrase, strip_start
+from suyton.domain.readings import Guessed, NotUnderstood, Read, Reading
 from suyton.domain.rules.terms import Occupation, SubjectKind
 from suyton.domain.short_forms import ABBREVIATIONS
 from suyton.domain.units.kinds import guess_unit_kind
 
-_MAX_PHRASE_LENGTH = 300
 _ABBREVIATIONS = {
-    **{fold_for_search(short): fold_for_search(long) for short, long in ABBREVIATIONS.items()},
-    "cs": "co so",
-    "tdcs": "thi dua co so",
-    "ct": "chu tich",
-    "hc": "huan chuong",
-    "sy": "si",
-    "ki": "ky",
+    **{fold_for_search(short): long for short, long in ABBREVIATIONS.items()},
+    "cs": "cơ sở",
+    "tdcs": "thi đua cơ sở",
+    "ct": "chủ tịch",
+    "ctubnd": "chủ tịch ủy ban nhân dân",
+    "hc": "huân chương",
+    "hcld": "huân chương lao động",
+    "knc": "kỷ niệm chương",
+    "ctd": "cờ thi đua",
+    "td": "thi đua",
+    "ttg": "thủ tướng",
+    "cp": "chính phủ",
 }
 
 
-def _normalize_phrase(text: str, abbreviations: Mapping[str, str] = _ABBREVIATIONS) -> str:
-    """Reduce a phrase to lowercase words without accents, with its abbreviations written out."""
-    words = re.findall(r"\w+", fold_for_search(text[:_MAX_PHRASE_LENGTH]))
-    return " ".join(abbreviations.get(word, word) for word in words)
-
-
-def _find_first_matching_key(patterns: Mapping[str, str], words: str) -> str:
-    """Return the key of the first pattern that matches the beginning of the words."""
-    return next((key for key in patterns if re.match(rf"(?:{patterns[key]})\b", words)), "")
+def normalize_award_phrase(text: str) -> str:
+    return normalize_phrase(text, _ABBREVIATIONS)
 
 
 # --- awards ---
 
-_COUNT = r"( (nam|giai doan|cho|doi voi|gom|co|da|ve|trong|\d+)\b.*)?$"
+_COUNT = r"( (năm|giai đoạn|cho|đối với|gồm|có|đã|về|trong|\d+)\b.*)?$"
 """What may follow an award's name without changing it."""
 _PROVINCE = (
-    r"( cua)?(( chu tich)?( uy ban nhan dan)?( cap)? (tinh|thanh pho)(?! (uy|doan)\b)"
-    r"| cap bo .*tinh| chu tich uy ban nhan dan$| uy ban nhan dan$)"
+    r"( của)?(( chủ tịch)?( ủy ban nhân dân)?( cấp)? (tỉnh|thành phố)(?! (ủy|đoàn|hội)\b)"
+    r"| cấp bộ .*tỉnh| chủ tịch ủy ban nhân dân$| ủy ban nhân dân$)"
 )
 _AWARDS = {
-    "prime_minister_certificate_of_merit": r"bang khen( cua)? (thu tuong|chinh phu)",
-    "provincial_certificate_of_merit": rf"bang khen({_PROVINCE}|{_COUNT})",
-    "government_emulation_flag": r"co( thi dua)?( cua)?( thu tuong)? chinh phu",
-    "provincial_emulation_flag": rf"co thi dua( xuat sac)?({_PROVINCE}|{_COUNT})",
-    "national_emulation_fighter": r"chien si thi dua toan quoc",
-    "grassroots_emulation_fighter": r"chien si thi dua( cap)? co so",
-    "provincial_emulation_fighter": rf"chien si thi dua{_PROVINCE}",
-    "excellent_labour_collective": r"(tap the )?lao dong xuat sac",
-    "advanced_labour_collective": r"tap the lao dong tien tien",
-    "advanced_worker": r"lao dong tien tien",
-    "letter_of_praise": r"giay khen",
-    "commemorative_medal": rf"ky niem chuong({_PROVINCE}|{_COUNT})",
-    "cultural_family": r"gia dinh van hoa",
-    "cultural_village": r"(thon|to dan pho|thon to dan pho) van hoa",
-    "state_order": r"huan chuong|huy chuong",
+    "prime_minister_certificate_of_merit": r"bằng khen( của)? (thủ tướng|chính phủ)",
+    "provincial_certificate_of_merit": rf"bằng khen({_PROVINCE}|{_COUNT})",
+    "government_emulation_flag": r"cờ( thi đua)?( của)?( thủ tướng)? chính phủ",
+    "provincial_emulation_flag": rf"cờ thi đua( xuất sắc)?({_PROVINCE}|{_COUNT})",
+    "national_emulation_fighter": r"chiến sĩ thi đua toàn quốc",
+    "grassroots_emulation_fighter": r"chiến sĩ thi đua( cấp)? cơ sở",
+    "provincial_emulation_fighter": rf"chiến sĩ thi đua{_PROVINCE}",
+    "excellent_labour_collective": r"(tập thể )?lao động xuất sắc",
+    "advanced_labour_collective": r"tập thể lao động tiên tiến",
+    "advanced_worker": r"lao động tiên tiến",
+    "letter_of_praise": r"giấy khen",
+    "commemorative_medal": rf"kỷ niệm chương({_PROVINCE}|{_COUNT})",
+    "cultural_family": r"gia đình văn hóa",
+    "cultural_village": r"(thôn|tổ dân phố|thôn tổ dân phố) văn hóa",
+    "state_order": r"huân chương|huy chương",
 }
-_ANY_AWARD = re.compile(
-    r"(bang khen|giay khen|co thi dua|chien si (thi dua|tien tien)|(tap the )?lao dong (tien|xuat)"
-    r"|hu(an|y) chuong|ky niem chuong|anh hung|giai thuong|(thay thuoc|nha giao|nghe \w+) (uu|nhan)"
-    r"|don vi (quyet thang|tien tien)|(gia dinh|thon|to dan pho) van hoa)\b"
+ANY_AWARD = (
+    r"bằng khen|giấy khen|cờ (thi đua|(của )?chính phủ)|chiến sĩ (thi đua|tiên tiến)"
+    r"|(tập thể )?lao động (tiên tiến|xuất sắc)|huân chương|huy (chương|hiệu)|kỷ niệm chương|anh hùng|giải thưởng"
+    r"|(thầy thuốc|nhà giáo|nghệ \w+) (ưu tú|nhân dân)|đơn vị (quyết thắng|tiên tiến)"
+    r"|(gia đình|thôn|tổ dân phố) văn hóa"
 )
-_LEAD_IN = re.compile(
-    r"((ds|danh sach) ((?!khong )\w+ ){1,15}?de nghi )?((phan|muc) \w+ |(ds|danh sach|trich ngang|tong hop|cac|doi voi|ca nhan|va|duoc|de nghi|xet"
-    r"|tang|thuong|cong nhan|danh hieu( thi dua)?|hinh thuc|khen thuong|\d+"
-    r"|tap the(?! lao dong)|(chu tich )?uy ban nhan dan tinh|giam doc( so)?|thu tuong chinh phu) )*"
+_LEAD_IN = (
+    r"((ds|danh sách) ((?!không )\w+ ){1,15}?đề nghị )?((phần|mục) \w+ |(ds|danh sách|trích ngang|tổng hợp|các|đối với"
+    r"|cá nhân|và|được|đề nghị|xét|tặng|thưởng|công nhận|danh hiệu( thi đua)?|hình thức|khen thưởng|\d+"
+    r"|tập thể(?! lao động)|(chủ tịch )?ủy ban nhân dân tỉnh|giám đốc( sở)?|thủ tướng chính phủ) )*"
 )
 """Words before an award's name: “Danh sách cá nhân đề nghị tặng danh hiệu”."""
 
 
 def _strip_words_before_award(text: str) -> str:
-    return _LEAD_IN.sub("", _normalize_phrase(text), count=1)
+    return strip_start(_LEAD_IN, normalize_award_phrase(text))
 
 
 def guess_award(text: str) -> str:
     """Guess an award's id from a name such as “Bằng khen của Chủ tịch UBND tỉnh Bắc Kạn”."""
     words = _strip_words_before_award(text)
-    if len(_ANY_AWARD.findall(words)) > 1:
+    if len(find_all(ANY_AWARD, words)) > 1:
         return ""
-    if words.startswith("bang khen") and "thu tuong" in _normalize_phrase(text):
+    if match_start("bằng khen", words) and find_all("thủ tướng", normalize_award_phrase(text)):
         return "prime_minister_certificate_of_merit"
-    return _find_first_matching_key(_AWARDS, words)
+    return find_key_by_start(_AWARDS, words)
 
 
 _HEAD = (
-    r"((pho |quyen )?(tong )?giam doc|thu truong|(hieu|cuc|chi cuc|vien) truong|truong|chanh|chu tich)"
-    r"( (so|ban|don vi|co quan))?"
+    r"((phó |quyền )?(tổng )?giám đốc|thủ trưởng|(hiệu|cục|chi cục|viện) trưởng|trưởng|chánh|chủ tịch)"
+    r"( (sở|ban|đơn vị|cơ quan))?"
 )
 
 
 def is_head_of_unit(body: str, unit_names: Iterable[str]) -> bool:
     """Return whether a deciding body such as “Giám đốc Sở Y tế”, or just “Giám đốc”, is the unit with these names."""
-    names = "|".join(re.escape(_normalize_phrase(name)) for name in unit_names if name)
-    unit = rf"(uy ban nhan dan )?({names})( (tinh|thanh pho)\b.*)?"
-    return bool(re.fullmatch(rf"{_HEAD}|so|don vi|co quan|({_HEAD} )?{unit}", _normalize_phrase(body)))
+    names = "|".join(normalize_award_phrase(name) for name in unit_names if name)
+    unit = rf"(ủy ban nhân dân )?({names})( (tỉnh|thành phố)\b.*)?"
+    return bool(match_whole(rf"{_HEAD}|sở|đơn vị|cơ quan|({_HEAD} )?{unit}", normalize_award_phrase(body)))
 
 
 def get_label_if_names_award(label: str) -> str:
     """Return a title or group label if it names an award, known or not."""
-    return " ".join(label.split()) if _ANY_AWARD.match(_strip_words_before_award(label)) else ""
+    return " ".join(label.split()) if match_start(ANY_AWARD, _strip_words_before_award(label)) else ""
 
 
 def read_title_years(title: str) -> list[int]:
     """Read the years that a title such as “Danh sách đề nghị năm học 2023-2024” is for, leaving out dates."""
-    words = re.sub(r"\bthang \d+ nam \d+", "", _normalize_phrase(title))
-    found = re.search(r"\b(?:danh sach|ds|de nghi|khen thuong|thi dua)\b.*?\bnam(?: hoc)?((?: 20\d\d\b)+)", words)
-    return [int(year) for year in found[1].split()] if found and not re.match("can cu|(kem )?theo", words) else []
+    words = normalize_award_phrase(title)
+    title_with_years = r"(?:danh sách|ds|đề nghị|khen thưởng|thi đua)\b.*?(?<!tháng \d )(?<!tháng \d\d )\bnăm(?: học)?"
+    found = find_all(rf"{title_with_years}((?: 20\d\d\b)+)", words)
+    return [int(year) for year in found[0][1].split()] if found and not match_start("căn cứ|(kèm )?theo", words) else []
 
 
 def split_awards(text: str) -> list[str]:
@@ -135,47 +136,47 @@ def split_awards(text: str) -> list[str]:
 # --- posts ---
 
 _POST_ABBREVIATIONS = {
-    "sy": "si",
-    "ubnd": "uy ban nhan dan",
-    "hdnd": "hoi dong nhan dan",
-    "gd": "giam doc",
-    "pgd": "pho giam doc",
-    "tp": "truong phong",
-    "ptp": "pho truong phong",
-    "pct": "pho chu tich",
-    "vp": "van phong",
-    "cvp": "chanh van phong",
-    "pcvp": "pho chanh van phong",
-    "ht": "hieu truong",
-    "pht": "pho hieu truong",
-    "tk": "truong khoa",
-    "ptk": "pho truong khoa",
-    **dict.fromkeys(("cv", "cvc", "nv", "gv", "bs", "bsck", "bscki", "bsckii", "ktv"), "nhan vien"),
+    "ubnd": "ủy ban nhân dân",
+    "hdnd": "hội đồng nhân dân",
+    "gd": "giám đốc",
+    "pgd": "phó giám đốc",
+    "tp": "trưởng phòng",
+    "ptp": "phó trưởng phòng",
+    "pct": "phó chủ tịch",
+    "vp": "văn phòng",
+    "cvp": "chánh văn phòng",
+    "pcvp": "phó chánh văn phòng",
+    "ht": "hiệu trưởng",
+    "pht": "phó hiệu trưởng",
+    "tk": "trưởng khoa",
+    "ptk": "phó trưởng khoa",
+    **dict.fromkeys(("cv", "cvc", "nv", "gv", "bs", "bsck", "bscki", "bsckii", "ktv"), "nhân viên"),
 }
-_DIRECTOR = r".*\b(giam doc|chu tich)"
-_OCCUPATIONS = {
-    Occupation.WORKER: r"(lai xe|thu ky|tro ly|giup viec)",
-    Occupation.PROVINCE_LEADER: r".*\b(chu tich (uy ban|hoi dong) nhan dan tinh|bi thu tinh uy)",
+_DIRECTOR = r".*\b(giám đốc|chủ tịch)"
+_OCCUPATIONS: Mapping[str, str] = {
+    Occupation.WORKER: r"(lái xe|thư ký|trợ lý|giúp việc)",
+    Occupation.PROVINCE_LEADER: r".*\b(chủ tịch (ủy ban|hội đồng) nhân dân tỉnh|bí thư tỉnh ủy)",
     Occupation.DEPARTMENT_LEADER: (
-        r".*\b((giam doc|truong ban) (so|cong an tinh|dan toc)|chanh thanh tra tinh"
-        r"|chanh van phong (uy ban nhan dan tinh|tinh uy))"
+        r".*\b((giám đốc|trưởng ban) (sở|công an tỉnh|dân tộc)|chánh thanh tra tỉnh"
+        r"|chánh văn phòng (ủy ban nhân dân tỉnh|tỉnh ủy))"
     ),
     Occupation.ENTREPRENEUR: (
-        rf"{_DIRECTOR} (hdqt |hoi dong \w+ \w+ )?(cong ty|cty|doanh nghiep|hop tac xa|htx|tap doan)"
-        r"|.*\b(tong giam doc|doanh nhan|chu doanh nghiep)"
+        rf"{_DIRECTOR} (h[đd]qt |hội đồng \w+ \w+ )?(công ty|cty|doanh nghiệp|hợp tác xã|htx|tập đoàn)"
+        r"|.*\b(tổng giám đốc|doanh nhân|chủ doanh nghiệp)"
     ),
     Occupation.OTHER_LEADER: (
-        rf"{_DIRECTOR} (benh vien|bv\w*|trung tam|tt\w*|ban|bql|quy|hoi|chi nhanh|.*\b(xa|phuong))"
-        r"|.*\b((truong|pho) (phong|khoa|ban|tram|bo mon|cong an)|chanh (van phong|thanh tra)"
-        r"|(hieu|vien|tram|doi|cuc|hat|chi huy|ke toan|dieu duong) truong|hieu pho"
-        r"|bi thu dang uy)"
+        rf"{_DIRECTOR} (bệnh viện|bv\w*|trung tâm|tt\w*|ban|bql|quỹ|hội|chi nhánh|.*\b(xã|phường))"
+        r"|.*\b((trưởng|phó) (phòng|khoa|ban|trạm|bộ môn|công an)|chánh (văn phòng|thanh tra)"
+        # Without accents, “giáo viên trường” and “viện trưởng” end alike.
+        r"|(hiệu|^viện|(phó|quyền) viện|trạm|đội|cục|hạt|chỉ huy|kế toán|điều dưỡng) trưởng|hiệu phó"
+        r"|bí thư đảng ủy)"
     ),
 }
-_WORKER = re.compile(
-    r"(chuyen vien|nhan vien|can bo|cong chuc|vien chuc|giao vien|giang vien|bac si|y si|duoc si"
-    r"|y ta|dieu duong|ho sinh|ho ly|ky su|ke toan|van thu|thu quy|thu kho|bao ve|cong nhan|tap vu"
-    r"|nong dan|hoc sinh|sinh vien|to truong|to pho|can su|chien si|(nguoi )?lao dong|hop dong"
-    r"|(\w+ ){1,2}vien(?<!benh vien)(?<!hoc vien))\b"
+_WORKER = (
+    r"chuyên viên|nhân viên|cán bộ|công chức|viên chức|giáo viên|giảng viên|bác sĩ|y sĩ|dược sĩ"
+    r"|y tá|điều dưỡng|hộ sinh|hộ lý|kỹ sư|kế toán|văn thư|thủ quỹ|thủ kho|bảo vệ|công nhân|tạp vụ|nhạc công|ca sĩ"
+    r"|nông dân|học sinh|sinh viên|tổ trưởng|tổ phó|cán sự|chiến sĩ|(người )?lao động|hợp đồng"
+    r"|(\w+ ){1,2}viên(?<!bệnh viện)(?<!học viện)"
 )
 
 
@@ -184,41 +185,43 @@ def guess_occupation(post: str) -> str:
 
     “Giám đốc” alone cannot tell: a director may head a department or a company.
     """
-    words = _normalize_phrase(post, _POST_ABBREVIATIONS)
-    if found := _find_first_matching_key({key.value: text for key, text in _OCCUPATIONS.items()}, words):
+    words = normalize_phrase(post, _POST_ABBREVIATIONS)
+    if found := find_key_by_start(_OCCUPATIONS, words):
         return found
-    is_worker = _WORKER.match(words) and not re.match(_DIRECTOR, words)
+    is_worker = match_start(_WORKER, words) and not match_start(_DIRECTOR, words)
     return Occupation.WORKER.value if is_worker else ""
 
 
 def is_job_title(text: str) -> bool:
-    return bool(guess_occupation(text) or re.match(_DIRECTOR, _normalize_phrase(text, _POST_ABBREVIATIONS)))
+    return bool(guess_occupation(text) or match_start(_DIRECTOR, normalize_phrase(text, _POST_ABBREVIATIONS)))
 
 
-_ROLES = {
-    Role.COUNCIL_SECRETARY: r"(.* )?thu ky (hoi dong|hd)|thu ky$",
+_ROLES: Mapping[str, str] = {
+    Role.COUNCIL_SECRETARY: r"(.* )?thư ký (hội đồng|h[đd])|thư ký$",
     Role.COUNCIL_MEMBER: (
-        r"(thanh vien|uy vien)( hoi dong| hd| thuong truc|$)"
-        r"|(pho )?chu tich (thuong truc |thu \w+ )?(hoi dong(?! nhan dan)|hd)"
+        r"(thành viên|ủy viên)( hội đồng| h[đd]| thường trực|$)"
+        r"|(phó )?chủ tịch (thường trực |thứ \w+ )?(hội đồng(?! nhân dân)|h[đd])"
     ),
-    Role.VICE_CHAIRMAN: r"(pho chu tich|pct)( uy ban nhan dan)? (tinh|thanh pho)",
-    Role.CHAIRMAN: r"chu tich( uy ban nhan dan)? (tinh|thanh pho)",
-    Role.RECORDS_CLERK: r"van thu( tinh| uy ban nhan dan tinh|$)",
-    Role.STANDING_OFFICER: r"(can bo |chuyen vien )?(co quan )?thuong truc",
-    Role.UNIT_OFFICER: r"(can bo|chuyen vien|phu trach) (don vi|(phu trach )?thi dua)|dau moi",
-    Role.ADMINISTRATOR: r"(nguoi )?quan tri( vien| he thong|$)|admin",
+    Role.VICE_CHAIRMAN: r"(phó chủ tịch|pct)( ủy ban nhân dân)? (tỉnh|thành phố)",
+    Role.CHAIRMAN: r"chủ tịch( ủy ban nhân dân)? (tỉnh|thành phố)",
+    Role.RECORDS_CLERK: r"văn thư( tỉnh| ủy ban nhân dân tỉnh|$)",
+    Role.STANDING_OFFICER: r"(cán bộ |chuyên viên )?(cơ quan )?thường trực",
+    Role.UNIT_OFFICER: r"(cán bộ|chuyên viên|phụ trách) (đơn vị|(phụ trách )?thi đua)|đầu mối",
+    Role.ADMINISTRATOR: r"(người )?quản trị( viên| hệ thống|$)|admin",
 }
 
 
 def guess_user_role(text: str) -> str:
     """Guess a user's role from a name such as “Ủy viên Hội đồng”."""
-    return _find_first_matching_key({role.value: pattern for role, pattern in _ROLES.items()}, _normalize_phrase(text))
+    return find_key_by_start(_ROLES, normalize_award_phrase(text))
 
 
 # --- nominees ---
 
-_COURTESY = re.compile(r"(ông|bà)(?: ?[:.] ?| (?!(?:văn|thị) \S+$))(?=\S+ \S)", re.IGNORECASE)
-_HONORIFICS = {"ông": Honorific.MR.value, "bà": Honorific.MS.value}
+_COURTESY = re.compile(
+    r"(ông|bà|ong(?= \w+ \w+ \w)|ba(?= \w+ \w+ \w))(?: ?[:.] ?| (?!(?:văn|thị) \S+$))(?=\S+ \S)", re.IGNORECASE
+)
+_HONORIFICS = {"ong": Honorific.MR.value, "ba": Honorific.MS.value}
 
 
 @dataclass(frozen=True)
@@ -234,7 +237,7 @@ def split_person_cell(text: str) -> PersonCell:
     """Separate a person's name from the form of address, the titles and the post around it."""
     text = strip_leading_titles(text)
     courtesy = _COURTESY.match(text)
-    honorific = _HONORIFICS.get(courtesy[1].lower(), "") if courtesy else ""
+    honorific = _HONORIFICS.get(fold_for_search(courtesy[1]), "") if courtesy else ""
     text = strip_leading_titles(text[courtesy.end() if courtesy else 0 :]).rstrip(";.")
     name, *rest = re.split(r" ?[,;\n] ?| [-–] ", text, maxsplit=1)
     post = re.sub(r"(?i)^\W*chức vụ:? ", "", rest[0]) if rest else ""
@@ -259,25 +262,32 @@ def has_several_names_or_remark(name: str, *, is_person: bool) -> bool:
     return not is_single_person_name(bare if is_distinction else name)
 
 
-_SUBJECTS = {
+_SUBJECTS: Mapping[str, str] = {
     SubjectKind.HOUSEHOLD: r"hộ|gia đình",
-    SubjectKind.ENTERPRISE: r"(tổng )?công ty|cty|doanh nghiệp|hợp tác xã|htx|tập đoàn",
+    SubjectKind.ENTERPRISE: (
+        r"(tổng )?công ty|cty|doanh nghiệp|hợp tác xã|htx|tập đoàn|xí nghiệp|nhà máy|(lâm|nông) trường(?= \w+ \w)"
+    ),
     SubjectKind.COLLECTIVE: (
         r"tập thể|cơ sở|phòng|khoa|ban|tổ|đội|trạm|chi (cục|bộ|đoàn|hội|nhánh)|hạt|bộ phận|công đoàn|thôn"
-        r"|(cán bộ|nhân dân)(,| và)|đảng bộ|ủy ban|uỷ ban|ubnd|hđnd|quỹ|câu lạc bộ|nhà (văn|khách)"
+        r"|(cán bộ|nhân dân)(?= \w+ \w)|đảng bộ|ủy ban|ubnd|hđnd|quỹ|câu lạc bộ|nhà (văn|khách|hát|xuất bản)"
+        r"|ttyt|bvđk|thpt|thcs"
     ),
 }
+_UNITS_WITHOUT_ACCENTS = r"sở|trường|bệnh viện|trung tâm|văn phòng"
 
 
 def guess_subject_kind(name: str) -> str:
     """Guess from its name that a nominee is a household, an enterprise or another collective."""
-    words = " ".join(name.casefold().split())
-    if re.match(r"\S+ (văn|thị) (?!hóa|hoá|phòng|thư|nghệ|học|trấn|trường|xã)", words):
+    words = normalize_phrase(name)
+    if match_start(r"\w+ (văn|thị) (?!hóa|phòng|thư|nghệ|học|trấn|trường|xã)\w+", words):
         return ""  # a person whose family name is also a noun, such as Ban or Đoàn
-    if found := _find_first_matching_key({kind.value: text for kind, text in _SUBJECTS.items()}, words):
+    if words.isascii() and is_single_person_name(name) and has_common_family_name(name):
+        return ""  # Hồ or Hộ, Trương or Trường
+    if found := find_key_by_start(_SUBJECTS, words):
         return found
     is_person = words.startswith("đoàn ") and is_person_name(name)
-    return SubjectKind.COLLECTIVE.value if guess_unit_kind(name) and not is_person else ""
+    is_unit = guess_unit_kind(name) or match_start(_UNITS_WITHOUT_ACCENTS, words)
+    return SubjectKind.COLLECTIVE.value if is_unit and not is_person else ""
 
 
 def is_unit_name(text: str) -> bool:
@@ -289,30 +299,40 @@ def is_person_rather_than_unit(text: str) -> bool:
     return is_person_name(text) and not is_unit_name(text)
 
 
-_KIND_LABEL = re.compile(
-    r"((phan|muc) \w+ )?((ds|danh sach|cac|doi voi|ve|khen thuong|\d+) )*(?P<kind>tap the|ca nhan|ho gia dinh)"
-    r"( (\d+|gom|co \d+|de nghi|duoc)\b.*)?"
-)
-_LABELLED_KINDS = {"tap the": "collective", "ca nhan": "individual", "ho gia dinh": "household"}
+_KIND_LABELS: Mapping[str, str] = {
+    SubjectKind.COLLECTIVE: "tập thể",
+    SubjectKind.INDIVIDUAL: "cá nhân",
+    SubjectKind.HOUSEHOLD: "hộ gia đình",
+}
+_BEFORE_KIND = r"((phần|mục) \w+ )?((ds|danh sách|các|đối với|về|khen thưởng|tên|\d+) )*"
+_AFTER_KIND = r"( (\d+|gồm|có \d+|đề nghị|được)\b.*)?$"
 
 
 def read_subject_kind_label(label: str) -> str:
-    """Return the kind of nominee that a group label such as “Tập thể (03)” names."""
-    found = _KIND_LABEL.fullmatch(_normalize_phrase(label))
-    return _LABELLED_KINDS[found["kind"]] if found else ""
+    """Return the kind of nominee that a label such as “Tập thể (03)” or “Tên tập thể” names."""
+    labels = {kind: _BEFORE_KIND + words + _AFTER_KIND for kind, words in _KIND_LABELS.items()}
+    return find_key_by_start(labels, normalize_award_phrase(label))
+
+
+def read_subject_kind(name: str, stated: str = "") -> Reading:
+    """Read whether a name is a person's, a household's or a collective's; ``stated`` is what its list says."""
+    by_name, person = guess_subject_kind(name), split_person_cell(name)
+    is_person = not by_name and bool(person.honorific or has_common_family_name(person.name))
+    if stated:
+        is_plainly_person = is_person and len(person.name.split()) > 2 and is_person_name(name)
+        is_contradicted = by_name if stated == SubjectKind.INDIVIDUAL else is_plainly_person
+        return NotUnderstood() if is_contradicted and stated != SubjectKind.HOUSEHOLD else Read(stated)
+    if by_name or is_person:
+        return Read(by_name or SubjectKind.INDIVIDUAL.value)
+    return Guessed(SubjectKind.INDIVIDUAL.value) if is_person_name(name) else NotUnderstood()
 
 
 # --- blocs ---
 
 
-def _normalize_keeping_school_word(text: str) -> str:
-    """Fold a text, keeping “trường” (school) apart from “trưởng” (leader)."""
-    return _normalize_phrase(text.casefold().replace("trường", "school"))
-
-
 def read_bloc_name_from_label(label: str) -> str:
     """Return the bloc's name from a group label such as “KHỐI CÁC SỞ (05 đơn vị)”."""
-    if not re.match(r"(khoi|cum) (?!(cong nghiep|pho|truong)\b)", _normalize_keeping_school_word(label)):
+    if not match_start(r"(khối|cụm) (?!(công nghiệp|phó|trưởng)\b)\w+", normalize_phrase(label)):
         return ""
     name = re.sub(r"(?i)[ :,(–-]+(gồm |có )*\d+ (đơn vị|thành viên).*", "", " ".join(label.split()))
     return fix_all_caps(name.rstrip(":. "))
@@ -321,7 +341,7 @@ def read_bloc_name_from_label(label: str) -> str:
 def guess_bloc_leader_or_deputy(text: str) -> str:
     """Guess `leader` or `deputy` from a remark such as “Cụm phó năm 2026”."""
     positions = {
-        "deputy": r"(don vi )?((khoi|cum) pho|pho( truong)?( khoi| cum|$)|kp$)",
-        "leader": r"(don vi )?((khoi|cum) truong|truong( khoi| cum|$)|kt$)",
+        "deputy": r"(đơn vị )?((khối|cụm) phó|phó( trưởng)?( khối| cụm|$)|kp$)",
+        "leader": r"(đơn vị )?((khối|cụm) trưởng|trưởng( khối| cụm|$)|kt$)",
     }
-    return _find_first_matching_key(positions, _normalize_keeping_school_word(text))
+    return find_key_by_start(positions, normalize_phrase(text))

@@ -3,6 +3,7 @@
 import re
 
 from suyton.domain.names import fold_for_search
+from suyton.domain.phrases import match_start, normalize_phrase
 
 _GRADE = r"(?:ii|i|1|2)"
 _TITLES = (
@@ -60,13 +61,13 @@ def _is_name_word(word: str) -> bool:
     return not may_be_abbreviation or (not word.isupper() and bool(re.search("[aeiouy]", fold_for_search(word))))
 
 
-_FAMILY_NAME = re.compile(
+_FAMILY_NAME = (
     "(nguyễn|trần|lê|phạm|hoàng|huỳnh|phan|vũ|võ|đặng|bùi|đỗ|hồ|ngô|dương|lý|đinh|trịnh|đào|đoàn|mai|trương|lương"
     "|lâm|hà|cao|tô|tạ|chu|lưu|phùng|vương|nông|triệu|ma|vi|lò|lường|bế|đàm|bàn|la|lục|hứa|sầm|giàng|sùng|vàng"
-    r"|thái|châu|quách|kiều|thạch|mạc|\w+ (thị|văn)) "
+    r"|thái|châu|quách|kiều|thạch|mạc|\w+ (thị|văn)) \w+"
 )
 
 
 def has_common_family_name(name: str) -> bool:
     """Return whether a name begins with a common family name, or has a usual middle name."""
-    return bool(_FAMILY_NAME.match(name.lower()))
+    return bool(match_start(_FAMILY_NAME, normalize_phrase(name)))

@@ -8,7 +8,6 @@ import pytest
 from suyton.adapters.persistence.record_candidates import RecordCandidates
 from suyton.domain.audit import hash_user_input
 from suyton.domain.errors import FactInvalid
-from suyton.domain.record import history_phrases as phrases
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.history_plan import (
     HistoryRow,
@@ -88,25 +87,3 @@ def test_nobody_declares_a_fact_as_imported_and_declarations_keep_their_hash():
     with pytest.raises(FactInvalid):
         check_fact_content(replace(rating, imported_from="9f"), TODAY)
     assert hash_user_input(rating) == hash_user_input({"year": 2022, "level": "good", "evidence": ""})
-
-
-@pytest.mark.parametrize(
-    ("read", "text", "expected"),
-    [
-        (phrases.parse_award_year, "Năm học 2022 – 2023", 2023),
-        (phrases.parse_award_year, "1999-00", 2000),
-        (phrases.parse_award_year, "2023-2022", None),
-        (phrases.parse_day, "ngày 5 tháng 1 năm 2020", date(2020, 1, 5)),
-        (phrases.parse_day, "2020-01-05 00:00", date(2020, 1, 5)),
-        (phrases.parse_day, "5/1/20", None),
-        (phrases.guess_rating, "Không hoàn thành nhiệm vụ", "not_completed"),
-        (phrases.guess_rating, "Tập thể lao động xuất sắc", ""),
-        (phrases.guess_earlier_award, "Giấy khen của Chủ tịch UBND huyện Ba Bể", ""),
-        (phrases.guess_earlier_award, "Huân chương Lao động hạng Ba", ""),
-        (phrases.is_provincial_body, "Chủ tịch UBND tỉnh Hà Tây", True),
-        (phrases.is_provincial_body, "Liên đoàn Lao động tỉnh", False),
-        (phrases.is_provincial_body, "Tỉnh ủy", False),
-    ],
-)
-def test_phrases_of_old_lists_are_read(read, text, expected):
-    assert read(text) == expected

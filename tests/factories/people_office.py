@@ -6,6 +6,7 @@ from io import BytesIO
 from typing import Any
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.history_imports import encode_batches
 from suyton.adapters.rules import RulePacks
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import SYSTEM_ACTOR, Actor
@@ -148,7 +149,9 @@ class PeopleOffice(Registrar):
         row = HistoryRow(SubjectIdentity(unit_id, SubjectKind.INDIVIDUAL, name, **details), facts)
         plan = imports.plan_import([row], "so-noi-vu", range(0))
         file = store.put(BytesIO(act.key.encode()), "text/csv", "list.csv", "history_list")
-        imports.start_import(act.key, self.database.records.get_province("bac-kan"), file, plan.changes, store, act)
+        imports.start_import(
+            act.key, self.database.records.get_province("bac-kan"), file, encode_batches(plan.changes), store, act
+        )
         finish_running_imports(self.database, store)
         return act.key
 

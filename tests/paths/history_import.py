@@ -5,6 +5,7 @@ from unittest.mock import patch
 from uuid import uuid4
 
 from activities.history_imports import HistoryBatch
+from suyton.adapters.persistence.history_imports import encode_batches
 from suyton.demo.earlier_years import invent_history
 from suyton.domain.procedure import Act
 from suyton.domain.record import history_plan
@@ -21,7 +22,9 @@ async def earlier_awards_imported_and_undone(office: Office) -> None:
     plan = imports.plan_import(rows, demo.province.standing_body_id, range(2020, 2023))
     file = store.put(BytesIO(b"list"), "text/csv", "list.csv", "history_list")
     with patch.object(history_plan, "ROWS_PER_BATCH", 1):
-        imports.start_import(import_id, demo.province, file, plan.changes, store, Act(import_id, officer, now))
+        imports.start_import(
+            import_id, demo.province, file, encode_batches(plan.changes), store, Act(import_id, officer, now)
+        )
 
     handle = await office.run(HistoryImportWorkflow.run, f"history_import:{import_id}", HistoryBatch(import_id))
     await handle.result()

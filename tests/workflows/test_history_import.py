@@ -8,6 +8,7 @@ import pytest
 from sqlalchemy import func, select, update
 
 from api.services.background.history_imports import HistoryImportStarter
+from suyton.adapters.persistence.history_imports import encode_batches
 from suyton.adapters.persistence.nomination_queries import EVERYTHING
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.demo.earlier_years import invent_history
@@ -37,7 +38,7 @@ def start_import(database, store, import_id):
     plan = imports.plan_import(rows, demo.province.standing_body_id, range(2020, 2023))
     file = store.put(BytesIO(b"list"), "text/csv", "list.csv", "history_list")
     act = Act(import_id, actor("so-noi-vu"), datetime.now(UTC))
-    imports.start_import(import_id, demo.province, file, plan.changes, store, act)
+    imports.start_import(import_id, demo.province, file, encode_batches(plan.changes), store, act)
     return sum(len(row.facts) for row in rows)
 
 

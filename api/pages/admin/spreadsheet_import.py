@@ -7,9 +7,10 @@ from api.pages.base.bulk_acts import REFRESH_SECONDS
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form, store_uploaded_files
 from api.pages.base.forms import PAPER_FIELD_PREFIX, ConfirmationNeeded, Form, FormError
-from api.pages.base.list_form import check_preview_unchanged, format_ranges, read_spreadsheet_and_mapping
-from api.services.imports.list_preview import build_import_preview
+from api.pages.base.list_form import check_preview_unchanged, read_spreadsheet_and_mapping
+from api.pages.base.list_table import arrange_preview
 from api.services.imports.list_review import ImportResult, ListReview, dry_run_spreadsheet_import, run_reviewed_import
+from api.services.imports.preview_building import build_list_preview
 from api.services.imports.setup_imports import (
     choose_url_after_import,
     get_permitted_import_type,
@@ -61,8 +62,8 @@ def _render_upload_page(ctx: PageContext, what: str, review: ListReview | None =
         "province/list.html",
         what=what,
         list_import=review.request,
-        preview=build_import_preview(ctx.import_context, review),
-        format_ranges=format_ranges,
+        preview=build_list_preview(ctx.import_context, review.filled, review.plan),
+        arrange=arrange_preview,
     )
 
 
@@ -80,7 +81,7 @@ async def import_spreadsheet(what: str, ctx: SignedIn) -> Response:
         if not review.request.source.is_given:
             raise FormError("file_missing", f"{PAPER_FIELD_PREFIX}{what}_list")
         # Ask about similar names first: the answers may resolve what looks like an error.
-        if review.plan.faults and not review.has_unresolved_similar_names:
+        if review.plan.faults and not review.plan.has_unresolved_similar_names:
             raise FormError("list_faulty", count=str(len(review.plan.faults)))
         await check_preview_unchanged(form, review)
         if form.asks_for_review or not review.is_ready:

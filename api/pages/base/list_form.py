@@ -8,6 +8,7 @@ from collections.abc import Iterable, Sequence
 from itertools import groupby
 
 from api.pages.base.forms import PASTED_TABLE_FIELD, Form, FormError, parse_count_or_none
+from api.services.imports.list_preview import RowFilter, RowState
 from api.services.imports.list_review import ListReview, ListSource
 from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping
 from suyton.domain.documents import DocumentReference
@@ -37,12 +38,20 @@ def read_spreadsheet_and_mapping(
     return source, ListMapping(changed, answers, fix_capitals=not is_unticked)
 
 
+def read_row_filter(form: Form) -> RowFilter:
+    state = next((one for one in RowState if one == form.get_text("show")), None)
+    return RowFilter(state, form.get_text("find"), parse_count_or_none(form.get_text("page")) or 1)
+
+
+def read_previewed_hashes(form: Form) -> set[str]:
+    return set(form.get_all_values("confirms")) - {"preview"}  # which marks even an empty preview
+
+
 async def check_preview_unchanged(form: Form, review: ListReview) -> None:
     """Raise FormError if the form confirms a preview that showed another result."""
-    if form.is_review_confirmation and not form.asks_for_review:
-        hashes = set(form.get_all_values("confirms")) - {"preview"}  # which marks even an empty preview
-        if await review.differs_from_preview(form.idempotency_key, hashes):
-            raise FormError("plan_changed")
+    is_confirmed = form.is_review_confirmation and not form.asks_for_review
+    if is_confirmed and await review.differs_from_preview(form.idempotency_key, read_previewed_hashes(form)):
+        raise FormError("plan_changed")
 
 
 def _read_sheet_layout_corrections(form: Form, table_number: int) -> TableMapping:

@@ -9,9 +9,10 @@ from starlette.responses import RedirectResponse, Response
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form, store_uploaded_files
 from api.pages.base.forms import ConfirmationNeeded, Form, FormError, RedisplayedForm, read_posted_form
-from api.pages.base.list_form import check_preview_unchanged, format_ranges, read_spreadsheet_and_mapping
-from api.services.imports.list_preview import build_import_preview
+from api.pages.base.list_form import check_preview_unchanged, read_spreadsheet_and_mapping
+from api.pages.base.list_table import arrange_preview
 from api.services.imports.list_review import ListReview, dry_run_spreadsheet_import, run_reviewed_import
+from api.services.imports.preview_building import build_list_preview
 from api.services.imports.proposal_columns import list_proposal_columns
 from api.services.imports.proposal_import import (
     ACT,
@@ -96,8 +97,8 @@ def _render_upload_page(ctx: PageContext, offer: BulkProposalOffer, review: List
         list_import=review.request,
         papers=review.plan.papers,
         needs_reason=review.plan.needs_reason,
-        preview=build_import_preview(ctx.import_context, review),
-        format_ranges=format_ranges,
+        preview=build_list_preview(ctx.import_context, review.filled, review.plan),
+        arrange=arrange_preview,
     )
 
 

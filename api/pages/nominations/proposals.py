@@ -62,7 +62,7 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, DossierIncomplete, PrizeUncertain, Unknown
 from suyton.domain.merit import normalize_merit
 from suyton.domain.names import slugify_name
-from suyton.domain.nomination.appraisal import Evidence, judge_nomination_eligibility
+from suyton.domain.nomination.appraisal import Evidence, Judgement, judge_nomination_eligibility
 from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
@@ -77,6 +77,7 @@ from suyton.domain.nomination.particulars import Honorific, requires_state_order
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.ground_choice import choose_ground_id
 from suyton.domain.record.identity import check_personal_details, describe_record, format_birth
 from suyton.domain.record.record import INITIATIVE_SCOPES, Fact, Initiative, RatingLevel, SubjectRecord
 from suyton.domain.round.bloc_round import BlocRound
@@ -166,20 +167,24 @@ def _gather_award_requirements(
     fitting = tuple(
         one for one in rule.grounds if candidature.kind in one.kinds and candidature.subject_kind in one.subjects
     )
-    if candidature.ground_id not in {one.id for one in fitting}:
-        candidature = replace(candidature, ground_id=fitting[0].id if fitting else "")
     records = ctx.container.database.subject_records
     people = records.subjects_of(candidature.unit_id)
     is_at_child = candidature.home_unit_id and may_read_unit_data(ctx.visibility, candidature.home_unit_id)
     at_home = records.subjects_of(candidature.home_unit_id) if is_at_child else people
     known = next((one for one in at_home if one.id == (candidature.subject_id or candidature.unit_id)), None)
-    case = build_initial_nomination(candidature, venue, rulebook, ctx.now)
-    judgement = judge_eligibility_for_reader(records, case, rulebook, ctx.now, ctx.visibility)
-    log_verdict_read(ctx.container.database, judgement.evidence.record, ctx.actor, ctx.now)
     is_named = _needs_subject_name(rule, candidature)
-    if is_named and not candidature.subject_name:  # nobody is named yet, and the unit's own record does not count
-        nobody = SubjectRecord("", candidature.subject_kind, "", candidature.unit_id)
-        judgement = judge_nomination_eligibility(case, Evidence(nobody), rulebook, ctx.now)
+
+    def judge(ground_id: str) -> tuple[Nomination, Judgement]:
+        case = build_initial_nomination(replace(candidature, ground_id=ground_id), venue, rulebook, ctx.now)
+        if is_named and not candidature.subject_name:  # nobody is named yet, and the unit's own record does not count
+            nobody = SubjectRecord("", candidature.subject_kind, "", candidature.unit_id)
+            return case, judge_nomination_eligibility(case, Evidence(nobody), rulebook, ctx.now)
+        return case, judge_eligibility_for_reader(records, case, rulebook, ctx.now, ctx.visibility)
+
+    if candidature.ground_id not in {one.id for one in fitting}:
+        candidature = replace(candidature, ground_id=choose_ground_id(judge("")[1].verdict) if fitting else "")
+    case, judgement = judge(candidature.ground_id)
+    log_verdict_read(ctx.container.database, judgement.evidence.record, ctx.actor, ctx.now)
     unit_kind = ctx.name_lookup.unit_histories.get_history(candidature.unit_id).kind
     unworded = replace(case, merit="", is_school_year=rulebook.counts_school_years(candidature.kind, unit_kind))
     return AwardRequirements(

@@ -17,8 +17,7 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import NotAuthorised
 from suyton.domain.procedure import Act
-from suyton.domain.record.history_import import HistoryProgress, ImportAct
-from suyton.domain.record.history_plan import RecordChange
+from suyton.domain.record.history_import import HistoryImport, HistoryProgress, ImportAct
 from suyton.domain.units.organisation import Province
 from suyton.ports import DocumentStore
 
@@ -44,22 +43,29 @@ class HistoryImportActs:
         check_visible(visibility.can_read_whole_province(progress.case.province_id), "history_import", import_id)
         return progress
 
+    def read_stored_batches(self, case: HistoryImport) -> list[bytes]:
+        batches = []
+        for sha256 in case.batches:
+            with self.store.open(sha256) as stored:
+                batches.append(stored.read())
+        return batches
+
     async def find_start_receipt(self, actor: Actor, key: str, input_hash: str) -> Receipt | None:
         """Find the receipt of an import that was started under this key. Raises IdempotencyKeyReused."""
         import_id, act = _build_import_id_and_act(actor, key, input_hash)
         return await run_in_threadpool(self.database.history_imports.find_start_receipt, import_id, act)
 
     async def start_import(
-        self, actor: Actor, key: str, input_hash: str, source: DocumentReference | str, changes: Sequence[RecordChange]
+        self, actor: Actor, key: str, input_hash: str, source: DocumentReference | str, batches: Sequence[bytes]
     ) -> Receipt:
-        """Start to import the planned changes. ``source`` is the list's file, or its pasted cells."""
+        """Start to import the planned batches. ``source`` is the list's file, or its pasted cells."""
         import_id, act = _build_import_id_and_act(actor, key, input_hash)
 
         def record_import() -> Receipt:
             province, file = self.get_importing_province(actor, act.at), source
             if isinstance(file, str):
                 file = self.store.put(BytesIO(file.encode()), "text/plain", "danh-sach.txt", HISTORY_LIST)
-            return self.database.history_imports.start_import(import_id, province, file, changes, self.store, act)
+            return self.database.history_imports.start_import(import_id, province, file, batches, self.store, act)
 
         receipt = await run_in_threadpool(record_import)
         self.starter.trigger_run_now()

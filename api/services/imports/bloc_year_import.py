@@ -8,7 +8,7 @@ from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import ListOutcome, ListStep, build_dry_run_act, convert_refusal_to_cell_error
 from api.services.imports.unit_columns import DEPUTY, LEADER
 from api.services.queries.planned_year import find_year_to_plan
-from suyton.adapters.spreadsheets.choice_lists import ListEntry
+from suyton.adapters.spreadsheets.list_format import ListEntry
 from suyton.domain.errors import DomainError
 from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.units.blocs import BlocYearStage, set_bloc_leaders_and_members

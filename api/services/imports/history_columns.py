@@ -1,214 +1,385 @@
 """The columns of a list of earlier awards, ratings and initiatives, and the ways in which offices write them."""
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
-from functools import cache
+from datetime import date
+from functools import cache, partial
 
-from api.services.imports.context import ImportContext
+from api.services.imports import history_layout as layout
+from api.services.imports.history_setting import HistorySetting, UnitFinder
 from api.services.imports.proposal_columns import (
-    AWARD_CLUES,
-    BIRTH_CLUES,
     NAME_CLUES,
     NAME_HEADINGS,
-    STAFF_NUMBER_CLUES,
+    POST_CLUES,
+    build_honorific_column,
+    build_subject_kind_column,
+    choose_subject_kind_text,
+    list_personal_columns,
 )
-from suyton.adapters.spreadsheets.choice_lists import Column, FindCode, ListFormat
-from suyton.adapters.spreadsheets.headings import Clues
-from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
+from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
+from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK, ListMapping
 from suyton.domain import office_phrases
-from suyton.domain.names import KnownNames, fix_all_caps
+from suyton.domain.names import fix_all_caps, strip_namesake_suffix
+from suyton.domain.nomination.particulars import Honorific
+from suyton.domain.personal_names import has_common_family_name, is_single_person_name
+from suyton.domain.phrases import find_all
+from suyton.domain.readings import Guessed, NotUnderstood, Read, Reading, get_value
 from suyton.domain.record import history_phrases
-from suyton.domain.record.record import INITIATIVE_SCOPES, RatingLevel
+from suyton.domain.record.earlier_awards import BODY_MARK, AwardReader, Giver, depends_on_giver, find_award_name
+from suyton.domain.record.record import FIRST_YEAR, INITIATIVE_SCOPES, RatingLevel
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, SubjectKind
-from suyton.domain.units.organisation import Province, get_responsible_province
+from suyton.domain.short_forms import canonicalize_award_name
+from suyton.domain.written_dates import read_day
+
+NAME = "name"
+SECTION = "section"
+"""The unit or workplace that a letterhead, a sheet's name or a group row gives to its rows."""
+ONLY_TELL_APART = "honorific", "post", "other_detail"
+"""The fields that are not stored. The template lacks them."""
 
 
-class UnitFinder:
-    """Finds a province's units, also ended ones, by any name that they have had."""
+class HistoryFormat:
+    """Builds the format of one province's lists, and reads the values that need to know the province."""
 
-    def __init__(self, ctx: ImportContext, province: Province) -> None:
-        histories, provinces = ctx.name_lookup.unit_histories, ctx.name_lookup.provinces_by_id
-        own = [one for one in provinces if get_responsible_province(provinces, one).id == province.id]
-        unit_ids = ctx.database.records.list_unit_ids(own)
-        # Active units first: a name that two units have had means the one that has it now.
-        ordered = sorted(unit_ids, key=lambda unit_id: (not ctx.name_lookup.is_unit_active(unit_id), unit_id))
-        self.names = {
-            one: (ctx.name_lookup.get_unit_name(one), *filter(None, histories.by_id[one].all_names)) for one in ordered
-        }
-        known = KnownNames(self.names)
-        suffix = re.compile(rf"(?i) {re.escape(province.name)}$")
-        self.find_unit = cache(
-            lambda name: known.find_code_by_similar_name(suffix.sub("", name)) or known.find_code_by_similar_name(name)
+    def __init__(self, setting: HistorySetting, mapping: ListMapping) -> None:
+        self._setting, self._mapping = setting, mapping
+        self.units = UnitFinder(setting)
+        names = (
+            (rule, (rule.name_vi, rule.name_en)[:: 1 if setting.language == "vi" else -1]) for rule in setting.awards
         )
-        self.split_workplace = cache(self._split_workplace)
+        self._award_choices = {name: rule.id for rule, both in names for name in both}
+        self._award_ids = {canonicalize_award_name(name): id_ for name, id_ in self._award_choices.items()}
+        self._awards = AwardReader(setting.province_names, set(self._award_choices.values()))
+        self._read_years = cache(self._read_year_text)
+        self._split_name = cache(self._split_name_cell)
+        self._name_award = cache(self._join_award_and_givers)
+        self._read_kind = cache(office_phrases.read_subject_kind)
 
-    def _split_workplace(self, text: str) -> tuple[str, str]:
-        """Split “Phòng Kế hoạch, Sở Y tế” into the workplace and the id of its unit, which may be empty."""
-        if unit_id := self.find_unit(text):
-            return "", unit_id
-        for separator in list(re.finditer(r", | [-–] | (trực )?thuộc ", text))[:10]:
-            if unit_id := self.find_unit(text[separator.end() :]):
-                return text[: separator.start()], unit_id
-        return text, ""
+    def build(self) -> ListFormat:
+        has_several_names = cache(office_phrases.has_several_names_or_remark)
 
+        def has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
+            is_person = find_code("subject_kind", texts["subject_kind"]) == SubjectKind.INDIVIDUAL
+            return has_several_names(texts[NAME], is_person=is_person)
 
-def list_history_columns(ctx: ImportContext, province: Province, units: UnitFinder) -> list[Column]:
-    """List the columns. The choice of a unit includes the province, which keeps the records that have none."""
+        return ListFormat(
+            [*self._list_recipient_columns(), *self._list_fact_columns(), *self._list_decision_columns()],
+            self._refine,
+            is_unused=lambda *_: True,  # the layout has found no fact
+            has_doubtful_name=has_doubtful_name,
+            is_long=True,
+            build_splitter=partial(layout.HistoryLayout, read_years=self._read_years),
+            guess_more_columns=layout.guess_fact_columns,
+            labels={
+                SECTION: Clues(read_label=self._read_section_label, is_label_also_a_name=True),
+                layout.GIVER: Clues(read_label=self._read_giver_label, is_label_also_a_name=True),
+            },
+        )
 
-    def label(vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
-        unique = list(dict.fromkeys(map(str, codes)))
-        return {ctx.wording.get_label(language, vocabulary, c): c for language in ctx.languages for c in unique}
+    # --- columns ---
 
-    def heading(column_id: str) -> str:
-        return ctx.say(f"history_column.{column_id}")
+    def _map_labels(self, vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
+        wording, languages, codes = self._setting.wording, self._setting.languages, list(codes)
+        return {
+            wording.get_label(language, vocabulary, code): code for language in languages for code in map(str, codes)
+        }
 
-    def guess_award(text: str) -> str:
-        award_id = "" if _OTHER_BODY in text else history_phrases.guess_earlier_award(text)
-        return award_id if award_id in awards.values() else ""
+    def _heading(self, column_id: str) -> str:
+        return self._setting.say(f"history_column.{column_id}")
 
-    rules = [award for pack in ctx.rulebooks.in_force(province.id).packs() for award in pack.awards]
-    awards = {
-        name: rule.id for rule in rules for name in (rule.name_vi, rule.name_en)[:: 1 if ctx.language == "vi" else -1]
-    }
-    award_clues = replace(
-        AWARD_CLUES, recognize=lambda text: text in awards or office_phrases.get_label_if_names_award(text)
-    )
-    unit_choices = {name: unit_id for unit_id, names in reversed(units.names.items()) for name in names}
-    return [
-        Column(
-            "name",
-            ctx.say("list.subject_name"),
-            30,
-            is_needed=True,
-            also_headed=(*NAME_HEADINGS, "Tập thể, cá nhân", "Tên tập thể"),
-            clues=NAME_CLUES,
-        ),
-        Column(
-            "subject_kind",
-            ctx.say("list.subject_kind"),
-            choices=label("subject_kind", SubjectKind),
-            clues=Clues(pattern="loai doi tuong", read_label=office_phrases.read_subject_kind_label),
-        ),
-        Column("birth", ctx.say("list.birth"), clues=BIRTH_CLUES),
-        Column("staff_number", ctx.say("field.staff_number"), clues=STAFF_NUMBER_CLUES),
-        Column(
-            "workplace",
-            heading("workplace"),
-            30,
-            clues=Clues("(ten )?(don vi|co quan)( cong tac)?$|noi (cong tac|lam)|dia chi|phong ban", spans_rows=True),
-        ),
-        Column(
-            "unit",
-            heading("unit"),
-            30,
-            dict(sorted(unit_choices.items(), key=lambda pair: pair[0] != units.names[pair[1]][0]))
-            | {ctx.say("list.no_unit"): province.id},
-            guess=lambda text: units.split_workplace(text)[1] or province.id,
-            derived_from="workplace",
-            asks_if_empty=True,
-            clues=Clues("(don vi|co quan) (quan ly|chu quan|cap tren)|truc thuoc", recognize=units.find_unit),
-        ),
-        Column(
-            "year",
-            heading("year"),
-            10,
-            is_needed=True,
-            asks_if_empty=True,
-            clues=Clues("nam( hoc| khen thuong| thi dua| xet| dat)?$", read_label=_read_title_year, spans_rows=True),
-        ),
-        Column("award", heading("award"), 44, awards, guess=guess_award, clues=award_clues, keeps_other_texts=True),
-        Column(
-            "kind",
-            heading("kind"),
-            choices=label("commendation_kind", CommendationKind),
-            guess=history_phrases.guess_commendation_kind,
-            clues=Clues("loai hinh"),
-        ),
-        Column(
-            "rating",
-            heading("rating"),
-            30,
-            label("rating_level", RatingLevel),
-            guess=history_phrases.guess_rating,
-            clues=Clues("(ket qua |muc )?(xep loai|danh gia|phan loai)|muc do hoan thanh"),
-            derived_from="award",
-        ),
-        Column("initiative", heading("initiative"), 40, clues=Clues("(ten )?(sang kien|de tai)")),
-        Column(
-            "scope",
-            heading("scope"),
-            choices=label("initiative_scope", INITIATIVE_SCOPES),
-            guess=history_phrases.guess_initiative_scope,
-            clues=Clues("pham vi|cap (sang kien|cong nhan)"),
-            asks_if_empty=True,
-        ),
-        Column(
-            "decision_number", heading("decision_number"), clues=Clues("(so )?(quyet dinh|qd)( so)?$|so (ky )?hieu$")
-        ),
-        Column(
-            "decided_on", heading("decided_on"), clues=Clues("ngay( thang)?( nam)?( ky| ban hanh| quyet dinh| qd|$)")
-        ),
-        Column(
-            "decided_by",
-            heading("decided_by"),
-            30,
-            clues=Clues("(co quan|cap|don vi|noi) (ra |ky )?(quyet dinh|qd|ban hanh|khen|tang)"),
-        ),
-    ]
+    def _list_recipient_columns(self) -> list[Column]:
+        """List them. The choice of a unit includes the province, which keeps the records that have none."""
+        setting = self._setting
+        present = {names[0]: unit_id for unit_id, names in reversed(list(setting.unit_names.items()))}
+        ended = {unit_id: names[0] for unit_id, names in setting.unit_names.items() if present[names[0]] != unit_id}
+        units = dict(sorted(present.items())) | {f"{name} ({id_})": id_ for id_, name in ended.items()}
+        workplace = "(tên )?(đơn vị|cơ quan)( đơn vị)?( công tác)?$|nơi (công tác|làm)|địa chỉ|phòng ban|bộ phận|(khoa )?phòng$|trường$"
+        return [
+            Column(
+                NAME,
+                setting.say("list.subject_name"),
+                30,
+                is_needed=True,
+                also_headed=(*NAME_HEADINGS, "Tập thể, cá nhân", "Tên tập thể"),
+                clues=NAME_CLUES,
+            ),
+            build_subject_kind_column(setting, self._map_labels("subject_kind", SubjectKind), NAME),
+            *list_personal_columns(setting, NAME),
+            build_honorific_column(setting, self._map_labels("honorific", Honorific), NAME),
+            Column("post", setting.say("field.post"), clues=replace(POST_CLUES, recognize=None), shown_under=NAME),
+            Column(
+                "other_detail",
+                self._heading("other_detail"),
+                clues=Clues(
+                    "(số )?(cccd|cmnd|căn cước|định danh|điện thoại)|quê|nguyên quán|dân tộc|nghệ danh", repeats=True
+                ),
+                shown_under=NAME,
+            ),
+            Column(
+                "workplace",
+                self._heading("workplace"),
+                30,
+                clues=Clues(workplace, spans_rows=True, repeats=True),
+                shown_under="unit",
+            ),
+            Column(
+                "unit",
+                self._heading("unit"),
+                30,
+                units | {setting.say("list.no_unit"): setting.province.id},
+                parse=self._read_unit,
+                derived_from="workplace",
+                asks_if_empty=True,
+                is_remembered=False,
+                clues=Clues("(đơn vị|cơ quan) (quản lý|chủ quản|cấp trên)|trực thuộc", recognize=self.units.find_unit),
+            ),
+        ]
 
+    def _list_fact_columns(self) -> list[Column]:
+        year = "năm( học| khen( thưởng)?| thi đua| xét| đạt| được( khen| tặng| công nhận).*| công nhận| tặng)?$|các năm( đạt)?$|niên khóa"
+        award = "hình thức|danh hiệu|(mức|loại|tên|nội dung) khen|(kết quả |thành tích )?(thi đua )?khen thưởng($| (năm|cấp|của|đã|\\d))"
+        ratings = self._map_labels("rating_level", RatingLevel)
+        return [
+            Column(
+                "year",
+                self._heading("year"),
+                10,
+                is_needed=True,
+                parse=self._read_years,
+                not_understood="cell_fault.no_past_year",
+                asks_if_empty=True,
+                lists_values=True,
+                clues=Clues(year, read_label=layout.read_year_label, spans_rows=True, repeats=True),
+            ),
+            Column(
+                "award",
+                self._heading("award"),
+                44,
+                self._award_choices,
+                parse=self._read_award,
+                not_understood="cell_fault.no_own_award",
+                keeps_other_texts=True,
+                clues=Clues(
+                    award, recognize=find_award_name, read_label=layout.read_award_label, split=layout.split_award_cell
+                ),
+            ),
+            Column(
+                "kind",
+                self._heading("kind"),
+                choices=self._map_labels("commendation_kind", CommendationKind),
+                guess=history_phrases.guess_commendation_kind,
+                clues=Clues("loại hình", recognize=_is_never_typical, repeats=True),
+                shown_under="award",
+            ),
+            Column(
+                "rating",
+                self._heading("rating"),
+                30,
+                ratings,
+                parse=lambda text: Read(ratings[text]) if text in ratings else history_phrases.read_rating(text),
+                clues=Clues(
+                    "(kết quả |mức )?(xếp loại|đánh giá|phân loại)|mức độ hoàn thành",
+                    recognize=history_phrases.guess_rating,
+                    repeats=True,
+                ),
+                shown_under="award",
+            ),
+            Column(
+                "initiative",
+                self._heading("initiative"),
+                40,
+                clues=Clues("(tên )?(sáng kiến|đề tài)", repeats=True),
+                shown_under="award",
+            ),
+            Column(
+                "scope",
+                self._heading("scope"),
+                choices=self._map_labels("initiative_scope", INITIATIVE_SCOPES),
+                guess=history_phrases.guess_initiative_scope,
+                clues=Clues("phạm vi|cấp (sáng kiến|công nhận)", recognize=_is_never_typical, repeats=True),
+                asks_if_empty=True,
+                shown_under="award",
+            ),
+        ]
 
-_OTHER_BODY = " – "
-"""Joins an award and a deciding body that is not the province, as in “Bằng khen – Bộ Y tế”."""
+    def _list_decision_columns(self) -> list[Column]:
+        number = "(số |ngày |tháng |năm |và |ký hiệu |của |theo )*(?<!ngày )(?<!năm )(quyết định|q[đd])|số (ngày |tháng |năm |và )+(quyết định|q[đd]|ký|ban hành)|số (ký )?hiệu$|số$"
+        body = "(cơ quan|cấp|đơn vị|nơi|người|thẩm quyền) (ra |ký )?(quyết định|q[đd]|ban hành|khen|tặng|ký|cấp$|công nhận)|cấp$"
+        return [
+            Column(
+                "decision_number",
+                self._heading("decision_number"),
+                parse=lambda text: NotUnderstood() if UNCLEAR_MARK in text else Read(text),
+                clues=Clues(number, read_label=layout.read_decision_label, repeats=True),
+            ),
+            Column(
+                "decided_on",
+                self._heading("decided_on"),
+                parse=partial(read_day, earliest=date(FIRST_YEAR, 1, 1), latest=self._setting.today),
+                not_understood="cell_fault.no_past_day",
+                has_dates=True,
+                clues=Clues(
+                    "ngày( tháng)?( năm)?( ra| ký| ban hành| quyết định| q[đd]| khen| cấp$|$)|thời gian( ký| khen.*)?$",
+                    repeats=True,
+                ),
+                shown_under="decision_number",
+            ),
+            Column(
+                "decided_by",
+                self._heading("decided_by"),
+                30,
+                clues=Clues(body, repeats=True),
+                shown_under="decision_number",
+            ),
+        ]
 
+    # --- values ---
 
-def _read_title_year(title: str) -> str:
-    years = office_phrases.read_title_years(title)
-    return (
-        "-".join(map(str, years[:2]))
-        if years
-        else title
-        if history_phrases.parse_award_year(title) and not title.isdigit()
-        else ""
-    )
+    def _read_year_text(self, text: str) -> Reading:
+        """Read years. If two places name different ones, offer both."""
+        readings = [history_phrases.read_years(one, self._setting.today) for one in text.split(UNCLEAR_MARK)]
+        return NotUnderstood(tuple(filter(None, map(get_value, readings)))) if readings[1:] else readings[0]
 
+    def _read_unit(self, text: str) -> Reading:
+        if text in self._setting.unit_names or text == self._setting.province.id:
+            return Read(text)
+        reading = self.units.read_unit(self.units.split_workplace(text)[1])
+        return Guessed(self._setting.province.id) if isinstance(reading, NotUnderstood) else reading
 
-def build_history_format(ctx: ImportContext, province: Province, units: UnitFinder, mapping: ListMapping) -> ListFormat:
-    @cache
-    def read_name(text: str, kind: str) -> tuple[str, str]:
-        """Return the name without titles, and the kind of recipient."""
-        guess = office_phrases.guess_subject_kind(text) or SubjectKind.INDIVIDUAL
-        kind = kind or (SubjectKind.COLLECTIVE if units.find_unit(text) else guess)
-        name = office_phrases.split_person_cell(text).name if kind == SubjectKind.INDIVIDUAL else text
-        return fix_all_caps(name, is_person=kind in NON_UNIT_SUBJECT_KINDS) if mapping.fix_capitals else name, kind
+    def _read_award(self, text: str) -> Reading:
+        if UNCLEAR_MARK in text:
+            return NotUnderstood()
+        known = text if text in self._award_choices.values() else self._award_ids.get(canonicalize_award_name(text))
+        return Read(known) if known else self._awards.read(text)
 
-    guess_rating, is_provincial_body = cache(history_phrases.guess_rating), cache(history_phrases.is_provincial_body)
-    has_several_names = cache(office_phrases.has_several_names_or_remark)
+    def _read_section_label(self, label: str) -> str:
+        """Return the last line of a label that names a unit, other than the bodies that collect all units' lists."""
+        lines = [history_phrases.trim(re.sub(r"(?i)^đơn vị:|\(\d+[^()]*\)", "", line)) for line in label.splitlines()]
+        for line in reversed(lines):
+            unit_id = self.units.find_unit(self.units.split_workplace(line)[1])
+            is_collector = find_all(
+                "thi đua|(ủy ban nhân dân|ubnd) (tỉnh|thành phố)|^tập thể|^hộ|^cơ sở$", normalize_heading_text(line)
+            )
+            if unit_id == self._setting.province.standing_body_id and line.isupper():
+                continue
+            if unit_id or (office_phrases.is_unit_name(line) and not (is_collector or find_award_name(line))):
+                return fix_all_caps(line)
+        return ""
 
-    def refine_row(texts: dict[str, str], find_code: FindCode) -> None:
-        texts["name"], kind = read_name(texts["name"], find_code("subject_kind", texts["subject_kind"]))
-        texts["subject_kind"] = texts["subject_kind"] or kind
-        workplace = texts["workplace"] = texts["workplace"].replace("\n", ", ")
-        own_unit = "" if kind in NON_UNIT_SUBJECT_KINDS else units.find_unit(texts["name"])
-        texts["unit"] = texts["unit"] or own_unit or units.split_workplace(workplace)[1] or workplace
-        if not texts["rating"] and guess_rating(texts["award"]):
-            texts["rating"], texts["award"] = texts["award"], ""
-        award_id, body = find_code("award", texts["award"]), texts["decided_by"]
-        if award_id.startswith("provincial_") and body and not is_provincial_body(body):
-            texts["award"] += _OTHER_BODY + body
-        elif award_id == "advanced_worker" and kind == SubjectKind.COLLECTIVE:
-            texts["award"] = "advanced_labour_collective"  # both are shortened to “LĐTT”
-        elif award_id == "letter_of_praise" and not body:
-            texts["decided_by"] = texts["award"].partition(" của ")[2]
+    def _read_giver_label(self, label: str) -> str:
+        giver = layout.read_giver_label(label)
+        is_letterhead = giver == label and label.isupper() and self._awards.classify_giver(giver) is Giver.THIS_PROVINCE
+        return "" if is_letterhead or self.units.find_unit(giver) else giver
+
+    # --- rules that involve several fields ---
+
+    def _refine(self, texts: dict[str, str], find_code: FindCode) -> Iterator[str]:
+        kind = self._refine_recipient(texts, find_code)
+        yield from self._refine_workplace(texts, kind)
+        self._refine_award(texts, kind, find_code)
         if not texts["initiative"]:
             del texts["scope"]
 
-    def has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
-        is_person = find_code("subject_kind", texts["subject_kind"]) == SubjectKind.INDIVIDUAL
-        return has_several_names(texts["name"], is_person=is_person)
+    def _split_name_cell(self, text: str) -> tuple[office_phrases.PersonCell, str]:
+        """Split a cell into a person's name, the post and workplace after it, and a stage name in brackets."""
+        person = office_phrases.split_person_cell(text)
+        first, *rest = re.split(r"\n|[,;] | [-–] ", person.name, maxsplit=1)
+        beside = rest[0].replace("\n", ", ") if rest else ""
+        is_second_person = office_phrases.is_person_rather_than_unit(
+            re.split(r"[,;] ", beside)[0]
+        ) and has_common_family_name(beside)
+        if rest and is_single_person_name(strip_namesake_suffix(first)) and not is_second_person:
+            person = replace(person, name=first, post=", ".join(filter(None, (beside, person.post))))
+        bare = strip_namesake_suffix(person.name)
+        alias = person.name.removeprefix(bare).strip(" ()")
+        if (
+            re.fullmatch(r"(?i:(nghệ danh|tức|bí danh):? )?[^\W\d]+( [^\W\d]+){0,3}", alias)
+            and (alias.istitle() or ":" in alias or alias.startswith(("tức", "nghệ danh")))
+            and not office_phrases.is_unit_name(alias)
+        ):
+            return replace(person, name=bare), alias
+        return person, ""
 
-    def is_unused(texts: Mapping[str, str], _mapped: object) -> bool:
-        return not (texts["award"] or texts["rating"] or texts["initiative"])
+    def _refine_recipient(self, texts: dict[str, str], find_code: FindCode) -> str:
+        """Decide the kind of recipient, and move all but a person's name out of its cell. Return the kind."""
+        cell, stated = texts[NAME], find_code("subject_kind", texts["subject_kind"])
+        person, alias = self._split_name(cell)
+        if stated or not texts["subject_kind"]:
+            is_unit = not stated and self.units.find_unit(cell)
+            has_personal_data = person.honorific or texts["birth"] or texts["honorific"]
+            name = (
+                cell if office_phrases.is_unit_name(cell) or stated not in {"", SubjectKind.INDIVIDUAL} else person.name
+            )
+            reading = Read(SubjectKind.COLLECTIVE) if is_unit else self._read_kind(name, stated)
+            if has_personal_data and not stated and not isinstance(reading, Read):
+                reading = Read(SubjectKind.INDIVIDUAL)
+            texts["subject_kind"] = choose_subject_kind_text(name, reading)
+        kind = find_code("subject_kind", texts["subject_kind"])
+        if kind == SubjectKind.INDIVIDUAL:
+            texts[NAME], texts["honorific"] = person.name, texts["honorific"] or person.honorific
+            texts["post"] = ", ".join(filter(None, (texts["post"], person.post))).replace("\n", ", ")
+            texts["other_detail"] = ", ".join(filter(None, (texts["other_detail"], alias)))
+        else:
+            for name in ("birth", "staff_number", "honorific"):
+                del texts[name]
+        if self._mapping.fix_capitals:
+            texts[NAME] = fix_all_caps(texts[NAME], is_person=kind in NON_UNIT_SUBJECT_KINDS)
+        return kind
 
-    columns = list_history_columns(ctx, province, units)
-    return ListFormat(columns, refine_row, is_unused, has_doubtful_name=has_doubtful_name, is_long=True)
+    def _refine_workplace(self, texts: dict[str, str], kind: str) -> Iterator[str]:
+        """Find the workplace and the unit; yield `unit` if only a title or a group row gives it."""
+        units, section = self.units, texts.pop(SECTION, "")
+        workplace = texts["workplace"].replace("\n", ", ")
+        if workplace and office_phrases.is_job_title(workplace) and not office_phrases.is_unit_name(workplace):
+            post, workplace = units.split_post(workplace)
+            texts["post"] = texts["post"] or post
+        elif not workplace:
+            texts["post"], workplace = units.split_post(texts["post"].replace("\n", ", "))
+        if kind not in NON_UNIT_SUBJECT_KINDS:
+            name, unit = units.split_workplace(texts[NAME].replace("\n", ", "))
+            if unit and not name:
+                texts["unit"], texts["workplace"] = unit, ""
+                return
+            if unit and not workplace:  # “Phòng Kế hoạch, Sở Y tế”
+                texts[NAME], workplace = name, unit
+        place, unit = units.split_workplace(workplace)
+        if section and not (unit or texts["unit"]):
+            section_place, unit = units.split_workplace(section)
+            place = place or section_place
+            yield "unit"
+        is_other_unit = unit and texts["unit"] and units.find_unit(unit) != units.find_unit(texts["unit"])
+        texts["workplace"] = workplace if is_other_unit else place
+        texts["unit"] = texts["unit"] or unit or place
+
+    def _join_award_and_givers(self, text: str, body: str, number: str, giver: str) -> str:
+        """Return an award's name with every body that the row names for it, if the body decides which award it is."""
+        is_known = UNCLEAR_MARK not in text and canonicalize_award_name(text) in self._award_ids
+        name = text if is_known or UNCLEAR_MARK in text else fix_all_caps(find_award_name(text)) or text
+        if UNCLEAR_MARK in text or not depends_on_giver(name):
+            return name
+        givers = [body or giver, history_phrases.read_decision_symbol(number)]
+        kinds = [self._awards.classify_giver(one) for one in givers]
+        if kinds[1] is Giver.UNNAMED or (kinds[0] is kinds[1]):
+            givers.pop()
+        joined = BODY_MARK.join((name, *filter(None, givers)))
+        own = self._read_award(name)
+        return name if isinstance(own, Read) and own == self._awards.read(joined) else joined
+
+    def _refine_award(self, texts: dict[str, str], kind: str, find_code: FindCode) -> None:
+        written, giver = texts["award"], texts.pop(layout.GIVER, "")
+        if not written:
+            return
+        texts["award"] = self._name_award(written, texts["decided_by"], texts["decision_number"], giver)
+        texts["kind"] = texts["kind"] or history_phrases.guess_commendation_kind(written)
+        award_id = find_code("award", texts["award"])
+        if award_id == "advanced_worker" and kind and kind not in NON_UNIT_SUBJECT_KINDS:
+            texts["award"] = "advanced_labour_collective"  # both are shortened to “LĐTT”
+        elif award_id == "letter_of_praise" and not texts["decided_by"]:
+            texts["decided_by"] = re.sub(r"(?i)^(gi[ấa]y khen|gk)( c[ủu]a)?\W*", "", texts["award"])
+
+
+def _is_never_typical(_text: str) -> bool:
+    """Keep a field from being found by its cells, since “Cấp tỉnh” or “Đột xuất” also stand in other columns."""
+    return False

@@ -11,8 +11,8 @@ from api.services.imports.context import ImportContext
 from api.services.queries.finding_text import format_refusal_facts
 from api.services.text_limits import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
-from suyton.adapters.spreadsheets.choice_lists import ListEntry
 from suyton.adapters.spreadsheets.criteria_lists import SkippedRow
+from suyton.adapters.spreadsheets.list_format import ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain import person
 from suyton.domain.audit import Receipt, hash_user_input
@@ -94,8 +94,8 @@ class ListOutcome:
     """The complete plan of an import."""
 
     steps: list[ListStep] = field(default_factory=list)
-    known: int = 0
-    """The number of rows that change nothing."""
+    known: list[tuple[int, int]] = field(default_factory=list)
+    """The origins of the entries that change nothing."""
     doubts: list[AmbiguousName] = field(default_factory=list)
     faults: list[CellError] = field(default_factory=list)
     skipped_blocs: list[str] = field(default_factory=list)
@@ -242,21 +242,21 @@ def summarize_steps_for_preview(ctx: ImportContext, outcome: ListOutcome) -> Ite
     if outcome.skipped_blocs:
         yield ctx.say("list.skipped_blocs"), "; ".join(outcome.skipped_blocs)
     if outcome.known or not by_kind:
-        yield ctx.say("list_step.known"), str(outcome.known)
+        yield ctx.say("list_step.known"), str(len(outcome.known))
 
 
 def describe_skipped_rows(ctx: Translator, passed: Sequence[SkippedRow]) -> Iterator[tuple[str, str]]:
     """Yield preview rows for the skipped spreadsheet rows, grouped by reason."""
     for why in dict.fromkeys(one.why for one in passed):
         alike = (one for one in passed if one.why == why)
-        rows = [f"{_format_cell_reference(ctx, one.place)} “{one.text[:MAX_ROW_CHARS_SHOWN]}”" for one in alike]
+        rows = [f"{format_cell_place(ctx, one.place)} “{one.text[:MAX_ROW_CHARS_SHOWN]}”" for one in alike]
         yield ctx.say(f"passed_as.{why}", count=len(rows)), _join_first_names_and_count_rest(ctx, rows, MAX_NAMES_SHOWN)
 
 
 MAX_ROW_CHARS_SHOWN = 60
 
 
-def _format_cell_reference(ctx: Translator, place: str) -> str:
+def format_cell_place(ctx: Translator, place: str) -> str:
     """Format a Word table's cell reference in the user's language; leave a worksheet's unchanged."""
     title, _, cell = place.rpartition("!")
     table = WORD_TABLE_TITLE.fullmatch(title)
@@ -273,7 +273,7 @@ def format_grouped_cell_errors(ctx: Translator, faults: Iterable[CellError]) -> 
     """Format each distinct error once, with the cells in which it occurs."""
     places: dict[str, list[str]] = {}
     for one in faults:
-        places.setdefault(ctx.say(one.sentence, **one.facts), []).append(_format_cell_reference(ctx, one.place))
+        places.setdefault(ctx.say(one.sentence, **one.facts), []).append(format_cell_place(ctx, one.place))
     cells_by_message = {
         message: _join_first_names_and_count_rest(ctx, list(dict.fromkeys(cells)), MAX_CELLS_SHOWN)
         for message, cells in places.items()

@@ -1,6 +1,6 @@
 """Reads a list with the user's mapping, plans its import, and carries it out once confirmed."""
 
-from collections.abc import Awaitable, Callable, Collection, Sequence
+from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from io import BytesIO
 from typing import BinaryIO
@@ -8,7 +8,8 @@ from typing import BinaryIO
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import AmbiguousName, format_grouped_cell_errors
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.choice_lists import FilledList, ListEntry, ListFormat, read_spreadsheet_list
+from suyton.adapters.spreadsheets.choice_lists import read_spreadsheet_list
+from suyton.adapters.spreadsheets.list_format import FilledList, ListFormat, Question
 from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping, SavedMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.threads import run_in_threadpool
@@ -45,22 +46,54 @@ class ListSource:
 
 
 @dataclass
-class ListPlan:
+class RowResult:
+    """What importing one entry would do, as far as its values do not show it."""
+
+    note: str = ""
+    is_known: bool = False
+    """Whether it adds nothing."""
+    questions: list[Question] = field(default_factory=list)
+    """The questions that arise only when the entry is compared with the records, or with other entries."""
+    similar_names: list[str] = field(default_factory=list)
+    """The names of the `AmbiguousName`s that concern it."""
+
+
+@dataclass(kw_only=True)
+class ListFindings:
     """What importing a list's entries would do."""
 
-    start: Callable[[str], Awaitable[ImportResult]]
-    """Carries the plan out under an idempotency key."""
-    count_started: Callable[[str], int]
-    """Counts the changes that an earlier request with this idempotency key has made or begun."""
     faults: list[CellError] = field(default_factory=list)
     summary: Sequence[tuple[str, str]] = ()
     """Each kind of change, with those whom it concerns."""
     hashes: Sequence[str] = ()
     """A hash of each change, by which a confirmation names what its preview showed."""
+    results: Mapping[int, RowResult] = field(default_factory=dict)
+    """By the entry's position."""
+    warnings: Sequence[str] = ()
+    """What the user should know before confirming, though it is no error."""
     similar_names: Sequence[AmbiguousName] = ()
+    missing_papers: Sequence[str] = ()
+
+    @property
+    def has_unresolved_similar_names(self) -> bool:
+        """Whether the user has yet to say if a name is the same as a similar known one."""
+        return any(not name.answer for name in self.similar_names)
+
+    @property
+    def is_ready(self) -> bool:
+        return not (self.faults or self.missing_papers or self.has_unresolved_similar_names)
+
+
+@dataclass(kw_only=True)
+class ListPlan(ListFindings):
+    """The findings about a list of proposals, people or units, and the way to import it."""
+
+    start: Callable[[str], Awaitable[ImportResult]]
+    """Carries the plan out under an idempotency key."""
+    count_started: Callable[[str], int]
+    """Counts the changes that an earlier request with this idempotency key has made or begun."""
     papers: Sequence[str] = ()
     """The kinds of paper that must be sent with the list."""
-    missing_papers: Sequence[str] = ()
     needs_reason: bool = False
     """Whether the list goes over an allowance that a reason can excuse."""
 
@@ -76,9 +109,7 @@ class ListImport:
     source: ListSource
     mapping: ListMapping
     list_format: ListFormat
-    plan: Callable[[Sequence[ListEntry]], ListPlan]
-    list_warnings: Callable[[FilledList], Sequence[str]] = lambda _: ()
-    """Lists what the user should know before confirming, though it is no error."""
+    plan: Callable[[FilledList], ListPlan]
 
 
 @dataclass(frozen=True)
@@ -90,14 +121,8 @@ class ListReview:
     plan: ListPlan
 
     @property
-    def has_unresolved_similar_names(self) -> bool:
-        """Whether the user has yet to say if a name is the same as a similar known one."""
-        return any(not name.answer for name in self.plan.similar_names)
-
-    @property
     def is_ready(self) -> bool:
-        is_blocked = self.plan.faults or self.plan.missing_papers or self.has_unresolved_similar_names
-        return self.request.source.is_given and not is_blocked
+        return self.request.source.is_given and self.plan.is_ready
 
     async def differs_from_preview(self, key: str, confirms: Collection[str] | None) -> bool:
         """Return whether the import would do more or less than the preview with these hashes, if any, showed.
@@ -114,30 +139,29 @@ class ListReview:
 
 def dry_run_spreadsheet_import(ctx: ImportContext, request: ListImport) -> ListReview:
     """Read and check a list without changing anything. An unusable file is a fault of the plan."""
+    filled = empty = FilledList(request.list_format, request.mapping)
     if not request.source.is_given:
-        return ListReview(request, FilledList(), request.plan(()))
+        return ListReview(request, empty, request.plan(empty))
     saved = SavedMapping(*ctx.database.list_mappings.find_import_corrections(request.kind, request.owner_id))
-    filled = FilledList()
     try:
         with request.source.open(ctx) as content:
             filled = read_spreadsheet_list(content, request.list_format, request.mapping, saved)
-        _check_column_mapping(request, filled)
+        check_column_mapping(filled)
     except FileUnusable as error:
-        plan = request.plan(())
+        plan = request.plan(empty)
         plan.faults = [CellError("", f"cell_fault.{error.code}", error.facts)]
         return ListReview(request, filled, plan)
-    return ListReview(request, filled, request.plan(filled.rows))
+    return ListReview(request, filled, request.plan(filled))
 
 
-def _check_column_mapping(request: ListImport, filled: FilledList) -> None:
+def check_column_mapping(filled: FilledList) -> None:
     """Raise FileUnusable if the mapping names something unknown, or no column has the names."""
-    columns = {column.id: column for column in request.list_format.columns}
-    for table in request.mapping.tables:
+    for table in filled.mapping.tables:
         if not 0 < table.table <= len(filled.tables):
             raise FileUnusable("mapping_unknown", given=str(table.table))
-        if unknown := set(table.columns.values()) - {IGNORED, *columns}:
+        if unknown := set(table.columns.values()) - {IGNORED, *(column.id for column in filled.list_format.columns)}:
             raise FileUnusable("mapping_unknown", given=min(unknown))
-    name = next(column for column in columns.values() if column.is_needed)
+    name = filled.list_format.name_column
     read = [table for table in filled.tables if table.should_be_imported]
     if not read:
         raise FileUnusable("no_table_chosen")

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from api.services.imports.context import ImportContext
 from api.services.imports.proposal_columns import NAME_HEADINGS, NAME_PARTS, NAME_PATTERN
-from suyton.adapters.spreadsheets.choice_lists import Column, FindCode, ListFormat
 from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
+from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.domain.authority import Role
 from suyton.domain.names import KnownNames, fix_all_caps
@@ -17,16 +17,17 @@ from suyton.domain.office_phrases import (
     split_person_cell,
 )
 from suyton.domain.person import Office
+from suyton.domain.phrases import find_all
 from suyton.domain.units.similar_names import SimilarUnitNames
 
 UNIT_ROLES = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
 """The roles that are held at a unit. Each of the others has one scope in a province."""
-_COMMITTEE = "(ubnd|uy ban nhan dan) (tinh|thanh pho)"
+_COMMITTEE = "(ubnd|ủy ban nhân dân) (tỉnh|thành phố)"
 _WORKPLACES: dict[str, str] = {
     Role.CHAIRMAN: _COMMITTEE,
     Role.VICE_CHAIRMAN: _COMMITTEE,
     Role.RECORDS_CLERK: _COMMITTEE,
-    Role.STANDING_OFFICER: "thi dua|tdkt",
+    Role.STANDING_OFFICER: "thi đua|t[đd]kt",
 }
 """Where the holders of these roles work. The clerk of a department is not the province's clerk."""
 
@@ -65,7 +66,7 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
             also_headed=NAME_HEADINGS,
             clues=Clues(pattern=NAME_PATTERN, parts=NAME_PARTS, recognize=is_person_rather_than_unit),
         ),
-        Column("login", ctx.say("field.login"), 24, clues=Clues(pattern="(ten )?(tai khoan|dang nhap)|user ?name")),
+        Column("login", ctx.say("field.login"), 24, clues=Clues(pattern="(tên )?(tài khoản|đăng nhập)|user ?name")),
         Column(
             "office",
             ctx.say("field.office"),
@@ -74,7 +75,7 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
             is_needed=True,
             guess=lambda text: "" if "," in text else guess_user_role(text),
             clues=Clues(
-                pattern="vai tro|(phan |nhom )?quyen|chuc (danh|vu) (trong )?hoi dong",
+                pattern="vai trò|(phân |nhóm )?quyền|chức (danh|vụ) (trong )?hội đồng",
                 recognize=guess_user_role,
                 read_label=guess_user_role,
             ),
@@ -85,9 +86,10 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
             ctx.say("page.unit"),
             choices={name: unit for unit, names in units.items() for name in names},
             guess=guess_unit,
+            is_remembered=False,
             derived_from="office",
             clues=Clues(
-                pattern="(ten )?(don vi|co quan)|noi cong tac",
+                pattern="(tên )?(đơn vị|cơ quan)|nơi công tác",
                 # A name in capitals is the letterhead of whoever wrote the list.
                 read_label=lambda label: "" if label.isupper() else known.find_code_by_name(label),
                 spans_rows=True,
@@ -117,7 +119,7 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> 
             role_text
             and words
             and role in _WORKPLACES
-            and not re.search(rf"{_WORKPLACES[role]}|\b{scopes[role]}$|^{scopes[role]}", words)
+            and not find_all(f"{_WORKPLACES[role]}|{scopes[role]}$|^{scopes[role]}", words)
         )
         texts["office"] = f"{role_text}, {workplace}" if is_elsewhere else role_text
         if find_code("office", texts["office"]) not in UNIT_ROLES:

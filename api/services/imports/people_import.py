@@ -14,7 +14,7 @@ from api.services.imports.import_steps import (
     find_unprintable_name_errors,
 )
 from api.services.imports.people_columns import UNIT_ROLES, format_role_and_scope
-from suyton.adapters.spreadsheets.choice_lists import ListEntry
+from suyton.adapters.spreadsheets.list_format import ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.authority import Role
 from suyton.domain.errors import DomainError, OfficeUnknown
@@ -70,11 +70,11 @@ class _PeoplePlanner:
         office = self._central_offices.get(role) or f"{role}/{row.values['unit']}"
         login = row.values["login"].lower() or _make_login(name)
         if not row.values["login"] and self._holds_office(self._stored.get(login), office):
-            self.outcome.known += 1  # the same list was imported before
+            self.outcome.known.append(row.origin)  # the same list was imported before
         elif errors := list(self._find_row_errors(row, login)):
             self.outcome.faults += errors
         elif self._holds_office(self._people.get(login), office):
-            self.outcome.known += 1
+            self.outcome.known.append(row.origin)
         else:
             try:
                 self.outcome.steps.append(self._plan_account_or_appointment(login, name, office))

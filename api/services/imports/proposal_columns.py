@@ -3,49 +3,129 @@
 import re
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
+from datetime import date
+from functools import partial
+from typing import Protocol
 
 from api.services.imports.context import ImportContext
-from suyton.adapters.spreadsheets.choice_lists import Column, FindCode, ListFormat
 from suyton.adapters.spreadsheets.headings import Clues
+from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
 from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping
 from suyton.domain import office_phrases as phrases
 from suyton.domain.names import fix_all_caps, is_same_name
 from suyton.domain.nomination.particulars import INDIVIDUAL_ONLY_FIELDS, Honorific, requires_state_order
+from suyton.domain.phrases import find_all
+from suyton.domain.readings import Guessed, Read, Reading, get_value
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Occupation, SubjectKind
+from suyton.domain.written_dates import read_birth
 from suyton.wording import Language
 
+NAME = "subject_name"
 NAME_HEADINGS = ("Họ và tên", "Họ tên", "Tên cá nhân")
-NAME_PATTERN = "(cap bac |hoc ham |hoc vi |chuc danh |va )*ho (va )?ten"
-NAME_PARTS = "ho( va)?|ten|(ho (va )?)?(ten |chu )?(dem|lot)"
+NAME_PATTERN = "(cấp bậc |học hàm |học vị |chức danh |và )*họ (và )?tên"
+NAME_PARTS = "họ( và)?|tên|(họ (và )?)?(tên |chữ )?(đệm|lót)"
 
-_OTHER_NAMES = re.compile(
-    r"\b(dai dien|truong|lanh dao|dung dau|giam doc|chu tich|phu trach|lien he|dau moi|nguoi (ky|lap)|ghi chu|que)\b"
+_OTHER_NAMES = (
+    "đại diện|trưởng|trường|lãnh đạo|đứng đầu|giám đốc|chủ tịch|phụ trách|liên hệ|đầu mối|người (ký|lập)|ghi chú|quê"
 )
 """Headings of columns whose names are not those of the nominees."""
 NAME_CLUES = Clues(
     pattern=(
-        f"{NAME_PATTERN}|ten (cua )?(tap the|ca nhan)|(nguoi|doi tuong) (duoc|de nghi)"
-        "|(tap the|ca nhan) (va |hoac )?(ca nhan|tap the|duoc|de nghi)"
+        f"{NAME_PATTERN}|tên (của )?(tập thể|cá nhân)|(người|đối tượng) (được|đề nghị)"
+        "|(tập thể|cá nhân) (và |hoặc )?(cá nhân|tập thể|được|đề nghị)"
     ),
     parts=NAME_PARTS,
-    fallbacks=("tap the|ca nhan", "(ten )?(co quan )?don vi( duoc .*)?", "doi tuong"),
+    fallbacks=("tập thể|cá nhân", "(tên )?(cơ quan )?đơn vị( được .*)?", "đối tượng"),
     recognize=lambda text: phrases.is_person_name(text) or phrases.is_unit_name(text),
     outranks_fallbacks=lambda heading, text: (
-        not _OTHER_NAMES.search(heading) and phrases.is_person_rather_than_unit(text)
+        not find_all(_OTHER_NAMES, heading) and phrases.is_person_rather_than_unit(text)
     ),
 )
 AWARD_CLUES = Clues(
-    pattern="hinh thuc|danh hieu|de nghi( khen| tang| cong nhan| xet|$)|(muc|loai) khen|khen thuong$",
+    pattern="hình thức|danh hiệu|đề nghị( khen| tặng| công nhận| xét|$)|(mức|loại) khen|khen thưởng$",
     read_label=phrases.get_label_if_names_award,
     split=phrases.split_awards,
+    skips_earlier_years=True,
 )
 _SUMMARY_CLUES = Clues(
-    pattern="(tom tat |trich ngang |noi dung )?thanh tich|tom tat|ly do|noi dung|trich yeu",
+    pattern="(tóm tắt |trích ngang |nội dung )?thành tích|tóm tắt|lý do|nội dung|trích yếu",
     recognize=lambda text: text.count(" ") >= 3 and not phrases.is_job_title(text),
 )
-BIRTH_CLUES = Clues(pattern="((ngay|thang|nam|va) )+sinh|sinh (ngay|nam)|(ns|ntns)$|(date|year) of birth")
-STAFF_NUMBER_CLUES = Clues(pattern="(ma( so)?|so hieu) (can bo|cong chuc|vien chuc|nhan vien|cb|nv)|staff number")
+POST_CLUES = Clues(
+    "chức (vụ|danh)|công việc|vị trí|nghề nghiệp|nhiệm vụ (được|chính|đảm)", recognize=phrases.is_job_title
+)
+_BIRTH = "((ngày|tháng|năm|và) )+sinh|sinh (ngày|năm)|(ns|ntns)$|(date|year) of birth"
+_STAFF_NUMBER = "(mã( số)?|số hiệu) (cán bộ|công chức|viên chức|nhân viên|cb|nv|cbcc\\w*)|ms(cb|nv)|staff number"
+
+
+class ListWording(Protocol):
+    """What is needed to word and read the columns that several kinds of list have."""
+
+    @property
+    def today(self) -> date: ...
+
+    def say(self, key: str, /, **facts: object) -> str: ...
+
+
+def list_personal_columns(ctx: ListWording, name_field: str) -> list[Column]:
+    """List the columns that tell namesakes apart."""
+    birth = Column(
+        "birth",
+        ctx.say("list.birth"),
+        parse=partial(read_birth, today=ctx.today),
+        not_understood="cell_fault.no_birth",
+        clues=Clues(_BIRTH, parts="(ngày|tháng|năm) sinh", has_subheadings=True),
+        has_dates=True,
+        shown_under=name_field,
+    )
+    return [
+        birth,
+        Column("staff_number", ctx.say("field.staff_number"), clues=Clues(_STAFF_NUMBER), shown_under=name_field),
+    ]
+
+
+def build_honorific_column(ctx: ListWording, choices: Mapping[str, str], name_field: str) -> Column:
+    clues = Clues(pattern="giới tính|giới$|ông bà|ông$|danh xưng|nam nữ", date_field="birth")
+    return Column(
+        "honorific",
+        ctx.say("field.honorific"),
+        24,
+        choices,
+        guess=_guess_honorific,
+        clues=clues,
+        shown_under=name_field,
+    )
+
+
+def _guess_honorific(text: str) -> str:
+    return {"ông": "mr", "bà": "ms"}.get(text.lower().strip(":."), IGNORED)
+
+
+def build_subject_kind_column(ctx: ListWording, choices: Mapping[str, str], name_field: str) -> Column:
+    """Build the column for the kind of recipient. Where that is in doubt, its text is the name."""
+    return Column(
+        "subject_kind",
+        ctx.say("list.subject_kind"),
+        choices=choices,
+        guess=_guess_subject_kind,
+        not_understood="cell_fault.no_subject_kind",
+        clues=Clues(
+            "loại đối tượng", recognize=phrases.read_subject_kind_label, read_label=phrases.read_subject_kind_label
+        ),
+        derived_from=name_field,
+        shown_under=name_field,
+    )
+
+
+def _guess_subject_kind(name: str) -> str:
+    reading = phrases.read_subject_kind(name)
+    return reading.value if isinstance(reading, Guessed) else ""
+
+
+def choose_subject_kind_text(name: str, reading: Reading) -> str:
+    """Return the text for the column that `build_subject_kind_column` builds."""
+    return reading.value if isinstance(reading, Read) else " ".join(name.split())
 
 
 def list_proposal_columns(
@@ -67,19 +147,14 @@ def list_proposal_columns(
     }
     columns = [
         Column(
-            "subject_name",
+            NAME,
             ctx.say("list.subject_name"),
             30,
             is_needed=True,
             also_headed=(*NAME_HEADINGS, "Tập thể, cá nhân", "Tên tập thể"),
             clues=NAME_CLUES,
         ),
-        Column(
-            "subject_kind",
-            ctx.say("list.subject_kind"),
-            choices=label("subject_kind", (subject for rule in rules for subject in rule.subjects)),
-            clues=Clues(pattern="loai doi tuong", read_label=phrases.read_subject_kind_label),
-        ),
+        build_subject_kind_column(ctx, label("subject_kind", (kind for rule in rules for kind in rule.subjects)), NAME),
         Column(
             "occupation",
             ctx.say("page.proposal.occupation"),
@@ -108,36 +183,27 @@ def list_proposal_columns(
             clues=_SUMMARY_CLUES,
             asks_if_empty=True,
         ),
-        Column("initiatives", ctx.say("list.initiatives"), 40),
-        Column("ground_id", ctx.say("list.ground_id"), 44, grounds),
-        Column(
-            "honorific",
-            ctx.say("field.honorific"),
-            24,
-            label("honorific", Honorific),
-            guess=lambda text: {"ông": "mr", "bà": "ms"}.get(text.lower().strip(":."), IGNORED),
-            clues=Clues(pattern="gioi tinh|ong ba|ong$|danh xung|nam nu", date_field="birth"),
-        ),
-        Column(
-            "post",
-            ctx.say("field.post"),
-            24,
-            clues=Clues(
-                "chuc (vu|danh)|cong viec|vi tri|nghe nghiep|nhiem vu (duoc|chinh|dam)", recognize=phrases.is_job_title
-            ),
-        ),
+        Column("initiatives", ctx.say("list.initiatives"), 40, shown_under="summary"),
+        Column("ground_id", ctx.say("list.ground_id"), 44, grounds, shown_under="award_id"),
+        build_honorific_column(ctx, label("honorific", Honorific), NAME),
+        Column("post", ctx.say("field.post"), 24, clues=POST_CLUES, shown_under=NAME),
         Column(
             "address",
             ctx.say("field.address"),
             24,
             also_headed=("Đơn vị công tác", "Nơi công tác"),
             clues=Clues(
-                "(ten |thuoc )?(don vi|co quan)(?! tinh)|dia chi|noi (o|lam)|phong ban|khoa|truong$", spans_rows=True
+                "(tên |thuộc )?(đơn vị|cơ quan)(?! tính)|địa chỉ|nơi (ở|làm)|phòng ban|khoa|trường$", spans_rows=True
             ),
+            shown_under=NAME,
         ),
-        Column("nationality", ctx.say("field.nationality"), 24),
+        Column("nationality", ctx.say("field.nationality"), 24, shown_under=NAME),
         Column(
-            "is_posthumous", ctx.say("field.is_posthumous"), 24, dict.fromkeys(label("field", ["is_posthumous"]), "yes")
+            "is_posthumous",
+            ctx.say("field.is_posthumous"),
+            24,
+            dict.fromkeys(label("field", ["is_posthumous"]), "yes"),
+            shown_under="award_id",
         ),
         Column(
             "state_order",
@@ -145,6 +211,7 @@ def list_proposal_columns(
             24,
             {order: order for rule in rules for order in rule.orders},
             derived_from="award_id",
+            shown_under="award_id",
             asks_if_empty=True,
         ),
     ]
@@ -162,8 +229,7 @@ def build_proposal_spreadsheet_format(
 ) -> ListFormat:
     columns = list_proposal_columns(ctx, awards.values(), kind, *ctx.languages)
     if any(column.id == "post" for column in columns):  # these only tell namesakes apart, so the template lacks them
-        columns.append(Column("birth", ctx.say("list.birth"), clues=BIRTH_CLUES))
-        columns.append(Column("staff_number", ctx.say("field.staff_number"), clues=STAFF_NUMBER_CLUES))
+        columns += list_personal_columns(ctx, NAME)
     by_id = {column.id: column for column in columns}
     refiner = _ProposalRefiner(ctx.name_lookup.get_unit_name(unit_id), awards, by_id, mapping.fix_capitals)
     return ListFormat(
@@ -191,8 +257,10 @@ class _ProposalRefiner:
 
     def normalise_row(self, texts: dict[str, str], find_code: FindCode) -> None:
         rule = self.awards.get(find_code("award_id", texts["award_id"]))
-        if not texts["subject_kind"]:
-            texts["subject_kind"] = self._guess_subject_kind(texts["subject_name"], texts.get("post", ""), rule)
+        stated = find_code("subject_kind", texts["subject_kind"]) if texts["subject_kind"] else ""
+        if stated or not texts["subject_kind"]:
+            reading = self._read_subject_kind(texts[NAME], texts.get("post", ""), rule, stated)
+            texts["subject_kind"] = choose_subject_kind_text(texts[NAME], reading)
         kind = find_code("subject_kind", texts["subject_kind"])
         if kind == SubjectKind.INDIVIDUAL and "occupation" in texts:
             self._normalise_individual_row(texts, find_code)
@@ -209,20 +277,28 @@ class _ProposalRefiner:
             elif not self.columns["award_id"].find_choice(texts["award_id"]):
                 texts["state_order"] = texts["award_id"]  # “Huân chương Lao động hạng Ba”
 
-    def _guess_subject_kind(self, name: str, post: str, rule: AwardRule | None) -> str:
+    def _read_subject_kind(self, name: str, post: str, rule: AwardRule | None, stated: str) -> Reading:
         subjects = rule.subjects if rule else tuple(SubjectKind)
-        is_unit = is_same_name(name, self.unit_name)
-        guess = phrases.guess_subject_kind(name) or (SubjectKind.COLLECTIVE if is_unit else "")
-        if guess == SubjectKind.ENTERPRISE and guess not in subjects:
-            guess = SubjectKind.COLLECTIVE
-        if guess and (guess in subjects or SubjectKind.INDIVIDUAL in subjects):
-            return guess
+        if is_same_name(name, self.unit_name) and not stated:
+            return Read(
+                phrases.guess_subject_kind(name)
+                if SubjectKind.ENTERPRISE in subjects and phrases.is_unit_name(name)
+                else SubjectKind.COLLECTIVE
+            )
+        reading = phrases.read_subject_kind(name, stated)
+        kind = get_value(reading)
+        if stated:
+            return reading
+        if kind == SubjectKind.ENTERPRISE and kind not in subjects:
+            kind = SubjectKind.COLLECTIVE
         # A household goes by its head's name, and a name of two words may be a village's.
-        is_named_person = not guess and phrases.is_person_name(fix_all_caps(name, is_person=True))
-        is_person = is_named_person and (len(name.split()) > 2 or phrases.is_job_title(post))
-        if SubjectKind.INDIVIDUAL in subjects or (is_person and SubjectKind.HOUSEHOLD not in subjects):
-            return SubjectKind.INDIVIDUAL
-        return subjects[0]
+        is_person = kind == SubjectKind.INDIVIDUAL and (len(name.split()) > 2 or phrases.is_job_title(post))
+        if SubjectKind.INDIVIDUAL in subjects:
+            has_post = kind in {"", SubjectKind.INDIVIDUAL} and phrases.is_job_title(post)
+            return Read(kind or SubjectKind.INDIVIDUAL) if has_post or isinstance(reading, Read) else reading
+        if kind in subjects or (is_person and SubjectKind.HOUSEHOLD not in subjects):
+            return Read(kind)
+        return Read(subjects[0])
 
     def _normalise_individual_row(self, texts: dict[str, str], find_code: FindCode) -> None:
         person = phrases.split_person_cell(texts["subject_name"])

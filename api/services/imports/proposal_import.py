@@ -4,7 +4,7 @@ Each row is validated like a single proposal. Nothing is submitted until all
 rows are valid; then each becomes a case of its own.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime
@@ -16,10 +16,11 @@ from api.services.background.tasks import MAX_CONCURRENT_CASES
 from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import SAME_AS, convert_refusal_to_cell_error, find_long_or_unprintable_cells
-from api.services.imports.list_review import ListImport, ListPlan, ListSource
+from api.services.imports.list_review import ListImport, ListPlan, ListSource, RowResult
 from api.services.imports.namesakes import RowMatcher, label_nominees
 from api.services.imports.proposal_allowances import ListAllowances
 from api.services.imports.proposal_columns import build_proposal_spreadsheet_format
+from api.services.imports.proposal_grounds import GROUND, ListGrounds
 from api.services.nominees import NomineeFinder, TypedNominee
 from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.queries.finding_text import format_finding
@@ -32,7 +33,7 @@ from api.services.typed_proposals import (
     suggest_fix_for_all_caps_name,
 )
 from api.services.visibility import log_verdict_read, may_read_unit_data
-from suyton.adapters.spreadsheets.choice_lists import FilledList, ListEntry
+from suyton.adapters.spreadsheets.list_format import FilledList, ListEntry
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.threads import run_in_threadpool
@@ -56,15 +57,17 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.office_phrases import read_title_years
 from suyton.domain.record.fact_acts import Subject
-from suyton.domain.record.identity import parse_birth
-from suyton.domain.record.record import Answer
+from suyton.domain.record.record import Answer, Verdict
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.written_dates import convert_to_stored_birth
 
 ACT = "propose"
 LIST_PAPER = "proposal_list"
 """The paper kind of the uploaded spreadsheet, which is not added to any dossier."""
 MAX_PROPOSALS = 500
+
+ChooseGround = Callable[[Candidature, Verdict], str]
 
 
 @dataclass(frozen=True)
@@ -218,22 +221,28 @@ def prepare_proposal_import(
     awards = {**offer.awards, **others, **offer.awards}
     identify = partial(_derive_import_id, ctx, source, mapping)
 
-    def plan(rows: Sequence[ListEntry]) -> ListPlan:
-        faults = _find_count_or_achievement_errors(offer, shared, rows) if source.is_given else []
+    def plan(filled: FilledList) -> ListPlan:
+        faults = _find_count_or_achievement_errors(offer, shared, filled.rows) if source.is_given else []
         listed: dict[str, ListedProposal] = {}
         rows_by_id: dict[str, ListEntry] = {}
-        rows = [] if faults else rows
+        rows = [] if faults else filled.rows
+        results = {position: RowResult() for position in range(len(rows))}
         typed = [_find_row_errors(row) or _read_row_nominee(ctx, offer, awards, shared, row) for row in rows]
         finder = NomineeFinder(ctx.database, ctx.name_lookup.unit_histories, ctx.actor, offer.unit_id, awards, ctx.now)
         nominees = [nominee for nominee in typed if isinstance(nominee, TypedNominee)]
         matcher = RowMatcher(ctx, finder, nominees, mapping.answers.get(SAME_AS, {}))
-        for row, nominee in zip(rows, typed, strict=True):
+        grounds = ListGrounds(ctx, mapping.answers.get(GROUND, {}), dossier)
+        for row, nominee, result in zip(rows, typed, results.values(), strict=True):
             if isinstance(nominee, list):
                 faults += nominee
                 continue
-            if not (candidature := matcher.match_row(nominee)):
+            asked = len(matcher.questions)
+            candidature = matcher.match_row(nominee)
+            result.similar_names = list(matcher.questions)[asked:]
+            if not candidature:
                 continue
-            found = _parse_proposal_row(ctx, offer, awards[candidature.award_id], candidature, row)
+            choose_ground = partial(grounds.choose_ground, awards[candidature.award_id], result)
+            found = _parse_proposal_row(ctx, offer, awards[candidature.award_id], candidature, row, choose_ground)
             if isinstance(found, list):
                 faults += found
             elif listed.setdefault(found.candidature.nomination_id, found) is not found:
@@ -242,6 +251,10 @@ def prepare_proposal_import(
                 faults.append(row.build_cell_error("subject_name", "fault.listed_twice", name=name, first=first))
             else:
                 rows_by_id[found.candidature.nomination_id] = row
+                result.is_known = found.answer is None
+                result.note = (
+                    ctx.get_label("answer", found.answer) if found.answer else ctx.say("page.proposal_list.there")
+                )
         labels = label_nominees([proposal.candidature for proposal in listed.values()])
         listed = {
             id_: replace(proposal, label=labels[proposal.candidature.subject_id]) for id_, proposal in listed.items()
@@ -259,20 +272,14 @@ def prepare_proposal_import(
             needs_reason=places.needs_reason,
             hashes=[proposal.content_hash for proposal in new.values()],
             similar_names=list(matcher.questions.values()),
-            papers=papers,
+            results=results,
+            warnings=[*_list_year_and_summary_warnings(ctx, offer, filled), *grounds.list_warnings()],
+            papers=tuple(dict.fromkeys((*papers, *grounds.lacking_papers))),
             missing_papers=[kind for kind in papers if all(kind != one.kind for one in dossier)],
         )
 
     list_format = build_proposal_spreadsheet_format(ctx, offer.unit_id, awards, offer.kind, mapping)
-    return ListImport(
-        "proposals",
-        offer.unit_id,
-        source,
-        mapping,
-        list_format,
-        plan,
-        partial(_list_year_and_summary_warnings, ctx, offer),
-    )
+    return ListImport("proposals", offer.unit_id, source, mapping, list_format, plan)
 
 
 def _find_count_or_achievement_errors(
@@ -333,7 +340,12 @@ def _find_row_errors(row: ListEntry) -> list[CellError]:
 
 
 def _parse_proposal_row(
-    ctx: ImportContext, offer: BulkProposalOffer, rule: AwardRule, candidature: Candidature, row: ListEntry
+    ctx: ImportContext,
+    offer: BulkProposalOffer,
+    rule: AwardRule,
+    candidature: Candidature,
+    row: ListEntry,
+    choose_ground: ChooseGround,
 ) -> ListedProposal | list[CellError]:
     """Validate a row's candidature as one proposal, or return its errors."""
     try:
@@ -343,7 +355,7 @@ def _parse_proposal_row(
         if unknown := [name for name, id_ in initiatives.items() if not id_]:
             errors.append(row.build_cell_error("initiatives", "fault.initiative_unknown", given=unknown[0]))
         candidature = replace(candidature, initiatives=tuple(initiatives.values()))
-        return errors or _evaluate_row_eligibility(ctx, candidature, row.values["summary"])
+        return errors or _evaluate_row_eligibility(ctx, candidature, row.values["summary"], choose_ground)
     except RoundNeeded:
         return [row.build_cell_error("award_id", "fault.no_open_round", year=str(offer.year))]
     except DomainError as error:
@@ -363,7 +375,7 @@ def _read_row_nominee(
         **row.values,
         "ground_id": _find_ground_id(rule, subject_kind, row.values.get("ground_id", "")),
         "achievement": shared.name,
-        "birth": parse_birth(row.values.get("birth", "")),
+        "birth": convert_to_stored_birth(row.values.get("birth", "")),
     }
     candidature = fill_candidature_from_form(ctx.database, shared.build_candidature(offer, rule.id), typed)
     return TypedNominee(candidature, states_workplace="address" not in row.lacking)
@@ -381,7 +393,9 @@ def _find_candidature_cell_errors(rule: AwardRule, candidature: Candidature, row
         yield row.build_cell_error("state_order", "fault.missing")
 
 
-def _evaluate_row_eligibility(ctx: ImportContext, candidature: Candidature, summary: str) -> ListedProposal:
+def _evaluate_row_eligibility(
+    ctx: ImportContext, candidature: Candidature, summary: str, choose_ground: ChooseGround
+) -> ListedProposal:
     """Evaluate a row's eligibility. Raises the DomainError that proposing it would."""
     try:
         case = ctx.acts.openings.build_nomination_case(Propose(ctx.actor, summary), candidature)
@@ -391,6 +405,8 @@ def _evaluate_row_eligibility(ctx: ImportContext, candidature: Candidature, summ
     judgement = judge_eligibility_for_reader(records, case.nomination, case.rulebook, ctx.now, ctx.visibility)
     log_verdict_read(ctx.database, judgement.evidence.record, ctx.actor, ctx.now)
     verdict = judgement.verdict
+    if not candidature.ground_id and (ground_id := choose_ground(candidature, verdict)):
+        return _evaluate_row_eligibility(ctx, replace(candidature, ground_id=ground_id), summary, choose_ground)
     why = () if verdict.answer is Answer.ELIGIBLE else list_decisive_findings(verdict, verdict.answer)
     findings = (format_finding(ctx.wording, ctx.language, one.code, dict(one.facts)) for one in why)
     return ListedProposal(candidature, summary, verdict.answer, tuple(findings), draft=case.nomination)

@@ -13,8 +13,8 @@ from api.services.imports.import_steps import (
     run_import_steps,
     summarize_steps_for_preview,
 )
-from api.services.imports.list_review import ListImport, ListPlan, ListSource
-from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry, ListFormat
+from api.services.imports.list_review import ListImport, ListPlan, ListSource, RowResult
+from suyton.adapters.spreadsheets.list_format import Column, FilledList, ListEntry, ListFormat
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.authority import Role
@@ -78,7 +78,8 @@ def prepare_unit_or_staff_import(ctx: ImportContext, kind: str, source: ListSour
     if not setup.is_allowed(ctx):
         raise NotAuthorised(act=f"enter_{kind}", roles=", ".join(setup.roles))
 
-    def plan(rows: Sequence[ListEntry]) -> ListPlan:
+    def plan(filled: FilledList) -> ListPlan:
+        rows = filled.rows
         faults = [fault for row in rows for fault in (*row.faults, *find_long_or_unprintable_cells(row))]
         outcome = ListOutcome(faults=faults)
         if rows and not faults:
@@ -94,7 +95,18 @@ def prepare_unit_or_staff_import(ctx: ImportContext, kind: str, source: ListSour
             summary=list(summarize_steps_for_preview(ctx, outcome)) if rows and not faults else (),
             hashes=[step.content_hash for step in outcome.steps],
             similar_names=outcome.doubts,
+            results={} if faults else _describe_row_results(rows, outcome),
         )
 
     list_format = setup.build_format(ctx, mapping)
     return ListImport(kind, ctx.province_id, source, mapping, list_format, plan)
+
+
+def _describe_row_results(rows: Sequence[ListEntry], outcome: ListOutcome) -> dict[int, RowResult]:
+    doubts = {doubt.name for doubt in outcome.doubts}
+    return {
+        position: RowResult(
+            is_known=row.origin in outcome.known, similar_names=[text for text in row.values.values() if text in doubts]
+        )
+        for position, row in enumerate(rows)
+    }

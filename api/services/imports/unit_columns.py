@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from functools import partial
 
 from api.services.imports.context import ImportContext
-from suyton.adapters.spreadsheets.choice_lists import Column, FindCode, ListFormat
 from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text, strip_bullet
+from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
 from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping
 from suyton.domain.names import fix_all_caps, is_same_name
 from suyton.domain.office_phrases import (
@@ -15,6 +15,7 @@ from suyton.domain.office_phrases import (
     is_unit_name,
     read_bloc_name_from_label,
 )
+from suyton.domain.phrases import match_whole
 from suyton.domain.rules.terms import UnitKind
 from suyton.wording import Language
 
@@ -34,6 +35,7 @@ def build_unit_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> L
     return ListFormat(
         columns,
         partial(_normalise_unit_row, mapping),
+        recipient_kind="unit",
         expand=_split_bloc_row_into_unit_rows,
         has_doubtful_name=lambda texts, _: has_several_names_or_remark(texts["name"], is_person=False),
     )
@@ -51,8 +53,8 @@ def _list_unit_spreadsheet_columns(ctx: ImportContext, *languages: Language) -> 
             is_needed=True,
             also_headed=("Tên đơn vị", "Cơ quan, đơn vị", "Tên cơ quan, đơn vị", "Đơn vị", "Unit"),
             clues=Clues(
-                pattern="ten (cac )?(co quan|don vi)|(ten )?(khoi|cum).* don vi|(cac )?don vi (thanh vien|dia phuong|trong)",
-                fallbacks=("ten|co quan|(cac )?thanh vien( khoi)?|ten goi",),
+                pattern="tên (các )?(cơ quan|đơn vị)|(tên )?(khối|cụm).* đơn vị|(các )?đơn vị (thành viên|địa phương|trong)",
+                fallbacks=("tên|cơ quan|(các )?thành viên( khối)?|tên gọi",),
                 recognize=is_unit_name,
             ),
         ),
@@ -60,14 +62,14 @@ def _list_unit_spreadsheet_columns(ctx: ImportContext, *languages: Language) -> 
             "short_name",
             ctx.say("page.unit_page.short_name"),
             20,
-            clues=Clues(pattern="(ten )?(viet |goi )?tat|ten ngan"),
+            clues=Clues(pattern="(tên )?(viết |gọi )?tắt|tên ngắn"),
         ),
         Column(
             "bloc",
             ctx.say("page.bloc"),
             40,
             clues=Clues(
-                pattern="(thuoc |ten )?(khoi|cum)(?! (truong|pho))",
+                pattern="(thuộc |tên )?(khối|cụm)(?! (trưởng|phó))",
                 recognize=read_bloc_name_from_label,
                 read_label=read_bloc_name_from_label,
                 spans_rows=True,
@@ -81,9 +83,9 @@ def _list_unit_spreadsheet_columns(ctx: ImportContext, *languages: Language) -> 
             also_headed=("Trưởng khối, phó khối", "Khối trưởng, khối phó"),
             guess=lambda text: guess_bloc_leader_or_deputy(text) or IGNORED,
             clues=Clues(
-                pattern="(chuc danh|vai tro|nhiem vu)( trong (khoi|cum)|$)",
+                pattern="(chức danh|vai trò|nhiệm vụ)( trong (khối|cụm)|$)",
                 recognize=lambda text: (
-                    guess_bloc_leader_or_deputy(text) or normalize_heading_text(text) == "thanh vien"
+                    guess_bloc_leader_or_deputy(text) or match_whole("thành viên", normalize_heading_text(text))
                 ),
             ),
         ),

@@ -17,10 +17,10 @@ from api.services.imports.import_steps import (
 )
 from api.services.imports.unit_columns import DEPUTY, LEADER
 from api.services.queries.planned_year import find_year_to_plan
-from suyton.adapters.spreadsheets.choice_lists import ListEntry
+from suyton.adapters.spreadsheets.list_format import ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.errors import DomainError
-from suyton.domain.names import KnownNames
+from suyton.domain.names import KnownNames, canonicalize_name
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units import changes
 from suyton.domain.units.kinds import guess_unit_kind
@@ -90,7 +90,8 @@ def plan_units_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: Ma
             outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
     histories = _dry_run_unit_changes(ctx, listed, outcome)
     _plan_parent_changes(ctx, listed, histories, outcome)
-    outcome.known = len(rows) - len({name for step in outcome.steps if step.kind != "bloc" for name in step.names})
+    changed = {canonicalize_name(name) for step in outcome.steps if step.kind != "bloc" for name in step.names}
+    outcome.known = [row.origin for row in rows if canonicalize_name(row.values["name"]) not in changed]
     plan_bloc_membership_changes(ctx, members, histories, outcome)
     return outcome
 

@@ -71,8 +71,14 @@ class RecordToReview:
     namesake: Subject | None
 
 
-def encode_batch(changes: list[RecordChange]) -> bytes:
-    return _BATCH.dump_json(changes, exclude_defaults=True)
+def encode_batches(changes: Iterable[RecordChange]) -> list[bytes]:
+    """Split changes into batches, and encode each as it is stored. An import without changes has one empty batch."""
+    batches = list(split_into_batches(changes)) or [[]]
+    return [gzip.compress(_BATCH.dump_json(batch, exclude_defaults=True), 1, mtime=0) for batch in batches]
+
+
+def decode_batch(batch: bytes) -> list[RecordChange]:
+    return _BATCH.validate_json(gzip.decompress(batch))
 
 
 class SqlHistoryImports(Queries):
@@ -103,15 +109,12 @@ class SqlHistoryImports(Queries):
         import_id: str,
         province: Province,
         file: DocumentReference,
-        changes: Iterable[RecordChange],
+        encoded: Iterable[bytes],
         documents: DocumentStore,
         act: Act,
     ) -> Receipt:
-        """Store the changes as batches, and record the import. Raises NotAuthorised or HistoryImportRunning."""
-        batches = [
-            documents.put(BytesIO(gzip.compress(encode_batch(batch), 1, mtime=0)), "application/gzip", "batch", "batch")
-            for batch in list(split_into_batches(changes)) or [[]]
-        ]
+        """Store the encoded batches, and record the import. Raises NotAuthorised or HistoryImportRunning."""
+        batches = [documents.put(BytesIO(batch), "application/gzip", "batch", "batch") for batch in encoded]
         hashes = tuple(batch.sha256 for batch in batches)
         case = HistoryImport(
             import_id, province.id, province.standing_body_id, file, hashes, act.actor.account_id, act.at
@@ -151,7 +154,7 @@ class SqlHistoryImports(Queries):
         if (due := _find_due_batch(progress, ImportStage.IMPORTING)) != batch:
             return due
         with documents.open(progress.case.batches[batch]) as stored:  # before the write lock is taken
-            changes = _BATCH.validate_json(gzip.decompress(stored.read()))
+            changes = decode_batch(stored.read())
         with self._transactions.open_write_session() as session:
             head, row = _lock_import(session, import_id)
             if _find_due_batch(_build_progress(row), ImportStage.IMPORTING) == batch:

@@ -1,209 +1,230 @@
-"""Reads the rows of a list into entries, converting the texts of choices to their codes.
+"""Reads the rows of a list into entries.
 
-A text that is no choice becomes one question, however many rows have it.
+A text that is guessed or not understood becomes one question, however many rows have it.
 """
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
-from functools import cache, cached_property
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cache, lru_cache
 from itertools import islice
-from typing import BinaryIO
+from typing import BinaryIO, assert_never
 
-from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.headings import (
-    UNCLEAR_MARK,
-    Clues,
-    Heading,
-    convert_tick_to_heading_value,
-    is_date_or_year,
-    list_column_keys,
-    strip_bullet,
-)
-from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping, SavedMapping
-from suyton.adapters.spreadsheets.row_kinds import has_row_number
+from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
+from suyton.adapters.spreadsheets.column_guesses import convert_tick_to_heading_value
+from suyton.adapters.spreadsheets.headings import Heading, is_row_number_heading, strip_bullet
+from suyton.adapters.spreadsheets.list_format import Column, FilledList, ListEntry, ListFormat, Question, RowPart
+from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, ListMapping, SavedMapping
+from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS, has_row_number
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
 from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
 from suyton.domain.names import normalize_typed_text, strip_honorific
-from suyton.domain.short_forms import canonicalize_award_name, index_name_variants
+from suyton.domain.readings import Empty, Guessed, NotUnderstood, Read, get_value
+from suyton.domain.written_dates import DayOrder, append_day_order, decide_day_order
 
-ENTRIES_PER_ROW, MAX_EXTRA_ENTRIES = 3, 2000
-"""One cell can name many awards or units. These keep the work proportional to the rows."""
-
-RENAMED = {
-    "Người kiểm tra": "Cán bộ kiểm tra, giám sát",
-    "Works, studies or fights directly": "Not in a leading position",
-}
-"""Maps choice labels in previously downloaded templates to the current labels."""
-
-
-@dataclass(frozen=True)
-class Column:
-    """A field of an import list, and how to find it in an office's own table."""
-
-    id: str
-    heading: str
-    width: int = 18
-    choices: Mapping[str, str] = field(default_factory=dict)
-    """Maps the drop-down's labels to codes; empty for free text."""
-    is_needed: bool = False
-    """Whether every row needs a value. The first needed column is the row's name."""
-    also_headed: tuple[str, ...] = ()
-    """Alternative headings that offices use in their own lists."""
-    guess: Callable[[str], str] | None = None
-    """Guesses the code of a text that is not a choice; returns "" if it cannot tell."""
-    clues: Clues = field(default_factory=Clues)
-    asks_if_empty: bool = False
-    """Whether the user is asked for one value for all rows that have none."""
-    derived_from: str = ""
-    """The field from which `refine` may fill this one; errors then point at that cell."""
-    keeps_other_texts: bool = False
-    """Whether a text that is no choice, and for which `guess` finds none, becomes the value."""
-
-    @cached_property
-    def labels(self) -> dict[str, str]:
-        """The first label of each code."""
-        labels: dict[str, str] = {}
-        for label, code in self.choices.items():
-            labels.setdefault(code, label)
-        return labels
-
-    @cached_property
-    def _codes(self) -> dict[str, str]:
-        """The codes by normalized label, whether current or former."""
-        former = {
-            label.replace(now, then, 1): code
-            for then, now in RENAMED.items()
-            for label, code in self.choices.items()
-            if label.startswith(now)
-        }
-        return index_name_variants(former | dict(self.choices))
-
-    def find_choice(self, text: str) -> str:
-        """Return the code of which the text is a label, an alias or the code itself, or ""."""
-        return text if text in self.labels else self._codes.get(canonicalize_award_name(text), "")
-
-    def accepts_as_value(self, answer: str) -> bool:
-        return bool(answer) and (answer == IGNORED or not self.choices or answer in self.labels)
-
-
-FindCode = Callable[[str, str], str]
-"""Returns the code for a field id and a text, from the choices, answers and guesses, or ""."""
-
-
-@dataclass(frozen=True)
-class ListFormat:
-    """The columns of one kind of list, and the rules that involve several of them."""
-
-    columns: Sequence[Column]
-    refine: Callable[[dict[str, str], FindCode], None] | None = None
-    """Moves texts between the fields of an entry, and removes the fields that do not apply."""
-    is_unused: Callable[[Mapping[str, str], Collection[str]], bool] | None = None
-    """Returns whether a row was left unfilled, given its texts and the fields that have columns."""
-    expand: Callable[[dict[str, str]], Iterable[dict[str, str]]] = lambda texts: [texts]
-    """Divides the texts of a row that names several into the texts of one entry each."""
-    has_doubtful_name: Callable[[Mapping[str, str], FindCode], bool] | None = None
-    """Returns whether the user must confirm or retype the name in an entry's refined texts."""
-    is_long: bool = False
-    """Whether the limits for long lists apply, and the preview shows only some rows."""
-
-
-@dataclass(frozen=True)
-class ListEntry:
-    """A parsed row: its values by column id, with choices converted to their codes."""
-
-    values: Mapping[str, str]
-    places: Mapping[str, str]
-    """The cell reference of each column, including empty cells."""
-    faults: list[CellError] = field(default_factory=list)
-    lacking: Mapping[str, str] = field(default_factory=dict)
-    """The headings of the columns that its list does not have."""
-    origin: tuple[int, int] = (0, 0)
-    """The numbers of its table and its row. A row with two awards makes two entries."""
-    original_name: str = ""
-    """The name as the list has it, if the reader or the user has changed it."""
-
-    def build_cell_error(self, column: str, sentence: str, **facts: str) -> CellError:
-        """Build an error for this row's cell in ``column``."""
-        if sentence == "fault.missing" and column in self.lacking:
-            sentence, facts = "cell_fault.column_missing", {"column": self.lacking[column]}
-        return CellError(self.places[column], sentence, facts)
-
-
-@dataclass
-class Question:
-    """A cell text that the user must confirm on import: an unknown choice, a doubtful name or a blank."""
-
-    field: str
-    text: str
-    guess: str
-    """The reader's guess, or the answer that was given for an earlier list."""
-    answer: str
-    rows: int = 0
-    is_name: bool = False
-
-    @property
-    def value(self) -> str:
-        return self.answer or self.guess
-
-
-@dataclass(frozen=True)
-class FilledList:
-    """A parsed spreadsheet list: its entries, their tables, and the texts that the user must confirm."""
-
-    rows: tuple[ListEntry, ...] = ()
-    tables: tuple[Table, ...] = ()
-    questions: tuple[Question, ...] = ()
-
-    def collect_reusable_corrections(self) -> SavedMapping:
-        """Collect the user's column and value corrections that also apply to later files."""
-        columns = {
-            key: table.columns.get(column, IGNORED)
-            for table in self.tables
-            for column, key in list_column_keys(table.header.texts).items()
-            if table.should_be_imported and table.columns.get(column) != table.guessed_columns.get(column)
-        }
-        answers: dict[str, dict[str, str]] = {}
-        for question in self.questions:
-            if question.text and not question.is_name and question.answer not in {"", IGNORED}:
-                answers.setdefault(question.field, {})[question.text] = question.answer
-        return SavedMapping(columns, answers)
+ENTRIES_PER_ROW = 3
+"""One cell can name many awards or units. This and the extra entries keep the work proportional to the rows."""
+EXTRA_ENTRIES, EXTRA_ENTRIES_OF_LONG_LIST = 2_000, 50_000
 
 
 def read_spreadsheet_list(
     content: BinaryIO, list_format: ListFormat, mapping: ListMapping | None = None, saved: SavedMapping | None = None
 ) -> FilledList:
     """Read a list with the user's corrections. Raises FileUnusable if it is not a spreadsheet."""
-    mapping, saved = mapping or ListMapping(), saved or SavedMapping()
-    reader = _EntryReader(list_format, mapping, saved)
-    headings = list(reader.headings.values())
     pages = read_worksheets(content, is_long=list_format.is_long)
-    tables = find_tables(pages, headings, mapping.tables, saved.columns, splits_side_by_side=True)
-    most = MAX_EXTRA_ENTRIES + ENTRIES_PER_ROW * sum(len(table.rows) for table in tables)
-    found = (entry for table in tables if table.should_be_imported for entry in reader.read_table(table))
-    entries = list(islice(found, most + 1))
+    return read_list_from_worksheets(pages, list_format, mapping or ListMapping(), saved or SavedMapping())
+
+
+def read_list_from_worksheets(
+    pages: Iterable[WorksheetPage], list_format: ListFormat, mapping: ListMapping, saved: SavedMapping
+) -> FilledList:
+    """Read a list with the user's corrections. Raises FileUnusable if it has too many entries."""
+    builder = _EntryBuilder(list_format, mapping, saved)
+    tables = find_tables(
+        pages,
+        list(builder.headings.values()),
+        mapping.tables,
+        {key: name for key, name in saved.columns.items() if name != IGNORED},
+        splits_side_by_side=True,
+        guess_more_columns=list_format.guess_more_columns,
+    )
+    read = [table for table in tables if table.should_be_imported]
+    dates = [_collect_typed_dates(table, list_format.columns) for table in read]
+    order = decide_day_order(text for columns in dates for texts in columns.values() for text in texts)
+    readers = (_TableReader(builder, list_format, table, own, order) for table, own in zip(read, dates, strict=True))
+    extra = EXTRA_ENTRIES_OF_LONG_LIST if list_format.is_long else EXTRA_ENTRIES
+    most = extra + ENTRIES_PER_ROW * sum(len(table.rows) for table in tables)
+    entries = tuple(islice((entry for reader in readers for entry in reader.read_rows()), most + 1))
     if len(entries) > most:
         raise FileUnusable("too_many", most=str(most))
-    return FilledList(tuple(entries), tuple(tables), tuple(reader.questions.values()))
+    return FilledList(
+        list_format, mapping, entries, tuple(tables), tuple(builder.questions.values()), tuple(builder.dropped)
+    )
 
 
-class _EntryReader:
-    """Converts the imported rows of tables to entries, and collects the texts that the user must confirm."""
+def _collect_typed_dates(table: Table, columns: Iterable[Column]) -> dict[int, list[str]]:
+    """Collect the texts of each column of dates, except the dates that the file stores as such."""
+    fields = {column.id for column in columns if column.has_dates or column.clues.date_field}
+    rows = [row.cells for row in table.rows if table.should_import_row(row)]
+    return {
+        column: [row[column].text.strip() for row in rows if column in row and not row[column].is_date]
+        for column, name in table.columns.items()
+        if name in fields
+    }
+
+
+class _RepeatedValues:
+    """Divides a row by the values of one field, as when a person is proposed for two awards."""
+
+    def __init__(self, table: Table, column: Column, heading: Heading) -> None:
+        self.fields: Collection[str] = [column.id]
+        self._table, self._column, self._heading = table, column, heading
+
+    def split_row(self, row: SheetRow, texts: Mapping[int, str]) -> list[RowPart]:
+        column, values = self._column, {}
+        for number in (number for number in texts if self._table.columns.get(number) == column.id):
+            text = convert_tick_to_heading_value(self._heading, self._table.header.texts.get(number, ()), texts[number])
+            is_whole = column.find_choice(text) or UNCLEAR_MARK in text
+            for value in [text] if is_whole or not column.clues.split else column.clues.split(text):
+                values[value] = number
+        return [RowPart({column.id: text}, {column.id: number}) for text, number in values.items() if text]
+
+
+class _TableReader:
+    """Collects the texts of each entry of one table, from its cells and from the rows above them."""
+
+    def __init__(
+        self,
+        builder: "_EntryBuilder",
+        list_format: ListFormat,
+        table: Table,
+        typed_dates: Mapping[int, Sequence[str]],
+        order_of_file: DayOrder | None,
+    ) -> None:
+        self._builder, self._format, self._table = builder, list_format, table
+        self._columns = {column.id: column for column in list_format.columns}
+        self._name = list_format.name_column.id
+        self._mapped = set(table.columns.values())
+        self._lacking = {name: one.heading for name, one in self._columns.items() if name not in self._mapped}
+        orders = {column: decide_day_order(texts) for column, texts in typed_dates.items()}
+        self._orders = {c: order_of_file or DayOrder.DAY_FIRST if own is None else own for c, own in orders.items()}
+        repeated = next((one for one in list_format.columns if one.clues.split), None)
+        self._splitter = (
+            list_format.build_splitter(table)
+            if list_format.build_splitter
+            else repeated and _RepeatedValues(table, repeated, builder.headings[repeated.id])
+        )
+        self._split_fields = self._splitter.fields if self._splitter else ()
+        doubtful = (table.columns.get(c) for c in table.header.doubtful if table.mapping.get_field(c) is None)
+        self._doubtful_fields = {name for name in doubtful if name and self._columns[name].is_needed} - {self._name}
+        self._numbering = {c for c, texts in table.header.texts.items() if is_row_number_heading(texts[0])}
+        self._read_tick = cache(self._convert_tick)
+
+    def read_rows(self) -> Iterator[ListEntry]:
+        above: dict[str, str] = {}
+        for row in self._table.rows:
+            if row.reason in {*HEADING_REASONS, "note"} and not self._table.should_import_row(row):
+                above = above if row.reason == "heading" else {}
+                continue
+            cells, empty_entry = self._read_cells(row)
+            own = self._join_shared_texts(cells)
+            is_numbered = min(row.cells) not in self._table.columns and has_row_number(row.cells)
+            has_own_part = any(self._table.columns.get(column) in self._split_fields for column in cells)
+            continues = above and has_own_part and not own[self._name] and not is_numbered  # the name is written once
+            texts = above | {name: text for name, text in own.items() if text} if continues else self._inherit(row, own)
+            above = texts
+            if self._table.should_import_row(row) and (parts := self._split_row(row, cells, texts, empty_entry)):
+                yield from self._build_entries(row, texts, parts, empty_entry)
+
+    def _read_cells(self, row: SheetRow) -> tuple[dict[int, str], ListEntry]:
+        """Return the texts of a row's visible cells, and an entry without values."""
+        table, cells, faults = self._table, {}, []
+        places = {name: self._locate(number, row) for number, name in reversed(list(table.columns.items()))}
+        for number, cell in sorted(row.cells.items()):
+            text = normalize_text_keeping_lines(cell.text)
+            if number in table.columns and cell.fault:
+                faults.append(CellError(self._locate(number, row), f"cell_fault.{cell.fault}", {"given": text}))
+            elif number in self._orders and not cell.is_date:
+                cells[number] = append_day_order(text, self._orders[number])
+            elif number in table.columns or number not in table.hidden_columns:
+                cells[number] = text
+        # Errors about a column that the table lacks point at the row's name.
+        first = places.get(self._name) or self._locate(min(row.cells), row)
+        unread = tuple(text for c, text in cells.items() if c not in table.columns and c not in self._numbering)
+        origin = table.mapping.table, row.number
+        return cells, ListEntry(
+            {}, dict.fromkeys(self._lacking, first) | places, faults, self._lacking, origin, unread=unread
+        )
+
+    def _locate(self, column: int, row: SheetRow) -> str:
+        return format_cell_reference(self._table.sheet, column, row.number)
+
+    def _join_shared_texts(self, cells: Mapping[int, str]) -> dict[str, str]:
+        """Return the texts that all entries of a row share, by field id."""
+        texts = dict.fromkeys(self._columns, "")
+        for number, name in self._table.columns.items():
+            column, text = self._columns[name], cells.get(number, "")
+            if not text or name in self._split_fields:
+                continue
+            if column.clues.date_field in texts and text[0].isdigit() and len(text) > 1:
+                texts[column.clues.date_field] = texts[column.clues.date_field] or text
+            if column.choices:
+                text = self._read_tick(name, number, text)
+            if text and not (column.choices and texts[name]):
+                separator = " " if name == self._name else "/" if column.has_dates else ", "
+                texts[name] += separator + text if texts[name] else text
+        texts[self._name] = strip_bullet(texts[self._name])
+        return texts
+
+    def _convert_tick(self, field_id: str, column: int, text: str) -> str:
+        return convert_tick_to_heading_value(
+            self._builder.headings[field_id], self._table.header.texts.get(column, ()), text
+        )
+
+    def _inherit(self, row: SheetRow, texts: dict[str, str]) -> dict[str, str]:
+        """Add what titles and group rows say, unless the row has, or needs to have, a text of its own."""
+        for name, text in row.inherited.items():
+            if name not in self._mapped or not (texts[name] or self._columns[name].is_needed):
+                texts[name] = text
+        return texts
+
+    def _split_row(
+        self, row: SheetRow, cells: Mapping[int, str], texts: Mapping[str, str], empty_entry: ListEntry
+    ) -> list[RowPart]:
+        """Divide a row into the parts of its entries; return none if it turns out to be skipped."""
+        if self._splitter and (parts := self._splitter.split_row(row, cells)):
+            return parts
+        is_unused = self._format.is_unused and self._format.is_unused(texts, self._mapped)
+        if is_unused and not empty_entry.faults:
+            row.reason = row.reason or "blank"
+        return [RowPart({})] if self._table.should_import_row(row) else []
+
+    def _build_entries(
+        self, row: SheetRow, texts: dict[str, str], parts: Iterable[RowPart], empty_entry: ListEntry
+    ) -> Iterator[ListEntry]:
+        for part in parts:
+            places = {name: self._locate(column, row) for name, column in part.columns.items()}
+            placed = replace(empty_entry, places={**empty_entry.places, **places})
+            for one in self._format.expand(texts | part.texts):
+                yield from self._builder.build_entry_per_name(one, part.guessed | self._doubtful_fields, placed)
+
+
+class _EntryBuilder:
+    """Converts the texts of entries to values, and collects those that were guessed or not understood."""
 
     def __init__(self, list_format: ListFormat, mapping: ListMapping, saved: SavedMapping) -> None:
         self._format, self._mapping, self._saved = list_format, mapping, saved
         self._columns = {column.id: column for column in list_format.columns}
-        self._name = next(column.id for column in list_format.columns if column.is_needed)
-        self._repeated = next((one.id for one in list_format.columns if one.clues.split), "")
-        self._normalize = cache(normalize_text_keeping_lines)
-        self._read_tick = cache(self._convert_tick)
+        self._name = list_format.name_column.id
         self._look_up = cache(self._resolve_value_or_question)
         self.headings = {column.id: self._build_heading_matcher(column) for column in list_format.columns}
+        self.headings |= {name: Heading(name, (), clues=clues) for name, clues in list_format.labels.items()}
         self.questions: dict[tuple[str, str], Question] = {}
+        self.dropped: list[ListEntry] = []
 
     def _build_heading_matcher(self, column: Column) -> Heading:
         def is_choice(text: str) -> bool:
-            found = self._look_up(column.id, text)
+            found = self._look_up(column.id, text, False)
             return (found.guess if isinstance(found, Question) else found) not in {"", IGNORED}
 
         clues = column.clues
@@ -212,139 +233,118 @@ class _EntryReader:
         words = (column.heading, *column.also_headed)
         return Heading(column.id, words, column.is_needed, clues, bool(column.choices))
 
-    def _resolve_value_or_question(self, field_id: str, text: str) -> str | Question:
-        """Return the value that a cell's text stands for, or a question for the user if it is unclear."""
+    def _resolve_value_or_question(self, field_id: str, text: str, is_guessed: bool) -> str | Question:
+        """Return the value that a text stands for, or else a question. ``is_guessed`` doubts the text itself."""
         column = self._columns[field_id]
-        if not (column.choices if text else column.asks_if_empty):
-            return text
-        text = " ".join(text.split())
-        if code := column.find_choice(text):
-            return code
-        guess = self._saved.answers.get(field_id, {}).get(text, "")
-        kept = text if column.keeps_other_texts else ""
-        is_saved = column.accepts_as_value(guess) or (guess and guess == kept)
-        if not is_saved and column.guess and text and UNCLEAR_MARK not in text:
-            guess = column.guess(text) or kept
-        answer = self._mapping.answers.get(field_id, {}).get(text, "")
-        guess, answer = (value if column.accepts_as_value(value) or value == kept else "" for value in (guess, answer))
-        return Question(field_id, text, guess, answer)
+        text = " ".join(text.split()) if column.choices or column.parse or is_guessed else text
+        guess = ""
+        options: tuple[str, ...] = ()
+        match column.read(text):
+            case Read(value) if not is_guessed:
+                return value
+            case Read(value) | Guessed(value):
+                guess = value
+            case Empty():
+                if text or not column.asks_if_empty:
+                    return ""
+            case NotUnderstood(meanings):
+                options = meanings
+            case unexpected:
+                assert_never(unexpected)
+        saved = self._saved.answers.get(field_id, {}).get(text, "") if column.is_remembered else ""
+        remembered = "" if saved == IGNORED else _read_answer(column, text, saved)
+        answer = _read_answer(column, text, self._mapping.answers.get(field_id, {}).get(text, ""))
+        labels = {one: one for one in options}
+        return Question(field_id, text, remembered or guess, answer, is_remembered=bool(remembered), options=labels)
 
-    def _convert_tick(self, field_id: str, column_headings: tuple[str, ...], text: str) -> str:
-        return convert_tick_to_heading_value(self.headings[field_id], column_headings, text)
-
-    def _find_choice_code(self, field_id: str, text: str) -> str:
-        found = self._look_up(field_id, text)
+    def _find_code(self, field_id: str, text: str) -> str:
+        found = self._look_up(field_id, text, False)
         return found.value if isinstance(found, Question) else found
 
-    def read_table(self, table: Table) -> Iterator[ListEntry]:
-        mapped = set(table.columns.values())
-        lacking = {name: one.heading for name, one in self._columns.items() if name not in mapped}
-        above: dict[str, str] = {}
-        for row in table.rows:
-            if not table.should_import_row(row):
-                above = {}
-                continue
-            texts, repeats, blank = self._read_row_texts_and_references(table, row, lacking)
-            if repeats and not texts[self._name] and not has_row_number(row.cells):
-                texts = above | {name: text for name, text in texts.items() if text}  # a second award
-            above = dict.fromkeys(self._columns, "") | texts
-            is_unused = self._format.is_unused and self._format.is_unused(texts, mapped)
-            if is_unused and not blank.faults:
-                row.reason = row.reason or "blank"
-                if not table.should_import_row(row):
-                    continue
-            variants = [({self._repeated: text}, {self._repeated: cell}) for text, cell in repeats.items()]
-            for text, cell in variants or [({}, {})]:
-                placed = replace(blank, places={**blank.places, **cell})
-                for one in self._format.expand(above | text):
-                    yield from filter(None, self._build_entry_per_name(one, placed))
-
-    def _read_row_texts_and_references(
-        self, table: Table, row: SheetRow, lacking: Mapping[str, str]
-    ) -> tuple[dict[str, str], dict[str, str], ListEntry]:
-        """Return a row's texts, the cell of each repeated value, and an entry without values."""
-        texts = dict.fromkeys(self._columns, "")
-        repeats: dict[str, str] = {}
-        places: dict[str, str] = {}
-        faults = []
-        for number, name in table.columns.items():
-            column, cell = self._columns[name], row.cells.get(number)
-            reference = format_cell_reference(table.sheet, number, row.number)
-            places.setdefault(name, reference)
-            text = self._normalize(cell.text) if cell else ""
-            if cell and cell.fault:
-                faults.append(CellError(reference, f"cell_fault.{cell.fault}", {"given": text}))
-                continue
-            if column.clues.date_field in texts and is_date_or_year(text):
-                texts[column.clues.date_field] = texts[column.clues.date_field] or text
-            if column.choices:
-                text = self._read_tick(name, table.header.texts.get(number, ()), text)
-            if text and column.clues.split:
-                values = [text] if column.find_choice(text) or UNCLEAR_MARK in text else column.clues.split(text)
-                repeats |= dict.fromkeys(values, reference)
-            if text and not (column.choices and texts[name]):
-                separator = " " if name == self._name else ", "
-                texts[name] += separator + text if texts[name] else text
-        for name, text in row.inherited.items():
-            if name in lacking or not (texts[name] or self._columns[name].is_needed):
-                texts[name] = text
-        texts[self._name] = strip_bullet(texts[self._name])
-        # Errors about a column that the table lacks point at the row's name.
-        first = places.get(self._name) or format_cell_reference(table.sheet, min(row.cells), row.number)
-        origin = table.mapping.table, row.number
-        blank = ListEntry({}, dict.fromkeys(lacking, first) | places, faults, lacking, origin)
-        return texts, repeats, blank
-
-    def _apply_cross_field_rules(self, texts: Mapping[str, str]) -> dict[str, str]:
+    def _refine(self, texts: Mapping[str, str]) -> tuple[dict[str, str], set[str]]:
+        """Apply the rules that involve several fields; return the texts, and the fields that were guessed."""
         refined = dict(texts)
-        if self._format.refine:
-            self._format.refine(refined, self._find_choice_code)
-        return refined
+        return refined, set(self._format.refine(refined, self._find_code) or ()) if self._format.refine else set()
 
-    def _build_entry_per_name(self, texts: dict[str, str], empty_entry: ListEntry) -> Iterator[ListEntry | None]:
-        """Build the entry for the name in the list, or one for each name that the user typed instead."""
-        original, refined = " ".join(texts[self._name].split()), self._apply_cross_field_rules(texts)
+    def build_entry_per_name(self, texts: dict[str, str], guessed: set[str], entry: ListEntry) -> Iterator[ListEntry]:
+        """Build the entries for the name in the list, or for each name that the user typed instead."""
+        original, (refined, also_guessed) = " ".join(texts[self._name].split()), self._refine(texts)
         name, has_doubt = refined[self._name].replace("\n", " "), self._format.has_doubtful_name
         answer = normalize_text_keeping_lines(self._mapping.answers.get(self._name, {}).get(original, ""))
-        is_doubtful = bool(name and has_doubt and has_doubt(refined, self._find_choice_code))
+        is_doubtful = bool(name and has_doubt and has_doubt(refined, self._find_code))
         if answer or is_doubtful or name not in {original, strip_honorific(original)}:
             question = Question(self._name, original, "" if is_doubtful else name, answer, is_name=True)
-            self.questions.setdefault((self._name, original), question).rows += 1
-            if question.value:
-                empty_entry = replace(empty_entry, original_name=original)
-            else:
-                error = empty_entry.build_cell_error(self._name, "cell_fault.doubtful_name", given=original)
-                empty_entry = replace(empty_entry, faults=[*empty_entry.faults, error])
-        if not answer:
-            yield self._build_entry(texts, refined | {self._name: name}, empty_entry)
-        elif answer != IGNORED:
+            entry = replace(
+                entry, questions=[self._count_row(question)], original_name=original if question.value else ""
+            )
+            if not question.value:
+                entry.faults = [
+                    *entry.faults,
+                    entry.build_cell_error(self._name, "cell_fault.doubtful_name", given=original),
+                ]
+        if answer == IGNORED:
+            self.dropped.append(entry)
+        elif not answer:
+            yield from self._build_entries(texts, refined | {self._name: name}, guessed | also_guessed, entry)
+        else:
             for typed in (" ".join(part.split()) for part in answer.strip("; ").split(";")):
-                refined = self._apply_cross_field_rules(texts | {self._name: typed})
-                yield self._build_entry(texts, refined | {self._name: strip_honorific(typed)}, empty_entry)
+                # What stood beside the name in its cell still applies.
+                retyped, also_guessed = self._refine(texts | {self._name: typed})
+                retyped |= {one: text for one, text in refined.items() if one in retyped and not retyped[one]}
+                yield from self._build_entries(
+                    texts, retyped | {self._name: strip_honorific(typed)}, guessed | also_guessed, entry
+                )
 
-    def _build_entry(
-        self, cells: Mapping[str, str], texts: Mapping[str, str], empty_entry: ListEntry
-    ) -> ListEntry | None:
-        """Build an entry from the refined ``texts``; return None if the user leaves out a value that it needs."""
-        empty = [name for name, text in cells.items() if not text]
-        found = {name: self._look_up(name, text) for name, text in texts.items()}
+    def _count_row(self, question: Question) -> Question:
+        known = self.questions.setdefault((question.field, question.text), question)
+        known.rows += 1
+        return known
+
+    def _build_entries(
+        self, cells: Mapping[str, str], texts: Mapping[str, str], guessed: Collection[str], empty_entry: ListEntry
+    ) -> Iterator[ListEntry]:
+        """Build the entries for the refined ``texts``; there are none if the user leaves out a value that they need."""
+        found = {name: self._look_up(name, text, bool(text) and name in guessed) for name, text in texts.items()}
         questions = [one for one in found.values() if isinstance(one, Question)]
-        dropped = [q for q in questions if q.value == IGNORED and self._columns[q.field].is_needed]
-        derived = {name: self._columns[name].derived_from for name in empty if texts.get(name)}
-        places = {name: empty_entry.places[other] for name, other in derived.items() if other}
-        entry = replace(empty_entry, places={**empty_entry.places, **places}, faults=list(empty_entry.faults))
-        for question in dropped or questions:
-            self.questions.setdefault((question.field, question.text), question).rows += 1
-            if question.text and not question.value:
-                error = entry.build_cell_error(question.field, "cell_fault.no_choice", given=question.text)
-                entry.faults.append(error)
+        dropping = [one for one in questions if one.value == IGNORED and self._columns[one.field].is_needed]
+        derived = {name: self._columns[name].derived_from for name in texts if texts[name] and not cells.get(name)}
         values = dict.fromkeys(self._columns, "") | {
             name: one if isinstance(one, str) else "" if one.value == IGNORED else one.value
             for name, one in found.items()
         }
-        return None if dropped else replace(entry, values=values)
+        entry = replace(
+            empty_entry,
+            values=values,
+            texts=texts,
+            places={**empty_entry.places, **{name: empty_entry.places[c] for name, c in derived.items() if c}},
+            questions=[*empty_entry.questions, *map(self._count_row, dropping or questions)],
+        )
+        if dropping:
+            self.dropped.append(entry)
+            return
+        open_questions = (one for one in questions if one.text and not one.value)
+        errors = [
+            entry.build_cell_error(q.field, self._columns[q.field].not_understood, given=q.text) for q in open_questions
+        ]
+        entry.faults = [*entry.faults, *errors]
+        listed = next((name for name in texts if self._columns[name].lists_values and ", " in values[name]), "")
+        if not listed:
+            yield entry
+        for value in values[listed].split(", ") if listed else ():
+            yield replace(entry, values=values | {listed: value}, faults=[*entry.faults], questions=[*entry.questions])
 
 
+def _read_answer(column: Column, text: str, answer: str) -> str:
+    """Return the value that an answer about a text gives, or "" if it is no valid answer."""
+    if answer == IGNORED or answer in column.labels or (column.keeps_other_texts and answer == text):
+        return answer
+    if column.choices:
+        return ""
+    reading = column.read(answer)
+    return IGNORED if answer and isinstance(reading, Empty) else get_value(reading)
+
+
+@lru_cache(10_000)
 def normalize_text_keeping_lines(text: str) -> str:
     """Normalize a text for comparison, collapsing spaces but keeping line breaks."""
     lines = normalize_typed_text(text).splitlines()

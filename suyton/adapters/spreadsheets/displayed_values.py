@@ -1,8 +1,8 @@
 """Formats a cell's stored value as a spreadsheet displays it: dates, percentages, numbers."""
 
-from dataclasses import replace
 import math
 import re
+from dataclasses import replace
 from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from functools import lru_cache

@@ -1,4 +1,4 @@
-"""Finds a table's headings, and guesses what each column holds from them and from its cells."""
+"""Finds a table's headings, and the fields that they name."""
 
 import re
 from collections import Counter
@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from functools import lru_cache
 
 from suyton.adapters.spreadsheets.cells import Merged, Row, WorksheetPage
-from suyton.adapters.spreadsheets.mapping import IGNORED
 from suyton.domain.names import fold_for_search
+from suyton.domain.phrases import compile_phrase, match_start, match_whole, normalize_phrase
 
 MAX_HEADER_ROWS = 3
 MAX_HEADING_LENGTH = 200
@@ -16,7 +16,10 @@ MAX_HEADING_LENGTH = 200
 
 @dataclass(frozen=True)
 class Clues:
-    """Patterns and tests that identify a field's spreadsheet column when its heading is not an exact match."""
+    """Patterns and tests that identify a field's spreadsheet column when its heading is not an exact match.
+
+    The patterns are written as `suyton.domain.phrases` describes.
+    """
 
     pattern: str = ""
     """Matches the beginning of other headings."""
@@ -28,10 +31,18 @@ class Clues:
     """Returns whether a cell's text is typical of the field."""
     read_label: Callable[[str], str] | None = None
     """Returns the value that a title or a group row gives to the rows below it, or ""."""
+    is_label_also_a_name: bool = False
+    """Whether such a label could be a row's name, and so counts only outside the name's column or as a section."""
     spans_rows: bool = False
     """Whether a value left of the name may be written only in the first row of its group."""
     split: Callable[[str], Sequence[str]] | None = None
     """Splits a cell into its values, if a row may have several. Each makes an entry of its own."""
+    repeats: bool = False
+    """Whether a table may have several columns for the field."""
+    has_subheadings: bool = False
+    """Whether all columns under its heading belong to it, as day, month and year do to a date of birth."""
+    skips_earlier_years: bool = False
+    """Whether columns about earlier years are left unread."""
     date_field: str = ""
     """If a date counts as a tick, as a date of birth under “Nam” or “Nữ” does: the field that gets the date."""
     outranks_fallbacks: Callable[[str, str], object] | None = None
@@ -66,6 +77,9 @@ class Header:
     """Each column's headings, from top to bottom."""
     fields: Mapping[int, str]
     """The field id of each column whose heading is known."""
+    doubtful: frozenset[int] = frozenset()
+    """Those columns whose heading has no accents, and is known only if they are added."""
+    hidden: frozenset[int] = frozenset()
 
     @property
     def recognized_heading_count(self) -> int:
@@ -76,9 +90,8 @@ class Header:
 
 @lru_cache(maxsize=4096)
 def normalize_heading_text(text: str) -> str:
-    """Reduce a text to lowercase words without accents, dropping what stands in brackets."""
-    start = text[:MAX_HEADING_LENGTH]
-    return " ".join(re.findall(r"\w+", fold_for_search(re.sub(r"\(.*?\)", " ", start))))
+    """Reduce a text to lowercase words, dropping what stands in brackets."""
+    return normalize_phrase(re.sub(r"\(.*?\)", " ", text[:MAX_HEADING_LENGTH]))
 
 
 def strip_bullet(text: str) -> str:
@@ -87,7 +100,7 @@ def strip_bullet(text: str) -> str:
 
 
 def is_row_number_heading(text: str) -> bool:
-    return normalize_heading_text(text) in {"tt", "stt", "so tt", "so thu tu", "thu tu", "no"}
+    return _matches_normalized_text("s?tt|số tt|(số )?thứ tự|no", text)
 
 
 def get_name_heading(headings: Sequence[Heading]) -> Heading:
@@ -101,8 +114,19 @@ def list_column_keys(texts: Mapping[int, tuple[str, ...]]) -> dict[int, str]:
     for column in sorted(texts):
         words = normalize_heading_text(" ".join(texts[column]))
         seen[words] += 1
-        keys[column] = f"{words}#{seen[words]}"
+        keys[column] = f"{words}@{seen[words]}"
     return keys
+
+
+def find_remembered_fields(texts: Mapping[int, tuple[str, ...]], saved: Mapping[str, str]) -> dict[int, str]:
+    """Return the fields that were chosen for these headings in earlier lists."""
+    if not saved:
+        return {}
+    # Up to version 1.1, keys had no accents and another separator.
+    folded = {normalize_phrase(key.replace("#", " ")): name for key, name in saved.items() if "#" in key}
+    keys = list_column_keys(texts).items()
+    found = {column: saved.get(key) or folded.get(normalize_phrase(fold_for_search(key))) for column, key in keys}
+    return {column: name for column, name in found.items() if name}
 
 
 def find_side_by_side_starts(header: Header, name_field: str) -> list[int]:
@@ -127,8 +151,9 @@ class HeaderReader:
     def __init__(self, page: WorksheetPage, headings: Sequence[Heading], saved: Mapping[str, str]) -> None:
         self._rows, self._headings, self._saved = page.rows, headings, saved
         self._name = get_name_heading(headings)
-        self._name_words = set(map(normalize_heading_text, self._name.words))
-        self._any_heading = re.compile("|".join(map(_build_heading_prefix_regex, headings)))
+        self._hidden_columns = page.hidden_columns
+        self._name_words = _join_words(self._name)
+        self._any_heading = "|".join(filter(None, map(_build_heading_prefix_regex, headings)))
         self._merged: dict[int, list[Merged]] = {}
         for area in page.merged:
             self._merged.setdefault(area[0], []).append(area)
@@ -138,7 +163,7 @@ class HeaderReader:
         first = next(iter(row.values())).text
         return not first[:1].isdigit() and (
             is_row_number_heading(first)
-            or any(normalize_heading_text(cell.text) in self._name_words for cell in row.values())
+            or any(_matches_normalized_text(self._name_words, cell.text) for cell in row.values())
         )
 
     def read_header_containing_row(self, number: int) -> Header:
@@ -151,10 +176,11 @@ class HeaderReader:
         cells = self._rows.get(first_row, {})
         by_id = {column: cell.text for column, cell in cells.items() if cell.text in ids}
         if self._name.id in by_id.values():  # our template: hidden ids above the headings
-            return Header(first_row, first_row + 1, self._read_headings_by_column(first_row + 1, first_row + 1), by_id)
+            shown = {column: name for column, name in by_id.items() if column not in self._hidden_columns}
+            return Header(first_row, first_row + 1, self._read_headings_by_column(first_row + 1, first_row + 1), shown)
         last = self._find_last_row(first_row)
         texts = self._read_headings_by_column(first_row, last)
-        return Header(first_row, last, texts, self.match_columns_to_fields(texts))
+        return self.build_header(first_row, last, texts)
 
     def _find_last_row(self, first: int) -> int:
         if len(self._rows.get(first, {})) < 2:
@@ -171,7 +197,7 @@ class HeaderReader:
         filled = {column for above in range(first, number) for column in self._rows.get(above, {})}
         if len(lower) < 2 or min(lower) <= min(filled) or lower.keys() <= filled:
             return False
-        fields = self.match_columns_to_fields(self._read_headings_by_column(first, number - 1))
+        fields = self.build_header(first, number - 1, self._read_headings_by_column(first, number - 1)).fields
         return not any(
             cell.text.strip().lower() == "x"
             or (fields.get(column) == self._name.id and not _matches_normalized_text(self._name.clues.parts, cell.text))
@@ -194,183 +220,81 @@ class HeaderReader:
                 texts[column] = (*texts.get(column, ()), text)
         return dict(sorted(texts.items()))
 
-    def match_columns_to_fields(self, texts: Mapping[int, tuple[str, ...]]) -> dict[int, str]:
-        """Give each column the field that its heading fits best."""
-        ids = {IGNORED, *(heading.id for heading in self._headings)}
-        keys = list_column_keys(texts if self._saved else {}).items()
-        fields = {column: self._saved[key] for column, key in keys if self._saved.get(key) in ids}
-        likely = [c for c in texts if any(self._any_heading.match(normalize_heading_text(t)) for t in texts[c])]
+    def build_header(self, first_row: int, last_row: int, texts: Mapping[int, tuple[str, ...]]) -> Header:
+        """Give each visible column the field that its heading fits best."""
+        shown = {c: own for c, own in _drop_gender_headings(texts).items() if c not in self._hidden_columns}
+        ids = {heading.id for heading in self._headings}
+        remembered = find_remembered_fields(texts, self._saved).items()
+        fields = {column: name for column, name in remembered if name in ids and column in shown}
+        likely = [c for c in shown if any(match_start(self._any_heading, normalize_heading_text(t)) for t in shown[c])]
         ranked = sorted(
             (rank, position, column)
             for position, heading in enumerate(self._headings)
             for column in likely
-            if (rank := min(_rank_heading(heading, texts[column]), default=None))
+            if (rank := min(rank_heading(heading, shown[column]), default=None))
         )
-        for _, position, column in ranked:
-            heading = self._headings[position]
-            is_continued = fields.get(column - 1) == heading.id and (texts[column - 1] == texts[column])
-            is_part = _matches_normalized_text(heading.clues.parts, texts[column][-1])
-            if heading.id not in fields.values() or heading.clues.split or is_continued or is_part:
-                fields.setdefault(column, heading.id)
+        doubtful: set[int] = set()
+        for (lacks_accents, height, *_), position, column in ranked:
+            heading, own = self._headings[position], shown[column]
+            others = {c for c in fields if fields[c] == heading.id}
+            is_continued = column - 1 in others and shown[column - 1] == own
+            is_part = height < 0 or _matches_normalized_text(heading.clues.parts, own[-1])
+            is_own_heading = not height or any(one.extract_value_from_title(own[-1]) for one in self._headings)
+            may_repeat = heading.clues.split or (heading.clues.repeats and is_own_heading)
+            is_free = (
+                not others or is_continued or is_part or (may_repeat and (not lacks_accents or others <= doubtful))
+            )
+            if is_free and column not in fields:
+                fields[column] = heading.id
+                doubtful |= {column} if lacks_accents else set()
         for pattern in self._name.clues.fallbacks:
             if self._name.id not in fields.values():
-                found = (column for column in texts if _matches_normalized_text(pattern, texts[column][-1]))
+                found = (
+                    column for column in shown if shown[column] and _matches_normalized_text(pattern, shown[column][-1])
+                )
                 fields |= dict.fromkeys(found, self._name.id)
-        return fields
+        return Header(first_row, last_row, texts, fields, frozenset(doubtful), self._hidden_columns)
+
+
+def _drop_gender_headings(texts: Mapping[int, tuple[str, ...]]) -> dict[int, tuple[str, ...]]:
+    """Drop “Nam” (male) where it stands beside “Nữ”, since it is then not “Năm” (year) without its accent."""
+    women = {column for column in texts if _matches_normalized_text("nữ", texts[column][-1])}
+    men = {c for c in texts if women & {c - 1, c + 1} and normalize_heading_text(texts[c][-1]) == "nam"}
+    return {column: own[:-1] if column in men else own for column, own in texts.items()}
 
 
 def _matches_normalized_text(pattern: str, text: str) -> bool:
-    return bool(pattern and re.fullmatch(pattern, normalize_heading_text(text)))
+    return bool(pattern and match_whole(pattern, normalize_heading_text(text)))
+
+
+def _join_words(heading: Heading) -> str:
+    return "|".join(map(normalize_heading_text, heading.words))
 
 
 def _build_heading_prefix_regex(heading: Heading) -> str:
     """Build a pattern that matches at least the beginning of every text that fits a field."""
-    patterns = (*map(normalize_heading_text, heading.words), heading.clues.pattern, heading.clues.parts)
-    return "|".join(rf"(?:{pattern})\b" for pattern in patterns if pattern)
+    return "|".join(filter(None, (_join_words(heading), heading.clues.pattern, heading.clues.parts)))
 
 
-def _rank_heading(heading: Heading, texts: Sequence[str]) -> Iterator[tuple[int, int, int]]:
-    """Yield a rank for each way in which a column's headings fit a field. Lower is better."""
+def rank_heading(heading: Heading, texts: Sequence[str]) -> Iterator[tuple[bool, int, int, int]]:
+    """Yield a rank for each way in which a column's headings fit a field. Lower is better.
+
+    The first part of a rank says whether the heading fits only without accents.
+    """
     known = list(map(normalize_heading_text, heading.words))
+    patterns = [
+        *((f"{words}$", 0, position) for position, words in enumerate(known)),
+        # “Đơn vị” is not “Đơn vị tính”.
+        *((f"{words} ", 1, position) for position, words in enumerate(known) if words.count(" ") > 1),
+        *([(f"(?:{heading.clues.parts})$", 0, len(known))] if heading.clues.parts else []),
+        *([(heading.clues.pattern, 2, 0)] if heading.clues.pattern else []),
+    ]
     for height, text in enumerate(map(normalize_heading_text, reversed(texts))):
-        for position, words in enumerate(known):
-            if text == words:
-                yield height, 0, position
-            elif words.count(" ") > 1 and text.startswith(f"{words} "):  # “Đơn vị” is not “Đơn vị tính”
-                yield height, 1, position
-        if _matches_normalized_text(heading.clues.parts, text):
-            yield height, 0, len(known)
-        if heading.clues.pattern and re.match(rf"(?:{heading.clues.pattern})\b", text):
-            yield height, 2, 0
-
-
-# --- guesses from the cells ---
-
-_TICK = re.compile(r"[(\[]?(?:[x×✗✘✓✔✅√☑☒v+*]|0?1|có|đề nghị)[)\].]?", re.IGNORECASE)
-"""A tick under a heading that is a value."""
-_DATE = re.compile(r"[\d/.-]{4,10}")
-UNCLEAR_MARK = " → "
-"""Joins such a heading and a cell that is no tick, in the question about them."""
-_NO_TICK = re.compile(r"[0☐–—-]|không", re.IGNORECASE)
-_PAST = re.compile(r"\b(da (duoc|dat|nhan|khen)|nam truoc|cac nam|gan nhat|qua trinh|lien ke)\b")
-
-
-def is_date_or_year(text: str) -> bool:
-    return bool(_DATE.fullmatch(text))
-
-
-def convert_tick_to_heading_value(heading: Heading, column_headings: Sequence[str], cell_text: str) -> str:
-    """Return the value of a cell in a column of choices. A tick stands for the column's heading."""
-    if _NO_TICK.fullmatch(cell_text):
-        return ""
-    if not (column_headings and cell_text):
-        return cell_text
-    both = " ".join(column_headings[-2:])  # such as “Bằng khen” above “Thủ tướng”
-    is_split = heading.is_typical_cell_text(both) or heading.is_typical_cell_text(column_headings[-2:][0])
-    value = both if is_split else column_headings[-1]
-    if _TICK.fullmatch(cell_text):
-        return value
-    if heading.clues.date_field:
-        return value if is_date_or_year(cell_text) else cell_text
-    is_unclear = _is_value_of_field(heading, value) and not _is_value_of_field(heading, cell_text)
-    return value + UNCLEAR_MARK + cell_text if is_unclear else cell_text
-
-
-def _is_value_of_field(heading: Heading, text: str) -> bool:
-    return bool(heading.is_typical_cell_text(text) or heading.extract_value_from_title(text))
-
-
-def guess_field_of_each_column(
-    header: Header, samples: Mapping[int, Sequence[str]], headings: Sequence[Heading], saved: Mapping[str, str]
-) -> dict[int, str]:
-    """Return the field id of each column, judging by its heading and by samples of its cells."""
-    fields = dict(header.fields)
-    settled = {column for column, key in list_column_keys(header.texts).items() if key in saved}
-    samples = {column: cells for column, cells in samples.items() if column not in settled}
-    for heading in headings:
-        if heading.has_choices:
-            ticked = (c for c in samples if _is_tick_box_column(heading, header.texts.get(c, ()), samples[c]))
-            fields |= dict.fromkeys(ticked, heading.id)
-        if heading.clues.split:
-            columns = [c for c in fields.keys() - settled if fields[c] == heading.id]
-            fields |= dict.fromkeys(_find_earlier_year_columns(header, columns), IGNORED)
-    name = get_name_heading(headings).id
-    _move_name_to_people_column(fields, headings, header, samples)
-    _add_unheaded_name_columns(fields, name, header, samples)
-    for heading in headings:
-        if heading.id not in fields.values():
-            column = _guess_column_from_cell_values(heading, name, fields, header, samples)
-            fields |= {column: heading.id} if column else {}
-    return {column: fields[column] for column in sorted(fields) if fields[column] != IGNORED}
-
-
-def _is_tick_box_column(heading: Heading, texts: Sequence[str], cells: Sequence[str]) -> bool:
-    """Return whether a column has a value of the field as its heading, and ticks as its cells."""
-    if any(map(is_row_number_heading, texts)):  # “TT” is also short for “tập thể”
-        return False
-    ticks = sum(any(mark.fullmatch(cell) for mark in (_TICK, _NO_TICK, _DATE)) for cell in cells)
-    names = (*texts[-2:], " ".join(texts[-2:]))
-    # One tick is enough for an award, whose other marks are then asked about.
-    is_marked = ticks > 0 if heading.clues.split else 2 * ticks > len(cells)
-    return is_marked and any(_is_value_of_field(heading, text) for text in names)
-
-
-def _find_earlier_year_columns(header: Header, columns: Sequence[int]) -> Iterator[int]:
-    """Yield those columns of one field that list what was received in earlier years."""
-    words = {column: normalize_heading_text(" ".join(header.texts.get(column, ()))) for column in columns}
-    years = {column: max(re.findall(r"\b20\d\d\b", words[column]), default="") for column in columns}
-    proposed = {column for column in columns if "de nghi" in words[column]}
-    for column in words.keys() - proposed:
-        is_older = years[column] and (proposed or years[column] < max(years.values()))
-        if is_older or _PAST.search(words[column]):
-            yield column
-
-
-def _move_name_to_people_column(
-    fields: dict[int, str], headings: Sequence[Heading], header: Header, samples: Mapping[int, Sequence[str]]
-) -> None:
-    """Move the name from a column such as “Đơn vị” to a column of people, whatever its heading."""
-    name = get_name_heading(headings)
-    outranks, named = name.clues.outranks_fallbacks, [column for column in fields if fields[column] == name.id]
-    if not outranks or len(named) != 1 or named[0] not in samples:
-        return
-    texts = header.texts.get(named[0], ())
-    others = [heading.id for heading in headings if any(_rank_heading(heading, texts))]
-    if not others or name.id in others:
-        return
-    for column in sorted(samples.keys() - fields.keys()):
-        words = normalize_heading_text(" ".join(header.texts.get(column, ())))
-        if 2 * sum(bool(outranks(words, cell)) for cell in samples[column]) > len(samples[column]):
-            fields.update({named[0]: others[0], column: name.id})
-            return
-
-
-def _add_unheaded_name_columns(
-    fields: dict[int, str], name: str, header: Header, samples: Mapping[int, Sequence[str]]
-) -> None:
-    """Add columns without a heading that continue the name, as an unmerged “Họ và tên” has."""
-    for column in sorted(samples):
-        if column not in header.texts and fields.get(column - 1) == name:
-            cells = samples[column]
-            if 2 * sum((cell.istitle() or cell.isupper()) and cell.count(" ") < 4 for cell in cells) > len(cells):
-                fields[column] = name
-
-
-def _guess_column_from_cell_values(
-    heading: Heading, name: str, fields: Mapping[int, str], header: Header, samples: Mapping[int, Sequence[str]]
-) -> int:
-    """Return the free column whose cells are most typical of a field, or 0 if none is."""
-    is_name_split = sum(field == name for field in fields.values()) > 1
-    shares = {}
-    for column, cells in samples.items():
-        words = normalize_heading_text(" ".join(header.texts.get(column, ())))
-        if column in fields:  # “Ông” and “Bà” may have a column under the name's heading
-            is_free = is_name_split and fields[column] == name and heading.has_choices
-        else:
-            is_free = not words or heading.has_choices or heading.id == name
-        if is_free and not _PAST.search(words):
-            shares[column] = sum(heading.is_typical_cell_text(strip_bullet(c)) for c in cells) / len(cells)
-    # Of equal columns, the name is the first; a proposed award follows those of earlier years.
-    order = sorted(shares, reverse=heading.id != name)
-    best = max(order, key=shares.__getitem__, default=0)
-    return best if best and shares[best] >= 0.5 else 0
+        for pattern, closeness, position in patterns:
+            if match_start(pattern, text):
+                yield (
+                    not compile_phrase(pattern).match(text),
+                    -height if heading.clues.has_subheadings else height,
+                    closeness,
+                    position,
+                )

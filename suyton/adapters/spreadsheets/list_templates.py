@@ -12,7 +12,7 @@ from openpyxl.utils import get_column_letter
 from openpyxl.worksheet.datavalidation import DataValidation
 from openpyxl.worksheet.worksheet import Worksheet
 
-from suyton.adapters.spreadsheets.choice_lists import Column
+from suyton.adapters.spreadsheets.list_format import Column
 from suyton.adapters.spreadsheets.sheet_writing import write_row_values
 
 NAMES, HEAD, FIRST = 2, 3, 4

@@ -3,8 +3,13 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from openpyxl.utils import get_column_letter
+
 IGNORED = "-"
 """As a column's meaning: the column is not read. As an answer: the value is left out."""
+
+UNCLEAR_MARK = " → "
+"""Joins two texts that do not fit together, such as a heading and its cell, in the question about them."""
 
 Answers = Mapping[str, Mapping[str, str]]
 """Values by field and by the text that stands for them. The text "" stands for an empty cell."""
@@ -24,6 +29,10 @@ class TableMapping:
     """Field ids by column letter."""
     rows: Mapping[int, bool] = field(default_factory=dict)
     """Whether a row is taken, by its number in the worksheet."""
+
+    def get_field(self, column: int) -> str | None:
+        """Return what the user chose for a column, by its number from 1."""
+        return self.columns.get(get_column_letter(column))
 
 
 @dataclass(frozen=True)

@@ -62,6 +62,11 @@ def parse_worksheets_from_output(output: bytes) -> tuple[WorksheetPage, ...]:
     return tuple(pages)
 
 
+def is_output_longer_than(output: bytes, limit: int) -> bool:
+    """Return whether the process's output unpacks to more than so many bytes."""
+    return len(zlib.decompressobj().decompress(output, limit + 1)) > limit
+
+
 def _worksheet_to_json_lines(page: WorksheetPage) -> Iterator[object]:
     """Yield the worksheet without its cells, then the cells in portions."""
     yield vars(page) | {"rows": {}} | {name: sorted(getattr(page, name)) for name in _HIDDEN_PARTS}

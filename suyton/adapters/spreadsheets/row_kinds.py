@@ -7,26 +7,31 @@ from dataclasses import dataclass
 
 from suyton.adapters.spreadsheets.cells import Row, WorksheetPage
 from suyton.adapters.spreadsheets.headings import Heading, get_name_heading, normalize_heading_text
+from suyton.domain.phrases import match_start
+
+HEADING_REASONS = frozenset({"title", "heading", "part", "total"})
+"""The reasons for skipping a row that belongs to a list's frame."""
 
 _TOTAL = re.compile(r"(tổng cộng|tổng số|tổng điểm|total)\b|(tổng|cộng)\W*(\d.*)?$")
 _COUNT_LINE = re.compile(
     r"\W*((danh sách|ấn định)\b.*\d|danh sách( này| trên)? (có|gồm)|(gồm|có|bằng chữ)\W+\d)", re.IGNORECASE | re.DOTALL
 )
-_NOTE = re.compile(r"(ghi chu|chu thich|luu y|xac nhan|note|trong do)\b|het$")
-_SIGNATURE = re.compile(
-    r"(noi nhan|nguoi (lap|tong hop)|lap bieu|ky (va )?(ten|ghi ro)|cong hoa xa hoi|doc lap tu do)\b"
-    r"|(.{0,30} )?ngay.{1,4}thang.{1,4}nam.{0,5}$"
+_NOTE = r"ghi chú|chú thích|lưu ý|xác nhận|note|trong đó|hết$"
+_SIGNATURE = (
+    r"nơi nhận|người (lập|tổng hợp)|lập biểu|ký (và )?(tên|ghi rõ)|cộng hòa xã hội|độc lập tự do"
+    r"|(.{0,30} )?ngày.{1,4}tháng.{1,4}năm.{0,5}$"
 )
 """Words that occur only around a list: in its signature block, or in the next letterhead."""
-_SIGNER = re.compile(
-    r"(tm|kt|tl|tuq|xac nhan|thu truong|lanh dao|(pho |q )?(giam doc|chu tich|hieu truong)"
-    r"|chanh van phong|truong (phong|ban|khoi)|khoi truong|thu ky|ke toan|can bo)\b"
+_SIGNER = (
+    r"tm|kt|tl|tuq|xác nhận|thủ trưởng|lãnh đạo|(phó |q )?(giám đốc|chủ tịch|hiệu trưởng)"
+    r"|chánh văn phòng|trưởng (phòng|ban|khối)|khối trưởng|thư ký|kế toán|cán bộ"
 )
 """Titles of signers. They are also posts, so they end a list only in a row with nothing else."""
+_TITLE = "ds|danh sách|phụ lục|biểu|bảng|tổng hợp"
 _COLUMN_NUMBER = re.compile(r"\(?-?(\d{1,2}|[a-z])\)?( *=.*)?", re.IGNORECASE)
 """A number under a heading: 1, (2), A, (5) = (3) + (4)."""
 _ROW_NUMBER = re.compile(r"(\d+([.,]\d+)*|[a-zđ])[.)/]?")
-_LEVELS = {"roman": "[IVX]+", "letter": "[A-ZĐ]", "number": r"\d+", "dotted": r"\d+[.,]\d+|[a-zđ]"}
+_LEVELS = {"roman": "[IVX]+", "letter": "[A-ZĐ]", "number": r"\d{1,3}", "dotted": r"\d+[.,]\d+|[a-zđ]"}
 _ANY_LEVEL = "|".join(f"(?P<{level}>{pattern})" for level, pattern in _LEVELS.items())
 _GROUP_NUMBER = re.compile(rf"(?:{_ANY_LEVEL})(?: ?[.)/:–-]+ *(?P<label>[^\W\d].*)?)?", re.DOTALL)
 """The start of a group row: “II. Khối các trường”, or “II” in a cell of its own."""
@@ -52,23 +57,43 @@ class Group:
     """A title or a group row, and the values that it gives to the rows below it."""
 
     level: str
-    """The style of its number. A group ends at the next one of the same level."""
+    """The style of its number, or "" if it has none."""
     values: Mapping[str, str]
+    is_title: bool = False
+    """Whether it is worded as the title of a whole list."""
 
 
 class OpenGroups:
-    """The nested section titles of a spreadsheet table that apply to the next row."""
+    """The titles and nested group rows of a worksheet that apply to the next row."""
 
-    def __init__(self) -> None:
+    def __init__(self, headings: Sequence[Heading]) -> None:
+        self._main_fields = {heading.id for heading in headings if heading.is_needed or heading.has_choices}
+        self._titles: dict[str, str] = {}
         self._groups: list[Group] = []
         self.values: Mapping[str, str] = {}
 
+    def add_title(self, values: Mapping[str, str]) -> None:
+        """Add what the sheet's name or a row above the headings says."""
+        self._titles |= values
+        self._collect_values()
+
     def enter_row_group(self, group: Group) -> None:
-        levels = [other.level for other in self._groups]
-        if group.level in levels:
-            del self._groups[levels.index(group.level) :]
-        self._groups.append(group)
-        self.values = {name: text for one in self._groups for name, text in one.values.items()}
+        """Open a group, and end the earlier one of its kind with all that lies within that."""
+        ended = next((at for at, other in enumerate(self._groups) if self._are_alike(group, other)), len(self._groups))
+        self._groups[ended:] = [group]
+        if group.is_title and self._main_fields & group.values.keys() & self._titles.keys():
+            # Another list begins, to which the first one's decision does not apply.
+            self._titles = {name: text for name, text in self._titles.items() if name in self._main_fields}
+        self._collect_values()
+
+    def _are_alike(self, group: Group, other: Group) -> bool:
+        if group.level or other.level:
+            return group.level == other.level
+        main, other_main = (self._main_fields & one.values.keys() for one in (group, other))
+        return bool(main & other_main) or not (main or other_main)
+
+    def _collect_values(self) -> None:
+        self.values = self._titles | {name: text for one in self._groups for name, text in one.values.items()}
 
 
 def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: int) -> Group | None:
@@ -84,8 +109,11 @@ def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: in
     is_section = level in {"roman", "letter"}
     if others and not is_section:
         return None
+    if not is_section and cells[0][0] == name_column:
+        headings = [heading for heading in headings if not heading.clues.is_label_also_a_name]
     if values := extract_field_values_from_titles([label], headings):
-        return Group(level or " ".join(values), extract_field_values_from_titles(others, headings) | values)
+        is_title = bool(match_start(_TITLE, normalize_heading_text(label)))
+        return Group(level, extract_field_values_from_titles(others, headings) | values, is_title)
     return Group(level, {}) if is_section and not others else None
 
 
@@ -130,10 +158,10 @@ class RowClassifier:
             return "total"
         words = [normalize_heading_text(cell.text) for cell in row.values()]
         stands_out = follows_gap or len(row) > 1 or first.text.isupper()
-        is_signers = stands_out and all(_SIGNER.match(text) or not text for text in words)
-        if any(map(_SIGNATURE.match, words)) or is_signers:
+        is_signers = stands_out and all(match_start(_SIGNER, text) or not text for text in words)
+        if any(match_start(_SIGNATURE, text) for text in words) or is_signers:
             self._is_signed = True
-        if self._is_signed or (column <= self.name_column and _NOTE.match(words[0])):
+        if self._is_signed or (column <= self.name_column and match_start(_NOTE, words[0])):
             return "note"
         if len(row) == 1 and self._is_lone_cell_a_remark(number, column, first.text):
             return "note"

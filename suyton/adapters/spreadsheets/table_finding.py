@@ -6,28 +6,26 @@ returned, a skipped one with the reason. A `TableMapping` overrides any of the g
 
 import re
 from bisect import bisect_right
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import dataclass, field, replace
 from itertools import count, islice, pairwise
 
-from openpyxl.utils import get_column_letter
-
 from suyton.adapters.spreadsheets.cells import FileUnusable, Row, WorksheetPage
+from suyton.adapters.spreadsheets.column_guesses import guess_field_of_each_column
 from suyton.adapters.spreadsheets.headings import (
     Header,
     HeaderReader,
     Heading,
+    find_remembered_fields,
     find_side_by_side_starts,
     get_name_heading,
-    guess_field_of_each_column,
     list_column_keys,
     normalize_heading_text,
     strip_bullet,
 )
 from suyton.adapters.spreadsheets.mapping import TableMapping
 from suyton.adapters.spreadsheets.row_kinds import (
-    Group,
     OpenGroups,
     RowClassifier,
     extract_field_values_from_titles,
@@ -35,6 +33,7 @@ from suyton.adapters.spreadsheets.row_kinds import (
     is_column_numbering,
     parse_group_title_row,
 )
+from suyton.domain.phrases import match_whole
 
 HEADINGS_WITHIN = 30
 """How many non-empty rows at the top of a worksheet are searched for the first headings."""
@@ -56,6 +55,10 @@ class SheetRow:
     """Why the reader would skip it, as a wording key under ``skipped_row``; "" for a data row."""
     inherited: Mapping[str, str] = field(default_factory=dict)
     """The values that titles and group rows give to this row, by field id."""
+    carried: Collection[int] = ()
+    """The columns whose empty cell was filled from the row above."""
+    left_out: tuple[str, ...] = ()
+    """The texts that the reader skipped in a row that it took, such as “Không xét”."""
 
     @property
     def text(self) -> str:
@@ -79,6 +82,9 @@ class Table:
     """Why the reader would skip the whole table: ``sheet`` or ``hidden_sheet``."""
     lacks_formatting: bool = False
     """Whether hidden and struck-through rows could not be recognized in this file."""
+    hidden_columns: Collection[int] = ()
+    remembered_columns: Collection[int] = ()
+    """The columns whose guess is the user's choice for an earlier list."""
 
     @property
     def should_be_imported(self) -> bool:
@@ -92,6 +98,10 @@ class Table:
         return name in self.columns.values() or any(name in row.inherited for row in self.rows)
 
 
+ColumnGuesser = Callable[[Header, Mapping[int, Sequence[str]], Mapping[int, str]], Mapping[int, str]]
+"""Given a header, samples of the columns and the fields found so far, returns the fields of further columns."""
+
+
 def find_tables(
     pages: Iterable[WorksheetPage],
     headings: Sequence[Heading],
@@ -99,10 +109,11 @@ def find_tables(
     saved: Mapping[str, str] | None = None,
     *,
     splits_side_by_side: bool = False,
+    guess_more_columns: ColumnGuesser | None = None,
 ) -> list[Table]:
     """List the tables of all worksheets. ``saved`` gives field ids by heading, from earlier lists.
 
-    The reader proposes to read the tables that have all needed fields; failing that, those with
+    The reader proposes to read the tables that have all needed fields, or awards; failing that, those with
     names; failing that, the longest. Tables side by side are proposed together.
     """
     by_number = {mapping.table: mapping for mapping in mappings}
@@ -117,14 +128,15 @@ def find_tables(
                 first = len(tables) + 1
                 for position, (finder, own_header, own_rows) in enumerate(parts or [(reader, header, numbers)], first):
                     mapping = by_number.get(position, TableMapping(position))
-                    tables.append(finder.read_table(own_header, own_rows, mapping))
+                    tables.append(finder.read_table(own_header, own_rows, mapping, guess_more_columns))
                     leftmost[position] = first
     visible = [table for table in tables if not table.reason]
     name, needed = get_name_heading(headings).id, [one.id for one in headings if one.is_needed]
     named = [table for table in visible if name in table.header.fields.values()] or [
         table for table in visible if name in table.guessed_columns.values()
     ]
-    complete = [table for table in named if all(map(table.has_field, needed))]
+    repeated = [one.id for one in headings if one.clues.split]
+    complete = [one for one in named if all(map(one.has_field, needed)) or any(map(one.has_field, repeated))]
     longest = sorted(visible, key=lambda table: -len(table.rows))[:1]
     chosen = {leftmost[table.mapping.table] for table in complete or named or longest}
     for table in visible:
@@ -138,7 +150,7 @@ def _is_drop_down_options_sheet(page: WorksheetPage) -> bool:
 
 
 _DITTO = re.compile(r"[-–( ]*(nt|n/t|như trên|[\"“”〃]|''|//)[-–). ]*", re.IGNORECASE)
-_WITHDRAWN = re.compile(r"(da |xin )*rut( (ho so|ten|de nghi|khoi)\b.*)?|khong (de nghi|xet)( nua)?|da giai the")
+_WITHDRAWN = r"(đã |xin )*rút( (hồ sơ|tên|đề nghị|khỏi)\b.*)?|không (đề nghị|xét)( nữa)?|đã giải thể"
 
 
 class _TableFinder:
@@ -154,8 +166,8 @@ class _TableFinder:
         self._headers = HeaderReader(page, headings, saved)
         self._filled = _fill_merged_cells(page)
         self._repeated_headers: set[int] = set()
-        self._groups = OpenGroups()
-        self._groups.enter_row_group(Group("sheet", extract_field_values_from_titles([page.title], headings)))
+        self._groups = OpenGroups(headings)
+        self._groups.add_title(extract_field_values_from_titles([page.title], headings))
 
     def split_sheet_into_tables(self) -> Iterator[tuple[Header, list[int]]]:
         """Yield each table's header and row numbers. Different headings begin a new table."""
@@ -188,8 +200,9 @@ class _TableFinder:
             finder._repeated_headers = self._repeated_headers
             finder._groups = deepcopy(self._groups) if parts else self._groups
             texts = {column: texts for column, texts in header.texts.items() if left <= column < right}
-            fields = finder._headers.match_columns_to_fields(texts)
-            parts.append((finder, replace(header, texts=texts, fields=fields), list(page.rows)))
+            parts.append(
+                (finder, finder._headers.build_header(header.first_row, header.last_row, texts), list(page.rows))
+            )
         return [part for part in parts if part[2]]
 
     def _crop_page(self, header: Header, numbers: Sequence[int], columns: range) -> WorksheetPage:
@@ -240,17 +253,23 @@ class _TableFinder:
         is_name_heading = self._name.id in header.fields.values() and not re.search(r"\d", text)
         return not (others or is_name_heading) and bool(extract_field_values_from_titles([text], self._headings))
 
-    def read_table(self, guessed: Header, numbers: Sequence[int], mapping: TableMapping) -> Table:
+    def read_table(
+        self, guessed: Header, numbers: Sequence[int], mapping: TableMapping, guess_more_columns: ColumnGuesser | None
+    ) -> Table:
         header = guessed
         if mapping.header_row not in {None, guessed.first_row}:
             header = self._headers.read_header_containing_row(mapping.header_row or 0)
         body = [number for number in numbers if number > header.last_row]
-        guesses = guess_field_of_each_column(header, self._sample_columns(body), self._headings, self._saved)
+        samples, remembered = self._sample_columns(body), find_remembered_fields(header.texts, self._saved).keys()
+        guesses = guess_field_of_each_column(header, samples, self._headings, remembered)
+        if guess_more_columns:
+            guesses |= {
+                c: name for c, name in guess_more_columns(header, samples, guesses).items() if c not in remembered
+            }
         used = {*header.texts, *(column for number in body for column in self._page.rows[number])}
-        ids = {heading.id for heading in self._headings}
+        ids = {heading.id for heading in self._headings if heading.words}
         chosen = (
-            (column, mapping.columns.get(get_column_letter(column), guesses.get(column, "")))
-            for column in sorted({*used, *guesses})
+            (column, mapping.get_field(column) or guesses.get(column, "")) for column in sorted({*used, *guesses})
         )
         columns = {column: name for column, name in chosen if name in ids}
         rows = [self._read_header_or_title_row(n, header) for n in numbers if n <= header.last_row]
@@ -263,13 +282,21 @@ class _TableFinder:
         reason = "hidden_sheet" if self._page.is_hidden else ""
         title = self._page.title
         table = Table(title, mapping, header, guessed.first_row, guesses, columns, rows, last_row)
-        return replace(table, reason=reason, lacks_formatting=self._page.lacks_formatting)
+        return replace(
+            table,
+            reason=reason,
+            lacks_formatting=self._page.lacks_formatting,
+            hidden_columns=self._page.hidden_columns,
+            remembered_columns=remembered & guesses.keys(),
+        )
 
     def _read_values_from_name_heading(self, header: Header, columns: Mapping[int, str]) -> dict[str, str]:
-        """Return the needed values that a heading such as “Cán bộ phụ trách thi đua” gives to the names below it."""
+        """Return the values that a heading such as “Tên tập thể” gives to the names below it."""
         texts = {header.texts.get(column, ()) for column in columns if columns[column] == self._name.id}
         return (
-            extract_field_values_from_titles(texts.pop(), [one for one in self._headings if one.is_needed])
+            extract_field_values_from_titles(
+                texts.pop(), [one for one in self._headings if one.is_needed or one.has_choices]
+            )
             if len(texts) == 1
             else {}
         )
@@ -286,7 +313,7 @@ class _TableFinder:
         samples: dict[int, list[str]] = {}
         for row in numbered or rows:
             for column, cell in row.items():
-                if not _DITTO.fullmatch(cell.text):
+                if not (_DITTO.fullmatch(cell.text) or column in self._page.hidden_columns):
                     samples.setdefault(column, []).append(cell.text.strip())
         return samples
 
@@ -295,18 +322,25 @@ class _TableFinder:
         row = self._page.rows[number]
         if number >= header.first_row and (header.fields or len(row) > 1):
             return SheetRow(number, row, "heading", self._groups.values)
-        if group := parse_group_title_row(row, self._headings, max(row) + 1):
+        group = parse_group_title_row(row, self._headings, max(row) + 1)
+        if group and group.level:
             self._groups.enter_row_group(group)
+        else:
+            self._groups.add_title(
+                extract_field_values_from_titles([cell.text for cell in row.values()], self._headings)
+            )
         return SheetRow(number, row, "title", self._groups.values)
 
     def _classify_and_fill_body_rows(self, numbers: Sequence[int], columns: Mapping[int, str]) -> Iterator[SheetRow]:
         classifier = RowClassifier(self._page, self._headings, columns)
         spanning = {heading.id for heading in self._headings if heading.clues.spans_rows}
         carried = [c for c in columns if c < classifier.name_column and columns[c] in spanning]
+        spread = self._list_merged_values(columns)
         above: Row = {}
         reason = "heading"
         for number in numbers:
             own, cells = self._page.rows[number], self._filled[number]
+            gaps: Sequence[int] = ()
             group = parse_group_title_row(own, self._headings, classifier.name_column)
             if number in self._repeated_headers or (reason == "heading" and is_column_numbering(own)):
                 reason = "heading"
@@ -317,17 +351,29 @@ class _TableFinder:
                 self._groups.enter_row_group(group)
                 above = {column: cell for column, cell in above.items() if column not in carried}
             elif not (reason := classifier.classify(number, cells)):
-                cells = _fill_dittos_and_gaps_from_above(cells, above, carried)
+                gaps = tuple(column for column in carried if column not in cells and column in above)
+                cells = _fill_dittos_and_gaps_from_above(cells | spread.get(number, {}), above, gaps)
                 above |= cells
                 reason = self._detect_hidden_or_struck_row(number, classifier.name_column, columns)
-            yield SheetRow(number, cells, reason, self._groups.values)
+            yield SheetRow(number, cells, reason, self._groups.values, gaps)
+
+    def _list_merged_values(self, columns: Mapping[int, str]) -> dict[int, Row]:
+        """List the cells that reach into further columns of a repeated field, as one award over three years does."""
+        repeated = {one.id for one in self._headings if one.clues.split or one.clues.repeats}
+        rows: dict[int, Row] = {}
+        for top, left, bottom, right in self._page.merged:
+            covered = [c for c in columns if left < c <= right and columns[c] == columns.get(left) in repeated]
+            for number in range(top, bottom + 1) if covered else ():
+                rows.setdefault(number, {}).update(dict.fromkeys(covered, self._page.rows[top][left]))
+        return rows
 
     def _detect_hidden_or_struck_row(self, number: int, name_column: int, columns: Mapping[int, str]) -> str:
         """Return `hidden`, `withdrawn` or `struck` if the author has taken a row off the list, else ""."""
         if number in self._page.hidden_rows:
             return "hidden"
-        remarks = (cell.text for column, cell in self._page.rows[number].items() if column not in columns)
-        if any(_WITHDRAWN.fullmatch(normalize_heading_text(remark.strip("()"))) for remark in remarks):
+        shown = (one for one in self._page.rows[number].items() if one[0] not in self._page.hidden_columns)
+        remarks = (cell.text for column, cell in shown if column not in columns)
+        if any(match_whole(_WITHDRAWN, normalize_heading_text(remark.strip("()"))) for remark in remarks):
             return "withdrawn"
         name = self._filled[number].get(name_column)
         return "struck" if self._page.is_struck(number) or (name and name.is_struck) else ""
@@ -339,8 +385,6 @@ def _fill_merged_cells(page: WorksheetPage) -> dict[int, Row]:
     for top, left, bottom, _ in page.merged:
         if cell := page.rows.get(top, {}).get(left):
             for number in numbers[bisect_right(numbers, top) : bisect_right(numbers, bottom)]:
-                if left in rows[number]:  # overlapping ranges, which only a damaged file has
-                    break
                 rows[number] = dict(sorted({left: cell, **rows[number]}.items()))
     return rows
 
@@ -348,7 +392,7 @@ def _fill_merged_cells(page: WorksheetPage) -> dict[int, Row]:
 def _fill_dittos_and_gaps_from_above(row: Row, above: Row, carried: Sequence[int]) -> Row:
     """Replace ditto marks, and the gaps in ``carried`` columns, by the cell above."""
     copied = [column for column, cell in row.items() if _DITTO.fullmatch(cell.text)]
-    copied += [column for column in carried if column not in row]
+    copied += carried
     if not copied:
         return row
     return dict(sorted((row | {c: above[c] for c in copied if c in above}).items()))

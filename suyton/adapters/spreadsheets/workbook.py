@@ -13,7 +13,7 @@ from suyton.adapters.spreadsheets.limits import LIMITS, LONG_LIST_LIMITS, MB, ge
 from suyton.adapters.spreadsheets.read_process import GUESS_ENCODING, LONG_LIST, parse_worksheets_from_output
 from suyton.domain.errors import FileTooHard
 
-__all__ = ["TABLE_ENDINGS", "format_cell_reference", "read_worksheets"]
+__all__ = ["TABLE_ENDINGS", "format_cell_reference", "read_encoded_worksheets", "read_worksheets"]
 
 TABLE_ENDINGS = ".xlsx,.xlsm,.xls,.ods,.csv,.tsv,.docx"
 _CACHED_FILES = 16
@@ -39,6 +39,13 @@ def read_worksheets(
         FileUnusable: the file exceeds a limit, is encrypted, or is not a spreadsheet.
         CheckerBusy: too many files are being read.
     """
+    return parse_worksheets_from_output(
+        read_encoded_worksheets(content, guess_encoding=guess_encoding, is_long=is_long)
+    )
+
+
+def read_encoded_worksheets(content: BinaryIO, *, guess_encoding: bool = True, is_long: bool = False) -> bytes:
+    """Return the sandboxed process's output, which is a small fraction of the worksheets' size in memory."""
     content.seek(0)
     limits = get_read_limits(is_long)
     data = content.read(limits.file_bytes + 1)
@@ -46,7 +53,7 @@ def read_worksheets(
         raise FileUnusable("too_large", most=f"{limits.file_bytes // MB} MB")
     read = _read_long_list_in_sandbox if is_long else _read_in_sandbox
     try:
-        return parse_worksheets_from_output(read(data, guess_encoding))
+        return read(data, guess_encoding)
     except FileTooHard:
         seconds, memory = str(limits.cpu_seconds), f"{limits.memory_mb} MB"
         raise FileUnusable("too_complex", seconds=seconds, memory=memory) from None

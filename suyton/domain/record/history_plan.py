@@ -83,6 +83,10 @@ class HistoryPlan:
     """The facts that are on record already, or repeat an earlier row."""
     conflicts: list[int] = field(default_factory=list)
     """The positions of the rows whose rating differs from another one of that record and year."""
+    known: list[int] = field(default_factory=list)
+    """The positions of the rows that add no fact."""
+    kept_apart: list[int] = field(default_factory=list)
+    """The positions of the rows whose new record may be a duplicate."""
 
 
 class Candidates(Protocol):
@@ -257,6 +261,10 @@ def plan_history_import(
             new = list(known.take_new_facts(facts))
             new_by_record[record] += new
             plan.known_fact_count += len(facts) - len(new)
+            if not new:
+                plan.known.append(position)
+            elif match.namesake_ids:
+                plan.kept_apart.append(position)
         for record, new in new_by_record.items():
             years = tuple(year for year in complete_years if year not in closed.get(record.id, ()))
             closed_before = tuple(year for year in complete_years if year not in years)

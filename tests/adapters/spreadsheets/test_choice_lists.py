@@ -5,7 +5,7 @@ from io import BytesIO
 import pytest
 
 from suyton.adapters.spreadsheets import choice_lists
-from suyton.adapters.spreadsheets.choice_lists import RENAMED, Column, ListFormat
+from suyton.adapters.spreadsheets.list_format import RENAMED, Column, ListFormat
 from suyton.adapters.spreadsheets.list_templates import build_import_template_xlsx
 from suyton.wording import LANGUAGES, Wording
 

@@ -1,5 +1,6 @@
 """Lists as offices write them are read correctly without any correction."""
 
+from datetime import date
 from io import BytesIO
 from types import SimpleNamespace
 
@@ -25,6 +26,7 @@ NAMES = {"y-te": "Sở Y tế", "tinh": "Tỉnh Sơn Hà"}
 CONTEXT = SimpleNamespace(
     wording=WORDING,
     languages=["vi"],
+    today=date(2026, 12, 1),
     say=lambda key: WORDING.format_message("vi", key),
     get_staff_user_province_id=lambda: "tinh",
     name_lookup=SimpleNamespace(

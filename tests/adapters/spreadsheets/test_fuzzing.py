@@ -12,11 +12,12 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.choice_lists import ListFormat, read_spreadsheet_list
+from suyton.adapters.spreadsheets.choice_lists import read_spreadsheet_list
 from suyton.adapters.spreadsheets.criteria_lists import read_criteria
 from suyton.adapters.spreadsheets.displayed_values import format_excel_number_or_date
 from suyton.adapters.spreadsheets.formats.detection import read_with_formatting
 from suyton.adapters.spreadsheets.legacy_encodings import decode_guessed_legacy_font
+from suyton.adapters.spreadsheets.list_format import ListFormat
 from tests.adapters.spreadsheets.file_builders import build_ods, build_xlsx
 from tests.adapters.spreadsheets.test_formats import build_xlsx_row
 from tests.adapters.spreadsheets.test_lists_of_offices import PEOPLE

@@ -11,8 +11,9 @@ from openpyxl import Workbook
 from openpyxl.styles import Font
 from openpyxl.worksheet.worksheet import Worksheet
 
-from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, ListFormat, read_spreadsheet_list
+from suyton.adapters.spreadsheets.choice_lists import read_spreadsheet_list
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
+from suyton.adapters.spreadsheets.list_format import Column, FilledList, ListFormat
 
 PEOPLE = [
     Column("name", "Họ tên", is_needed=True, also_headed=("Họ và tên",)),

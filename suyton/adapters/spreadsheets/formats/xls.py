@@ -6,7 +6,7 @@ import xlrd
 from xlrd.biffh import XLRDError, error_text_from_code
 from xlrd.book import Book
 from xlrd.formatting import Font
-from xlrd.sheet import Cell
+from xlrd.sheet import Cell, Sheet
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder
 from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable
@@ -32,20 +32,23 @@ def read_xls(data: bytes, book: WorkbookBuilder) -> None:
             raise FileUnusable("encrypted") from error
         raise
     for index in range(source.nsheets):
-        sheet = source.sheet_by_index(index)
-        book.start_sheet(sheet.name, is_hidden=bool(sheet.visibility))
-        for row in range(sheet.nrows):
-            for column, cell in enumerate(sheet.row(row), start=1):
-                if cell.value != "":
-                    is_struck = bool(_get_font(source, cell).struck_out)
-                    book.add_cell(row + 1, column, _read_cell(source, cell), is_struck=is_struck)
-            if (info := sheet.rowinfo_map.get(row)) and info.hidden:
-                book.hide_row(row + 1)
-        for column, column_info in sheet.colinfo_map.items():
-            if column_info.hidden or not column_info.width:
-                book.hide_columns(range(column + 1, column + 2))
-        for top, bottom, left, right in sheet.merged_cells:
-            book.add_merged_range((top + 1, left + 1, bottom, right))
+        _read_sheet(source, source.sheet_by_index(index), book)
+
+
+def _read_sheet(source: Book, sheet: Sheet, book: WorkbookBuilder) -> None:
+    book.start_sheet(sheet.name, is_hidden=bool(sheet.visibility))
+    for row in range(sheet.nrows):
+        for column, cell in enumerate(sheet.row(row), start=1):
+            if cell.value != "":
+                is_struck = bool(_get_font(source, cell).struck_out)
+                book.add_cell(row + 1, column, _read_cell(source, cell), is_struck=is_struck)
+        if (info := sheet.rowinfo_map.get(row)) and info.hidden:
+            book.hide_row(row + 1)
+    for column, column_info in sheet.colinfo_map.items():
+        if column_info.hidden or not column_info.width:
+            book.hide_columns(range(column + 1, column + 2))
+    for top, bottom, left, right in sheet.merged_cells:
+        book.add_merged_range((top + 1, left + 1, bottom, right))
 
 
 def _get_font(source: Book, cell: Cell) -> Font:

@@ -4,11 +4,11 @@ openpyxl refuses workbooks for faults in parts that we do not need, and has to r
 tell a formula without a result. calamine does not report hidden rows, fonts or number formats.
 """
 
-from itertools import chain
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, time
+from itertools import chain
 from xml.etree.ElementTree import Element
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder

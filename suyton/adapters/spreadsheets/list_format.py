@@ -1,0 +1,239 @@
+"""The columns of a kind of list, and what reading such a list gives: entries and questions."""
+
+import dataclasses
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Protocol
+
+from suyton.adapters.spreadsheets.headings import Clues, list_column_keys
+from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, ListMapping, SavedMapping
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.table_finding import ColumnGuesser, SheetRow, Table
+from suyton.domain.names import fold_for_search
+from suyton.domain.readings import Empty, Read, Reading, read_as_guess
+from suyton.domain.short_forms import canonicalize_award_name, index_name_variants
+
+RENAMED = {
+    "Người kiểm tra": "Cán bộ kiểm tra, giám sát",
+    "Works, studies or fights directly": "Not in a leading position",
+}
+"""Maps choice labels in previously downloaded templates to the current labels."""
+
+
+@dataclass(frozen=True)
+class Column:
+    """A field of an import list, and how to find it in an office's own table."""
+
+    id: str
+    heading: str
+    width: int = 18
+    choices: Mapping[str, str] = field(default_factory=dict)
+    """Maps the drop-down's labels to codes; empty for free text."""
+    is_needed: bool = False
+    """Whether every row needs a value. The first needed column is the row's name."""
+    also_headed: tuple[str, ...] = ()
+    """Alternative headings that offices use in their own lists."""
+    guess: Callable[[str], str] | None = None
+    """Guesses the code of a text that is not a choice; returns "" if it cannot tell."""
+    parse: Callable[[str], Reading] | None = None
+    """Reads a text, in place of the choices and `guess`."""
+    not_understood: str = "cell_fault.no_choice"
+    """The wording key of the error for a text that is not understood."""
+    clues: Clues = field(default_factory=Clues)
+    asks_if_empty: bool = False
+    """Whether the user is asked for one value for all rows that have none."""
+    derived_from: str = ""
+    """The field from which `refine` may fill this one; errors then point at that cell."""
+    keeps_other_texts: bool = False
+    """Whether the user may keep a text that is no choice as the value."""
+    has_dates: bool = False
+    """Whether the order of day and month is decided for the whole column."""
+    lists_values: bool = False
+    """Whether a value such as “2021, 2022” makes an entry for each of its parts."""
+    is_remembered: bool = True
+    """Whether an answer about one of its choices serves for the next list too."""
+    shown_under: str = ""
+    """The field in whose column the preview shows this one."""
+
+    @cached_property
+    def labels(self) -> dict[str, str]:
+        """The first label of each code."""
+        labels: dict[str, str] = {}
+        for label, code in self.choices.items():
+            labels.setdefault(code, label)
+        return labels
+
+    @cached_property
+    def _codes(self) -> dict[str, str]:
+        """The codes by normalized label, whether current or former."""
+        former = {
+            label.replace(now, then, 1): code
+            for then, now in RENAMED.items()
+            for label, code in self.choices.items()
+            if label.startswith(now)
+        }
+        return index_name_variants(former | dict(self.choices))
+
+    @cached_property
+    def _codes_without_accents(self) -> dict[str, str]:
+        """The codes by such a label without its accents; "" where two choices then look alike."""
+        codes: dict[str, str] = {}
+        for label, code in self._codes.items():
+            plain = fold_for_search(label)
+            codes[plain] = code if codes.get(plain, code) == code else ""
+        return codes
+
+    def find_choice(self, text: str) -> str:
+        """Return the code of which the text is a label, an alias or the code itself, or ""."""
+        return text if text in self.labels else self._codes.get(canonicalize_award_name(text), "")
+
+    def read(self, text: str) -> Reading:
+        if not text:
+            return Empty()
+        if self.parse:
+            return self.parse(text)
+        if not self.choices:
+            return Read(text)
+        if code := self.find_choice(text):
+            return Read(code)
+        plain = (
+            self._codes_without_accents.get(fold_for_search(canonicalize_award_name(text))) if text.isascii() else ""
+        )
+        return read_as_guess(plain or (self.guess(text) if self.guess and UNCLEAR_MARK not in text else ""))
+
+
+FindCode = Callable[[str, str], str]
+"""Returns the code for a field id and a text, from the choices, answers and guesses, or ""."""
+
+
+@dataclass(slots=True)
+class RowPart:
+    """The texts for one entry of a row that has several, by field id."""
+
+    texts: dict[str, str]
+    columns: dict[str, int] = field(default_factory=dict)
+    """The column that each text comes from."""
+    guessed: set[str] = field(default_factory=set)
+    """The fields whose text only probably belongs to this entry."""
+
+
+class RowSplitter(Protocol):
+    """Divides the rows of one table into the parts that make an entry each."""
+
+    fields: Collection[str]
+    """The fields that the parts have. All others are the same for the whole row."""
+
+    def split_row(self, row: SheetRow, texts: Mapping[int, str]) -> list[RowPart]:
+        """Divide a row, given the texts of its visible cells. Without any part, set its reason for being skipped."""
+
+
+@dataclass(frozen=True)
+class ListFormat:
+    """The columns of one kind of list, and the rules that involve several of them."""
+
+    columns: Sequence[Column]
+    refine: Callable[[dict[str, str], FindCode], Iterable[str] | None] | None = None
+    """Moves texts between the fields of an entry, and removes the fields that do not apply.
+
+    Returns the fields whose text it has only guessed.
+    """
+    is_unused: Callable[[Mapping[str, str], Collection[str]], bool] | None = None
+    """Returns whether a row was left unfilled, given its texts and the fields that have columns."""
+    expand: Callable[[dict[str, str]], Iterable[dict[str, str]]] = lambda texts: [texts]
+    """Divides the texts of a row that names several into the texts of one entry each."""
+    has_doubtful_name: Callable[[Mapping[str, str], FindCode], bool] | None = None
+    """Returns whether the user must confirm or retype the name in an entry's refined texts."""
+    is_long: bool = False
+    """Whether the limits for long lists apply, and the preview shows the rows in pages."""
+    build_splitter: Callable[[Table], RowSplitter] | None = None
+    """Without it, a row has an entry for each value of the field whose clues have `split`."""
+    guess_more_columns: ColumnGuesser | None = None
+    labels: Mapping[str, Clues] = field(default_factory=dict)
+    """The fields that only titles and group rows give. `refine` must remove them."""
+    recipient_kind: str = "individual"
+    """What all rows name, if there is no column for that."""
+
+    @property
+    def name_column(self) -> Column:
+        return next(column for column in self.columns if column.is_needed)
+
+
+@dataclass(eq=False)
+class Question:
+    """A text that was guessed or not understood, or a value that is missing. One answer serves all its rows."""
+
+    field: str
+    text: str
+    guess: str
+    """The reader's guess, or the answer that was given for an earlier list."""
+    answer: str
+    rows: int = 0
+    is_name: bool = False
+    is_remembered: bool = False
+    options: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    """The labels of the possible answers by value, if they are not the column's choices."""
+    label: str = ""
+    """What is asked, if `field` is no column."""
+
+    @property
+    def value(self) -> str:
+        return self.answer or self.guess
+
+
+@dataclass(slots=True)
+class ListEntry:
+    """A parsed row: its values by column id, with choices converted to their codes.
+
+    A value that was not understood is empty, and has a question and an error.
+    """
+
+    values: dict[str, str]
+    places: Mapping[str, str]
+    """The cell reference of each column, including empty cells."""
+    faults: list[CellError] = field(default_factory=list)
+    lacking: Mapping[str, str] = field(default_factory=dict)
+    """The headings of the columns that its list does not have."""
+    origin: tuple[int, int] = (0, 0)
+    """The numbers of its table and its row. A row with two awards makes two entries."""
+    original_name: str = ""
+    """The name as the list has it, if the reader or the user has changed it."""
+    texts: Mapping[str, str] = field(default_factory=dict)
+    """What the values were read from."""
+    questions: list[Question] = field(default_factory=list)
+    unread: tuple[str, ...] = ()
+    """The texts in the row's columns that are not read."""
+
+    def build_cell_error(self, column: str, sentence: str, **facts: str) -> CellError:
+        """Build an error for this row's cell in ``column``."""
+        if sentence == "fault.missing" and column in self.lacking:
+            sentence, facts = "cell_fault.column_missing", {"column": self.lacking[column]}
+        return CellError(self.places[column], sentence, facts)
+
+
+@dataclass(frozen=True)
+class FilledList:
+    """A parsed spreadsheet list: its entries, their tables, and the texts that the user must confirm."""
+
+    list_format: ListFormat
+    mapping: ListMapping
+    rows: tuple[ListEntry, ...] = ()
+    tables: tuple[Table, ...] = ()
+    questions: tuple[Question, ...] = ()
+    dropped: tuple[ListEntry, ...] = ()
+    """The entries that an answer leaves out."""
+
+    def collect_reusable_corrections(self) -> SavedMapping:
+        """Collect the user's column and value corrections that also apply to later files."""
+        columns = {
+            key: table.columns.get(column, IGNORED)
+            for table in self.tables
+            for column, key in list_column_keys(table.header.texts).items()
+            if table.should_be_imported and table.columns.get(column) != table.guessed_columns.get(column)
+        }
+        remembered = {column.id for column in self.list_format.columns if column.choices and column.is_remembered}
+        answers: dict[str, dict[str, str]] = {}
+        for question in self.questions:
+            if question.field in remembered and question.text and not question.is_name and question.answer:
+                answers.setdefault(question.field, {})[question.text] = question.answer
+        return SavedMapping(columns, answers)

@@ -1,0 +1,42 @@
+"""What a reader makes of a text that somebody typed. Whoever uses the result has to handle all four cases."""
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True, slots=True)
+class Read:
+    """The text has one meaning."""
+
+    value: str
+
+
+@dataclass(frozen=True, slots=True)
+class Guessed:
+    """The text probably has this meaning. The user must be shown that it is a guess."""
+
+    value: str
+
+
+@dataclass(frozen=True, slots=True)
+class Empty:
+    """The text says that there is no value."""
+
+
+@dataclass(frozen=True, slots=True)
+class NotUnderstood:
+    """The user must say what the text means."""
+
+    options: tuple[str, ...] = ()
+    """Its possible meanings, if there are only a few."""
+
+
+Reading = Read | Guessed | Empty | NotUnderstood
+
+
+def get_value(reading: Reading) -> str:
+    """Return the value that was read or guessed, or ""."""
+    return reading.value if isinstance(reading, Read | Guessed) else ""
+
+
+def read_as_guess(guess: str) -> Reading:
+    return Guessed(guess) if guess else NotUnderstood()
