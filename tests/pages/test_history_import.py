@@ -6,7 +6,6 @@ from typing import Any
 
 import pytest
 
-from suyton.adapters.spreadsheets.limits import LIMITS
 from tests.adapters.spreadsheets.file_builders import build_xlsx
 from tests.api.callers import code, sign_in_client
 from tests.factories.history_imports import finish_running_imports
@@ -25,6 +24,7 @@ ROWS = (
     "Lê Văn An||UBND huyện Ba Bể cũ|2018|Lao động tiên tiến|9/QĐ||UBND huyện Ba Bể|",
     "Sở Y tế|||2022|Bằng khen|88/QĐ-UBND||UBND tỉnh Bắc Kạn|",
 )
+ANSWERS = {"mapping": {"answers": {"award": {"Bằng khen – Bộ Nội vụ": "Bằng khen – Bộ Nội vụ"}}}}
 
 
 def paste(*rows, headings=HEADINGS):
@@ -40,7 +40,7 @@ class Site:
 
     async def send(self, *rows, **body):
         """Import the rows to the end, and return the import's status."""
-        import_id = await self.office.open_case("/history-imports", {"pasted": paste(*rows), **body})
+        import_id = await self.office.open_case("/history-imports", {"pasted": paste(*rows), **ANSWERS, **body})
         finish_running_imports(self.database, self.store)
         return await self.office.read(f"/history-imports/{import_id}")
 
@@ -109,7 +109,7 @@ async def test_the_exceptions_name_the_imported_file_and_both_joined_records(sit
 
 
 async def test_a_list_adds_nothing_twice_and_can_be_imported_again_after_its_undo(site):
-    body = {"pasted": paste(*ROWS), "complete_from": 2021, "complete_to": 2022}
+    body = {"pasted": paste(*ROWS), "complete_from": 2021, "complete_to": 2022, **ANSWERS}
     first = {"id": (await site.office.do_twice("/history-imports", body, 201))["chain"].partition(":")[2]}
     assert code(await site.office.act("/history-imports", body)) == (409, "history_import_running")
     finish_running_imports(site.database, site.store)
@@ -164,14 +164,6 @@ async def test_a_wrong_cell_is_named_and_nothing_is_imported(site, row, error):
     assert code(await site.office.act("/history-imports", body)) == (422, "list_faulty")
 
 
-async def test_a_long_list_has_a_short_preview(site):
-    rows = [f"Hà Văn Tư|{1948 + number % 70}|LĐTT" for number in range(LIMITS.rows)]
-    body = {"pasted": paste(*rows, "Hà Văn Tư|1900|LĐTT", headings="Họ và tên|Năm|Danh hiệu")}
-    [table] = (await site.office.do("/history-imports/preview", body))["tables"]
-    assert (len(table["rows"]), table["more_taken"]) == (22, LIMITS.rows - 20)
-    assert table["rows"][-1]["errors"]
-
-
 async def test_a_workbook_is_imported_and_undone_on_the_page(site):
     client = site.client
     await sign_in(client, "so-noi-vu")
@@ -182,6 +174,10 @@ async def test_a_workbook_is_imported_and_undone_on_the_page(site):
     file = {"paper:history_list": ("cu.xlsx", build_xlsx(*(row.split("|") for row in (HEADINGS, *ROWS))))}
     typed = {"review": "first", "complete_from": "2021", "complete_to": "2022"}
     answer = await client.post(form.action, data=form.untouched | typed, files=file)
+    form = read_page(answer.text).form("import_history")
+    assert "3 người, 1 tập thể, 1 dòng cần chọn" in form.text
+    answers = [text.removeprefix("award:") if "Bộ Nội vụ" in text else "" for text in form.untouched["question"]]
+    answer = await client.post(form.action, data=form.untouched | {"review": "first", "answer": answers})
     form = read_page(answer.text).form("import_history")
     assert "Thêm 6 khen thưởng" in form.text
     changed = await client.post(form.action, data=form.untouched | {"complete_from": "2020"})

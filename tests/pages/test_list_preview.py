@@ -45,7 +45,7 @@ async def test_pasted_cells_are_corrected_on_the_page_and_remembered(without_tem
     await sign_in(client, "quan-tri")
     form = (await open_page(client, "/lists/units")).form("enter_units")
     form = await submit(client, form, {"pasted": UNITS, "review": "first"})
-    assert form.untouched["table.1.rows"] == ["2", "3", "4"]
+    assert form.untouched["table.1.rows"] == ["4", "2", "3"]  # the row with a question comes first
     assert ("NgV · DL" in form.text, form.untouched["question"]) == (True, ["same_as:Sở GDĐT"])
     corrections = {"table.1.column.B": "short_name", "table.1.rows": ["2"], "review": "first"}
     form = await submit(client, form, corrections)
@@ -146,7 +146,7 @@ async def test_names_are_corrected_on_the_page(without_temporal):
     assert ("Bảng 1, ô A2: “Lê An và Lê Ba”" in form.text, "#1" in form.text) == (True, False)
 
     form = await update({"pasted": "Họ tên\tVai trò\nLê An và Lê Ba\tỦy viên\nTS. HÀ VĂN TƯ\tỦy viên"})
-    assert ("kept" in form.untouched, "Danh sách ghi: “TS. HÀ VĂN TƯ”" in form.text) == (False, True)
+    assert ("kept" in form.untouched, "Danh sách ghi “TS. HÀ VĂN TƯ”" in form.text) == (False, True)
     form = await update({"answer": ["Lê An; Lê Ba", "", ""]})
     assert all(name in form.text for name in ("Lê An (le.an)", "Lê Ba (le.ba)", "Hà Văn Tư (ha.van.tu)"))
     form = await update({"fix_capitals": []})
@@ -158,3 +158,34 @@ async def test_a_repeated_nominee_is_named_with_the_first_row(clerk):
     rows = ("Tên tập thể, cá nhân\tHình thức đề nghị\tTóm tắt thành tích", *["Khoa Dược\tGiấy khen\tTốt"] * 2)
     [error] = (await unit.do("/lists/proposals/preview", {"pasted": "\n".join(rows)}))["errors"]
     assert error.startswith("A3: “Khoa Dược” is already in A2")
+
+
+async def test_list_and_form_choose_the_same_ground_and_the_list_can_change_it(clerk):
+    unit, award = await sign_in_client(clerk, UNIT), "provincial_certificate_of_merit"
+    rows = (f"{name}\tBác sĩ\tBằng khen\tTốt" for name in ("Lò Văn An", "Lò Văn Ba"))
+    body = {"pasted": "\n".join(("Họ tên\tChức vụ\tHình thức đề nghị\tTóm tắt thành tích", *rows))}
+    [question] = [
+        one for one in (await unit.do("/lists/proposals/preview", body))["questions"] if one["field"] == "ground_id"
+    ]
+    await sign_in(clerk, UNIT)
+    form = await open_page(clerk, f"/proposals/new?unit_id={UNIT}&award_id={award}&subject_kind=individual")
+    assert form.form("propose").untouched["ground_id"] == ["person_achievements"]
+    assert (question["text"].split()[-1], question["rows"]) == ("person_achievements", 2)
+
+    other = question["options"][0]["value"]
+    body["mapping"] = {"answers": {"ground_id": {question["text"]: other}}}
+    preview = await unit.do("/lists/proposals/preview", body)
+    assert [row["entries"][0]["ground_id"] for row in preview["tables"][0]["rows"][1:]] == [
+        question["options"][0]["label"]
+    ] * 2
+    assert other != question["guess"]
+
+
+async def test_births_of_nominees_are_shown_as_they_will_be_stored(clerk):
+    unit = await sign_in_client(clerk, UNIT)
+    births = {"An": "4/16/1975", "Ba": "8/3/1990", "Tư": "16 Apr 1975", "Năm": "27500", "Sáu": "xưa"}
+    rows = (f"Lò Văn {name}\t{birth}\tBác sĩ\tGiấy khen\tTốt" for name, birth in births.items())
+    body = {"pasted": "\n".join(("Họ tên\tNgày sinh\tChức vụ\tHình thức đề nghị\tTóm tắt thành tích", *rows))}
+    *read, unclear = (await unit.do("/lists/proposals/preview", body))["tables"][0]["rows"][1:]
+    assert [row["entries"][0]["birth"] for row in read] == ["16/04/1975", "03/08/1990", "16/04/1975", "16/04/1975"]
+    assert unclear["state"] == "needs_choice"

@@ -112,7 +112,7 @@ async def test_every_error_is_named_by_its_cell_and_nobody_is_proposed(clerk, re
     for cell in ("D5", "E6", "C11", "A8", "D9", "A10"):
         assert re.search(rf"!{cell}[:;]", preview.text), cell
     again = await clerk.post("/proposals/list", data=preview.form("propose").untouched)
-    assert "Chưa gửi gì" in again.text
+    assert "6 dòng cần chọn" in again.text
     assert not recorded.sent
 
 

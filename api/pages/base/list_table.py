@@ -36,12 +36,24 @@ class ShownRow:
     row: RowPreview
     entries: list[ShownEntry]
 
+    def list_problems(self) -> Iterator[tuple[str, ShownValue | None]]:
+        """Yield the row's errors and the open questions that it is the first to have, each with the other if they match."""
+        values = (one for entry in self.entries for cell in entry.cells for one in cell if one.is_asked_here)
+        asked = {one.position: (one, q.text) for one in values if (q := one.question) and not (q.guess or q.answer)}
+        for error in self.row.cell_errors:
+            position = max(
+                (at for at, (_, text) in asked.items() if text in error), key=lambda at: len(asked[at][1]), default=-1
+            )
+            yield error, asked.pop(position)[0] if position in asked else None
+        yield from ((f"{one.label}: “{text}”", one) for one, text in asked.values())
+
 
 @dataclass(frozen=True)
 class ListTable:
     """What `parts/list_preview.html` shows."""
 
-    headings: list[str]
+    headings: dict[str, str]
+    """By the id of each column's main field."""
     rows: list[ShownRow]
     heading_rows: list[ShownRow]
     """Titles, headings and totals, which are folded away with the columns."""
@@ -65,7 +77,7 @@ def arrange_preview(preview: ListPreview) -> ListTable:
     is_filtered_to_headings = all(one.row.state is RowState.HEADING for one in shown)
     columns = [column for table in preview.tables for column in table.columns]
     return ListTable(
-        headings=[layout.labels[group[0]] for group in layout.groups],
+        headings={group[0]: layout.labels[next(one for one in group if one in layout.used)] for group in layout.groups},
         rows=[one for one in shown if one.row.state is not RowState.HEADING or is_filtered_to_headings],
         heading_rows=[one for one in shown if one.row.state is RowState.HEADING and not is_filtered_to_headings],
         shared_questions=[(position, one) for position, one in others if not one.text],
@@ -85,9 +97,10 @@ class _Layout:
     def __init__(self, preview: ListPreview, rows: list[RowPreview]) -> None:
         self._questions, fields = preview.questions, preview.fields[1:]  # the first is “not read”
         self.labels = {one.value: one.label for one in fields}
+        self._hidden = {"subject_kind"} if preview.recipients.keys() == {"people"} else set()
         self.asked: set[int] = set()
         asked = (self._questions[position] for row in rows for entry in row.questions for position in entry)
-        used = {
+        self.used = {
             fields[0].value,
             *(name for row in rows for entry in row.entries for name in entry),
             *(one.field for one in asked if one.text),
@@ -97,7 +110,7 @@ class _Layout:
             for main in fields
             if not main.shown_under
         )
-        self.groups = [group for group in groups if used.intersection(group)]
+        self.groups = [group for group in groups if self.used.intersection(group)]
 
     def arrange_entries(self, row: RowPreview) -> Iterator[ShownEntry]:
         for values, positions, note in zip(row.entries, row.questions, row.notes, strict=True):
@@ -107,7 +120,7 @@ class _Layout:
                 [
                     self._show(name, values.get(name, ""), by_field.get(name))
                     for name in group
-                    if name in values or name in by_field
+                    if name in values.keys() - self._hidden or name in by_field
                 ]
                 for group in self.groups
             ]

@@ -77,9 +77,9 @@ from suyton.domain.nomination.particulars import Honorific, requires_state_order
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.fact_acts import Subject
-from suyton.domain.record.ground_choice import choose_ground_id
 from suyton.domain.record.identity import check_personal_details, describe_record, format_birth
-from suyton.domain.record.record import INITIATIVE_SCOPES, Fact, Initiative, RatingLevel, SubjectRecord
+from suyton.domain.record.record import INITIATIVE_SCOPES, Claim, Fact, Initiative, RatingLevel, SubjectRecord
+from suyton.domain.record.suggestions import choose_ground_id
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import (
@@ -182,7 +182,8 @@ def _gather_award_requirements(
         return case, judge_eligibility_for_reader(records, case, rulebook, ctx.now, ctx.visibility)
 
     if candidature.ground_id not in {one.id for one in fitting}:
-        candidature = replace(candidature, ground_id=choose_ground_id(judge("")[1].verdict) if fitting else "")
+        claim = Claim(rule.id, candidature.year, candidature.kind, on=ctx.today)
+        candidature = replace(candidature, ground_id=choose_ground_id(judge("")[1].evidence.record, claim, rulebook))
     case, judgement = judge(candidature.ground_id)
     log_verdict_read(ctx.container.database, judgement.evidence.record, ctx.actor, ctx.now)
     unit_kind = ctx.name_lookup.unit_histories.get_history(candidature.unit_id).kind

@@ -27,7 +27,14 @@ from suyton.domain.personal_names import has_common_family_name, is_single_perso
 from suyton.domain.phrases import find_all
 from suyton.domain.readings import Guessed, NotUnderstood, Read, Reading, get_value
 from suyton.domain.record import history_phrases
-from suyton.domain.record.earlier_awards import BODY_MARK, AwardReader, Giver, depends_on_giver, find_award_name
+from suyton.domain.record.earlier_awards import (
+    BODY_MARK,
+    AwardReader,
+    Giver,
+    depends_on_giver,
+    find_award_name,
+    strip_lead_in,
+)
 from suyton.domain.record.record import FIRST_YEAR, INITIATIVE_SCOPES, RatingLevel
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, SubjectKind
 from suyton.domain.short_forms import canonicalize_award_name
@@ -356,7 +363,7 @@ class HistoryFormat:
     def _join_award_and_givers(self, text: str, body: str, number: str, giver: str) -> str:
         """Return an award's name with every body that the row names for it, if the body decides which award it is."""
         is_known = UNCLEAR_MARK not in text and canonicalize_award_name(text) in self._award_ids
-        name = text if is_known or UNCLEAR_MARK in text else fix_all_caps(find_award_name(text)) or text
+        name = text if is_known or UNCLEAR_MARK in text else fix_all_caps(strip_lead_in(text))
         if UNCLEAR_MARK in text or not depends_on_giver(name):
             return name
         givers = [body or giver, history_phrases.read_decision_symbol(number)]

@@ -154,7 +154,10 @@ def guess_fact_columns(
 
 
 def _is_remark_heading(headings: Sequence[str]) -> bool:
-    return any(find_all("ghi chú|đề nghị|đăng ký|tiền|thu hồi|hủy", normalize_heading_text(text)) for text in headings)
+    return any(
+        find_all("ghi chú|đề nghị|đăng ký|tiền thưởng|số tiền|thu hồi|hủy", normalize_heading_text(text))
+        for text in headings
+    )
 
 
 def _are_most(cells: Sequence[str], fits: Callable[[str], object]) -> bool:
@@ -201,7 +204,8 @@ def _split_where_an_award_follows(text: str, separators: str, *, splits_before_y
 
 
 def _names_fact(text: str) -> bool:
-    return bool(find_award_name(text) or guess_rating(trim(take_years(text)[1])))
+    rest = trim(take_years(split_decision(text).before)[1])
+    return bool(find_award_name(text) or find_award_name(rest) or guess_rating(rest))
 
 
 @dataclass

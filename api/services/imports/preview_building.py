@@ -6,7 +6,14 @@ from math import ceil
 
 from openpyxl.utils import get_column_letter
 
-from api.services.imports.import_steps import NEW, SAME_AS, AmbiguousName, Translator, format_cell_place, format_grouped_cell_errors
+from api.services.imports.import_steps import (
+    NEW,
+    SAME_AS,
+    AmbiguousName,
+    Translator,
+    format_cell_place,
+    format_grouped_cell_errors,
+)
 from api.services.imports.list_preview import (
     ColumnPreview,
     FieldOption,
@@ -182,7 +189,12 @@ class _Rows:
 
     def _describe_errors(self, origin: Origin) -> list[str]:
         """Word a row's errors, each with its field and its cell."""
-        fields = {place: name for entry, _ in self._entries.get(origin, ()) for name, place in entry.places.items() if name not in entry.lacking}
+        fields = {
+            place: name
+            for entry, _ in self._entries.get(origin, ())
+            for name, place in entry.places.items()
+            if name not in entry.lacking
+        }
         return [
             f"{self._columns[fields[place]].heading if place in fields else ''} {format_cell_place(self._ctx, place)}: {error}".strip()
             for place in self._list_faulty_places(origin)

@@ -7,9 +7,9 @@ from api.services.imports.list_review import RowResult
 from suyton.adapters.spreadsheets.list_format import Question
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.candidature import Candidature
-from suyton.domain.record.ground_choice import choose_ground_id
-from suyton.domain.record.record import Verdict
-from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.record.record import Claim, SubjectRecord
+from suyton.domain.record.suggestions import choose_ground_id
+from suyton.domain.rules.rulebook import Rulebook
 
 GROUND = "ground_id"
 
@@ -23,22 +23,25 @@ class ListGrounds:
         self.lacking_papers: dict[str, str] = {}
         """The papers that a chosen ground needs and the list lacks, each with the ground's name."""
 
-    def choose_ground(self, rule: AwardRule, result: RowResult, candidature: Candidature, verdict: Verdict) -> str:
+    def choose_ground(
+        self, result: RowResult, candidature: Candidature, record: SubjectRecord, rulebook: Rulebook
+    ) -> str:
         """Add the question to a row's result, and return the ground's id; "" while its papers are missing."""
-        kind, subject_kind = candidature.kind, candidature.subject_kind
+        rule, kind, subject_kind = rulebook.award(candidature.award_id), candidature.kind, candidature.subject_kind
         fitting = {one.id: one for one in rule.grounds if kind in one.kinds and subject_kind in one.subjects}
-        if (guess := fitting.get(choose_ground_id(verdict))) is None:
+        claim = Claim(rule.id, candidature.year, kind, on=self._ctx.today)
+        if (guess := fitting.get(choose_ground_id(record, claim, rulebook))) is None:
             return ""
         labels = {one.name_vi: one.name_vi if self._ctx.language == "vi" else one.name_en for one in fitting.values()}
         text = f"{rule.id}, {subject_kind}, {guess.id}"
         answer = given if (given := self._answers.get(text, "")) in labels else ""
+        answer = answer if len(fitting) > 1 else guess.name_vi  # the only ground is no guess
         label = self._ctx.say("list.ground_of", award=self._ctx.get_label("award", rule.id))
         question = self._questions.setdefault(
             text, Question(GROUND, text, guess.name_vi, answer, options=labels, label=label)
         )
         question.rows += 1
-        if len(fitting) > 1:
-            result.questions.append(question)
+        result.questions.append(question)
         ground = next(one for one in fitting.values() if one.name_vi == question.value)
         lacking = dict.fromkeys((paper for paper in ground.evidence if paper not in self._sent), labels[ground.name_vi])
         self.lacking_papers |= lacking

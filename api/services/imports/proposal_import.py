@@ -57,8 +57,8 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.office_phrases import read_title_years
 from suyton.domain.record.fact_acts import Subject
-from suyton.domain.record.record import Answer, Verdict
-from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.record.record import Answer, SubjectRecord
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.written_dates import convert_to_stored_birth
 
@@ -67,7 +67,7 @@ LIST_PAPER = "proposal_list"
 """The paper kind of the uploaded spreadsheet, which is not added to any dossier."""
 MAX_PROPOSALS = 500
 
-ChooseGround = Callable[[Candidature, Verdict], str]
+ChooseGround = Callable[[Candidature, SubjectRecord, Rulebook], str]
 
 
 @dataclass(frozen=True)
@@ -241,7 +241,7 @@ def prepare_proposal_import(
             result.similar_names = list(matcher.questions)[asked:]
             if not candidature:
                 continue
-            choose_ground = partial(grounds.choose_ground, awards[candidature.award_id], result)
+            choose_ground = partial(grounds.choose_ground, result)
             found = _parse_proposal_row(ctx, offer, awards[candidature.award_id], candidature, row, choose_ground)
             if isinstance(found, list):
                 faults += found
@@ -405,7 +405,9 @@ def _evaluate_row_eligibility(
     judgement = judge_eligibility_for_reader(records, case.nomination, case.rulebook, ctx.now, ctx.visibility)
     log_verdict_read(ctx.database, judgement.evidence.record, ctx.actor, ctx.now)
     verdict = judgement.verdict
-    if not candidature.ground_id and (ground_id := choose_ground(candidature, verdict)):
+    if not candidature.ground_id and (
+        ground_id := choose_ground(candidature, judgement.evidence.record, case.rulebook)
+    ):
         return _evaluate_row_eligibility(ctx, replace(candidature, ground_id=ground_id), summary, choose_ground)
     why = () if verdict.answer is Answer.ELIGIBLE else list_decisive_findings(verdict, verdict.answer)
     findings = (format_finding(ctx.wording, ctx.language, one.code, dict(one.facts)) for one in why)

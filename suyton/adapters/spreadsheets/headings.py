@@ -259,7 +259,10 @@ class HeaderReader:
 def _drop_gender_headings(texts: Mapping[int, tuple[str, ...]]) -> dict[int, tuple[str, ...]]:
     """Drop “Nam” (male) where it stands beside “Nữ”, since it is then not “Năm” (year) without its accent."""
     women = {column for column in texts if _matches_normalized_text("nữ", texts[column][-1])}
-    men = {c for c in texts if women & {c - 1, c + 1} and normalize_heading_text(texts[c][-1]) == "nam"}
+    men = {
+        next((c for c in (column - 1, column + 1) if c in texts and normalize_heading_text(texts[c][-1]) == "nam"), 0)
+        for column in women
+    }
     return {column: own[:-1] if column in men else own for column, own in texts.items()}
 
 

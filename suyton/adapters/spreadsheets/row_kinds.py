@@ -150,7 +150,7 @@ class RowClassifier:
         filled = {self._columns[c].id for c in row if c in self._columns}
         if is_total(row):
             return "total"
-        if (column < self.name_column and has_row_number(row)) or self._has_name_and_required_value(row, filled):
+        if (column < self.name_column and has_row_number(row)) or self._has_plausible_value(row, filled):
             self._is_numbered |= column < self.name_column and has_row_number(row)
             self._is_signed = False
             return "" if filled else "blank"
@@ -167,14 +167,15 @@ class RowClassifier:
             return "note"
         return "" if filled else "blank"
 
-    def _has_name_and_required_value(self, row: Row, filled: set[str]) -> bool:
-        """Return whether a row has a name, and a plausible value in another needed field."""
-        return self._name.id in filled and any(
+    def _has_plausible_value(self, row: Row, filled: set[str]) -> bool:
+        """Return whether a row has an award, or a name and a plausible value in another needed field."""
+        has_name = self._name.id in filled
+        return any(
             heading.is_typical_cell_text(row[column].text)
             if heading.clues.recognize
             else row[column].text.strip()[:1].isdigit()
             for column, heading in self._columns.items()
-            if column in row and heading.is_needed and heading is not self._name
+            if column in row and (heading.clues.split or (has_name and heading.is_needed and heading is not self._name))
         )
 
     def _is_lone_cell_a_remark(self, number: int, column: int, text: str) -> bool:

@@ -42,6 +42,8 @@ _AWARDS_BY_GIVER = {
 _BEFORE_BODY = r"((của|do|cấp|phó|chủ tịch|kt|tm)\b ?)*"
 _AFTER_BODY = r"(cho|về|vì|đã|có (thành|nhiều)|đối với|trong|nhân dịp|đột xuất|chuyên đề|phong trào|công trạng|tặng|ký|ban hành|\d+)\b.*"
 _OF_A_DISTRICT = r"(cấp|ủy ban nhân dân) (huyện|quận|thị xã|xã|phường)"
+_PRAISE = "(ưu tú|tiêu biểu|danh dự|điển hình|gương mẫu|giỏi)( cấp .*)?$"
+"""Ends the name of a title that the rules do not have, such as “Công dân ưu tú”."""
 _BODY = (
     r"(của |do )?(bộ|thủ tướng|chính phủ|chủ tịch|giám đốc|hiệu trưởng|ủy ban|sở|ban|tổng|liên đoàn|công đoàn|hội|tỉnh"
     r"|thành phố|huyện|trung ương|tw|đảng|quân khu|công an|cấp (tỉnh|thành phố|bộ|huyện|xã|cơ sở|sở|ngành|nhà nước|trung ương))"
@@ -69,6 +71,13 @@ def find_award_name(text: str) -> str:
     giver = re.search(r"(?i)(?:.*\b(?:được|do) |^)(.+?) (?:xét |trao )?(?:tặng|công nhận)\b", text[:start])
     body = giver[1] if giver and is_body_name(giver[1]) else trim(text[:start]) if is_body_name(text[:start]) else ""
     return trim(name) + (BODY_MARK + body if body and depends_on_giver(name) else "")
+
+
+def strip_lead_in(text: str) -> str:
+    """Remove words such as “Được tặng danh hiệu” before an award's name. Any others stay, and are asked about."""
+    words, name = normalize_award_phrase(text), find_award_name(text)
+    rest = strip_start(r"((đã|được|đạt|tặng|thưởng|nhận|công nhận|danh hiệu( thi đua)?|0?1|[a-d])\b ?)*", words)
+    return name if name and (match_start(ANY_AWARD, rest) or is_body_name(text)) else text
 
 
 def count_awards(text: str) -> int:
@@ -102,7 +111,8 @@ class AwardReader:
         name, *bodies = text.split(BODY_MARK)
         words = normalize_award_phrase(name)
         if count_awards(text) != 1 or not match_start(ANY_AWARD, words):
-            return NotUnderstood()
+            is_title = not count_awards(text) and find_all(_PRAISE, words) and len(words.split()) > 2
+            return Guessed(text) if is_title else NotUnderstood()
         if family := find_key_by_start(_FAMILIES, words):
             reading = self._read_by_giver(family, [strip_start(_FAMILIES[family], words), *bodies])
         else:
@@ -110,7 +120,8 @@ class AwardReader:
             # The name of a State order or of a district's award says more than an id would.
             if award_id not in self._award_ids or award_id == "state_order" or find_all(_OF_A_DISTRICT, words):
                 return Guessed(text)
-            reading = Read(award_id)
+            has_more = strip_start(ANY_AWARD, words) and award_id != "letter_of_praise"
+            reading = Guessed(award_id) if has_more else Read(award_id)
         if isinstance(reading, Read | Guessed) and reading.value not in self._award_ids:
             return NotUnderstood()
         lacks_accents = name.isascii() and not name.isupper()

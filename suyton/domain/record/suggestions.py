@@ -50,6 +50,14 @@ def _get_needed_fact_year(code: str) -> int:
     return int(parse_needed_fact_code(code)[1].get("year", 0))
 
 
+def choose_ground_id(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> str:
+    """Choose the ground of a proposal that names none: the suggested one, or the first if the record rules out all."""
+    if fit := _choose_ground(record, claim, rulebook):
+        return fit.claim.ground_id
+    grounds = rulebook.award(claim.award_id).grounds
+    return next((one.id for one in grounds if claim.kind in one.kinds and record.kind in one.subjects), "")
+
+
 def _choose_ground(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> AwardFit | None:
     """Choose the best ground, and among equals the first in the rules.
 

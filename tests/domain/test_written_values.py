@@ -1,0 +1,77 @@
+"""Dates, years and phrases as lists write them are read, guessed, empty or not understood."""
+
+from datetime import date
+
+import pytest
+
+from suyton.domain.office_phrases import guess_occupation
+from suyton.domain.readings import Empty, Guessed, NotUnderstood, Read
+from suyton.domain.record.history_phrases import read_rating, read_years
+from suyton.domain.written_dates import read_birth
+
+TODAY = date(2026, 12, 1)
+
+
+@pytest.mark.parametrize(
+    ("text", "reading"),
+    [
+        ("16.4.1975", Read("16/04/1975")),
+        ("1975-04-16 00:00", Read("16/04/1975")),
+        ("ngày 16 tháng 4 năm 1975", Read("16/04/1975")),
+        ("16041975", Read("16/04/1975")),
+        ("04/1975", Read("1975")),
+        ("75", Guessed("1975")),
+        ("4/16/1975", Guessed("16/04/1975")),
+        ("không rõ", Empty()),
+        ("16/04", NotUnderstood()),
+        ("31/02/1975", NotUnderstood()),
+        ("07/06/1905", NotUnderstood()),
+        ("khoảng 1975", NotUnderstood()),
+        ("2026", NotUnderstood()),
+    ],
+)
+def test_a_birth_is_read_or_said_to_be_unclear(text, reading):
+    assert read_birth(text, TODAY) == reading
+
+
+@pytest.mark.parametrize(
+    ("text", "reading"),
+    [
+        ("Năm học 2022 – 2023", Read("2023")),
+        ("1999-00", Read("2000")),
+        ("2021; 2023", Read("2021, 2023")),
+        ("2023-2022", NotUnderstood()),
+        ("2021/05", NotUnderstood()),
+        ("2027", NotUnderstood()),
+    ],
+)
+def test_years_are_read_or_said_to_be_unclear(text, reading):
+    assert read_years(text, TODAY) == reading
+
+
+@pytest.mark.parametrize(
+    ("text", "reading"),
+    [
+        ("Không hoàn thành nhiệm vụ", Read("not_completed")),
+        ("Hoan thanh tot", Guessed("good")),
+        ("Không xếp loại", Empty()),
+        ("Tập thể lao động xuất sắc", NotUnderstood()),
+    ],
+)
+def test_a_rating_is_read_or_said_to_be_unclear(text, reading):
+    assert read_rating(text) == reading
+
+
+@pytest.mark.parametrize(
+    ("post", "occupation"),
+    [
+        ("Giáo viên Trường Mầm non", "worker"),
+        ("Giao vien Truong Mam non", "worker"),
+        ("Kế toán Trường THCS Tân Sơn", "worker"),
+        ("Kế toán trưởng", "other_leader"),
+        ("Phó Viện trưởng", "other_leader"),
+        ("Truong phong", "other_leader"),
+    ],
+)
+def test_a_school_is_not_a_head(post, occupation):
+    assert guess_occupation(post) == occupation
