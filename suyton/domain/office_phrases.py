@@ -6,6 +6,7 @@ Each guess is shown to the user, who can correct it. A function returns "" if th
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from functools import lru_cache
 
 from suyton.domain.authority import Role
 from suyton.domain.names import fix_all_caps, fold_for_search, strip_namesake_suffix
@@ -16,7 +17,15 @@ from suyton.domain.personal_names import (
     strip_leading_titles,
     strip_trailing_titles,
 )
-from suyton.domain.phrases import find_all, find_key_by_start, match_start, match_whole, normalize_phrase, strip_start
+from suyton.domain.phrases import (
+    CACHED_TEXTS,
+    find_all,
+    find_key_by_start,
+    match_start,
+    match_whole,
+    normalize_phrase,
+    strip_start,
+)
 from suyton.domain.readings import Guessed, NotUnderstood, Read, Reading
 from suyton.domain.rules.terms import Occupation, SubjectKind
 from suyton.domain.short_forms import ABBREVIATIONS
@@ -38,6 +47,7 @@ _ABBREVIATIONS = {
 }
 
 
+@lru_cache(CACHED_TEXTS)
 def normalize_award_phrase(text: str) -> str:
     return normalize_phrase(text, _ABBREVIATIONS)
 
@@ -192,6 +202,7 @@ def guess_occupation(post: str) -> str:
     return Occupation.WORKER.value if is_worker else ""
 
 
+@lru_cache(CACHED_TEXTS)
 def is_job_title(text: str) -> bool:
     return bool(guess_occupation(text) or match_start(_DIRECTOR, normalize_phrase(text, _POST_ABBREVIATIONS)))
 
@@ -276,6 +287,7 @@ _SUBJECTS: Mapping[str, str] = {
 _UNITS_WITHOUT_ACCENTS = r"sở|trường|bệnh viện|trung tâm|văn phòng"
 
 
+@lru_cache(CACHED_TEXTS)
 def guess_subject_kind(name: str) -> str:
     """Guess from its name that a nominee is a household, an enterprise or another collective."""
     words = normalize_phrase(name)

@@ -7,15 +7,18 @@ accents removed.
 import re
 import unicodedata
 from collections.abc import Mapping
-from functools import cache
+from functools import cache, lru_cache
 
 from suyton.domain.names import fold_for_search
 
 MAX_PHRASE_LENGTH = 300
+CACHED_TEXTS = 4096
+"""A long list repeats the same few texts in most of its cells."""
 _TONE_ON_SECOND_VOWEL = re.compile(r"(o(?=[ae])|(?<!q)u(?=y))(.)([\u0300\u0301\u0303\u0309\u0323])(?![a-z])")
 _Y_AFTER_CONSONANT = re.compile(r"(?<=[hklmstv])y(?![\u0300-\u036f]*[a-z])")
 
 
+@lru_cache(CACHED_TEXTS)
 def _unify_spelling(text: str) -> str:
     """Give “hoà” and “hòa” one spelling, and likewise “sỹ” and “sĩ”."""
     letters = _TONE_ON_SECOND_VOWEL.sub(r"\1\3\2", unicodedata.normalize("NFD", text.replace("ð", "đ")))

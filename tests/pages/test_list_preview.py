@@ -147,7 +147,7 @@ async def test_names_are_corrected_on_the_page(without_temporal):
 
     form = await update({"pasted": "Họ tên\tVai trò\nLê An và Lê Ba\tỦy viên\nTS. HÀ VĂN TƯ\tỦy viên"})
     assert ("kept" in form.untouched, "Danh sách ghi “TS. HÀ VĂN TƯ”" in form.text) == (False, True)
-    form = await update({"answer": ["Lê An; Lê Ba", "", ""]})
+    form = await update({"answer": ["Lê An; Lê Ba" if "Lê Ba" in one else "" for one in form.untouched["question"]]})
     assert all(name in form.text for name in ("Lê An (le.an)", "Lê Ba (le.ba)", "Hà Văn Tư (ha.van.tu)"))
     form = await update({"fix_capitals": []})
     assert "A3: Tên đang viết hoa toàn bộ" in form.text
@@ -168,7 +168,7 @@ async def test_list_and_form_choose_the_same_ground_and_the_list_can_change_it(c
         one for one in (await unit.do("/lists/proposals/preview", body))["questions"] if one["field"] == "ground_id"
     ]
     await sign_in(clerk, UNIT)
-    form = await open_page(clerk, f"/proposals/new?unit_id={UNIT}&award_id={award}&subject_kind=individual")
+    form = await open_page(clerk, f"/proposals?unit_id={UNIT}&award_id={award}&subject_kind=individual")
     assert form.form("propose").untouched["ground_id"] == ["person_achievements"]
     assert (question["text"].split()[-1], question["rows"]) == ("person_achievements", 2)
 

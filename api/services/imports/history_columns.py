@@ -6,7 +6,9 @@ from dataclasses import replace
 from datetime import date
 from functools import cache, partial
 
-from api.services.imports import history_layout as layout
+from api.services.imports import history_labels as labels
+from api.services.imports.history_layout import HistoryLayout
+from api.services.imports.history_row_facts import split_award_cell
 from api.services.imports.history_setting import HistorySetting, UnitFinder
 from api.services.imports.proposal_columns import (
     NAME_CLUES,
@@ -77,11 +79,11 @@ class HistoryFormat:
             is_unused=lambda *_: True,  # the layout has found no fact
             has_doubtful_name=has_doubtful_name,
             is_long=True,
-            build_splitter=partial(layout.HistoryLayout, read_years=self._read_years),
-            guess_more_columns=layout.guess_fact_columns,
+            build_splitter=partial(HistoryLayout, read_years=self._read_years),
+            guess_more_columns=labels.guess_fact_columns,
             labels={
                 SECTION: Clues(read_label=self._read_section_label, is_label_also_a_name=True),
-                layout.GIVER: Clues(read_label=self._read_giver_label, is_label_also_a_name=True),
+                labels.GIVER: Clues(read_label=self._read_giver_label, is_label_also_a_name=True),
             },
         )
 
@@ -158,7 +160,7 @@ class HistoryFormat:
                 not_understood="cell_fault.no_past_year",
                 asks_if_empty=True,
                 lists_values=True,
-                clues=Clues(year, read_label=layout.read_year_label, spans_rows=True, repeats=True),
+                clues=Clues(year, read_label=labels.read_year_label, spans_rows=True, repeats=True),
             ),
             Column(
                 "award",
@@ -169,7 +171,7 @@ class HistoryFormat:
                 not_understood="cell_fault.no_own_award",
                 keeps_other_texts=True,
                 clues=Clues(
-                    award, recognize=find_award_name, read_label=layout.read_award_label, split=layout.split_award_cell
+                    award, recognize=find_award_name, read_label=labels.read_award_label, split=split_award_cell
                 ),
             ),
             Column(
@@ -219,7 +221,7 @@ class HistoryFormat:
                 "decision_number",
                 self._heading("decision_number"),
                 parse=lambda text: NotUnderstood() if UNCLEAR_MARK in text else Read(text),
-                clues=Clues(number, read_label=layout.read_decision_label, repeats=True),
+                clues=Clues(number, read_label=labels.read_decision_label, repeats=True),
             ),
             Column(
                 "decided_on",
@@ -276,7 +278,7 @@ class HistoryFormat:
         return ""
 
     def _read_giver_label(self, label: str) -> str:
-        giver = layout.read_giver_label(label)
+        giver = labels.read_giver_label(label)
         is_letterhead = giver == label and label.isupper() and self._awards.classify_giver(giver) is Giver.THIS_PROVINCE
         return "" if is_letterhead or self.units.find_unit(giver) else giver
 
@@ -375,7 +377,7 @@ class HistoryFormat:
         return name if isinstance(own, Read) and own == self._awards.read(joined) else joined
 
     def _refine_award(self, texts: dict[str, str], kind: str, find_code: FindCode) -> None:
-        written, giver = texts["award"], texts.pop(layout.GIVER, "")
+        written, giver = texts["award"], texts.pop(labels.GIVER, "")
         if not written:
             return
         texts["award"] = self._name_award(written, texts["decided_by"], texts["decision_number"], giver)

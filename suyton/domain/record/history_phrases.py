@@ -3,10 +3,11 @@
 import re
 from dataclasses import dataclass
 from datetime import date
+from functools import lru_cache
 from itertools import pairwise
 
 from suyton.domain.names import fold_for_search
-from suyton.domain.phrases import find_all, find_key_by_start, match_start, match_whole, normalize_phrase
+from suyton.domain.phrases import CACHED_TEXTS, find_all, find_key_by_start, match_start, match_whole, normalize_phrase
 from suyton.domain.readings import Empty, Guessed, NotUnderstood, Read, Reading, get_value
 from suyton.domain.record.record import FIRST_YEAR, RatingLevel
 from suyton.domain.rules.terms import CommendationKind
@@ -66,6 +67,7 @@ _YEARS = re.compile(
 )
 
 
+@lru_cache(CACHED_TEXTS)
 def take_years(text: str) -> tuple[str, str]:
     """Return the years that a text names, as it writes them, and the rest. Take the decision out first."""
     return ", ".join(_YEARS.findall(text)), _YEARS.sub(" ", text)
@@ -107,6 +109,7 @@ class WrittenDecision:
     """What follows number and day, which is usually the deciding body."""
 
 
+@lru_cache(CACHED_TEXTS)
 def split_decision(text: str) -> WrittenDecision:
     number = _NUMBER.search(text)
     day = _DAY.search(text if not number else text[: number.start()] + " " * len(number[0]) + text[number.end() :])
@@ -133,6 +136,7 @@ def split_into_decisions(text: str) -> list[str]:
     return [re.sub(r"[\s,;]+(và )?$", "", text[start:end]) for start, end in pairwise(starts)]
 
 
+@lru_cache(CACHED_TEXTS)
 def trim(text: str) -> str:
     """Collapse spaces, and remove the punctuation and brackets that are left when a part is taken out of a text."""
     text = " ".join(re.sub(r"\([\s,;]*\)", " ", text).split()).strip(' -–—+•*;,.:"“”')
@@ -168,6 +172,7 @@ _REVOKED = (
 )
 
 
+@lru_cache(CACHED_TEXTS)
 def guess_rating(text: str) -> str:
     return find_key_by_start(_RATINGS, normalize_phrase(text))
 
@@ -184,6 +189,7 @@ def guess_initiative_scope(text: str) -> str:
     return next((scope for scope, pattern in _SCOPES.items() if find_all(pattern, words)), "")
 
 
+@lru_cache(CACHED_TEXTS)
 def guess_commendation_kind(text: str) -> str:
     words = normalize_phrase(text)
     return next((kind for kind, pattern in _KINDS.items() if find_all(pattern, words)), "")
@@ -193,11 +199,13 @@ def names_disciplinary_measure(text: str) -> bool:
     return bool(match_start(_DISCIPLINE, normalize_phrase(text)))
 
 
+@lru_cache(CACHED_TEXTS)
 def says_there_is_none(text: str) -> bool:
     """Return whether a cell has a remark such as “Không xét” or “Nghỉ thai sản” instead of an award or rating."""
     return bool(match_whole(_NO_FACT, normalize_phrase(text)))
 
 
+@lru_cache(CACHED_TEXTS)
 def says_revoked(text: str) -> bool:
     words = normalize_phrase(text)
     is_name = words.isascii() and len(words.split()) > 1 and text.istitle()  # “Le Van Huy”
