@@ -7,6 +7,7 @@ from datetime import date
 from functools import cache, partial
 
 from api.services.imports import history_labels as labels
+from api.services.imports.history_labels import NAME
 from api.services.imports.history_layout import HistoryLayout
 from api.services.imports.history_row_facts import split_award_cell
 from api.services.imports.history_setting import HistorySetting, UnitFinder
@@ -42,7 +43,6 @@ from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, 
 from suyton.domain.short_forms import canonicalize_award_name
 from suyton.domain.written_dates import read_day
 
-NAME = "name"
 SECTION = "section"
 """The unit or workplace that a letterhead, a sheet's name or a group row gives to its rows."""
 ONLY_TELL_APART = "honorific", "post", "other_detail"

@@ -19,7 +19,7 @@ from suyton.domain.record.history_phrases import (
 
 FACTS = AWARD, RATING, INITIATIVE = "award", "rating", "initiative"
 DECISION = NUMBER, DAY, BODY = "decision_number", "decided_on", "decided_by"
-YEAR = "year"
+NAME, YEAR = "name", "year"
 DETAILS = (YEAR, *DECISION, "kind", "scope")
 GIVER = "giver"
 """The body or level that a title or heading names. It decides whose award it is, and is not stored."""

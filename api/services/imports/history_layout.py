@@ -6,7 +6,7 @@ table. The nearest place counts.
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 
-from api.services.imports.history_labels import AWARD, DECISION, DETAILS, FACTS, INITIATIVE, read_headings
+from api.services.imports.history_labels import AWARD, DECISION, DETAILS, FACTS, INITIATIVE, NAME, YEAR, read_headings
 from api.services.imports.history_row_facts import RowFacts, Slot
 from suyton.adapters.spreadsheets.list_format import RowPart
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
@@ -27,7 +27,9 @@ class HistoryLayout:
         for column in details:
             if self._named[column] and not any(self._may_describe(column, slot) for slot in self._slots):
                 self._slots.append(Slot(0, AWARD, self._named[column]))
-        self._slots = self._slots or [Slot(0, AWARD, {})]
+        if not any(slot.kind == AWARD for slot in self._slots):  # a title or a group row may give the award
+            self._slots.append(Slot(0, AWARD, {}))
+        self._year_above = ""
         for name in DETAILS:
             self._assign_details(name, [column for column in details if details[column] == name])
 
@@ -57,8 +59,16 @@ class HistoryLayout:
         return len(own) > 1 and len(others) > 1 and own[:-1] == others[:-1]
 
     def split_row(self, row: SheetRow, texts: Mapping[int, str]) -> list[RowPart]:
-        reader = RowFacts(self._table, row, texts, self._read_years)
-        return reader.list_parts(self._slots)
+        parts = RowFacts(self._table, row, texts, self._read_years).list_parts(self._slots)
+        if not parts and self._table.mapping.rows.get(row.number):  # the user takes it in spite of its remark
+            parts = RowFacts(self._table, row, texts, self._read_years, heeds_revocations=False).list_parts(self._slots)
+        is_continued = not any(self._table.columns.get(column) == NAME for column in texts)
+        for part in parts:
+            if is_continued and self._year_above and not part.texts[YEAR]:
+                part.texts[YEAR] = self._year_above
+                part.guessed.add(YEAR)
+            self._year_above = part.texts[YEAR]
+        return parts
 
 
 def _choose_by_position(column: int, rivals: Sequence[int], slots: Sequence[Slot]) -> list[Slot]:

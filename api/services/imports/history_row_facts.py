@@ -97,16 +97,22 @@ class RowFacts:
     """Reads the facts of one row."""
 
     def __init__(
-        self, table: Table, row: SheetRow, texts: Mapping[int, str], read_years: Callable[[str], Reading]
+        self,
+        table: Table,
+        row: SheetRow,
+        texts: Mapping[int, str],
+        read_years: Callable[[str], Reading],
+        *,
+        heeds_revocations: bool = True,
     ) -> None:
         self._table, self._row, self._texts, self._read_years = table, row, texts, read_years
         self._left_out: list[str] = []
-        self._is_ticked = bool(table.mapping.rows.get(row.number))
+        self._heeds_revocations = heeds_revocations
         self._is_revoked = False
 
     def list_parts(self, slots: Sequence[Slot]) -> list[RowPart]:
         found = [(slot, part) for slot in slots for part in self._read_slot(slot)]
-        found = self._lend_awards(found)
+        found = self._lend_awards(found or self._take_award_of_group(slots))
         for name in DETAILS:
             for columns in dict.fromkeys(tuple(slot.details.get(name, ())) for slot, _ in found):
                 described = [(slot, part) for slot, part in found if tuple(slot.details.get(name, ())) == columns]
@@ -133,7 +139,7 @@ class RowFacts:
         text = self._texts.get(slot.column, "")
         if not text or NO_TICK.fullmatch(text):
             return
-        if self._row.cells[slot.column].is_struck and not self._is_ticked:
+        if self._row.cells[slot.column].is_struck and self._heeds_revocations:
             self._left_out.append(text)
             self._is_revoked = True
             return
@@ -141,6 +147,11 @@ class RowFacts:
             if part := self._read_piece(slot, piece):
                 part.columns |= dict.fromkeys(part.texts, slot.column)
                 yield part
+
+    def _take_award_of_group(self, slots: Sequence[Slot]) -> list[tuple[Slot, RowPart]]:
+        """Guess that a row whose only award column is empty has the award of its title or group row."""
+        is_empty = len(slots) == 1 and slots[0].column not in self._texts and not slots[0].named
+        return [(slots[0], RowPart({AWARD: ""}, guessed={AWARD}))] if is_empty and AWARD in self._row.inherited else []
 
     def _read_piece(self, slot: Slot, piece: str) -> RowPart | None:
         """Read the part of a cell that is about one fact; return None for a remark."""
@@ -152,7 +163,7 @@ class RowFacts:
         rest, body = trim(rest), trim(body)
         if not rest and find_award_name(body):  # the decision comes first
             rest, body = body, ""
-        is_revoked = says_revoked(piece) and not self._is_ticked
+        is_revoked = says_revoked(piece) and self._heeds_revocations
         if is_revoked or (says_there_is_none(rest) and not guess_rating(rest)):
             self._left_out.append(trim(piece))
             self._is_revoked |= is_revoked
@@ -317,7 +328,7 @@ class RowFacts:
         beside = (text for column, text in self._texts.items() if self._table.columns.get(column) in {None, *DETAILS})
         remark = next(filter(says_revoked, beside), "")
         awards = [part for part in parts if part.texts[AWARD]]
-        if not (remark and awards) or self._is_ticked:
+        if not (remark and awards and self._heeds_revocations):
             return parts
         if len(awards) > 1:
             for part in awards:

@@ -262,6 +262,7 @@ def test_revoked_awards_and_remarks_are_skipped_and_named(sqlite_database):
     assert "Ghi chú" in checked.preview.warnings[0]
     ticked = check_list(sqlite_database, book, tables=(TableMapping(rows={3: True}),))
     assert list_awards(ticked) == ["Khải BK 2021", "Mến GK 2021"]
+    assert ticked.preview.tables[0].rows[2].reason == "revoked"  # or else the page's next request drops the tick
 
 
 def test_a_revocation_beside_several_awards_asks_which(sqlite_database):
@@ -277,3 +278,14 @@ def test_a_rating_that_is_not_understood_stops_its_rows_until_one_answer(sqlite_
     assert check_list(sqlite_database, text).preview.row_counts["needs_choice"] == 2
     changes = list_changes(check_list(sqlite_database, text, {"rating": {unclear: "completed"}}))
     assert [change.ratings[0].level for change in changes] == ["completed"] * 2
+
+
+@pytest.mark.parametrize("table", ["Xếp loại\n1|Lê Văn An|HTTNV", "Danh hiệu\n1|Lê Văn An"])
+def test_the_titles_award_is_that_of_rows_which_name_none(sqlite_database, table):
+    text = f"Danh sách Lao động tiên tiến năm 2021\nSTT|Họ tên|{table}"
+    assert list_awards(check_list(sqlite_database, text)) == ["An LĐTT 2021"]
+
+
+def test_a_second_line_without_a_year_is_guessed_to_have_that_of_the_first(sqlite_database):
+    checked = check_list(sqlite_database, "STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT\n|||Giấy khen")
+    assert (list_awards(checked), list_guesses(checked)) == (["An LĐTT 2021", "An GK 2021"], [("year", "2021")])

@@ -1,0 +1,43 @@
+"""In a real browser, the preview of twelve people is short, accessible, and works without JavaScript."""
+
+from playwright.async_api import expect
+
+from tests.adapters.spreadsheets.file_builders import build_xlsx
+from tests.fixtures.browser import window
+from tests.pages.signing_in import enter
+from tests.pages.test_every_role_in_turn import UNIT, Person, site  # noqa: F401 (a fixture)
+from tests.support.not_run import needs_chromium
+
+pytestmark = needs_chromium
+
+POSTS = ["Công chức Tư pháp - Hộ tịch"] * 5 + ["Giáo viên Trường Mầm non"] * 4 + [f"Trưởng thôn {one}" for one in "ABC"]
+AWARDS = ["Bằng khen của Chủ tịch UBND tỉnh", "Bằng khen của Chủ tịch UBND tỉnh", "Lao động tiên tiến"] * 4
+NAMES = ["An", "Bích", "Cường", "Dung", "Đức", "Én", "Giáp", "Hoa", "Khánh", "Lan", "Minh", "Nga"]
+SUMMARY = "Hoàn thành xuất sắc nhiệm vụ; giải quyết 100 hồ sơ đúng hạn."
+
+
+async def preview_twelve(page):
+    rows = ([f"Bà Lò Thị {name}", *cells, SUMMARY] for name, *cells in zip(NAMES, POSTS, AWARDS, strict=True))
+    content = build_xlsx(["Họ và tên", "Chức vụ", "Hình thức khen thưởng", "Tóm tắt thành tích"], *rows)
+    await enter(page, UNIT)
+    await page.goto("/proposals/list")
+    file = {"name": "a.xlsx", "mimeType": "application/octet-stream", "buffer": content}
+    await page.locator('[name="paper:proposal_list"]').set_input_files(file)
+    await page.locator("button.main[value=first]").click()
+    await expect(page.locator("#answer")).to_have_text("12 người, 3 dòng cần chọn")
+
+
+async def test_twelve_people_fit_in_1200_pixels_and_are_answered_in_their_rows(browser, site):  # noqa: F811
+    async with window(browser, site.base_url, width=1366, height=768) as page:
+        await preview_twelve(page)
+        assert (await page.locator("html").bounding_box())["height"] <= 1200
+        for position in range(3):
+            await page.locator(".list-rows tbody").nth(position).locator("select").select_option("worker")
+        await page.locator("button.main[value=first]").click()
+        await expect(page.locator("#answer")).to_have_text("12 người, không cần chọn thêm")
+
+
+async def test_the_preview_is_accessible_on_a_phone(browser, site):  # noqa: F811
+    async with window(browser, site.base_url, width=360, script=True) as page:
+        await preview_twelve(page)
+        await Person(page).check_page()
