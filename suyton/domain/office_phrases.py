@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 
 from suyton.domain.authority import Role
-from suyton.domain.names import fix_all_caps, fold_for_search, strip_namesake_suffix
+from suyton.domain.names import fix_all_caps, fold_for_search, strip_honorific, strip_namesake_suffix
 from suyton.domain.nomination.particulars import Honorific
 from suyton.domain.personal_names import (
     has_common_family_name,
@@ -252,9 +252,21 @@ def split_person_cell(text: str) -> PersonCell:
     text = strip_leading_titles(text[courtesy.end() if courtesy else 0 :]).rstrip(";.")
     name, *rest = re.split(r" ?[,;\n] ?| [-–] ", text, maxsplit=1)
     post = re.sub(r"(?i)^\W*chức vụ:? ", "", rest[0]) if rest else ""
-    if is_job_title(post) and " " in name:
+    if is_job_title(post) and " " in name and not names_another_person(post):
         return PersonCell(strip_trailing_titles(name), honorific, post)
     return PersonCell(strip_trailing_titles(text), honorific, "")
+
+
+def names_another_person(beside: str) -> bool:
+    """Return whether the text beside a name has a second person, such as “Bác sĩ; DS. Hà Thị Tư”."""
+    parts = (
+        strip_leading_titles(strip_honorific(strip_leading_titles(one.strip(" .-–"))))
+        for one in re.split(r"[,;\n]| và | [-–] ", beside)
+    )
+    return any(
+        is_single_person_name(one) and has_common_family_name(one) and len(one.split()) > 2 and not is_unit_name(one)
+        for one in parts
+    )
 
 
 def is_person_name(text: str) -> bool:

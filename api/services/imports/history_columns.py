@@ -147,7 +147,7 @@ class HistoryFormat:
         ]
 
     def _list_fact_columns(self) -> list[Column]:
-        year = "năm( học| khen( thưởng)?| thi đua| xét| đạt| được( khen| tặng| công nhận).*| công nhận| tặng)?$|các năm( đạt)?$|niên khóa"
+        year = "năm( học| kt| khen( thưởng)?| thi đua| xét| đạt| được( khen| tặng| công nhận).*| công nhận| tặng)?$|các năm( đạt)?$|niên khóa"
         award = "hình thức|danh hiệu|(mức|loại|tên|nội dung) khen|(kết quả |thành tích )?(thi đua )?khen thưởng($| (năm|cấp|của|đã|\\d))"
         ratings = self._map_labels("rating_level", RatingLevel)
         return [
@@ -207,7 +207,12 @@ class HistoryFormat:
                 self._heading("scope"),
                 choices=self._map_labels("initiative_scope", INITIATIVE_SCOPES),
                 guess=history_phrases.guess_initiative_scope,
-                clues=Clues("phạm vi|cấp (sáng kiến|công nhận)", recognize=_is_never_typical, repeats=True),
+                clues=Clues(
+                    "phạm vi|cấp (sáng kiến|công nhận)",
+                    recognize=_is_never_typical,
+                    read_label=labels.read_scope_label,
+                    repeats=True,
+                ),
                 asks_if_empty=True,
                 shown_under="award",
             ),
@@ -296,9 +301,9 @@ class HistoryFormat:
         person = office_phrases.split_person_cell(text)
         first, *rest = re.split(r"\n|[,;] | [-–] ", person.name, maxsplit=1)
         beside = rest[0].replace("\n", ", ") if rest else ""
-        is_second_person = office_phrases.is_person_rather_than_unit(
-            re.split(r"[,;] ", beside)[0]
-        ) and has_common_family_name(beside)
+        is_second_person = office_phrases.names_another_person(beside) or (
+            is_single_person_name(beside) and has_common_family_name(beside)
+        )
         if rest and is_single_person_name(strip_namesake_suffix(first)) and not is_second_person:
             person = replace(person, name=first, post=", ".join(filter(None, (beside, person.post))))
         bare = strip_namesake_suffix(person.name)
@@ -365,7 +370,7 @@ class HistoryFormat:
     def _join_award_and_givers(self, text: str, body: str, number: str, giver: str) -> str:
         """Return an award's name with every body that the row names for it, if the body decides which award it is."""
         is_known = UNCLEAR_MARK not in text and canonicalize_award_name(text) in self._award_ids
-        name = text if is_known or UNCLEAR_MARK in text else fix_all_caps(strip_lead_in(text))
+        name = text if is_known or UNCLEAR_MARK in text else strip_lead_in(text)
         if UNCLEAR_MARK in text or not depends_on_giver(name):
             return name
         givers = [body or giver, history_phrases.read_decision_symbol(number)]

@@ -70,6 +70,11 @@ def read_decision_label(label: str) -> str:
     return label[len(decision.before) :] if decision.number and is_decision and not is_cited else ""
 
 
+def read_scope_label(label: str) -> str:
+    found = re.search(r"(?i)sáng kiến\b.*?\b(cấp (cơ sở|tỉnh|toàn quốc))(?!,| và)", label)
+    return found[1] if found else ""
+
+
 def read_giver_label(label: str) -> str:
     """Return the body or level that a label names without an award: “Khen thưởng cấp Bộ”, “II. Bộ Y tế”."""
     text = trim(take_years(re.sub(r"\(.*", "", split_decision(label).before))[1])
@@ -80,7 +85,7 @@ def read_giver_label(label: str) -> str:
         normalize_heading_text(text),
     ):
         return text
-    level = _LEVEL.search(text)
+    level = _LEVEL.search(text) if len(find_all("cấp", normalize_heading_text(text))) < 2 else None
     is_level = (
         level and is_body_name(level[0]) and not match_start("của (sở|ban|tỉnh)", normalize_heading_text(level[0]))
     )
@@ -91,7 +96,10 @@ def read_giver_label(label: str) -> str:
 def read_headings(headings: tuple[str, ...], is_award_column: bool) -> dict[str, str]:
     """Return the year, award, decision and giver that a column's headings name."""
     years = [year for text in headings if (year := take_years(split_decision(text).before)[0])]
-    names = [trim(take_years(split_decision(text).before)[1]) for text in dict.fromkeys(headings)]
+    texts = (
+        re.sub(r"(?i)\((các |ghi |số |đánh dấu|năm\b(?! \d))[^()]*\)", "", text) for text in dict.fromkeys(headings)
+    )
+    names = [trim(take_years(split_decision(text).before)[1]) for text in texts]
     first = next((at for at, name in enumerate(names) if count_awards(name) == 1), len(names))
     # “Bằng khen” may stand above “Tỉnh” and “Bộ”, but also above “Năm” and “Số quyết định”.
     award = find_award_name(" ".join(filter(None, names[first : None if is_award_column else first + 1])))
@@ -100,7 +108,7 @@ def read_headings(headings: tuple[str, ...], is_award_column: bool) -> dict[str,
     givers = [giver for text in headings if (giver := read_giver_label(text))] if is_award_column else []
     decisions = [decision for text in headings if (decision := read_decision_label(text))]
     found = {YEAR: years[-1:], AWARD: [award], GIVER: givers[-1:], NUMBER: decisions[-1:]}
-    return {name: texts[0] for name, texts in found.items() if texts and texts[0]}
+    return {name: last[0] for name, last in found.items() if last and last[0]}
 
 
 def guess_fact_columns(

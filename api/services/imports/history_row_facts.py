@@ -307,6 +307,9 @@ class RowFacts:
             texts[AWARD] = texts[AWARD] or context.get(AWARD, "")
             self._inherit_decision(part, context.get(NUMBER, ""))
             texts[GIVER] = context.get(GIVER, "")
+        elif INITIATIVE in texts:
+            texts.setdefault("scope", context.get("scope", ""))
+            self._inherit_decision(part, context.get(NUMBER, ""))
         if YEAR in slot.named and part.columns.get(YEAR) != slot.column:
             texts[YEAR] = slot.named[YEAR]
         elif not texts.get(YEAR):

@@ -10,7 +10,7 @@ from api.services.imports.context import ImportContext
 from suyton.domain.names import fold_for_search
 from suyton.domain.office_phrases import is_unit_name
 from suyton.domain.phrases import match_start, normalize_phrase
-from suyton.domain.readings import Guessed, NotUnderstood, Read, Reading, get_value
+from suyton.domain.readings import Read, Reading, get_value, read_as_guess
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.units.organisation import Province, get_responsible_province
 from suyton.wording import LANGUAGES, Language, Wording
@@ -66,7 +66,7 @@ class UnitFinder:
 
     def __init__(self, setting: HistorySetting) -> None:
         self._parent_ids = setting.parent_ids
-        self._suffix = re.compile(f" ({'|'.join(map(normalize_phrase, setting.province_names))}|tỉnh)$")
+        self._suffix = re.compile(f" ({'|'.join(map(normalize_phrase, setting.province_names))})$")
         # A name that two units have had means the one that has it now.
         named = [(self._build_key(name), id_) for id_, names in setting.unit_names.items() for name in names]
         self._ids = dict(reversed(named))
@@ -77,14 +77,16 @@ class UnitFinder:
 
     def _build_key(self, name: str) -> str:
         """Build a key without punctuation, “và” and the province's name, so that “Sở GDĐT” is “Sở GD&ĐT”."""
-        words = self._suffix.sub("", normalize_phrase(name, {"ubnd": "ủy ban nhân dân"}))
+        words = self._suffix.sub(" tỉnh", normalize_phrase(name, {"ubnd": "ủy ban nhân dân"}))
         return "".join(word for word in words.split() if word not in {"và", "va"})
 
     def _read_unit(self, name: str) -> Reading:
+        """Read a unit's name. “Sở Y tế tỉnh” is “Sở Y tế”, but “Thanh tra” need not be “Thanh tra tỉnh”."""
         key = self._build_key(name)
-        if key in self._ids:
-            return Read(self._ids[key])
-        return Guessed(self._ids_without_accents[key]) if key in self._ids_without_accents else NotUnderstood()
+        if unit_id := self._ids.get(key) or self._ids.get(key.removesuffix("tỉnh")):
+            return Read(unit_id)
+        shortened = self._ids.get(f"{key}tỉnh", "") if len(name.split()) > 2 else ""
+        return read_as_guess(shortened or self._ids_without_accents.get(key, ""))
 
     def find_unit(self, name: str) -> str:
         return get_value(self.read_unit(name))
@@ -108,6 +110,8 @@ class UnitFinder:
         """Split “Giáo viên Trường A, Sở B” into the post and the place of work. Either may be empty."""
         for word in list(re.finditer(r"\w+", text))[:30]:
             before, rest = text[: word.start()], text[word.start() :]
+            if re.search(r"(?i)(^|, )(phó |quyền )?(chánh|trưởng|phó) $", before) and not self.find_unit(rest):
+                continue  # “Chánh Văn phòng” is one post
             if (
                 word[0][0].isupper()
                 and is_unit_name(rest)

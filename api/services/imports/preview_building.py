@@ -188,7 +188,7 @@ class _Rows:
         )
 
     def _describe_errors(self, origin: Origin) -> list[str]:
-        """Word a row's errors, each with its field and its cell."""
+        """Word a row's errors, each with its cell, and with its field unless it quotes the text."""
         fields = {
             place: name
             for entry, _ in self._entries.get(origin, ())
@@ -196,7 +196,7 @@ class _Rows:
             if name not in entry.lacking
         }
         return [
-            f"{self._columns[fields[place]].heading if place in fields else ''} {format_cell_place(self._ctx, place)}: {error}".strip()
+            f"{self._columns[fields[place]].heading if place in fields and '“' not in error else ''} {format_cell_place(self._ctx, place)}: {error}".strip()
             for place in self._list_faulty_places(origin)
             for error in dict.fromkeys(self._errors[place])
         ]

@@ -70,10 +70,23 @@ class OpenGroups:
         self._main_fields = {heading.id for heading in headings if heading.is_needed or heading.has_choices}
         self._titles: dict[str, str] = {}
         self._groups: list[Group] = []
+        self._earlier_titles: dict[str, str] = {}
+        self._earlier_group_count = 0
         self.values: Mapping[str, str] = {}
 
-    def add_title(self, values: Mapping[str, str]) -> None:
+    def start_next_table(self) -> None:
+        """Go on to the next table of a Word file. What was said so far holds until a title says otherwise."""
+        self._earlier_titles, self._titles = self._earlier_titles | self._titles, {}
+        self._earlier_group_count = len(self._groups)
+
+    def add_title(self, values: Mapping[str, str], *, begins_list: bool = False) -> None:
         """Add what the sheet's name or a row above the headings says."""
+        if begins_list and self._main_fields & values.keys() & self.values.keys():
+            self._earlier_titles = {
+                name: text for name, text in self._earlier_titles.items() if name in self._main_fields
+            }
+            del self._groups[: self._earlier_group_count]
+            self._earlier_group_count = 0
         self._titles |= values
         self._collect_values()
 
@@ -81,6 +94,7 @@ class OpenGroups:
         """Open a group, and end the earlier one of its kind with all that lies within that."""
         ended = next((at for at, other in enumerate(self._groups) if self._are_alike(group, other)), len(self._groups))
         self._groups[ended:] = [group]
+        self._earlier_group_count = min(self._earlier_group_count, ended)
         if group.is_title and self._main_fields & group.values.keys() & self._titles.keys():
             # Another list begins, to which the first one's decision does not apply.
             self._titles = {name: text for name, text in self._titles.items() if name in self._main_fields}
@@ -93,7 +107,9 @@ class OpenGroups:
         return bool(main & other_main) or not (main or other_main)
 
     def _collect_values(self) -> None:
-        self.values = self._titles | {name: text for one in self._groups for name, text in one.values.items()}
+        groups, count = [group.values for group in self._groups], self._earlier_group_count
+        sources = self._earlier_titles, *groups[:count], self._titles, *groups[count:]
+        self.values = {name: text for values in sources for name, text in values.items()}
 
 
 def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: int) -> Group | None:

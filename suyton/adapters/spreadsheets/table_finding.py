@@ -11,7 +11,7 @@ from copy import deepcopy
 from dataclasses import dataclass, field, replace
 from itertools import count, islice, pairwise
 
-from suyton.adapters.spreadsheets.cells import FileUnusable, Row, WorksheetPage
+from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE, FileUnusable, Row, WorksheetPage
 from suyton.adapters.spreadsheets.column_guesses import guess_field_of_each_column
 from suyton.adapters.spreadsheets.headings import (
     Header,
@@ -120,9 +120,13 @@ def find_tables(
     tables: list[Table] = []
     header_cells = count(1)
     leftmost: dict[int, int] = {}
+    groups = OpenGroups(headings)
     for page in pages:
         if not _is_drop_down_options_sheet(page):
-            reader = _TableFinder(page, headings, saved or {}, header_cells)
+            groups = groups if WORD_TABLE_TITLE.fullmatch(page.title) else OpenGroups(headings)
+            groups.start_next_table()
+            groups.add_title(extract_field_values_from_titles([page.title], headings))
+            reader = _TableFinder(page, headings, saved or {}, header_cells, groups)
             for header, numbers in reader.split_sheet_into_tables():
                 parts = reader.split_side_by_side(header, numbers) if splits_side_by_side else []
                 first = len(tables) + 1
@@ -157,7 +161,12 @@ class _TableFinder:
     """Reads the tables of one worksheet, from top to bottom."""
 
     def __init__(
-        self, page: WorksheetPage, headings: Sequence[Heading], saved: Mapping[str, str], header_cells: Iterator[int]
+        self,
+        page: WorksheetPage,
+        headings: Sequence[Heading],
+        saved: Mapping[str, str],
+        header_cells: Iterator[int],
+        groups: OpenGroups,
     ) -> None:
         """``header_cells`` counts the cells tried as headings, across the file's worksheets."""
         self._header_cells = header_cells
@@ -166,8 +175,7 @@ class _TableFinder:
         self._headers = HeaderReader(page, headings, saved)
         self._filled = _fill_merged_cells(page)
         self._repeated_headers: set[int] = set()
-        self._groups = OpenGroups(headings)
-        self._groups.add_title(extract_field_values_from_titles([page.title], headings))
+        self._groups = groups
 
     def split_sheet_into_tables(self) -> Iterator[tuple[Header, list[int]]]:
         """Yield each table's header and row numbers. Different headings begin a new table."""
@@ -196,9 +204,9 @@ class _TableFinder:
         parts: list[tuple[_TableFinder, Header, list[int]]] = []
         for left, right in pairwise([1, *starts, end]):
             page = self._crop_page(header, numbers, range(left, right))
-            finder = _TableFinder(page, self._headings, self._saved, self._header_cells)
+            groups = deepcopy(self._groups) if parts else self._groups
+            finder = _TableFinder(page, self._headings, self._saved, self._header_cells, groups)
             finder._repeated_headers = self._repeated_headers
-            finder._groups = deepcopy(self._groups) if parts else self._groups
             texts = {column: texts for column, texts in header.texts.items() if left <= column < right}
             parts.append(
                 (finder, finder._headers.build_header(header.first_row, header.last_row, texts), list(page.rows))
@@ -326,9 +334,8 @@ class _TableFinder:
         if group and group.level:
             self._groups.enter_row_group(group)
         else:
-            self._groups.add_title(
-                extract_field_values_from_titles([cell.text for cell in row.values()], self._headings)
-            )
+            values = extract_field_values_from_titles([cell.text for cell in row.values()], self._headings)
+            self._groups.add_title(values, begins_list=bool(group and group.is_title))
         return SheetRow(number, row, "title", self._groups.values)
 
     def _classify_and_fill_body_rows(self, numbers: Sequence[int], columns: Mapping[int, str]) -> Iterator[SheetRow]:

@@ -15,7 +15,13 @@ from suyton.wording import Wording
 from tests.adapters.spreadsheets.file_builders import build_workbook, save_workbook
 from tests.wording.test_wording import AWARDS
 
-UNITS = {"y-te": "Sở Y tế", "tai-chinh": "Sở Tài chính", "bv": "Bệnh viện Đa khoa tỉnh", "noi-vu": "Sở Nội vụ"}
+UNITS = {
+    "y-te": "Sở Y tế",
+    "tai-chinh": "Sở Tài chính",
+    "bv": "Bệnh viện Đa khoa tỉnh",
+    "noi-vu": "Sở Nội vụ",
+    "tt": "Thanh tra tỉnh",
+}
 SETTING = HistorySetting(
     Province("bac-kan", "Tỉnh Bắc Kạn", "noi-vu", "Sở Nội vụ", "hoi-dong"),
     ["Tỉnh Bắc Kạn"],

@@ -1,9 +1,11 @@
 """Year, award, decision and body may stand anywhere in a list of earlier awards."""
 
+import docx
 import pytest
 from openpyxl.styles import Font
 
 from suyton.adapters.spreadsheets.mapping import TableMapping
+from tests.adapters.spreadsheets.test_formats import save_document
 from tests.api.imports.history_lists import (
     build_book,
     check_list,
@@ -33,7 +35,7 @@ LAYOUTS_OF_THREE_YEARS = {
         Họ và tên|2020|2021|2022|NH 2022-2023
         Nông Thị Huệ|Nghỉ thai sản|LĐTT|CSTĐCS|CSTĐCS""",
     "awards as headings": """
-        Họ và tên|Lao động tiên tiến|Chiến sĩ thi đua cơ sở
+        Họ và tên|Lao động tiên tiến|Chiến sĩ thi đua cơ sở (năm)
         Nông Thị Huệ|2021|2022, 2023""",
     "ticks under years and awards": """
         STT|Họ và tên|Năm 2021||Năm 2022||Năm 2023
@@ -289,3 +291,32 @@ def test_the_titles_award_is_that_of_rows_which_name_none(sqlite_database, table
 def test_a_second_line_without_a_year_is_guessed_to_have_that_of_the_first(sqlite_database):
     checked = check_list(sqlite_database, "STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT\n|||Giấy khen")
     assert (list_awards(checked), list_guesses(checked)) == (["An LĐTT 2021", "An GK 2021"], [("year", "2021")])
+
+
+def test_a_word_files_title_applies_to_its_tables_until_another_title(sqlite_database):
+    document = docx.Document()
+    captions = {
+        "An": [
+            "DANH SÁCH KHEN THƯỞNG",
+            "NĂM HỌC 2022 - 2023",
+            "(Kèm theo Quyết định số 11/QĐ-SYT ngày 20/6/2023)",
+            "I. LĐTT",
+        ],
+        "Ba": ["II. Chiến sĩ thi đua cơ sở"],
+        "Tư": ["DANH SÁCH GIẤY KHEN NĂM 2024"],
+    }
+    for name, lines in captions.items():
+        for line in lines:
+            document.add_paragraph(line)
+        cells = (cell for row in document.add_table(2, 2).rows for cell in row.cells)
+        for cell, text in zip(cells, ("STT", "Họ và tên", "1", f"Lê Văn {name}"), strict=True):
+            cell.text = text
+    expected = ["An LĐTT 2023 11/QĐ-SYT 2023-06-20", "Ba CSTĐCS 2023 11/QĐ-SYT 2023-06-20", "Tư GK 2024"]
+    assert list_awards(check_list(sqlite_database, save_document(document))) == expected
+
+
+def test_a_title_gives_initiatives_their_scope_and_decision(sqlite_database):
+    title = "DANH SÁCH SÁNG KIẾN CẤP CƠ SỞ NĂM 2023\n(Kèm theo Quyết định số 630/QĐ-SYT ngày 05/11/2023)"
+    [change] = list_changes(check_list(sqlite_database, f"{title}\nSTT|Họ tên|Tên sáng kiến\n1|Lê Văn An|Sổ điện tử"))
+    [initiative] = change.initiatives
+    assert (initiative.scope, str(initiative.recognised_on)) == ("grassroots", "2023-11-05")

@@ -146,3 +146,21 @@ def test_a_name_that_may_be_a_persons_or_a_collectives_is_asked_about(sqlite_dat
     answered = check_list(sqlite_database, text, {"subject_kind": {"Vườn quốc gia Ba Bể": "collective"}})
     by_heading = check_list(sqlite_database, text.replace(", cá nhân", ""))
     assert [list_changes(one)[0].subject.kind for one in (answered, by_heading)] == ["collective"] * 2
+
+
+@pytest.mark.parametrize(
+    "cell", ["ThS. Lèng Văn Chí¶DS. Ma Thị Xuân", "Ông Lê Văn Ba¶Bà Hà Thị Tư", "Lê Văn Ba, Bác sĩ; Hà Thị Tư, Kế toán"]
+)
+def test_a_second_person_in_a_cell_is_no_post(sqlite_database, cell):
+    text = f"Họ tên|Năm|Danh hiệu\n{cell}|2021|LĐTT"
+    [(field, asked)] = list_open_questions(check_list(sqlite_database, text))
+    assert len(list_records(check_list(sqlite_database, text, {field: {asked: "Lê Văn Ba; Hà Thị Tư"}}))) == 2
+
+
+def test_the_head_of_an_office_stays_in_the_lists_unit(sqlite_database):
+    rows = (
+        f"1|Lê Văn An|{post}|{year}|LĐTT"
+        for year, post in enumerate(("Chuyên viên", "Chánh Văn phòng", "Chánh Thanh tra"), 2021)
+    )
+    checked = check_list(sqlite_database, "\n".join(("Đơn vị: Sở Y tế", "STT|Họ tên|Chức vụ|Năm|Danh hiệu", *rows)))
+    assert list_records(checked) == ["Lê Văn An|||y-te"]

@@ -9,7 +9,7 @@ from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable, Mer
 from suyton.adapters.spreadsheets.formats.archive import Archive
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 
-CAPTION_PARAGRAPHS = 3
+CAPTION_PARAGRAPHS = 6
 """How many paragraphs above a table are read with it."""
 _CHARACTERS = {"tab": "\t", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
 _NOT_SHOWN = frozenset({"del", "moveFrom", "Fallback"})
