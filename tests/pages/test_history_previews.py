@@ -114,8 +114,8 @@ async def test_an_earlier_import_is_read_again_compared_undone_and_imported_agai
     import_as_version_1_1_did(site, paste(*(f"{one}|LĐTT||||" for one in people)))
     differences = (await site.office.do(PREVIEW, {"again": "h-old"}))["differences"]
     assert [(one["label"][:4], "1990" in one["names"], one["names"][-4:]) for one in differences] == [
-        ("Stor", False, "2023"),
-        ("Stor", False, "2024"),
+        ("In t", False, "2023"),
+        ("In t", False, "2024"),
         ("Read", False, "2023"),
         ("Read", True, "2024"),
     ]

@@ -189,3 +189,35 @@ async def test_births_of_nominees_are_shown_as_they_will_be_stored(clerk):
     *read, unclear = (await unit.do("/lists/proposals/preview", body))["tables"][0]["rows"][1:]
     assert [row["entries"][0]["birth"] for row in read] == ["16/04/1975", "03/08/1990", "16/04/1975", "16/04/1975"]
     assert unclear["state"] == "needs_choice"
+
+
+async def test_a_person_whose_login_would_be_anothers_is_asked_for_one(without_temporal):
+    admin, headings = await sign_in_client(without_temporal, "quan-tri"), "Họ tên\tVai trò"
+    await admin.do("/lists/people", {"pasted": f"{headings}\nLèng Thị Thúy\tThành viên Hội đồng"})
+    body = {"pasted": f"{headings}\nLèng Thị Thủy\tThành viên Hội đồng"}
+    preview = await admin.do("/lists/people/preview", body)
+    [question] = preview["questions"]
+    assert not preview["is_ready"]
+    body["mapping"] = {"answers": {question["field"]: {question["text"]: "thuy2"}}}
+    assert "Lèng Thị Thủy (thuy2)" in (await admin.do("/lists/people/preview", body))["changes"][0]["names"]
+
+
+async def test_an_unknown_parent_is_guessed_or_asked_and_a_short_name_that_stays_is_named(without_temporal):
+    admin = await sign_in_client(without_temporal, "quan-tri")
+    rows = "Tên đơn vị\tTên viết tắt\tTrực thuộc", "Trạm Một\t\tSo Y te", "Trạm Hai\t\tSở YT", "Sở Tài chính\tTiền"
+    body = {"pasted": "\n".join(rows)}
+    preview = await admin.do("/lists/units/preview", body)
+    assert [(one["text"], one["guess"]) for one in preview["questions"]] == [("Sở YT", ""), ("So Y te", "so-y-te")]
+    assert "short name is not changed" in preview["tables"][0]["rows"][3]["notes"][0]
+    body["mapping"] = {"answers": {"parent": {"Sở YT": "so-y-te"}}}
+    preview = await admin.do("/lists/units/preview", body)
+    assert (preview["is_ready"], preview["tables"][0]["rows"][2]["entries"][0]["parent"]) == (True, "Sở Y tế")
+
+
+async def test_namesakes_with_different_posts_are_counted_and_marked_as_two(clerk):
+    unit = await sign_in_client(clerk, UNIT)
+    rows = (f"Quàng Thị Oẳn\t{post}\tGiấy khen\tTốt" for post in ("Bác sĩ", "Điều dưỡng"))
+    body = {"pasted": "\n".join(("Họ tên\tChức vụ\tHình thức đề nghị\tTóm tắt thành tích", *rows))}
+    preview = await unit.do("/lists/proposals/preview", body)
+    assert preview["recipients"] == {"people": 2}
+    assert ["Another person" in row["notes"][0] for row in preview["tables"][0]["rows"][1:]] == [True, True]

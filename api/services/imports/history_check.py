@@ -6,10 +6,11 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from hashlib import sha256
-from itertools import islice
+from itertools import filterfalse, islice
 
 from api.services.imports.history_columns import HistoryFormat
 from api.services.imports.history_differences import list_differences
+from api.services.imports.history_labels import FACTS
 from api.services.imports.history_people import SAME_PERSON, ask_about_namesakes
 from api.services.imports.history_rows import HistoryRowReader
 from api.services.imports.history_setting import HistorySetting, UnitFinder
@@ -20,7 +21,7 @@ from api.services.imports.preview_building import build_list_preview
 from suyton.adapters.persistence.history_imports import SqlHistoryImports, decode_batch, encode_batches
 from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.choice_lists import read_list_from_worksheets
-from suyton.adapters.spreadsheets.list_format import FilledList
+from suyton.adapters.spreadsheets.list_format import FilledList, ListEntry
 from suyton.adapters.spreadsheets.mapping import ListMapping, SavedMapping
 from suyton.adapters.spreadsheets.read_process import parse_worksheets_from_output
 from suyton.adapters.spreadsheets.sheet_reading import CellError
@@ -79,6 +80,7 @@ def check_history_list(
         check_column_mapping(filled)
     except FileUnusable as error:
         return describe_unusable_list(check, error, filled)
+    filled = _drop_entries_without_facts(filled)
     ask_about_namesakes(setting, filled.rows, check.mapping.answers.get(SAME_PERSON, {}))
     reader = HistoryRowReader(setting, history.units)
     rows = {position: row for position, entry in enumerate(filled.rows) if (row := reader.read_row(entry))}
@@ -87,7 +89,8 @@ def check_history_list(
     preview = build_list_preview(setting, filled, findings, check.wanted_rows)
     if check.stored_batches is not None:
         stored = (change for batch in check.stored_batches for change in decode_batch(batch))
-        preview = replace(preview, differences=list_differences(setting, stored, rows.values()))
+        waiting = {entry.values["name"] for position, entry in enumerate(filled.rows) if position not in rows}
+        preview = replace(preview, differences=list_differences(setting, stored, rows.values(), waiting))
     error_count = len(format_grouped_cell_errors(setting, findings.faults))
     return CheckedHistory(preview, error_count, batches, owner_id, filled.collect_reusable_corrections())
 
@@ -100,6 +103,16 @@ def describe_unusable_list(
     return CheckedHistory(
         build_list_preview(check.setting, filled, findings, check.wanted_rows), 1, (), "", SavedMapping()
     )
+
+
+def _drop_entries_without_facts(filled: FilledList) -> FilledList:
+    """Count the entries whose only fact an answer has left out among the dropped ones."""
+
+    def has_fact(entry: ListEntry) -> bool:
+        return bool(entry.faults) or any(entry.values[name] for name in FACTS)
+
+    dropped = (*filled.dropped, *filterfalse(has_fact, filled.rows))
+    return replace(filled, rows=tuple(filter(has_fact, filled.rows)), dropped=dropped)
 
 
 def _find_letterhead_unit(pages: Sequence[WorksheetPage], units: UnitFinder) -> str:

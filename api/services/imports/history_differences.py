@@ -1,7 +1,7 @@
 """Compares what an import stored with what its file gives when it is read today."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 
 from api.services.imports.history_setting import HistorySetting
 from api.services.imports.list_preview import PlannedChange
@@ -15,9 +15,12 @@ MAX_DIFFERENCES_SHOWN = 500
 
 
 def list_differences(
-    setting: HistorySetting, stored: Iterable[RecordChange], rows: Iterable[HistoryRow]
+    setting: HistorySetting, stored: Iterable[RecordChange], rows: Iterable[HistoryRow], waiting_names: Collection[str]
 ) -> list[PlannedChange]:
-    """List, by name, the facts that only the import has and those that only today's reading has."""
+    """List, by name, the facts that only the import has and those that only today's reading has.
+
+    Names with a row that still needs a choice are not compared.
+    """
     before: defaultdict[str, list[tuple[Subject, str]]] = defaultdict(list)
     for change in stored:
         facts = (*change.facts, *change.copies, *(change.overlap.facts if change.overlap else ()))
@@ -25,7 +28,14 @@ def list_differences(
     today: defaultdict[str, list[tuple[SubjectIdentity, str]]] = defaultdict(list)
     for row in rows:
         today[build_name_key(row.identity.name)] += ((row.identity, _describe_fact(setting, one)) for one in row.facts)
-    found = [line for key in {**before, **today} for line in _compare_namesakes(setting, before[key], today[key])]
+    waiting = set(map(build_name_key, waiting_names))
+    found = [PlannedChange(setting.say("list.not_compared"), "; ".join(sorted(waiting_names)[:20]))] if waiting else []
+    found += [
+        line
+        for key in {**before, **today}
+        if key not in waiting
+        for line in _compare_namesakes(setting, before[key], today[key])
+    ]
     more = len(found) - MAX_DIFFERENCES_SHOWN
     return found[:MAX_DIFFERENCES_SHOWN] + (
         [PlannedChange(setting.say("list.more_differences", count=more), "")] if more > 0 else []

@@ -31,10 +31,8 @@ class HistoryRowReader:
             self._recipients[award.id] |= {kind is SubjectKind.INDIVIDUAL for kind in award.subjects}
 
     def read_row(self, entry: ListEntry) -> HistoryRow | None:
-        """Return the entry's row, or None if it has errors or an answer has left it without a fact."""
+        """Return the entry's row, or None if it has errors."""
         values, day = entry.values, convert_to_day(entry.values["decided_on"])
-        if not (entry.faults or values["award"] or values["rating"] or values["initiative"]):
-            return None
         faults = [*self._find_cell_errors(entry, day), *entry.faults, *find_long_or_unprintable_cells(entry)]
         self.faults += faults
         if faults:

@@ -12,7 +12,7 @@ from api.services.queries.finding_text import format_refusal_facts
 from api.services.text_limits import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.criteria_lists import SkippedRow
-from suyton.adapters.spreadsheets.list_format import ListEntry
+from suyton.adapters.spreadsheets.list_format import ListEntry, Question
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain import person
 from suyton.domain.audit import Receipt, hash_user_input
@@ -96,6 +96,9 @@ class ListOutcome:
     steps: list[ListStep] = field(default_factory=list)
     known: list[tuple[int, int]] = field(default_factory=list)
     """The origins of the entries that change nothing."""
+    questions: dict[tuple[int, int], Question] = field(default_factory=dict)
+    """A question about an entry, by its origin."""
+    notes: dict[tuple[int, int], str] = field(default_factory=dict)
     doubts: list[AmbiguousName] = field(default_factory=list)
     faults: list[CellError] = field(default_factory=list)
     skipped_blocs: list[str] = field(default_factory=list)

@@ -14,7 +14,8 @@ from api.services.imports.import_steps import (
     find_unprintable_name_errors,
 )
 from api.services.imports.people_columns import UNIT_ROLES, format_role_and_scope
-from suyton.adapters.spreadsheets.list_format import ListEntry
+from suyton.adapters.spreadsheets.list_format import ListEntry, Question
+from suyton.adapters.spreadsheets.mapping import Answers
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.authority import Role
 from suyton.domain.errors import DomainError, OfficeUnknown
@@ -41,12 +42,12 @@ def _make_login(name: str) -> str:
     return slugify_name(name).replace("-", ".")
 
 
-def plan_people_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: Mapping[str, str]) -> ListOutcome:
+def plan_people_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: Answers) -> ListOutcome:
     """Plan the import: admit new people from today, and appoint existing ones to the office."""
     planner = _PeoplePlanner(ctx)
     for row in rows:
         if row.values["name"] or row.values["login"]:  # otherwise the office stays empty
-            planner.add_row(row)
+            planner.add_row(row, answers.get("login", {}))
     return planner.outcome
 
 
@@ -65,13 +66,24 @@ class _PeoplePlanner:
         self._office_names = {str(office): format_role_and_scope(ctx, office) for office in offices}
         self._central_offices = {office.role.value: str(office) for office in offices if office.role not in UNIT_ROLES}
 
-    def add_row(self, row: ListEntry) -> None:
+    def add_row(self, row: ListEntry, logins: Mapping[str, str]) -> None:
         name, role = row.values["name"], row.values["office"]
         office = self._central_offices.get(role) or f"{role}/{row.values['unit']}"
         login = row.values["login"].lower() or _make_login(name)
-        if not row.values["login"] and self._holds_office(self._stored.get(login), office):
+        stored = self._stored.get(login)
+        if (
+            not row.values["login"]
+            and stored
+            and is_same_name(stored.name, name)
+            and self._holds_office(stored, office)
+        ):
             self.outcome.known.append(row.origin)  # the same list was imported before
-        elif errors := list(self._find_row_errors(row, login)):
+            return
+        if not row.values["login"] and (login in self._people or login in self._taken_logins):
+            text = f"{name}, {self._office_names.get(office, '')}"
+            question = self.outcome.questions[row.origin] = Question("login", text, "", logins.get(text, "").lower(), 1)
+            row, login = replace(row, values=row.values | {"login": question.answer}), question.answer or login
+        if errors := list(self._find_row_errors(row, login)):
             self.outcome.faults += errors
         elif self._holds_office(self._people.get(login), office):
             self.outcome.known.append(row.origin)

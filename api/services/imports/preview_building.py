@@ -85,7 +85,9 @@ def _shorten(text: str, most: int = MAX_TEXT_SHOWN) -> str:
 
 
 def _count_recipients(filled: FilledList) -> dict[str, int]:
-    name, details = filled.list_format.name_column.id, ("birth", "staff_number", "address", "workplace", "unit")
+    name, details = filled.list_format.name_column.id, ["birth", "staff_number", "address", "workplace", "unit"]
+    if name == "subject_name":  # nominees with different posts are different people
+        details += ("post",)
     recipients = {
         (
             entry.values.get("subject_kind", filled.list_format.recipient_kind),
@@ -118,12 +120,21 @@ class _Rows:
         self.places = {place for origin in self._entries for place in self._list_faulty_places(origin)}
         """The cells whose errors are shown in their rows."""
         self.states = {origin: self._find_state(origin) for origin in self._rows}
+        first_with_errors = {
+            self._list_error_texts(origin): origin for origin in reversed(self._entries) if self._errors
+        }
+        self._first_with_errors = set(first_with_errors.values())
         self.counts = Counter(self.states.values())
 
     def _list_faulty_places(self, origin: Origin) -> list[str]:
         entries = [entry for entry, _ in self._entries.get(origin, ())] if self._errors else []
         places = (place for entry in entries for place in (*entry.places.values(), *(f.place for f in entry.faults)))
         return [place for place in dict.fromkeys(places) if place in self._errors]
+
+    def _list_error_texts(self, origin: Origin) -> tuple[str, ...]:
+        return tuple(
+            dict.fromkeys(error for place in self._list_faulty_places(origin) for error in self._errors[place])
+        )
 
     def _find_state(self, origin: Origin) -> RowState:
         (table, row), entries = self._rows[origin], self._entries.get(origin)
@@ -139,8 +150,10 @@ class _Rows:
         is_guessed = any(one.guess and not (one.answer or one.is_name) for one in questions)
         return RowState.GUESSED if is_guessed else RowState.READY
 
-    def rank(self, origin: Origin) -> tuple[int, Origin]:
-        return _STATE_RANKS[self.states[origin]], origin
+    def rank(self, origin: Origin) -> tuple[int, bool, Origin]:
+        """Rank a row by its state. Rows that only repeat an earlier row's errors come after those with new ones."""
+        state = self.states[origin]
+        return _STATE_RANKS[state], state is RowState.NEEDS_CHOICE and origin not in self._first_with_errors, origin
 
     def select_page(self, wanted: RowFilter) -> tuple[set[Origin], int]:
         """Select a page of rows, and those that the user has ticked in or out; count the pages."""
@@ -168,7 +181,6 @@ class _Rows:
 
     def describe(self, origin: Origin, questions: "_Questions") -> RowPreview:
         (table, row), entries = self._rows[origin], self._entries.get(origin, [])
-        errors = (error for place in self._list_faulty_places(origin) for error in self._errors[place])
         dropped = (
             one.text for entry in self._dropped.get(origin, ()) for one in entry.questions if one.answer == IGNORED
         )
@@ -178,7 +190,7 @@ class _Rows:
             is_taken=table.should_import_row(row),
             reason=row.reason,
             entries=[self._label_values(entry, result) for entry, result in entries],
-            errors=list(dict.fromkeys(errors)),
+            errors=list(self._list_error_texts(origin)),
             original_name=_shorten(entries[0][0].original_name) if entries else "",
             state=self.states[origin],
             questions=[questions.find_positions(entry, result) for entry, result in entries],
@@ -202,7 +214,10 @@ class _Rows:
         ]
 
     def _label_values(self, entry: ListEntry, result: RowResult) -> dict[str, str]:
-        values = entry.values | {one.field: one.value for one in result.questions if one.field in self._columns}
+        asked = (one for one in result.questions if one.field in self._columns)
+        values = entry.values | {
+            one.field: "" if one.value == IGNORED else one.options.get(one.value, one.value) for one in asked
+        }
         return {name: _shorten(self._columns[name].labels.get(value, value)) for name, value in values.items() if value}
 
 

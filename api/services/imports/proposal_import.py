@@ -225,6 +225,7 @@ def prepare_proposal_import(
         faults = _find_count_or_achievement_errors(offer, shared, filled.rows) if source.is_given else []
         listed: dict[str, ListedProposal] = {}
         rows_by_id: dict[str, ListEntry] = {}
+        results_by_id: dict[str, RowResult] = {}
         rows = [] if faults else filled.rows
         results = {position: RowResult() for position in range(len(rows))}
         typed = [_find_row_errors(row) or _read_row_nominee(ctx, offer, awards, shared, row) for row in rows]
@@ -250,7 +251,10 @@ def prepare_proposal_import(
                 name = found.candidature.subject_name or ctx.name_lookup.get_unit_name(offer.unit_id)
                 faults.append(row.build_cell_error("subject_name", "fault.listed_twice", name=name, first=first))
             else:
-                rows_by_id[found.candidature.nomination_id] = row
+                rows_by_id[found.candidature.nomination_id], results_by_id[found.candidature.nomination_id] = (
+                    row,
+                    result,
+                )
                 result.is_known = found.answer is None
                 result.note = (
                     ctx.get_label("answer", found.answer) if found.answer else ctx.say("page.proposal_list.there")
@@ -259,6 +263,8 @@ def prepare_proposal_import(
         listed = {
             id_: replace(proposal, label=labels[proposal.candidature.subject_id]) for id_, proposal in listed.items()
         }
+        for id_ in (id_ for id_, one in listed.items() if one.label != one.candidature.subject_name):
+            results_by_id[id_].note = f"{ctx.say('list.has_namesake')} {results_by_id[id_].note}"
         places = ListAllowances.count(ctx, [one.draft for one in listed.values() if one.draft], allowance_reason)
         for id_, refusal in places.list_refusals():
             faults.append(convert_refusal_to_cell_error(ctx, rows_by_id[id_], "subject_name", refusal))

@@ -6,7 +6,6 @@ from dataclasses import dataclass
 from api.services.imports import people_columns, people_import, unit_columns, unit_import
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import (
-    SAME_AS,
     ListOutcome,
     count_done_steps,
     find_long_or_unprintable_cells,
@@ -15,7 +14,7 @@ from api.services.imports.import_steps import (
 )
 from api.services.imports.list_review import ListImport, ListPlan, ListSource, RowResult
 from suyton.adapters.spreadsheets.list_format import Column, FilledList, ListEntry, ListFormat
-from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.adapters.spreadsheets.mapping import Answers, ListMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.authority import Role
 from suyton.domain.errors import NotAuthorised, Unknown
@@ -29,7 +28,7 @@ class SetupImport:
     list_template_columns: Callable[[ImportContext], list[Column]]
     list_template_rows: Callable[[ImportContext], Iterable[Mapping[str, str]]]
     build_format: Callable[[ImportContext, ListMapping], ListFormat]
-    plan: Callable[[ImportContext, Sequence[ListEntry], Mapping[str, str]], ListOutcome]
+    plan: Callable[[ImportContext, Sequence[ListEntry], Answers], ListOutcome]
     roles: tuple[Role, ...]
     """The roles that may run the import."""
     next_page: str
@@ -83,7 +82,7 @@ def prepare_unit_or_staff_import(ctx: ImportContext, kind: str, source: ListSour
         faults = [fault for row in rows for fault in (*row.faults, *find_long_or_unprintable_cells(row))]
         outcome = ListOutcome(faults=faults)
         if rows and not faults:
-            outcome = setup.plan(ctx, rows, mapping.answers.get(SAME_AS, {}))
+            outcome = setup.plan(ctx, rows, mapping.answers)
         elif source.is_given and not rows:
             outcome.faults.append(CellError("", "cell_fault.no_rows", {}))
         papers = (source.file,) if source.file else ()
@@ -103,10 +102,13 @@ def prepare_unit_or_staff_import(ctx: ImportContext, kind: str, source: ListSour
 
 
 def _describe_row_results(rows: Sequence[ListEntry], outcome: ListOutcome) -> dict[int, RowResult]:
-    doubts = {doubt.name for doubt in outcome.doubts}
+    doubts, known = {doubt.name for doubt in outcome.doubts}, set(outcome.known)
     return {
         position: RowResult(
-            is_known=row.origin in outcome.known, similar_names=[text for text in row.values.values() if text in doubts]
+            note=outcome.notes.get(row.origin, ""),
+            questions=[outcome.questions[row.origin]] if row.origin in outcome.questions else [],
+            is_known=row.origin in known,
+            similar_names=[text for text in row.values.values() if text in doubts],
         )
         for position, row in enumerate(rows)
     }

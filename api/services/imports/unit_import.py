@@ -7,6 +7,7 @@ from functools import partial
 from api.services.imports.bloc_year_import import plan_bloc_membership_changes
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import (
+    SAME_AS,
     ImportNameMatcher,
     ListOutcome,
     ListStep,
@@ -17,7 +18,8 @@ from api.services.imports.import_steps import (
 )
 from api.services.imports.unit_columns import DEPUTY, LEADER
 from api.services.queries.planned_year import find_year_to_plan
-from suyton.adapters.spreadsheets.list_format import ListEntry
+from suyton.adapters.spreadsheets.list_format import ListEntry, Question
+from suyton.adapters.spreadsheets.mapping import IGNORED, Answers
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.errors import DomainError
 from suyton.domain.names import KnownNames, canonicalize_name
@@ -58,15 +60,17 @@ def _get_province_unit_histories(ctx: ImportContext) -> dict[str, UnitHistory]:
     return {one: ctx.name_lookup.unit_histories.get_history(one) for one in kept}
 
 
-def plan_units_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: Mapping[str, str]) -> ListOutcome:
+def plan_units_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: Answers) -> ListOutcome:
     """Plan the import: new units, then new blocs, then each bloc's members."""
     outcome = ListOutcome()
     own, bloc_ids = _get_province_unit_histories(ctx), ctx.database.records.list_administered_blocs(ctx.province_id)
     province = ctx.name_lookup.provinces_by_id[ctx.province_id]
     named = {one: (*it.all_names, it.short_name_on(ctx.today)) for one, it in own.items()}
-    units = ImportNameMatcher(named, ctx.name_lookup.unit_histories.by_id, province, answers, outcome.doubts)
+    units = ImportNameMatcher(
+        named, ctx.name_lookup.unit_histories.by_id, province, answers.get(SAME_AS, {}), outcome.doubts
+    )
     named = {one: (ctx.name_lookup.blocs_by_id[one].name,) for one in bloc_ids}
-    blocs = ImportNameMatcher(named, ctx.name_lookup.blocs_by_id, province, answers, outcome.doubts)
+    blocs = ImportNameMatcher(named, ctx.name_lookup.blocs_by_id, province, answers.get(SAME_AS, {}), outcome.doubts)
 
     listed = [(units.find_code(row.values["name"]), row) for row in rows]
     outcome.faults += _find_unit_name_errors(ctx, listed)
@@ -89,7 +93,12 @@ def plan_units_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: Ma
             found = partial(ctx.acts.units.create_bloc, ctx.actor, name=row.values["bloc"])
             outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
     histories = _dry_run_unit_changes(ctx, listed, outcome)
-    _plan_parent_changes(ctx, listed, histories, outcome)
+    _plan_parent_changes(ctx, listed, histories, answers.get("parent", {}), outcome)
+    outcome.notes = {
+        row.origin: ctx.say("list.short_name_stays")
+        for unit_id, row in listed
+        if unit_id in own and row.values["short_name"] not in {"", own[unit_id].short_name_on(ctx.today)}
+    }
     changed = {canonicalize_name(name) for step in outcome.steps if step.kind != "bloc" for name in step.names}
     outcome.known = [row.origin for row in rows if canonicalize_name(row.values["name"]) not in changed]
     plan_bloc_membership_changes(ctx, members, histories, outcome)
@@ -129,7 +138,11 @@ def _dry_run_unit_changes(
 
 
 def _plan_parent_changes(
-    ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]], histories: UnitHistories, outcome: ListOutcome
+    ctx: ImportContext,
+    listed: Sequence[tuple[str, ListEntry]],
+    histories: UnitHistories,
+    answers: Mapping[str, str],
+    outcome: ListOutcome,
 ) -> None:
     """Add a step for each row that names another parent than its unit has. An empty cell changes nothing."""
     names = KnownNames({id_: unit.all_names for id_, unit in _get_province_unit_histories(ctx).items()})
@@ -140,12 +153,21 @@ def _plan_parent_changes(
         ctx.name_lookup.provinces_by_id[ctx.province_id].standing_body_id, ctx.province_id
     )
     act, units = build_dry_run_act(ctx), dict(histories.by_id)
+    own_ids = {*_get_province_unit_histories(ctx), *(unit_id for unit_id, _ in listed)} & units.keys()
+    options = dict(sorted(((id_, units[id_].name_on(ctx.today)) for id_ in own_ids), key=lambda pair: pair[1]))
+    asked: dict[str, Question] = {}
     for unit_id, row in listed:
-        if not (given := row.values["parent"]):
+        if not (given := " ".join(row.values["parent"].split())):
             continue
         if not (parent_id := names.find_code_by_name(given)):
+            guess = names.find_code_by_similar_name(given) if given.isascii() else ""
+            answer = answers[given] if answers.get(given) in {*options, IGNORED} else ""
+            question = asked.setdefault(given, Question("parent", given, guess, answer, options=options))
+            question.rows += 1
+            outcome.questions[row.origin], parent_id = question, question.value
+        if not parent_id:
             outcome.faults.append(row.build_cell_error("parent", "fault.parent_unknown", given=given))
-        elif parent_id != units[unit_id].parent_id:
+        elif parent_id not in {IGNORED, units[unit_id].parent_id}:
             try:
                 units[unit_id] = changes.set_unit_parent(UnitHistories(units), unit_id, parent_id, scopes, act).state
             except DomainError as refusal:

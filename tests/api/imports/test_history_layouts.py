@@ -320,3 +320,14 @@ def test_a_title_gives_initiatives_their_scope_and_decision(sqlite_database):
     [change] = list_changes(check_list(sqlite_database, f"{title}\nSTT|Họ tên|Tên sáng kiến\n1|Lê Văn An|Sổ điện tử"))
     [initiative] = change.initiatives
     assert (initiative.scope, str(initiative.recognised_on)) == ("grassroots", "2023-11-05")
+
+
+def test_a_row_whose_award_is_left_out_counts_as_skipped(sqlite_database):
+    text = "Họ tên|Năm|Danh hiệu\nLê Văn An|2021|Loại A\nLê Văn Ba|2021|LĐTT"
+    preview = check_list(sqlite_database, text, {"award": {"Loại A": "-"}}).preview
+    assert (preview.recipients, preview.row_counts["skipped"]) == ({"people": 1}, 1)
+
+
+def test_the_first_page_has_every_open_question(sqlite_database):
+    text = "\n".join(("Họ tên|Năm|Danh hiệu", *["Lê Văn An|2021|Loại A"] * 120, "Lê Văn Ba|2021|Loại B"))
+    assert check_list(sqlite_database, text).preview.tables[0].rows[-1].number == 122
