@@ -11,6 +11,7 @@ from suyton.domain.phrases import find_all, match_start
 from suyton.domain.record.earlier_awards import count_awards, find_award_name, is_body_name
 from suyton.domain.record.history_phrases import (
     guess_rating,
+    read_decision_symbol,
     says_revoked,
     split_decision,
     take_years,
@@ -90,6 +91,15 @@ def read_giver_label(label: str) -> str:
         level and is_body_name(level[0]) and not match_start("của (sở|ban|tỉnh)", normalize_heading_text(level[0]))
     )
     return level[1] if level and is_level else ""
+
+
+def read_giver_remark(remark: str) -> str:
+    """Return the body that a remark names, in words or by a decision's number."""
+    decision = split_decision(remark)
+    named = re.search(r"(?i)\b(?:của|do) (.+)|\b(cấp .+)", remark)
+    if named and is_body_name(named[0]):
+        return trim(named[1] or named[2])
+    return read_decision_symbol(decision.number) or read_giver_label(remark)
 
 
 @lru_cache(1024)

@@ -17,6 +17,7 @@ from api.services.imports.history_labels import (
     NUMBER,
     RATING,
     YEAR,
+    read_giver_remark,
     read_headings,
 )
 from suyton.adapters.spreadsheets.column_guesses import NO_TICK, TICK
@@ -306,7 +307,10 @@ class RowFacts:
         if AWARD in texts:
             texts[AWARD] = texts[AWARD] or context.get(AWARD, "")
             self._inherit_decision(part, context.get(NUMBER, ""))
-            texts[GIVER] = context.get(GIVER, "")
+            is_open = depends_on_giver(texts[AWARD]) and not texts.get(BODY)
+            remarked = self._find_giver_in_remarks() if is_open else ""
+            texts[GIVER] = remarked or context.get(GIVER, "")
+            part.guessed |= {AWARD} if remarked else set()
         elif INITIATIVE in texts:
             texts.setdefault("scope", context.get("scope", ""))
             self._inherit_decision(part, context.get(NUMBER, ""))
@@ -319,6 +323,17 @@ class RowFacts:
                 part.columns |= {YEAR: part.columns[DAY]} if DAY in part.columns else {}
         part.texts = dict.fromkeys((*FACTS, *DETAILS), "") | texts
         return part
+
+    def _find_giver_in_remarks(self) -> str:
+        headings = {
+            c: " ".join(self._table.header.texts.get(c, ())) for c in self._texts if c not in self._table.columns
+        }
+        remarks = (
+            self._texts[c]
+            for c, text in headings.items()
+            if not text or find_all("ghi chú", normalize_heading_text(text))
+        )
+        return next(filter(None, map(read_giver_remark, remarks)), "")
 
     def _inherit_decision(self, part: RowPart, label: str) -> None:
         decision, own = split_decision(label), part.texts

@@ -10,11 +10,11 @@ from typing import Protocol
 from api.services.imports.context import ImportContext
 from suyton.adapters.spreadsheets.headings import Clues
 from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
-from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping
+from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, ListMapping
 from suyton.domain import office_phrases as phrases
 from suyton.domain.names import fix_all_caps, is_same_name
 from suyton.domain.nomination.particulars import INDIVIDUAL_ONLY_FIELDS, Honorific, requires_state_order
-from suyton.domain.phrases import find_all
+from suyton.domain.phrases import find_all, match_start
 from suyton.domain.readings import Guessed, Read, Reading, get_value
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Occupation, SubjectKind
@@ -52,6 +52,7 @@ _SUMMARY_CLUES = Clues(
     pattern="(tóm tắt |trích ngang |nội dung )?thành tích|tóm tắt|lý do|nội dung|trích yếu",
     recognize=lambda text: text.count(" ") >= 3 and not phrases.is_job_title(text),
 )
+_GIVER_CLUES = Clues("cấp( khen| đề nghị| trình| quyết định| tặng|$)|(cơ quan|thẩm quyền) (khen|quyết định|tặng)")
 POST_CLUES = Clues(
     "chức (vụ|danh)|công việc|vị trí|nghề nghiệp|nhiệm vụ (được|chính|đảm)", recognize=phrases.is_job_title
 )
@@ -230,11 +231,25 @@ def build_proposal_spreadsheet_format(
     columns = list_proposal_columns(ctx, awards.values(), kind, *ctx.languages)
     if any(column.id == "post" for column in columns):  # these only tell namesakes apart, so the template lacks them
         columns += list_personal_columns(ctx, NAME)
+    columns.append(Column("giver", ctx.say("history_column.decided_by"), clues=_GIVER_CLUES, shown_under="award_id"))
     by_id = {column.id: column for column in columns}
     refiner = _ProposalRefiner(ctx.name_lookup.get_unit_name(unit_id), awards, by_id, mapping.fix_capitals)
     return ListFormat(
         columns, refiner.normalise_row, _row_lacks_award_and_summary, has_doubtful_name=_has_doubtful_name
     )
+
+
+def _add_giver_to_award(award: str, giver: str, find_code: FindCode) -> str:
+    """Join an award and the body that is to give it. If they contradict each other, the text is not understood."""
+    found = match_start(
+        "bằng khen|cờ thi đua|kỷ niệm chương|chiến sĩ thi đua$", words := phrases.normalize_award_phrase(award)
+    )
+    if not (found and giver):
+        return award
+    if found[0] == words:
+        return f"{award} {giver}"
+    agrees = phrases.guess_award(f"{found[0]} {giver}") == find_code("award_id", award)
+    return award if agrees else award + UNCLEAR_MARK + giver
 
 
 def _has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
@@ -256,6 +271,7 @@ class _ProposalRefiner:
     fix_capitals: bool
 
     def normalise_row(self, texts: dict[str, str], find_code: FindCode) -> None:
+        texts["award_id"] = _add_giver_to_award(texts["award_id"], texts["giver"], find_code)
         rule = self.awards.get(find_code("award_id", texts["award_id"]))
         stated = find_code("subject_kind", texts["subject_kind"]) if texts["subject_kind"] else ""
         if stated or not texts["subject_kind"]:

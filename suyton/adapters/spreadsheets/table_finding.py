@@ -21,7 +21,6 @@ from suyton.adapters.spreadsheets.headings import (
     find_side_by_side_starts,
     get_name_heading,
     list_column_keys,
-    normalize_heading_text,
     strip_bullet,
 )
 from suyton.adapters.spreadsheets.mapping import TableMapping
@@ -33,7 +32,7 @@ from suyton.adapters.spreadsheets.row_kinds import (
     is_column_numbering,
     parse_group_title_row,
 )
-from suyton.domain.phrases import match_whole
+from suyton.domain.phrases import match_whole, normalize_phrase
 
 HEADINGS_WITHIN = 30
 """How many non-empty rows at the top of a worksheet are searched for the first headings."""
@@ -154,7 +153,10 @@ def _is_drop_down_options_sheet(page: WorksheetPage) -> bool:
 
 
 _DITTO = re.compile(r"[-–( ]*(nt|n/t|như trên|[\"“”〃]|''|//)[-–). ]*", re.IGNORECASE)
-_WITHDRAWN = r"(đã |xin )*rút( (hồ sơ|tên|đề nghị|khỏi)\b.*)?|không (đề nghị|xét)( nữa)?|đã giải thể"
+_WITHDRAWN = (
+    r"(đã |xin )*rút( (hồ sơ|tên|đề nghị|khỏi|do|vì|lý do)\b.*)?|không (đề nghị|xét)( (?!.*\d{4}).*)?|đã giải thể"
+)
+"""A remark about a whole row. One that names a year may be about only some of its awards."""
 
 
 class _TableFinder:
@@ -380,7 +382,7 @@ class _TableFinder:
             return "hidden"
         shown = (one for one in self._page.rows[number].items() if one[0] not in self._page.hidden_columns)
         remarks = (cell.text for column, cell in shown if column not in columns)
-        if any(match_whole(_WITHDRAWN, normalize_heading_text(remark.strip("()"))) for remark in remarks):
+        if any(match_whole(_WITHDRAWN, normalize_phrase(remark)) for remark in remarks):
             return "withdrawn"
         name = self._filled[number].get(name_column)
         return "struck" if self._page.is_struck(number) or (name and name.is_struck) else ""

@@ -63,7 +63,8 @@ def _join_years(years: list[int]) -> str:
 _YEAR = r"(?<![\d/.])(?:19[4-9]\d|20\d\d)(?!\d|/\D|\.\d)"
 _YEAR_LEAD = r"(?:\b(?:(?:các |trong |từ )?n[ăa]m(?: h[ọo]c)?|nh|giai [đd]o[ạa]n|từ)[ :]*)"
 _YEARS = re.compile(
-    rf"{_YEAR_LEAD}?{_YEAR}(?: ?(?:[-–—/,;&_]|v[àa]|[đd][ếe]n) ?{_YEAR_LEAD}?{_YEAR}|[-–/]\d\d\b)*", re.IGNORECASE
+    rf"{_YEAR_LEAD}?{_YEAR}(?: ?(?:[-–—/,;&_]|v[àa]|[đd][ếe]n) ?{_YEAR_LEAD}?{_YEAR}|[-–/]\d\d\b|, ?\d\d\b(?![/.]| ?[^\W\d]))*",
+    re.IGNORECASE,
 )
 
 
@@ -167,6 +168,7 @@ _NO_FACT = (
     r"|(đã |đang |mới )?(nghỉ|thai sản|đi học|chuyển (công tác|đi|đến|về)|tuyển( dụng)?$|tập sự|thôi việc)\b.*"
 )
 _REVOKED = (
+    r"^không (xét|đề nghị)\b.*\d{4}|"
     r"(?<!không )(?<!không bị )(?<!chưa )(thu hồi|hủy bỏ|hủy|tước)"
     r"( (theo|tại|quyết định|q[đd]|danh hiệu|bằng khen|giấy khen|khen thưởng|ngày|năm|tháng|do|vì|số|\d+\b(?! (tỷ|triệu|ha)))|$)"
 )

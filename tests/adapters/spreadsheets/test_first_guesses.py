@@ -412,3 +412,26 @@ def test_lists_side_by_side_keep_their_own_titles_and_split_names():
 def test_a_name_heading_may_be_divided_before_its_last_word():
     book = build("TT|Họ và|tên|Vai trò\n1|Đỗ Minh|Uyên|Ủy viên Hội đồng")
     assert pick(read("people", book), "name") == ["Đỗ Minh Uyên"]
+
+
+@pytest.mark.parametrize(
+    "remark", ["Không xét (nghỉ quá 3 tháng)", "Không xét do nghỉ ốm", "(Đã rút)", "Xin rút, lý do cá nhân"]
+)
+def test_a_remark_withdraws_a_row_also_with_its_reason(remark):
+    filled = read("proposals", build(f"Họ tên|Danh hiệu|Ghi chú\nLa Văn Sơn|LĐTT|{remark}"))
+    assert (filled.rows, filled.tables[0].rows[1].reason) == ((), "withdrawn")
+
+
+@pytest.mark.parametrize(
+    ("award", "giver", "award_id"),
+    [
+        ("Bằng khen", "Bộ Y tế", ""),
+        ("Bằng khen UBND tỉnh", "Bộ Y tế", ""),
+        ("Bằng khen", "UBND tỉnh", MERIT),
+        ("Bằng khen", "Thủ tướng Chính phủ", "prime_minister_certificate_of_merit"),
+        ("CSTĐ cơ sở", "Giám đốc Sở", FIGHTER),
+    ],
+)
+def test_the_column_of_the_awarding_body_decides_which_award_is_proposed(award, giver, award_id):
+    [row] = read("proposals", build(f"Họ tên|Danh hiệu|Cấp khen\nLa Văn Sơn|{award}|{giver}")).rows
+    assert (row.values["award_id"], bool(row.faults)) == (award_id, not award_id)

@@ -34,6 +34,9 @@ LAYOUTS_OF_THREE_YEARS = {
     "years as headings": """
         Họ và tên|2020|2021|2022|NH 2022-2023
         Nông Thị Huệ|Nghỉ thai sản|LĐTT|CSTĐCS|CSTĐCS""",
+    "shortened years": """
+        Họ và tên|Năm đạt LĐTT|Năm đạt CSTĐCS
+        Nông Thị Huệ|2021|2022, 23""",
     "awards as headings": """
         Họ và tên|Lao động tiên tiến|Chiến sĩ thi đua cơ sở (năm)
         Nông Thị Huệ|2021|2022, 2023""",
@@ -224,6 +227,8 @@ def test_the_body_decides_which_award_it_is(sqlite_database, award, body, number
         ("Họ tên|Năm|Khen thưởng cấp Bộ\nLê Văn An|2021|Bằng khen", "Bằng khen – Bộ"),
         ("STT|Họ tên|Năm|Danh hiệu\nI|Bộ Y tế\n1|Lê Văn An|2021|Bằng khen", "Bằng khen – Bộ Y tế"),
         ("Danh sách được Bộ Y tế tặng Bằng khen năm 2021\nSTT|Họ tên\n1|Lê Văn An", "Bằng khen – Bộ Y tế"),
+        ("Họ tên|Năm|Danh hiệu|Ghi chú\nLê Văn An|2021|Bằng khen|của Bộ Y tế", "Bằng khen – Bộ Y tế"),
+        ("Họ tên|Năm|Danh hiệu|Ghi chú\nLê Văn An|2021|Bằng khen|Theo QĐ 5/QĐ-BYT\n|||x\n|||y", "Bằng khen – BYT"),
         ("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|Công dân Comute", "Công dân Comute"),
     ],
 )
