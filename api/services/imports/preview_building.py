@@ -2,6 +2,7 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
 from math import ceil
 
 from openpyxl.utils import get_column_letter
@@ -29,7 +30,7 @@ from api.services.imports.list_preview import (
 from api.services.imports.list_review import ListFindings, RowResult
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.headings import is_row_number_heading
-from suyton.adapters.spreadsheets.list_format import Column, FilledList, ListEntry, Question
+from suyton.adapters.spreadsheets.list_format import REMARK, TAKE, Column, FilledList, ListEntry, Question
 from suyton.adapters.spreadsheets.mapping import IGNORED
 from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS
 from suyton.adapters.spreadsheets.table_finding import Table
@@ -258,6 +259,9 @@ class _Questions:
         return QuestionPreview(SAME_AS, label, name.name, 1, "", name.answer, options)
 
     def _describe(self, question: Question) -> QuestionPreview:
+        if question.field == REMARK:
+            choices = {TAKE: self._ctx.say("list.take_rows"), IGNORED: self._ctx.say("list.skip_rows")}
+            question = replace(question, options=choices, label=self._ctx.say("list.remark"))
         column = self._columns.get(question.field)
         options = [ListOption(value, label) for value, label in question.options.items()]
         if column and not column.choices and options:

@@ -12,9 +12,18 @@ from typing import BinaryIO, assert_never
 from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.column_guesses import convert_tick_to_heading_value
 from suyton.adapters.spreadsheets.headings import Heading, is_row_number_heading, strip_bullet
-from suyton.adapters.spreadsheets.list_format import Column, FilledList, ListEntry, ListFormat, Question, RowPart
+from suyton.adapters.spreadsheets.list_format import (
+    REMARK,
+    TAKE,
+    Column,
+    FilledList,
+    ListEntry,
+    ListFormat,
+    Question,
+    RowPart,
+)
 from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, ListMapping, SavedMapping
-from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS, has_row_number
+from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS, find_doubtful_remark, has_row_number
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
 from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
@@ -134,7 +143,19 @@ class _TableReader:
             texts = above | {name: text for name, text in own.items() if text} if continues else self._inherit(row, own)
             above = texts
             if self._table.should_import_row(row) and (parts := self._split_row(row, cells, texts, empty_entry)):
-                yield from self._build_entries(row, texts, parts, empty_entry)
+                remark = self._find_doubtful_remark(row, cells, parts)
+                if not remark or self._builder.ask_about_remark(remark, empty_entry):
+                    yield from self._build_entries(row, texts, parts, empty_entry)
+
+    def _find_doubtful_remark(self, row: SheetRow, cells: Mapping[int, str], parts: Sequence[RowPart]) -> str:
+        """Return a remark that puts a row in doubt, unless the row was ticked in or its parts ask about that remark."""
+        table = self._table
+        unread = ((table.header.texts.get(c, ()), text) for c, text in cells.items() if c not in table.columns)
+        remark = "" if row.reason else find_doubtful_remark(unread)
+        is_handled = any(
+            remark in text for text in (*row.left_out, *(one for part in parts for one in part.texts.values()))
+        )
+        return "" if is_handled else remark
 
     def _read_cells(self, row: SheetRow) -> tuple[dict[int, str], ListEntry]:
         """Return the texts of a row's visible cells, and an entry without values."""
@@ -275,7 +296,9 @@ class _EntryBuilder:
         if answer or is_doubtful or name not in {original, strip_honorific(original)}:
             question = Question(self._name, original, "" if is_doubtful else name, answer, is_name=True)
             entry = replace(
-                entry, questions=[self._count_row(question)], original_name=original if question.value else ""
+                entry,
+                questions=[*entry.questions, self._count_row(question)],
+                original_name=original if question.value else "",
             )
             if not question.value:
                 entry.faults = [
@@ -294,6 +317,16 @@ class _EntryBuilder:
                 yield from self._build_entries(
                     texts, retyped | {self._name: strip_honorific(typed)}, guessed | also_guessed, entry
                 )
+
+    def ask_about_remark(self, remark: str, entry: ListEntry) -> bool:
+        """Add the question about a remark to a row's entry; return False if its answer leaves the row out."""
+        answer = given if (given := self._mapping.answers.get(REMARK, {}).get(remark, "")) in {TAKE, IGNORED} else ""
+        entry.questions.append(self._count_row(Question(REMARK, remark, "", answer)))
+        if not answer:
+            entry.faults.append(entry.build_cell_error(self._name, "cell_fault.doubtful_remark", given=remark))
+        elif answer == IGNORED:
+            self.dropped.append(entry)
+        return answer != IGNORED
 
     def _count_row(self, question: Question) -> Question:
         known = self.questions.setdefault((question.field, question.text), question)

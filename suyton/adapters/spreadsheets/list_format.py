@@ -14,6 +14,9 @@ from suyton.domain.names import fold_for_search
 from suyton.domain.readings import Empty, Read, Reading, read_as_guess
 from suyton.domain.short_forms import canonicalize_award_name, index_name_variants
 
+REMARK, TAKE = "remark", "take"
+"""The field of a question about a row's remark, and the answer that takes the row anyway."""
+
 RENAMED = {
     "Người kiểm tra": "Cán bộ kiểm tra, giám sát",
     "Works, studies or fights directly": "Not in a leading position",

@@ -2,12 +2,12 @@
 
 import re
 import unicodedata
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from suyton.adapters.spreadsheets.cells import Row, WorksheetPage
 from suyton.adapters.spreadsheets.headings import Heading, get_name_heading, normalize_heading_text
-from suyton.domain.phrases import match_start
+from suyton.domain.phrases import find_all, match_start, normalize_phrase
 
 HEADING_REASONS = frozenset({"title", "heading", "part", "total"})
 """The reasons for skipping a row that belongs to a list's frame."""
@@ -202,3 +202,16 @@ class RowClassifier:
             return self._is_apart
         is_whole_row = len(self._needed) == 1 and self._name.is_typical_cell_text(text)
         return (self._is_apart or self._is_numbered) and not is_whole_row
+
+
+_REMARK_HEADING = "ghi chú|kết quả|tình trạng|trạng thái|ý kiến"
+_DOUBT = "không(?! có$|$)|chưa|(?<!thiết )(?<!chuẩn )bị|^loại$|hủy|hoãn|dừng|chờ|^trượt"
+
+
+def find_doubtful_remark(remarks: Iterable[tuple[Sequence[str], str]]) -> str:
+    """Given the headings and texts of a row's unread cells, return a remark such as “Không đạt”, or ""."""
+    for headings, text in remarks:
+        is_remark = not headings or find_all(_REMARK_HEADING, normalize_heading_text(" ".join(headings)))
+        if is_remark and find_all(_DOUBT, normalize_phrase(text)):
+            return " ".join(text.split())
+    return ""

@@ -336,3 +336,13 @@ def test_a_row_whose_award_is_left_out_counts_as_skipped(sqlite_database):
 def test_the_first_page_has_every_open_question(sqlite_database):
     text = "\n".join(("Họ tên|Năm|Danh hiệu", *["Lê Văn An|2021|Loại A"] * 120, "Lê Văn Ba|2021|Loại B"))
     assert check_list(sqlite_database, text).preview.tables[0].rows[-1].number == 122
+
+
+@pytest.mark.parametrize(
+    "remark", ["Không đạt", "Chưa đủ điều kiện", "Bị loại", "Đề nghị, chưa có QĐ", "Khong du phieu"]
+)
+def test_a_remark_that_puts_a_row_in_doubt_is_asked_about(sqlite_database, remark):
+    text = f"Họ tên|Năm|Danh hiệu|Kết quả\nLê Văn An|2021|LĐTT|{remark}\nLê Văn Ba|2021|LĐTT|Đã nghỉ hưu"
+    assert list_open_questions(check_list(sqlite_database, text)) == [("remark", remark)]
+    answered = (check_list(sqlite_database, text, {"remark": {remark: one}}) for one in ("-", "take"))
+    assert [len(list_awards(one)) for one in answered] == [1, 2]
