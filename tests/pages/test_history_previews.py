@@ -131,3 +131,21 @@ async def test_an_earlier_import_is_read_again_compared_undone_and_imported_agai
     newest = site.database.history_imports.list_imports("bac-kan")[0]
     assert newest.records_created == 3
     assert (await site.office.do(PREVIEW, {"again": newest.case.id}))["differences"] == []
+
+
+async def test_reading_again_starts_from_the_imports_years_and_without_its_choices(site):  # noqa: F811
+    pasted = paste("Lò Thanh Long|16/04/1975|Sở Y tế|2020|LĐTT", headings="Họ tên|Mốc|Đơn vị|Năm|Danh hiệu")
+    mapping = {"tables": [{"columns": {"B": "birth"}}]}
+    status = await site.send(pasted=pasted, mapping=mapping, complete_from=2019, complete_to=2020)
+    differences = (await site.office.do(PREVIEW, {"again": status["id"]}))["differences"]
+    assert ("2019–2020" in differences[0]["names"], "16/04/1975" in differences[1]["names"]) == (True, True)
+    await sign_in(site.client, "so-noi-vu")
+    form = (await open_page(site.client, f"/history-imports?again={status['id']}")).form("import_history")
+    assert (form.untouched["complete_from"], form.untouched["complete_to"]) == (["2019"], ["2020"])
+
+
+async def test_a_text_that_is_answered_as_a_letter_of_praise_is_not_its_deciding_body(site):  # noqa: F811
+    pasted = paste("Lò Thanh Long|2020|Loại Q", "Lò Thanh Hà|2020|Giấy khen của Sở A", headings="Họ tên|Năm|Danh hiệu")
+    body = {"pasted": pasted, "mapping": {"answers": {"award": {"Loại Q": "letter_of_praise"}}}}
+    rows = (await site.office.do(PREVIEW, body))["tables"][0]["rows"][1:]
+    assert [row["entries"][0].get("decided_by") for row in rows] == [None, "Sở A"]

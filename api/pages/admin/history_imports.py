@@ -54,9 +54,11 @@ def show_history_upload_form(ctx: SignedIn, again: str = "", checking: str = "")
     _check_is_standing_officer(ctx)
     ctx.refusal = ctx.restore_form_draft()
     if again:
-        file = ctx.container.acts.history.get_visible_progress(ctx.visibility, again).case.file
-        form = Form(FormData({"act": ImportAct.START.value, EARLIER_IMPORT: again}))
-        ctx.refusal = RedisplayedForm("", form, 200, papers=(replace(file, kind=HISTORY_LIST),))
+        case = ctx.container.acts.history.get_visible_progress(ctx.visibility, again).case
+        years = ctx.container.acts.history.read_complete_years(case)
+        ends = {"complete_from": str(years[0]), "complete_to": str(years[-1])} if years else {}
+        form = Form(FormData({"act": ImportAct.START.value, EARLIER_IMPORT: again, **ends}))
+        ctx.refusal = RedisplayedForm("", form, 200, papers=(replace(case.file, kind=HISTORY_LIST),))
     with suppress(FormError, FactInvalid):  # a saved form may have a wrong year
         if ctx.refusal and (again or checking):
             return _render_upload_page(ctx, _wait_for_check(ctx, ctx.submitted_form, ctx.refusal.papers))

@@ -10,6 +10,7 @@ from api.services.acts.openings import derive_id_from_key
 from api.services.background.history_imports import HistoryImportStarter
 from api.services.visibility import check_visible, compute_visibility
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.history_imports import decode_batch
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
@@ -18,6 +19,7 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import NotAuthorised
 from suyton.domain.procedure import Act
 from suyton.domain.record.history_import import HistoryImport, HistoryProgress, ImportAct
+from suyton.domain.record.history_plan import find_complete_years
 from suyton.domain.units.organisation import Province
 from suyton.ports import DocumentStore
 
@@ -49,6 +51,10 @@ class HistoryImportActs:
             with self.store.open(sha256) as stored:
                 batches.append(stored.read())
         return batches
+
+    def read_complete_years(self, case: HistoryImport) -> range:
+        with self.store.open(case.batches[0]) as stored:
+            return find_complete_years(decode_batch(stored.read()))
 
     async def find_start_receipt(self, actor: Actor, key: str, input_hash: str) -> Receipt | None:
         """Find the receipt of an import that was started under this key. Raises IdempotencyKeyReused."""

@@ -15,7 +15,7 @@ from api.services.imports.history_people import SAME_PERSON, ask_about_namesakes
 from api.services.imports.history_rows import HistoryRowReader
 from api.services.imports.history_setting import HistorySetting, UnitFinder
 from api.services.imports.import_steps import format_grouped_cell_errors
-from api.services.imports.list_preview import ListPreview, RowFilter
+from api.services.imports.list_preview import ListPreview, PlannedChange, RowFilter
 from api.services.imports.list_review import ListFindings, RowResult, check_column_mapping
 from api.services.imports.preview_building import build_list_preview
 from suyton.adapters.persistence.history_imports import SqlHistoryImports, decode_batch, encode_batches
@@ -25,7 +25,8 @@ from suyton.adapters.spreadsheets.list_format import FilledList, ListEntry
 from suyton.adapters.spreadsheets.mapping import ListMapping, SavedMapping
 from suyton.adapters.spreadsheets.read_process import parse_worksheets_from_output
 from suyton.adapters.spreadsheets.sheet_reading import CellError
-from suyton.domain.record.history_plan import HistoryPlan, HistoryRow
+from suyton.domain.record.history_plan import HistoryPlan, HistoryRow, find_complete_years
+from suyton.domain.written_dates import is_date_or_year
 
 NAMES_SHOWN = 10
 LETTERHEAD_ROWS = 4
@@ -88,9 +89,7 @@ def check_history_list(
     findings, batches = _plan_import(check, filled, rows, reader.faults, imports)
     preview = build_list_preview(setting, filled, findings, check.wanted_rows)
     if check.stored_batches is not None:
-        stored = (change for batch in check.stored_batches for change in decode_batch(batch))
-        waiting = {entry.values["name"] for position, entry in enumerate(filled.rows) if position not in rows}
-        preview = replace(preview, differences=list_differences(setting, stored, rows.values(), waiting))
+        preview = replace(preview, differences=_compare_with_import(check, check.stored_batches, filled, rows))
     error_count = len(format_grouped_cell_errors(setting, findings.faults))
     return CheckedHistory(preview, error_count, batches, owner_id, filled.collect_reusable_corrections())
 
@@ -103,6 +102,19 @@ def describe_unusable_list(
     return CheckedHistory(
         build_list_preview(check.setting, filled, findings, check.wanted_rows), 1, (), "", SavedMapping()
     )
+
+
+def _compare_with_import(
+    check: HistoryCheck, batches: Sequence[bytes], filled: FilledList, rows: Mapping[int, HistoryRow]
+) -> list[PlannedChange]:
+    stored = (change for batch in batches for change in decode_batch(batch))
+    waiting = {entry.values["name"] for position, entry in enumerate(filled.rows) if position not in rows}
+    has_dates = any(map(is_date_or_year, {text for entry in filled.rows for text in entry.unread}))
+    found = list_differences(check.setting, stored, rows.values(), waiting, has_unread_dates=has_dates)
+    years = find_complete_years(decode_batch(batches[0]))
+    if years and years != check.complete_years:
+        found.insert(0, PlannedChange(check.setting.say("list.other_complete_years"), f"{years[0]}–{years[-1]}"))
+    return found
 
 
 def _drop_entries_without_facts(filled: FilledList) -> FilledList:

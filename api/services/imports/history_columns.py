@@ -36,6 +36,7 @@ from suyton.domain.record.earlier_awards import (
     Giver,
     depends_on_giver,
     find_award_name,
+    is_body_name,
     strip_lead_in,
 )
 from suyton.domain.record.record import FIRST_YEAR, INITIATIVE_SCOPES, RatingLevel
@@ -391,7 +392,8 @@ class HistoryFormat:
         if award_id == "advanced_worker" and kind and kind not in NON_UNIT_SUBJECT_KINDS:
             texts["award"] = "advanced_labour_collective"  # both are shortened to “LĐTT”
         elif award_id == "letter_of_praise" and not texts["decided_by"]:
-            texts["decided_by"] = re.sub(r"(?i)^(gi[ấa]y khen|gk)( c[ủu]a)?\W*", "", texts["award"])
+            rest = re.sub(r"(?i)^(gi[ấa]y khen|gk)( c[ủu]a)?\W*", "", texts["award"])
+            texts["decided_by"] = rest if is_body_name(rest) or f"của {rest}" in texts["award"] else ""
 
 
 def _is_never_typical(_text: str) -> bool:

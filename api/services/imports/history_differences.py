@@ -15,11 +15,17 @@ MAX_DIFFERENCES_SHOWN = 500
 
 
 def list_differences(
-    setting: HistorySetting, stored: Iterable[RecordChange], rows: Iterable[HistoryRow], waiting_names: Collection[str]
+    setting: HistorySetting,
+    stored: Iterable[RecordChange],
+    rows: Iterable[HistoryRow],
+    waiting_names: Collection[str],
+    *,
+    has_unread_dates: bool,
 ) -> list[PlannedChange]:
     """List, by name, the facts that only the import has and those that only today's reading has.
 
-    Names with a row that still needs a choice are not compared.
+    Names with a row that still needs a choice are not compared. A record may have had its birth before the import, so
+    a birth that is not read today counts only if the list ``has_unread_dates``.
     """
     before: defaultdict[str, list[tuple[Subject, str]]] = defaultdict(list)
     for change in stored:
@@ -34,7 +40,7 @@ def list_differences(
         line
         for key in {**before, **today}
         if key not in waiting
-        for line in _compare_namesakes(setting, before[key], today[key])
+        for line in _compare_namesakes(setting, before[key], today[key], has_unread_dates)
     ]
     more = len(found) - MAX_DIFFERENCES_SHOWN
     return found[:MAX_DIFFERENCES_SHOWN] + (
@@ -43,13 +49,19 @@ def list_differences(
 
 
 def _compare_namesakes(
-    setting: HistorySetting, before: list[tuple[Subject, str]], today: list[tuple[SubjectIdentity, str]]
+    setting: HistorySetting,
+    before: list[tuple[Subject, str]],
+    today: list[tuple[SubjectIdentity, str]],
+    needs_birth: bool,
 ) -> Iterator[PlannedChange]:
+    def fits(identity: SubjectIdentity, record: Subject) -> bool:
+        return _fits(identity, record) and not (needs_birth and record.birth and not identity.birth)
+
     for record, fact in dict.fromkeys(before):
-        if not any(fact == other and _fits(identity, record) for identity, other in today):
+        if not any(fact == other and fits(identity, record) for identity, other in today):
             yield PlannedChange(setting.say("list.only_stored"), f"{_describe_recipient(setting, record)}: {fact}")
     for identity, fact in dict.fromkeys(today):
-        if not any(fact == other and _fits(identity, record) for record, other in before):
+        if not any(fact == other and fits(identity, record) for record, other in before):
             yield PlannedChange(setting.say("list.only_read"), f"{_describe_recipient(setting, identity)}: {fact}")
 
 

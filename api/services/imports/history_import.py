@@ -52,7 +52,9 @@ class HistoryList:
     ) -> CheckedHistory:
         """Read and check the list without changing anything. This blocks, for a long list up to a minute."""
         ctx, database = self._ctx, self._ctx.database
-        saved = database.list_mappings.map_history_corrections(self._province.id)
+        saved = database.list_mappings.map_history_corrections(
+            self._province.id, compare_with.id if compare_with else ""
+        )
         check = HistoryCheck(
             load_history_setting(ctx, self._province),
             self._mapping,

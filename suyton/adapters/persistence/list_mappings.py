@@ -43,13 +43,16 @@ class ListMappings(Queries):
         """Save the corrections to a unit's list of earlier awards. Each import has its own, which its undo ends."""
         self.save_import_corrections(_HISTORY + unit_id, import_id, columns, answers)
 
-    def map_history_corrections(self, province_id: str) -> dict[str, tuple[Texts, Mapping[str, Texts]]]:
+    def map_history_corrections(
+        self, province_id: str, except_import_id: str = ""
+    ) -> dict[str, tuple[Texts, Mapping[str, Texts]]]:
         """Return each unit's columns and answers from the imports that were not undone. Later ones prevail."""
         query = (
             select(ListMappingRow)
             .join(HistoryImportRow, HistoryImportRow.id == ListMappingRow.owner_id)
             .where(ListMappingRow.kind.startswith(_HISTORY), HistoryImportRow.province_id == province_id)
             .where(HistoryImportRow.stage.in_((ImportStage.IMPORTING, ImportStage.IMPORTED)))
+            .where(HistoryImportRow.id != except_import_id)
             .order_by(HistoryImportRow.started_at)
         )
         found: dict[str, tuple[Texts, Mapping[str, Texts]]] = {}

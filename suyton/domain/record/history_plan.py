@@ -298,6 +298,14 @@ def _build_record_change(match: MatchedRecord, facts: Sequence[ListedFact], year
     )
 
 
+def find_complete_years(changes: Iterable[RecordChange]) -> range:
+    """Find the years for which an import's list was complete. Any one of its batches tells."""
+    years = {
+        year for one in changes for year in (*one.closed_years, *(one.overlap.closed_years if one.overlap else ()))
+    }
+    return range(min(years), max(years) + 1) if years else range(0)
+
+
 def split_into_batches(changes: Iterable[RecordChange]) -> Iterator[list[RecordChange]]:
     """Split the changes into batches of about `ROWS_PER_BATCH` database rows. A record is never split."""
     batch, size = list[RecordChange](), 0
