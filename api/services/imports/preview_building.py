@@ -98,7 +98,8 @@ def _count_recipients(filled: FilledList) -> dict[str, int]:
         for entry in filled.rows
     }
     nouns = {SubjectKind.INDIVIDUAL: "people", "": "undecided", "unit": "units"}
-    return dict(Counter(nouns.get(kind or "", "collectives") for kind, *_ in recipients))
+    counts = Counter(nouns.get(kind or "", "collectives") for kind, *_ in recipients)
+    return {noun: counts[noun] for noun in ("people", "collectives", "units", "undecided") if counts[noun]}
 
 
 class _Rows:
