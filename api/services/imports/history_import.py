@@ -50,7 +50,7 @@ class HistoryList:
         compare_with: HistoryImport | None = None,
         begin_step: Callable[[CheckStep], object] = lambda _: None,
     ) -> CheckedHistory:
-        """Read and check the list without changing anything. This blocks, for a long list up to a minute."""
+        """Read and check the list without changing anything. This blocks, for a long list up to two minutes."""
         ctx, database = self._ctx, self._ctx.database
         saved = database.list_mappings.map_history_corrections(
             self._province.id, compare_with.id if compare_with else ""
