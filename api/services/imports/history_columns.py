@@ -151,6 +151,7 @@ class HistoryFormat:
         year = "năm( học| kt| khen( thưởng)?| thi đua| xét| đạt| được( khen| tặng| công nhận).*| công nhận| tặng)?$|các năm( đạt)?$|niên khóa"
         award = "hình thức|danh hiệu|(mức|loại|tên|nội dung) khen|(kết quả |thành tích )?(thi đua )?khen thưởng($| (năm|cấp|của|đã|\\d))"
         ratings = self._map_labels("rating_level", RatingLevel)
+        levels = ratings | {level: level for level in ratings.values()}  # programs write the code
         return [
             Column(
                 "year",
@@ -188,7 +189,7 @@ class HistoryFormat:
                 self._heading("rating"),
                 30,
                 ratings,
-                parse=lambda text: Read(ratings[text]) if text in ratings else history_phrases.read_rating(text),
+                parse=lambda text: Read(levels[text]) if text in levels else history_phrases.read_rating(text),
                 clues=Clues(
                     "(kết quả |mức )?(xếp loại|đánh giá|phân loại)|mức độ hoàn thành",
                     recognize=history_phrases.guess_rating,
