@@ -43,11 +43,7 @@ def read_year_label(label: str) -> str:
         return ""
     # A title with several years does not say which of them is a row's.
     listed = re.findall(r"\d{4}", years)
-    return (
-        UNCLEAR_MARK.join((listed[0], listed[-1]))
-        if len(listed) > 1 and re.search(r"[,;&]| v[àa] ", years, re.IGNORECASE)
-        else years
-    )
+    return UNCLEAR_MARK.join(listed) if len(listed) > 1 and re.search(r"[,;&]| v[àa] ", years, re.IGNORECASE) else years
 
 
 def read_award_label(label: str) -> str:

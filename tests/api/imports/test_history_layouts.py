@@ -346,3 +346,9 @@ def test_a_remark_that_puts_a_row_in_doubt_is_asked_about(sqlite_database, remar
     assert list_open_questions(check_list(sqlite_database, text)) == [("remark", remark)]
     answered = (check_list(sqlite_database, text, {"remark": {remark: one}}) for one in ("-", "take"))
     assert [len(list_awards(one)) for one in answered] == [1, 2]
+
+
+def test_each_year_that_a_title_lists_can_be_chosen(sqlite_database):
+    text = "Danh sách Lao động tiên tiến năm 2021, 2022 và 2023\nSTT|Họ tên\n1|Lê Văn An"
+    [question] = [one for one in check_list(sqlite_database, text).preview.questions if one.field == "year"]
+    assert [one.value for one in question.options] == ["2021", "2022", "2023", "-"]
