@@ -12,10 +12,9 @@ from api.services.imports.history_layout import HistoryLayout
 from api.services.imports.history_row_facts import split_award_cell
 from api.services.imports.history_setting import HistorySetting, UnitFinder
 from api.services.imports.proposal_columns import (
-    NAME_CLUES,
-    NAME_HEADINGS,
     POST_CLUES,
     build_honorific_column,
+    build_name_column,
     build_subject_kind_column,
     choose_subject_kind_text,
     list_personal_columns,
@@ -30,6 +29,7 @@ from suyton.domain.personal_names import has_common_family_name, is_single_perso
 from suyton.domain.phrases import find_all
 from suyton.domain.readings import Guessed, NotUnderstood, Read, Reading, get_value
 from suyton.domain.record import history_phrases
+from suyton.domain.record.award_names import index_awards_by_name
 from suyton.domain.record.earlier_awards import (
     BODY_MARK,
     AwardReader,
@@ -60,7 +60,7 @@ class HistoryFormat:
             (rule, (rule.name_vi, rule.name_en)[:: 1 if setting.language == "vi" else -1]) for rule in setting.awards
         )
         self._award_choices = {name: rule.id for rule, both in names for name in both}
-        self._award_ids = {canonicalize_award_name(name): id_ for name, id_ in self._award_choices.items()}
+        self._award_ids = index_awards_by_name(setting.awards)
         self._awards = AwardReader(setting.province_names, set(self._award_choices.values()))
         self._read_years = cache(self._read_year_text)
         self._split_name = cache(self._split_name_cell)
@@ -107,14 +107,7 @@ class HistoryFormat:
         units = dict(sorted(present.items())) | {f"{name} ({id_})": id_ for id_, name in ended.items()}
         workplace = "(tên )?(đơn vị|cơ quan)( đơn vị)?( công tác)?$|nơi (công tác|làm)|địa chỉ|phòng ban|bộ phận|(khoa )?phòng$|trường$"
         return [
-            Column(
-                NAME,
-                setting.say("list.subject_name"),
-                30,
-                is_needed=True,
-                also_headed=(*NAME_HEADINGS, "Tập thể, cá nhân", "Tên tập thể"),
-                clues=NAME_CLUES,
-            ),
+            build_name_column(setting, NAME),
             build_subject_kind_column(setting, self._map_labels("subject_kind", SubjectKind), NAME),
             *list_personal_columns(setting, NAME),
             build_honorific_column(setting, self._map_labels("honorific", Honorific), NAME),

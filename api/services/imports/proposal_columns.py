@@ -69,6 +69,11 @@ class ListWording(Protocol):
     def say(self, key: str, /, **facts: object) -> str: ...
 
 
+def build_name_column(ctx: ListWording, name_field: str) -> Column:
+    headings = *NAME_HEADINGS, "Tập thể, cá nhân", "Tên tập thể"
+    return Column(name_field, ctx.say("list.subject_name"), 30, is_needed=True, also_headed=headings, clues=NAME_CLUES)
+
+
 def list_personal_columns(ctx: ListWording, name_field: str) -> list[Column]:
     """List the columns that tell namesakes apart."""
     birth = Column(
@@ -147,14 +152,7 @@ def list_proposal_columns(
         if kind in ground.kinds
     }
     columns = [
-        Column(
-            NAME,
-            ctx.say("list.subject_name"),
-            30,
-            is_needed=True,
-            also_headed=(*NAME_HEADINGS, "Tập thể, cá nhân", "Tên tập thể"),
-            clues=NAME_CLUES,
-        ),
+        build_name_column(ctx, NAME),
         build_subject_kind_column(ctx, label("subject_kind", (kind for rule in rules for kind in rule.subjects)), NAME),
         Column(
             "occupation",
