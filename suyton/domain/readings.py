@@ -1,4 +1,4 @@
-"""What a reader makes of a text that somebody typed. Whoever uses the result has to handle all four cases."""
+"""The four results of parsing a typed text: read, guessed, empty and not understood."""
 
 from dataclasses import dataclass
 

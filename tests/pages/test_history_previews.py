@@ -71,7 +71,7 @@ async def test_every_row_of_a_long_list_can_be_found(site):  # noqa: F811
 
 async def test_a_long_list_is_checked_in_another_process_while_its_page_shows_progress(site, monkeypatch):  # noqa: F811
     may_begin, check = threading.Event(), history_import.check_in_own_process
-    monkeypatch.setattr(running_checks, "PATIENCE_SECONDS", 0)
+    monkeypatch.setattr(running_checks, "WAIT_SECONDS", 0)
     monkeypatch.setattr(history_import, "check_in_own_process", lambda *args: may_begin.wait() and check(*args))
     monkeypatch.delattr(history_import, "check_history_list")
     await sign_in(site.client, "so-noi-vu")

@@ -23,7 +23,7 @@ from api.pages.base.list_form import (
 from api.pages.base.list_table import arrange_preview
 from api.services.acts.history_imports import HISTORY_LIST
 from api.services.imports.history_check import CheckedHistory, CheckStep
-from api.services.imports.history_columns import ONLY_TELL_APART, HistoryFormat
+from api.services.imports.history_columns import UNSTORED_FIELDS, HistoryFormat
 from api.services.imports.history_import import HistoryList
 from api.services.imports.history_setting import load_history_setting
 from api.services.visibility import check_visible
@@ -70,7 +70,7 @@ def download_history_template(ctx: SignedIn) -> Response:
     _check_is_standing_officer(ctx)
     province = ctx.container.acts.history.get_importing_province(ctx.actor, ctx.now)
     list_format = HistoryFormat(load_history_setting(ctx.import_context, province), ListMapping()).build()
-    columns = [column for column in list_format.columns if column.id not in ONLY_TELL_APART]
+    columns = [column for column in list_format.columns if column.id not in UNSTORED_FIELDS]
     titles = ctx.say("list.title"), ctx.say("list.choices")
     template = build_import_template_xlsx(titles, ctx.say("page.history_import.lead"), columns, ())
     return build_file_response(template, XLSX_MEDIA_TYPE, "khen-thuong-truoc-day.xlsx")

@@ -50,7 +50,7 @@ class ShownRow:
 
 @dataclass(frozen=True)
 class ListTable:
-    """What `parts/list_preview.html` shows."""
+    """The headings, rows and questions for the template `parts/list_preview.html`."""
 
     headings: dict[str, str]
     """By the id of each column's main field."""

@@ -46,7 +46,7 @@ from suyton.domain.written_dates import read_day
 
 SECTION = "section"
 """The unit or workplace that a letterhead, a sheet's name or a group row gives to its rows."""
-ONLY_TELL_APART = "honorific", "post", "other_detail"
+UNSTORED_FIELDS = "honorific", "post", "other_detail"
 """The fields that are not stored. The template lacks them."""
 
 
@@ -100,7 +100,7 @@ class HistoryFormat:
         return self._setting.say(f"history_column.{column_id}")
 
     def _list_recipient_columns(self) -> list[Column]:
-        """List them. The choice of a unit includes the province, which keeps the records that have none."""
+        """List the columns about the recipient. The choice of a unit includes the province, which keeps the records that have none."""
         setting = self._setting
         present = {names[0]: unit_id for unit_id, names in reversed(list(setting.unit_names.items()))}
         ended = {unit_id: names[0] for unit_id, names in setting.unit_names.items() if present[names[0]] != unit_id}

@@ -57,7 +57,7 @@ def read_award_label(label: str) -> str:
 
 
 def read_decision_label(label: str) -> str:
-    """Return a title or group row from the decision that it cites as its own."""
+    """Return the part of a title or group row that gives its decision, or "" if it only cites a legal basis."""
     decision = split_decision(label)
     words = normalize_heading_text(decision.before.replace("(", " "))
     is_decision = find_all(

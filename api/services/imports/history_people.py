@@ -13,7 +13,7 @@ from suyton.domain.written_dates import convert_to_stored_birth
 SAME_PERSON = "same_person"
 """The field under which a mapping holds the answers."""
 SAME, DIFFERENT = "same", "different"
-_PROOFS = "birth", "staff_number"
+_IDENTIFIERS = "birth", "staff_number"
 _DETAILS = "honorific", "other_detail", "post"
 _VARIANTS_SHOWN = 4
 
@@ -33,12 +33,12 @@ def ask_about_namesakes(ctx: Translator, entries: Sequence[ListEntry], answers: 
                 entry
             )
     for namesakes in groups.values():
-        for group in _split_by_proofs(namesakes):
+        for group in _split_by_identifiers(namesakes):
             if len({entry.origin for entry in group}) > 1:
                 _ask_about_group(ctx, group, answers)
 
 
-def _split_by_proofs(entries: list[ListEntry]) -> list[list[ListEntry]]:
+def _split_by_identifiers(entries: list[ListEntry]) -> list[list[ListEntry]]:
     """Split namesakes whose births or staff numbers tell them apart."""
     births = {convert_to_stored_birth(entry.values["birth"]) for entry in entries}
     numbers = {entry.values["staff_number"] for entry in entries} - {""}
@@ -51,19 +51,19 @@ def _split_by_proofs(entries: list[ListEntry]) -> list[list[ListEntry]]:
 
 
 def _ask_about_group(ctx: Translator, group: list[ListEntry], answers: Mapping[str, str]) -> None:
-    has_proof = any(all(entry.values[name] for entry in group) for name in _PROOFS)
-    fields = _DETAILS[:2] if has_proof else (*_DETAILS, *_PROOFS)
+    has_identifier = any(all(entry.values[name] for entry in group) for name in _IDENTIFIERS)
+    fields = _DETAILS[:2] if has_identifier else (*_DETAILS, *_IDENTIFIERS)
     differing = [
         name for name in fields if len({entry.values[name].casefold() for entry in group} - _IGNORED[name]) > 1
     ]
     by_variant: defaultdict[Variant, list[ListEntry]] = defaultdict(list)
     for entry in group:
         shown = [_describe_value(ctx, name, entry.values[name]) for name in differing]
-        by_variant[tuple(shown) if differing or has_proof else entry.unread].append(entry)
+        by_variant[tuple(shown) if differing or has_identifier else entry.unread].append(entry)
     if len(by_variant) < 2 or (not differing and sum(map(bool, by_variant)) < 2):
         return
     first = group[0].values
-    who = ", ".join(filter(None, (first["name"], first["birth"] if has_proof else "", first["workplace"])))
+    who = ", ".join(filter(None, (first["name"], first["birth"] if has_identifier else "", first["workplace"])))
     variants = " / ".join(
         ", ".join(filter(None, variant))[:60] or "–" for variant in list(by_variant)[:_VARIANTS_SHOWN]
     )

@@ -90,7 +90,7 @@ class Slot:
     """The column of the award, rating or initiative; 0 if only its details have columns."""
     kind: str
     named: Mapping[str, str]
-    """What its headings say."""
+    """The year, award, decision and awarding body that its headings name, by field id."""
     details: dict[str, list[int]] = field(default_factory=dict)
 
 
@@ -113,7 +113,7 @@ class RowFacts:
 
     def list_parts(self, slots: Sequence[Slot]) -> list[RowPart]:
         found = [(slot, part) for slot in slots for part in self._read_slot(slot)]
-        found = self._lend_awards(found or self._take_award_of_group(slots))
+        found = self._copy_awards_to_ticked_years(found or self._take_award_of_group(slots))
         for name in DETAILS:
             for columns in dict.fromkeys(tuple(slot.details.get(name, ())) for slot, _ in found):
                 described = [(slot, part) for slot, part in found if tuple(slot.details.get(name, ())) == columns]
@@ -177,7 +177,7 @@ class RowFacts:
             texts | {AWARD: _choose_award_text(slot.named.get(AWARD, ""), rest, piece, has_details=bool(texts))}
         )
 
-    def _lend_awards(self, found: list[tuple[Slot, RowPart]]) -> list[tuple[Slot, RowPart]]:
+    def _copy_awards_to_ticked_years(self, found: list[tuple[Slot, RowPart]]) -> list[tuple[Slot, RowPart]]:
         """Give the row's awards to the years that are only ticked, or only have a decision."""
         lenders = [
             (s, p) for s, p in found if s.column and YEAR not in s.named and YEAR not in p.texts and p.texts.get(AWARD)

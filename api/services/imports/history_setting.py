@@ -1,4 +1,4 @@
-"""What reading a list of earlier awards needs to know about a province. It can be sent to another process."""
+"""The picklable data of a province that is needed to read its lists of earlier awards, and the lookup of its units."""
 
 import re
 from collections.abc import Mapping, Sequence

@@ -5,7 +5,7 @@ from enum import StrEnum
 
 
 class RowState(StrEnum):
-    """What the preview says about a row. Rows that need something come first."""
+    """The state of a row in the preview. The members are in the order in which rows are shown."""
 
     NEEDS_CHOICE = "needs_choice"
     """It has an error, or a question without an answer."""
@@ -21,7 +21,7 @@ class RowState(StrEnum):
 
 @dataclass(frozen=True)
 class RowFilter:
-    """Which rows of a long list the preview shows."""
+    """The state, search text and page number that select rows for a long list's preview."""
 
     state: RowState | None = None
     text: str = ""
@@ -54,9 +54,9 @@ class ColumnPreview:
     field: str
     guess: str
     is_remembered: bool = False
-    """Whether `guess` is what was chosen for an earlier list."""
+    """True if `guess` is the field that the user chose for this heading in an earlier list."""
     is_doubtful: bool = False
-    """Whether `guess` rests on a heading that lacks its accents."""
+    """True if the heading has no accents, and matches the field in `guess` only when accents are ignored."""
     is_hidden: bool = False
 
 

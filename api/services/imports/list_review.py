@@ -47,7 +47,7 @@ class ListSource:
 
 @dataclass
 class RowResult:
-    """What importing one entry would do, as far as its values do not show it."""
+    """The note and questions about one entry that result from planning its import."""
 
     note: str = ""
     is_known: bool = False
@@ -60,7 +60,7 @@ class RowResult:
 
 @dataclass(kw_only=True)
 class ListFindings:
-    """What importing a list's entries would do."""
+    """The errors, warnings and planned changes for a list's entries."""
 
     faults: list[CellError] = field(default_factory=list)
     summary: Sequence[tuple[str, str]] = ()

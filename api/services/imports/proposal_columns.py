@@ -60,8 +60,8 @@ _BIRTH = "((ngày|tháng|năm|và) )+sinh|sinh (ngày|năm)|(ns|ntns)$|(date|yea
 _STAFF_NUMBER = "(mã( số)?|số hiệu) (cán bộ|công chức|viên chức|nhân viên|cb|nv|cbcc\\w*)|ms(cb|nv)|staff number"
 
 
-class ListWording(Protocol):
-    """What is needed to word and read the columns that several kinds of list have."""
+class ColumnContext(Protocol):
+    """A context that gives today's date and formats messages, for the columns that several kinds of list share."""
 
     @property
     def today(self) -> date: ...
@@ -69,12 +69,12 @@ class ListWording(Protocol):
     def say(self, key: str, /, **facts: object) -> str: ...
 
 
-def build_name_column(ctx: ListWording, name_field: str) -> Column:
+def build_name_column(ctx: ColumnContext, name_field: str) -> Column:
     headings = *NAME_HEADINGS, "Tập thể, cá nhân", "Tên tập thể"
     return Column(name_field, ctx.say("list.subject_name"), 30, is_needed=True, also_headed=headings, clues=NAME_CLUES)
 
 
-def list_personal_columns(ctx: ListWording, name_field: str) -> list[Column]:
+def list_personal_columns(ctx: ColumnContext, name_field: str) -> list[Column]:
     """List the columns that tell namesakes apart."""
     birth = Column(
         "birth",
@@ -91,7 +91,7 @@ def list_personal_columns(ctx: ListWording, name_field: str) -> list[Column]:
     ]
 
 
-def build_honorific_column(ctx: ListWording, choices: Mapping[str, str], name_field: str) -> Column:
+def build_honorific_column(ctx: ColumnContext, choices: Mapping[str, str], name_field: str) -> Column:
     clues = Clues(pattern="giới tính|giới$|ông bà|ông$|danh xưng|nam nữ", date_field="birth")
     return Column(
         "honorific",
@@ -108,7 +108,7 @@ def _guess_honorific(text: str) -> str:
     return {"ông": "mr", "bà": "ms"}.get(text.lower().strip(":."), IGNORED)
 
 
-def build_subject_kind_column(ctx: ListWording, choices: Mapping[str, str], name_field: str) -> Column:
+def build_subject_kind_column(ctx: ColumnContext, choices: Mapping[str, str], name_field: str) -> Column:
     """Build the column for the kind of recipient. Where that is in doubt, its text is the name."""
     return Column(
         "subject_kind",

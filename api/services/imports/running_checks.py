@@ -7,7 +7,7 @@ from concurrent.futures import Future
 
 from api.services.imports.history_check import CheckedHistory, CheckStep
 
-PATIENCE_SECONDS = 3
+WAIT_SECONDS = 3
 """How long a request waits for the result before it shows the progress instead."""
 KEPT_SECONDS = 600
 """How long a check is kept whose result nobody fetches."""
@@ -48,7 +48,7 @@ class RunningChecks:
             if running is None or running.key != key:
                 running = self._checks[account_id] = _RunningCheck(key, check)
         try:
-            running.result.exception(PATIENCE_SECONDS)
+            running.result.exception(WAIT_SECONDS)
         except TimeoutError:
             return running.step
         with self._lock:

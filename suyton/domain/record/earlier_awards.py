@@ -61,7 +61,7 @@ def depends_on_giver(award: str) -> bool:
 
 @lru_cache(4096)
 def find_award_name(text: str) -> str:
-    """Return a text from the first award that it names, with the body that stands before it; "" if it names none."""
+    """Extract the award that a text names, and append an awarding body that precedes it; return "" for none."""
     text = " ".join(text[:MAX_PHRASE_LENGTH].split())
     if not find_all(ANY_AWARD, normalize_award_phrase(text)):
         return ""
