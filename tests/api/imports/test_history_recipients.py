@@ -164,3 +164,9 @@ def test_the_head_of_an_office_stays_in_the_lists_unit(sqlite_database):
     )
     checked = check_list(sqlite_database, "\n".join(("Đơn vị: Sở Y tế", "STT|Họ tên|Chức vụ|Năm|Danh hiệu", *rows)))
     assert list_records(checked) == ["Lê Văn An|||y-te"]
+
+
+def test_male_beside_female_is_no_year_even_without_a_heading_above_them(sqlite_database):
+    text = "Danh sách Lao động tiên tiến năm 2023\nSTT|Họ và tên|Nam|Nữ\n1|Hoàng Minh Anh|1975"
+    checked = check_list(sqlite_database, text)
+    assert (list_births(checked), list_awards(checked)) == (["1975"], ["Anh LĐTT 2023"])
