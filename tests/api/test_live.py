@@ -89,6 +89,7 @@ async def test_whoever_opens_ever_more_pages_is_notified_on_the_newest():
     for reader in readers:
         waiting.append(asyncio.create_task(anext(reader, None)))
         await asyncio.sleep(0.01)
+    await asyncio.wait(waiting[:2], timeout=10)
     assert [one.done() for one in waiting] == [True, True, *[False] * live_updates.MAX_STREAMS_PER_USER]
     changes.close_streams()
     await asyncio.gather(*waiting)
