@@ -7,6 +7,7 @@ from starlette.responses import Response
 
 from api.pages.base.act_forms import FileField, FormOptions, allow_uploads_for, build_act_form, submit_act_form
 from api.pages.base.context import PageContext, SignedIn
+from api.services.shared_rules import load_sitting_rulebook
 from api.web.routing import create_page_router
 from api.web.templating import build_case_url
 from suyton.adapters.persistence.nomination_queries import NominationFilter
@@ -58,7 +59,8 @@ def show_sitting_paper_count(sitting_id: str, ctx: SignedIn) -> Response:
         cases = ctx.container.records.find_nominations_by_id(one.nomination_id for one in sitting.agenda).values()
         if not cases:
             raise NoCandidates()
-        rulebook, gone = ctx.container.rulebooks.of(next(iter(cases))), [one.id for one in cases if one.is_closed]
+        rulebook = load_sitting_rulebook(ctx.container.records, ctx.container.rulebooks, sitting)
+        gone = [one.id for one in cases if one.is_closed]
         voting = council_vote.with_paper_ballot(sitting, rulebook, ctx.now, gone)
         ballot = build_council_ballot(voting, rulebook)
         if pending := find_pending_count(sitting.paper_counts):

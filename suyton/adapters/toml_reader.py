@@ -92,6 +92,16 @@ class Section:
             for number, table in enumerate(value, 1)
         )
 
+    def list_inner_tables(self, name: str) -> tuple["Section", ...]:
+        """List the tables at a key, without marking it as read. Any other value has none."""
+        value, path = self._values[name], self.format_key_path(name)
+        items = (
+            {f"{path}[{number}]": one for number, one in enumerate(value, 1)}
+            if isinstance(value, list)
+            else {path: value}
+        )
+        return tuple(Section(self.file, path, one) for path, one in items.items() if isinstance(one, dict))
+
     def get_texts(self, name: str) -> tuple[str, ...]:
         """Return a list of distinct, non-empty strings."""
         allowed = "a list of texts, each once"
@@ -109,7 +119,7 @@ class Section:
             self.raise_invalid_key(name, f"is {value!r}", allowed)
         return value
 
-    def check_all_keys_read(self) -> None:
+    def check_all_keys_read(self, problem: str = "is not known here") -> None:
         for name in self._values:
             if name not in self._read_keys:
-                self.raise_invalid_key(name, "is not known here", ", ".join(self._read_keys) or "nothing")
+                self.raise_invalid_key(name, problem, ", ".join(self._read_keys) or "nothing")

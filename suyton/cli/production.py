@@ -43,6 +43,7 @@ from suyton.cli.base import (
 from suyton.cli.invariants import report_violations
 from suyton.cli.service_settings import find_public_url
 from suyton.cli.terminal import format_refusal
+from suyton.cli.upgrade_preview import describe_upgrade
 from suyton.demo import province
 from suyton.demo.province_file import ProvinceFile, read_province_file
 from suyton.domain.authority import SYSTEM_ACTOR, Role
@@ -229,13 +230,18 @@ def run_api(environ: Mapping[str, str]) -> None:
 
 @command
 @click.option("--restored", "is_restored", is_flag=True, help="Another tool restored the database.")
+@click.option("--dry-run", is_flag=True, help="Only list the open cases, facts and own rules that it would affect.")
 @click.pass_obj
 @exit_on_errors(SettingsFault)
 @exit_on_errors(CannotStart, DataFileFault, status=1)
-def migrate(environ: Mapping[str, str], is_restored: bool) -> None:
+def migrate(environ: Mapping[str, str], is_restored: bool, dry_run: bool) -> None:
     settings = DatabaseSettings.read(environ)
     configure_logging(settings.log_level, log_format=settings.log_format)
     with Database.connect(settings.owner_database_url or settings.database_url) as database:
+        if dry_run:
+            for line in describe_upgrade(database.engine, settings.province_overlay, datetime.now(HANOI).date()):
+                click.echo(line)
+            return
         database.migrate()
         if is_restored:
             database.order.skip_positions_after_restore()
@@ -250,8 +256,11 @@ def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> 
     try:
         rulebooks = archive_rulebooks(packs, database.rulebooks)
         for province in database.records.list_provinces():
-            for rule, why in rulebooks.in_force(province.id).list_rejected_rules(datetime.now(HANOI).date()).items():
+            in_force, today = rulebooks.in_force(province.id), datetime.now(HANOI).date()
+            for rule, why in in_force.list_rejected_rules(today).items():
                 log.warning("rules.left_out %s %s: %s", province.id, rule.key.removesuffix("@"), why)
+            for conflict in in_force.list_conflicts(today):
+                log.warning("rules.conflict %s: %s", province.id, conflict)
         return rulebooks
     except SQLAlchemyError as error:
         raise CannotStart(describe_operator_error(error, get_console_language()) or str(error)) from error

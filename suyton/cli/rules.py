@@ -2,9 +2,9 @@
 
 import os
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
-from datetime import datetime
+from datetime import date, datetime
 from functools import wraps
 from pathlib import Path
 from typing import ParamSpec
@@ -16,7 +16,8 @@ from suyton.adapters.rules import DataFileFault, RulePacks
 from suyton.adapters.rules.describing import describe_edition, list_award_routes
 from suyton.adapters.rules.fingerprint import hash_rule_pack
 from suyton.adapters.rules.pack import AwardName, Pack
-from suyton.cli.base import CommandGroup, exit_on_errors, language_option
+from suyton.adapters.rules.reference_page import render_reference_page
+from suyton.cli.base import CommandGroup, exit_on_errors, get_console_language, language_option
 from suyton.cli.terminal import load_wording_with_awards
 from suyton.domain.calendar import HANOI
 from suyton.domain.event import PROCEDURES
@@ -98,13 +99,44 @@ def print_yielded_lines(produce: Callable[P, Iterator[str]]) -> Callable[P, None
 
 
 @rules.command("check")
-@click.argument("directory", type=Path, required=False, help="Another folder with packs/.")
+@click.argument("path", metavar="[FILE]", type=Path, required=False, help="A province's file, or a folder with packs/.")
 @overlay_option
 @province_option
-@print_yielded_lines
-def check_packs(directory: Path | None, overlay: str, province_id: str) -> Iterator[str]:
-    """Validate the rule packs, and report the first error."""
-    packs = _load_packs(overlay, province_id, directory)
+def check_packs(path: Path | None, overlay: str, province_id: str) -> None:
+    """Validate the rule packs and a province's rules. Exit with 1 if a rule is invalid or cannot take effect."""
+    with exit_on_errors(DataFileFault, NotInPacksError, SettingsFault, status=1):
+        if path and not path.is_dir():
+            if path.suffix != ".toml" or overlay:
+                raise NotInPacksError(f"{path}: name one province's file that ends in .toml, or a folder with packs/.")
+            path, overlay = None, str(path)
+        packs = _load_packs(overlay, province_id, path)
+        faults = list(list_rule_faults(packs, datetime.now(HANOI).date(), _read_bloc_ids(province_id)))
+    for line in (*_describe_packs(packs), *faults):
+        click.echo(line)
+    if faults:
+        click.get_current_context().exit(1)
+    if overlay:
+        click.echo(f"✓ {overlay}: its rules are valid, and agree with each other")
+
+
+def list_rule_faults(packs: RulePacks, today: date, bloc_ids: Collection[str] | None = None) -> Iterator[str]:
+    """Yield a line for each of the province's rules that is left out or cannot take effect."""
+    for rule, why in packs.list_rejected_rules(today).items():
+        yield f"✗ {rule.key.removesuffix('@')} no longer holds: {why}"
+    for conflict in packs.list_conflicts(today, bloc_ids):
+        language = get_console_language()
+        wording = load_wording_with_awards(language, packs.list_source_packs())
+        yield f"✗ {conflict.facts['path']}: {wording.format_message(language, f'error.{conflict.code}', **conflict.facts)}"
+
+
+def _read_bloc_ids(province_id: str) -> Collection[str] | None:
+    if not province_id:
+        return None
+    with Database.connect(DatabaseSettings.read(click.get_current_context().obj).database_url) as database:
+        return database.records.list_administered_blocs(province_id)
+
+
+def _describe_packs(packs: RulePacks) -> Iterator[str]:
     for pack in packs.list_source_packs():
         unread = sum(not found.citation.confirmed for found in pack.provisions.values())
         yield (
@@ -118,8 +150,13 @@ def check_packs(directory: Path | None, overlay: str, province_id: str) -> Itera
         f"announced; swapped days known to {days.swaps_known_to}, after that a working day is "
         "counted without swaps"
     )
-    for rule, why in packs.list_rejected_rules(datetime.now(HANOI).date()).items():
-        yield f"✗ {province_id}: {rule.key.removesuffix('@')} no longer holds: {why}"
+
+
+@rules.command("keys")
+@print_yielded_lines
+def list_keys() -> Iterator[str]:
+    """List every key that a rule file may have, as Markdown."""
+    return render_reference_page()
 
 
 @rules.command("list")

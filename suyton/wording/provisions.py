@@ -8,7 +8,7 @@ from suyton.wording.wording import Wording
 
 _ALLOWANCE_CLAUSES = (
     *("of_award", "rounding", "except_ground", "commendation"),
-    *("unit_ids", "unit_kind", "other_units", "counted_from", "if_exceeded"),
+    *("bloc_ids", "unit_ids", "unit_kind", "other_units", "counted_from", "if_exceeded"),
 )
 
 

@@ -9,8 +9,10 @@ from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.describing import describe_edition
 from suyton.cli.rules import RulePrinter
 from suyton.wording import LANGUAGES
+from tests.architecture.source import ROOT
 from tests.factories.blanks import FLAG
 
+HUNG_YEN = ROOT / "tests" / "provinces" / "files" / "hung-yen.toml"
 Output = pytest.CaptureFixture[str]
 
 
@@ -30,6 +32,8 @@ def _refused(output: Output, *arguments: str) -> str:
 def test_check_says_of_each_pack_its_days_hash_awards_and_what_nobody_read(capsys, overlay):
     lines = _told(capsys, "check", "--overlay", overlay).splitlines()
     books = RulePacks.load(overlay=overlay).packs()
+    if overlay:
+        assert lines.pop() == f"✓ {overlay}: its rules are valid, and agree with each other"
     assert len(lines) - 1 == len(books) == 4
     for line, book in zip(lines, books, strict=False):
         assert line.startswith(f"✓ {book.pack_id}: ")
@@ -108,7 +112,7 @@ def test_acts_tells_who_may_do_what_at_which_stage(capsys):
 
 
 def test_explain_without_a_pack_takes_the_newest(capsys):
-    assert _told(capsys, "explain", FLAG).startswith("2026-10.6: ")
+    assert _told(capsys, "explain", FLAG).startswith("2026-10.7: ")
 
 
 def test_an_award_or_a_pack_that_is_not_there_is_refused_with_those_that_are(capsys):
@@ -135,3 +139,19 @@ def test_diff_shows_what_was_removed_and_what_a_later_decree_took_over(capsys):
     assert "    + Chủ tịch UBND cấp xã [Nghị định 129/2025/NĐ-CP Điều 59; chưa đối chiếu]" in later
     same = _told(capsys, "diff", "2024-01", "2024-01")
     assert same == "0 provisions differ between 2024-01 and 2024-01.\n"
+
+
+def test_check_takes_a_provinces_file_and_fails_if_its_rules_conflict(capsys, tmp_path):
+    assert f"✓ {HUNG_YEN}: its rules are valid" in _told(capsys, "check", str(HUNG_YEN))
+    (early := tmp_path / "early.toml").write_text(HUNG_YEN.read_text("utf-8").replace("years_later = 1, ", ""), "utf-8")
+    assert run(["rules", "check", str(early)]) == 1
+    last = capsys.readouterr().out.splitlines()[-1]
+    assert last.startswith(f"✗ award.{FLAG}.cut_off: ")
+    assert "years_later = 1" in last
+    assert "cannot be read" in _refused(capsys, "check", str(tmp_path / "missing.toml"))
+    assert "ends in .toml" in _refused(capsys, "check", str(tmp_path / "rules.txt"))
+
+
+def test_the_page_of_rule_keys_is_what_the_command_prints(capsys):
+    page = (ROOT / "docs" / "rule-keys.md").read_text("utf-8")
+    assert page == _told(capsys, "keys"), "Run: suyton rules keys > docs/rule-keys.md"

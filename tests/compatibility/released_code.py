@@ -8,6 +8,7 @@ import pytest
 from tests.architecture.source import ROOT
 
 FIRST_RELEASE, SECOND_RELEASE = "7c61bc3c", "f2746246"
+RELEASES = (FIRST_RELEASE, SECOND_RELEASE, "a04f0b00")
 PATHS = ("activities", "api", "suyton", "workflows", "worker.py", "docs/recount.py", "docs/check-case-file.mjs")
 
 

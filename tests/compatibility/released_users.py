@@ -1,6 +1,6 @@
 """A province's users, played by the demo of release f2746246. It runs only with that release on PYTHONPATH.
 
-Each line of standard input names a step. Its answer is one line of JSON: the nominations' stages by id.
+Each line of standard input names a step. Its answer is one line of JSON: usually the nominations' stages by id.
 """
 
 import json
@@ -10,6 +10,7 @@ import time
 from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
+from datetime import UTC, datetime, timedelta
 from functools import cached_property, partial
 from pathlib import Path
 
@@ -40,7 +41,8 @@ POSTPONED = {
     "awaiting_council": 2,
 }
 """How many tasks of each act stay undone, and how many cases of each stage are put on no list."""
-MERIT = "provincial_certificate_of_merit"
+MERIT, FIGHTER = "provincial_certificate_of_merit", "provincial_emulation_fighter"
+TWINS = ("Bà Đỗ Thị Trước", "Ông Đỗ Văn Sau")
 OPEN_STAGES = set(NominationStage) - set(CLOSED) - {"new", "awaiting_fresh_ballot"}
 
 
@@ -50,6 +52,8 @@ class PostponingStaff(Staff):
     def __init__(self, *arguments):
         super().__init__(*arguments)
         self.limits = dict(POSTPONED)
+        self.twins = []
+        """The ids of two cases, from before and after the upgrade, that the staff put on no list by themselves."""
         self._seen = defaultdict(list)
         self._events = {Fate.RETURNED, Fate.CANCELLED}
 
@@ -69,7 +73,8 @@ class PostponingStaff(Staff):
                 yield login, task
 
     def cases(self, *stages):
-        return (case for case in super().cases(*stages) if not self.is_postponed(" ".join(stages), case["id"]))
+        cases = (case for case in super().cases(*stages) if not (stages and case["id"] in self.twins))
+        return (case for case in cases if not self.is_postponed(" ".join(stages), case["id"]))
 
     def befalls(self, case_id, *fates):
         occurs = self._events.intersection(fates)
@@ -117,6 +122,11 @@ class Users:
         self._late_dossiers = [
             replace(praise, number=number, subject_name=name) for number, name in enumerate(LATE_NOMINEES, DOSSIERS)
         ]
+        fighter = next(one for one in dossiers if one.claim.award_id == FIGHTER)
+        early, self._late_twin = (
+            replace(fighter, number=number, subject_name=name) for number, name in enumerate(TWINS, 100)
+        )
+        staff.twins.append(propose(staff, early))
         merit = next(one for one in dossiers if one.claim.award_id == MERIT)
         dossiers += [replace(merit, unit_id=unit) for units in members.values() for unit in list(units)[:2]]
         for dossier in dict.fromkeys(dossiers):
@@ -133,12 +143,29 @@ class Users:
         self._do_open_tasks()
         return self._read_stages()
 
+    def share_sitting_and_decision(self):
+        """Take one case of each version through one sitting and one decision; return both as they end."""
+        staff = self._staff
+        staff.twins.append(propose(staff, self._late_twin))
+        listed = {"nomination_ids": staff.twins}
+        self._bring_twins_to("awaiting_council")
+        meets_at = (datetime.now(UTC) + timedelta(minutes=10)).isoformat()
+        staff.act(staff.office, "/sittings", listed | {"council_id": staff.province.council.id, "meets_at": meets_at})
+        self._bring_twins_to("awaiting_decision")
+        draft = {"award_id": FIGHTER, "title": "Tặng danh hiệu", "signer_id": staff.signer_of(staff.awards[FIGHTER])}
+        staff.act(staff.office, "/decisions", listed | draft)
+        self._bring_twins_to("awarded")
+        return [case for case in staff.cases() if case["id"] in staff.twins]
+
+    def _bring_twins_to(self, stage):
+        self._work_until(lambda stages: stages == {stage}, only=self._staff.twins)
+
     def finish_every_case(self):
         return self._work_until(lambda stages: stages <= set(CLOSED))
 
-    def _work_until(self, is_reached, *, may_act=True):
+    def _work_until(self, is_reached, *, may_act=True, only=()):
         give_up_at = time.monotonic() + TIMEOUT_SECONDS
-        while not is_reached(set((stages := self._read_stages()).values())):
+        while not is_reached(set((stages := self._read_stages(only)).values())):
             assert time.monotonic() < give_up_at, stages
             if not (may_act and self._do_open_tasks()):
                 time.sleep(0.5)
@@ -153,8 +180,8 @@ class Users:
             try_act(partial(start_lists, staff))
         return staff.player.done > done_before
 
-    def _read_stages(self):
-        return {case["id"]: case["stage"] for case in self._staff.cases()}
+    def _read_stages(self, only=()):
+        return {case["id"]: case["stage"] for case in self._staff.cases() if not only or case["id"] in only}
 
 
 if __name__ == "__main__":

@@ -125,6 +125,9 @@ def test_cases_at_every_stage_finish_across_a_rolling_upgrade(postgres_server, t
             with assert_always_ready(url):
                 assert "version" not in httpx.get(f"{url}/health/ready").json(), "this is not the released code"
                 play("reach_every_stage")
+                preview = run_command(service, "migrate", "--dry-run").stdout
+                assert "keep 2026-10.5" in preview
+                assert "of their own" not in preview
                 run_command(service, "migrate")
                 assert list_tables_with_stale_rows(database_url) == []
                 play("move_every_case")  # the old API and the old worker, on the new schema
@@ -138,6 +141,9 @@ def test_cases_at_every_stage_finish_across_a_rolling_upgrade(postgres_server, t
                 assert httpx.get(f"{url}/health/ready").json()["version"] == VERSION
                 run_command(service, "migrate")
                 assert list_tables_with_stale_rows(database_url) == []
+                twins = play("share_sitting_and_decision")
+                counts = [len({one[name] for one in twins}) for name in ("pack_id", "sitting_id", "decision_id")]
+                assert counts == [2, 1, 1]
                 stages = play("finish_every_case")
                 run_command(service, "verify")
                 run_command(service, "verify", "invariants", "--at-once")

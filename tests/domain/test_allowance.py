@@ -86,9 +86,9 @@ def test_a_unit_gets_the_general_allowances_and_those_that_name_it_most_closely(
 def test_a_refusing_share_of_a_bloc_lowers_its_quota_and_one_that_needs_a_reason_does_not():
     share = allowance(per=BLOC, share="30%", share_of=ShareBase.BLOC_MEMBERS, rounding=Rounding.UP)
     rule = replace(award_rule(MERIT), bloc_ballot=ballot_rule(quota=5), allowances=(share,))
-    assert [rule.build_bloc_ballot_rule(members).quota for members in (5, 10, 20)] == [2, 3, 5]
+    assert [rule.build_bloc_ballot_rule("vhxh", members).quota for members in (5, 10, 20)] == [2, 3, 5]
     lenient = replace(rule, allowances=(replace(share, if_exceeded=IfExceeded.REASON),))
-    assert lenient.build_bloc_ballot_rule(5).quota == 5
+    assert lenient.build_bloc_ballot_rule("vhxh", 5).quota == 5
 
 
 def test_a_ballots_quota_is_read_as_an_allowance():

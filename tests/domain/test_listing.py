@@ -8,9 +8,8 @@ from suyton.domain.decision.decision import (
     build_ballot_candidate,
     check_all_at_stage,
     check_same_award,
-    check_same_rule_pack,
 )
-from suyton.domain.errors import MixedAwards, MixedRules, NominationNotReady
+from suyton.domain.errors import MixedAwards, NominationNotReady
 from suyton.domain.nomination.procedure import NominationStage
 from tests.domain.cases import FLAG, MERIT, nomination
 
@@ -30,13 +29,6 @@ def test_a_decision_grants_one_award():
         check_same_award([READY, replace(READY, award_id=MERIT)], FLAG)
     with pytest.raises(MixedAwards):
         check_same_award([READY], MERIT)
-
-
-def test_one_list_is_judged_by_one_rule_pack():
-    check_same_rule_pack([READY, replace(READY, year=2022)])
-    with pytest.raises(MixedRules) as refusal:
-        check_same_rule_pack([READY, replace(READY, pack_id="another")])
-    assert refusal.value.facts == {"packs": "another, test-pack"}
 
 
 def test_a_person_stands_on_the_paper_by_name_with_their_unit():

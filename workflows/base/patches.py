@@ -32,6 +32,10 @@ REPEATS_VOID_SECOND_BALLOT = "hold-a-void-second-ballot-again"
 ASKS_OPINIONS_BY_ITEM = "ask-each-member-about-the-items-they-missed"
 GUARDS_OPINIONS = "guard-opinions-until-they-are-written"
 
+# Checked only where the old code would act differently, so that most old runs get the new behaviour.
+LOADS_RULES_OF_EACH_CASE = "load-the-rules-of-each-case"
+FIRST_PLACES_LEAD = "let-the-first-places-lead"
+
 
 def has_earlier_patch(patch: str) -> bool:
     """Check a patch that is older than `WRITES_LESS`, without adding its marker to new runs."""

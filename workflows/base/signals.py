@@ -101,6 +101,9 @@ async def signal_or_reopen(acts: Iterable[AddressedAct], rulebook: Rulebook) -> 
 async def _signal_or_reopen_one(nomination_id: str, act: BodyAct, rulebook: Rulebook) -> None:
     while await signal_nominations([(nomination_id, act)]):
         (stored,) = await load_nominations((nomination_id,))
+        if stored.pack_id != rulebook.pack_id and workflow.patched(patches.LOADS_RULES_OF_EACH_CASE):
+            own = await call_activity(RegisterActivities.rules_of_nomination, nomination_id)
+            rulebook = own.with_dated_rules_of(rulebook)
         case = NominationCase(stored, rulebook, woken=True)
         try:
             await workflow.start_child_workflow(

@@ -33,6 +33,7 @@ from suyton.domain.decision.decision import format_decision_number
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.errors import Unknown
 from suyton.domain.person import Office, Person
+from suyton.domain.record.history_import import ImportStage
 from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.units.document_settings import OwnOffice
 from suyton.domain.units.organisation import Province
@@ -118,7 +119,8 @@ def _list_setup_items(ctx: PageContext, province: Province, people: Iterable[Per
 
     yield from _list_paper_setup_items(ctx, province)
 
-    yield _build_rules_setup_item(ctx, province)
+    yield _build_rules_setup_item(ctx, province, blocs)
+    yield _build_earlier_awards_setup_item(ctx, province)
 
 
 def _list_signing_setup_items(ctx: PageContext, province: Province) -> Iterator[SetupChecklistItem]:
@@ -168,16 +170,27 @@ def _build_trusted_ca_setup_item(ctx: PageContext, province: Province) -> SetupC
     return SetupChecklistItem("authorities", bool(trusted) and not lapsing, text, here)
 
 
-def _build_rules_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
+def _build_earlier_awards_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
+    imports = ctx.container.database.history_imports.list_imports(province.id)
+    count = sum(one.case.stage is ImportStage.IMPORTED for one in imports)
+    text = ctx.say("page.set_up.imported", count=count) if count else ctx.say("page.set_up.not_imported")
+    may_import = bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now))
+    return SetupChecklistItem("earlier_awards", bool(count), text, "/history-imports" if may_import else "")
+
+
+def _build_rules_setup_item(ctx: PageContext, province: Province, bloc_ids: set[str]) -> SetupChecklistItem:
     own = ctx.container.database.rulebooks.get_province_rules(province.id)
+    conflicts = ctx.rules_in_force.list_conflicts(ctx.today, bloc_ids)
     if left_out := ctx.rules_in_force.list_rejected_rules(ctx.today):
         text = ctx.say("page.set_up.rules_left_out", count=len(left_out))
+    elif conflicts:
+        text = ctx.format_domain_error(conflicts[0])
     elif own.rules or own.days:
         text = ctx.say("page.set_up.set_rules", rules=len(own.rules), days=len(own.days))
     else:
         by_file = bool(ctx.container.settings.province_overlay)
         text = ctx.say("page.set_up.own_rules" if by_file else "page.set_up.common_rules")
-    return SetupChecklistItem("rules", not left_out, text, "/rules#own")
+    return SetupChecklistItem("rules", not (left_out or conflicts), text, "/rules#own")
 
 
 def _list_paper_setup_items(ctx: PageContext, province: Province) -> Iterator[SetupChecklistItem]:

@@ -1,6 +1,6 @@
 """Pages that show and compare rule packs, and let a province set its own rules."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from itertools import groupby
@@ -70,6 +70,9 @@ def list_rule_packs(ctx: SignedIn) -> Response:
         left_out={
             one: ctx.format_domain_error(why) for one, why in ctx.rules_in_force.list_rejected_rules(ctx.today).items()
         },
+        conflicts=[
+            ctx.format_domain_error(one) for one in ctx.rules_in_force.list_conflicts(ctx.today, _list_bloc_ids(ctx))
+        ],
         by_file=[
             one for one in edition.provisions if one.origin is Origin.FILE and one.award_id not in edition.own_award_ids
         ],
@@ -88,6 +91,10 @@ def _index_provisions_by_path(ctx: PageContext, edition: Edition) -> dict[str, S
     found = {one.path: one for one in edition.provisions}
     days = [path for path in found if BASE_WAGE_RULE < path <= f"{BASE_WAGE_RULE}.{ctx.today}"]
     return found | ({BASE_WAGE_RULE: found[max(days)]} if days else {})
+
+
+def _list_bloc_ids(ctx: PageContext) -> Collection[str]:
+    return ctx.container.records.list_administered_blocs(ctx.province_id)
 
 
 def _may_set_rules(ctx: PageContext) -> bool:
@@ -130,8 +137,7 @@ def list_settable_rules(ctx: SignedIn) -> Response:
         if (not one.is_set_per_award or list_awards_for_rule(one, today.award_ids, now, today.own_award_ids))
         and (one.rule in now or one.rule.replace("_working_days", "_days") not in now)
     )
-    blocs = ctx.container.records.list_administered_blocs(ctx.province_id)
-    scales = (get_settable_rule(BLOC_SCALE_PREFIX + one) for one in blocs)
+    scales = (get_settable_rule(BLOC_SCALE_PREFIX + one) for one in _list_bloc_ids(ctx))
     groups = groupby((*offered, *scales), lambda one: one.display_group)
     return ctx.render_page(
         "rules/choice.html",
@@ -144,10 +150,11 @@ def show_allowance_form(ctx: SignedIn) -> Response:
     _require_may_set_rules(ctx)
     today = _get_current_rule_pack_edition(ctx)
     _, rulebook = ctx.container.rulebooks.read(ctx.province_id, today.id)
+    blocs = [(one, ctx.name_lookup.get_bloc_name(one)) for one in _list_bloc_ids(ctx)]
     return ctx.render_page(
         "rules/allowance.html",
         allowances=[one for award in rulebook.awards for one in award.list_allowances()],
-        form=build_allowance_form(ctx, SetAllowance, today.award_ids, FormOptions(is_grave=True)),
+        form=build_allowance_form(ctx, SetAllowance, today.award_ids, FormOptions({"bloc_ids": blocs}, is_grave=True)),
     )
 
 
@@ -257,7 +264,11 @@ async def submit_rule_change(name: str, ctx: SignedIn) -> Response:
             is_wage = any(one.path.startswith(BASE_WAGE_RULE) for one in review.details)
             follows = ctx.say("page.own_rules.wage_follows") if is_wage else ""
             new_name = ctx.get_form_or_query_value("name_vi")
-            return ctx.render_page(review.page, found=review.details, follows=follows, new_name=new_name)
+            of_blocs = (one.award_id for one in review.details if one.after and one.after.limits_awards_of_bloc)
+            leading = list(map(_get_current_rule_pack_edition(ctx).find_leading_condition, dict.fromkeys(of_blocs)))
+            return ctx.render_page(
+                review.page, found=review.details, follows=follows, new_name=new_name, leading=leading
+            )
         if kind is SetAllowance:
             return show_allowance_form(ctx)
         if kind is SetRule:

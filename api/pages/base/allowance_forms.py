@@ -8,7 +8,7 @@ from api.pages.base.act_forms import ActForm, FormOptions, build_act_form
 from api.pages.base.context import PageContext
 from suyton.domain.request import Request
 
-_FIRST_FIELDS = ("name", "award_id", "per", "recipients", "number", "share", "share_of", "rounding")
+_FIRST_FIELDS = ("name", "award_id", "per", "recipients", "number", "share", "share_of", "rounding", "bloc_ids")
 
 
 def build_allowance_form(
@@ -26,5 +26,7 @@ def build_allowance_form(
     }
     complete = replace(options, options={**choices, **options.options}, defaults={"other_units": "no"})
     form = build_act_form(ctx, request_class, complete)
+    # Only the rules page offers blocs: a movement has no allowance per bloc.
+    fields = [one for one in form.fields if one.name != "bloc_ids" or options.options.get("bloc_ids")]
     order = {name: number for number, name in enumerate(_FIRST_FIELDS)}
-    return replace(form, fields=tuple(sorted(form.fields, key=lambda one: order.get(one.name, len(order)))))
+    return replace(form, fields=tuple(sorted(fields, key=lambda one: order.get(one.name, len(order)))))

@@ -319,6 +319,8 @@ class PageFormatter:
     def _format_provision_facts(self, code: str, facts: dict[str, str]) -> str:
         if "unit_ids" in facts:
             facts["unit_ids"] = self.name_lookup.join_unit_names(facts["unit_ids"].split(", "))
+        if "bloc_ids" in facts:
+            facts["bloc_ids"] = "; ".join(map(self.name_lookup.get_bloc_name, facts["bloc_ids"].split(", ")))
         if ground_id := facts.get("except_ground"):
             facts["except_ground"] = self.map_ground_names().get(ground_id, ground_id)
         return format_provision_value(self.container.wording, self.language, code, facts)

@@ -64,6 +64,7 @@ from api.services.papers.sources import Reader
 from api.services.queries.briefings import load_briefings
 from api.services.queries.history_search import matches_search_query
 from api.services.queries.retention import find_handover_status
+from api.services.shared_rules import list_case_rules
 from api.services.visibility import may_read_unit_data
 from api.web.files import build_page_image_response
 from api.web.middleware.body_limit import accepts_uploads
@@ -94,6 +95,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.openings import Cancellation, Correction, Granting
 from suyton.domain.record.record import Finding
 from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.sharing import list_decision_refusals
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
 from suyton.domain.units.organisation import Province
 from suyton.papers.decision import format_cancellation_title, format_correction_title, format_grant_title
@@ -377,10 +379,11 @@ def show_draft_form(
 
 
 def _list_alike_first(ctx: PageContext, rows: Sequence[CaseListRow]) -> list[str]:
-    """List the cases that have the first one's year and rule pack, so that one decision can name them."""
+    """List the cases of the first one's year whose rules let one decision name them."""
     cases = ctx.queries_as_of_day.find_nominations_by_id(one.id for one in rows)
-    alike = group_by(rows, lambda one: (one.year, cases[one.id].pack_id))
-    return [one.id for one in next(iter(alike.values()), ())]
+    of_year = [cases[one.id] for one in rows if one.year == rows[0].year]
+    refusals = list_decision_refusals(list_case_rules(ctx.container.rulebooks, of_year))
+    return [one.id for one, refusal in zip(of_year, refusals, strict=True) if not refusal]
 
 
 def _map_unmet_conditions(ctx: PageContext, rows: Sequence[CaseListRow]) -> dict[str, tuple[Finding, ...]]:

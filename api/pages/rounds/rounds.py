@@ -51,7 +51,15 @@ from suyton.domain.procedure import may_undo_last_act
 from suyton.domain.round import requests as of_round
 from suyton.domain.round import score_table
 from suyton.domain.round.ballot import SlateExclusion, find_ballot_exclusion_reason, preview_bloc_ballot
-from suyton.domain.round.bloc_round import PROCEDURE, BlocRound, RoundAct, RoundStage, build_role_scopes
+from suyton.domain.round.bloc_round import (
+    PROCEDURE,
+    BlocRound,
+    RoundAct,
+    RoundStage,
+    build_award_ballot_rule,
+    build_role_scopes,
+    count_leading_places,
+)
 from suyton.domain.round.parents import limit_actor_to_round
 from suyton.domain.round.plan import list_yearly_unit_merit_awards
 from suyton.domain.round.score_table import ScoreLine
@@ -286,11 +294,8 @@ class SlateSection:
 
     lines: tuple[SlateRow, ...]
     award: AwardRule | None = None
-    members: int = 0
-
-    @property
-    def winner_quota(self) -> int | None:
-        return self.award.build_bloc_ballot_rule(self.members).quota if self.award else None
+    winner_quota: int | None = None
+    leading_places: int = 1
 
 
 def group_candidates_by_award(
@@ -322,7 +327,13 @@ def group_candidates_by_award(
 
     on_paper = group_by(filter(is_on_ballot_paper, lines), lambda one: one.nomination and one.nomination.award_id)
     awards = rulebook.awards if rulebook else ()
-    parts = [SlateSection(on_paper[award.id], award, len(round_.scores)) for award in awards if award.id in on_paper]
+    parts = [
+        SlateSection(
+            on_paper[one.id], one, build_award_ballot_rule(round_, one).quota, count_leading_places(round_, one)
+        )
+        for one in awards
+        if one.id in on_paper
+    ]
     others = tuple(one for one in lines if not is_on_ballot_paper(one))
     return [*parts, *([SlateSection(others)] if others else [])]
 

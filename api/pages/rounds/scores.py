@@ -15,7 +15,7 @@ from api.pages.base.forms import AnyReceipt, Form, RedisplayedForm, parse_criter
 from api.pages.rounds import rounds
 from api.web.middleware.body_limit import MOST_FIELDS
 from api.web.routing import create_page_router
-from suyton.domain.round.bloc_round import BlocRound, RoundAct
+from suyton.domain.round.bloc_round import BlocRound, RoundAct, count_leading_places
 from suyton.domain.round.requests import AdoptScores, AssignChecks, suggest_cross_checkers
 from suyton.domain.round.score_table import (
     Check,
@@ -29,6 +29,8 @@ from suyton.domain.round.score_table import (
 )
 from suyton.domain.round.scores import TOTAL_CRITERION_CODE
 from suyton.domain.round.sheets import AdoptSheets
+from suyton.domain.rules.edition import Stated, extract_pack_name, get_edition
+from suyton.domain.rules.rulebook import AwardRule, CandidateRule, Rulebook
 
 router = create_page_router("/rounds/{round_id}")
 
@@ -154,15 +156,34 @@ PROJECTOR_REFRESH_SECONDS = 15
 def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
     round_ = ctx.get_visible_round(round_id)
     grid, head = build_score_grid(ctx, round_), rounds.build_round_header_variables(ctx, round_)
-    may_adopt = RoundAct.ADOPT_SCORES in head["acts"]
+    may_adopt, rulebook = RoundAct.ADOPT_SCORES in head["acts"], rounds.find_case_rulebook(ctx, round_)
     return ctx.render_page(
         "round/scores.html",
         **head,
         grid=grid,
-        rulebook=rounds.find_case_rulebook(ctx, round_),
+        rulebook=rulebook,
+        awards_of_leaders=list(_list_awards_of_leaders(ctx, round_, rulebook)) if rulebook else (),
         may_adopt=may_adopt,
         places=_list_differing_and_added_cells(grid, ctx.submitted_form) if may_adopt else grid.differing_cells,
     )
+
+
+@dataclass(frozen=True)
+class AwardOfLeaders:
+    """An award that only the first places of a bloc can get."""
+
+    award: AwardRule
+    places: int
+    condition: Stated | None
+    """The Law's condition on leading the bloc."""
+
+
+def _list_awards_of_leaders(ctx: PageContext, round_: BlocRound, rulebook: Rulebook) -> Iterator[AwardOfLeaders]:
+    edition = get_edition(ctx.rules_in_force.list_editions(), extract_pack_name(round_.pack_id))
+    for award in (one for one in rulebook.awards if one.begins_in_bloc):
+        condition = edition.find_leading_condition(award.id)
+        if condition or award.candidates is CandidateRule.TOP_SCORER:
+            yield AwardOfLeaders(award, count_leading_places(round_, award), condition)
 
 
 def _list_differing_and_added_cells(grid: ScoreGrid, form: Form) -> list[ScoreCell]:

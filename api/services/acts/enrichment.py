@@ -10,6 +10,7 @@ from api.services.acts.signing import SigningActs
 from api.services.files import FileAccess
 from api.services.papers.sources import PaperSources
 from api.services.queries.retention import get_retention_end_date
+from api.services.shared_rules import list_case_rules
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.visibility import load_colleague_as_actor
 from suyton.adapters.persistence.database import Database
@@ -44,6 +45,7 @@ from suyton.domain.nomination.requests import (
 from suyton.domain.nomination.vote_order import VOTE_ORDER_TAGS, find_earliest_council_day
 from suyton.domain.request import Request
 from suyton.domain.round.requests import Register
+from suyton.domain.rules import sharing
 from suyton.domain.rules.terms import BaseWage
 from suyton.domain.sitting import people as sitting_people
 from suyton.domain.sitting.requests import AddItems, ConfirmPaperCount, EnterPaperCount, RecordPresence, RecordStandIn
@@ -85,8 +87,9 @@ class RequestEnricher:
             case RecordStandIn() | RecordPresence() | EnterPaperCount() | ConfirmPaperCount() as request:
                 return await run_in_threadpool(self._enrich_sitting_request, act, request)
             case AddItems() as request:
-                await run_in_threadpool(self._check_nominations_in_province, act, request)
+                with_rules = await run_in_threadpool(self._add_rules_of_items, act, request)
                 await self.sender.wait_for_pending_updates(act, request.nomination_ids)
+                return with_rules
             case OnDecision() as request:
                 receipt = await self.sender.find_receipt_async(act)
                 return await run_in_threadpool(self._enrich_decision_request, act, request, receipt)
@@ -184,11 +187,14 @@ class RequestEnricher:
         sitting_people.check_stand_in_has_role(sitting, stand_in, now)
         return replace(request, name=stand_in.name)
 
-    def _check_nominations_in_province(self, act: SentAct, request: AddItems) -> None:
-        """Raise Unknown unless all nominations belong to the sitting's province."""
+    def _add_rules_of_items(self, act: SentAct, request: AddItems) -> AddItems:
+        """Add the nominations' rules; raise Unknown unless all belong to the sitting's province, or MixedRules."""
         sitting = self.sender.load_case(act)
         request.require_permission(sitting, datetime.now(UTC))  # before revealing anything
-        self.openings.get_nominations_in_order(request.nomination_ids, sitting.province_id)
+        added = self.openings.get_nominations_in_order(request.nomination_ids, sitting.province_id)
+        rules = list_case_rules(self.rulebooks, added)
+        sharing.check_can_share_sitting(rules)
+        return replace(request, rulebook=sharing.build_sitting_rulebook(rules).only(one.award_id for one in added))
 
     def _check_and_add_new_signer(self, act: SentAct, request: Reassign, receipt: Receipt | None) -> Reassign:
         decision, now = self.sender.load_case(act), datetime.now(UTC)

@@ -15,6 +15,7 @@ from api.services.acts.printable_text import check_printable
 from api.services.acts.proposal_defaults import fill_proposal_defaults
 from api.services.files import FileAccess
 from api.services.nominees import may_be_on_record_at
+from api.services.shared_rules import list_case_rules
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
 from api.services.typed_proposals import check_movement_and_year, match_achievement
@@ -67,6 +68,7 @@ from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.round.parents import check_parent_may_propose
 from suyton.domain.round.plan import narrow_rulebook_for_round
 from suyton.domain.round.score_table import ScoreLine
+from suyton.domain.rules import sharing
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import CommendationKind, Measure
 from suyton.domain.sitting import items as sitting_items
@@ -380,7 +382,9 @@ class CaseOpener:
         nominations = self.get_nominations_in_order(opening.nomination_ids, council.province_id)
         decision.check_ready_for_sitting(nominations, opening.body)
         nominations = sitting_items.sort_by_award_and_bloc(nominations)
-        rulebook = self._rulebooks.of(nominations[0]).to_vote_on()
+        rules = list_case_rules(self._rulebooks, nominations)
+        sharing.check_can_share_sitting(rules)
+        rulebook = sharing.build_sitting_rulebook(rules)
         state = replace(
             state,
             agenda=tuple(map(decision.build_ballot_candidate, nominations)),
@@ -442,6 +446,9 @@ class CaseOpener:
     ) -> DecisionCase:
         # Report errors in the list before errors about the signer.
         check_draft_nominations(state, named_cases)
+        rules = list_case_rules(self._rulebooks, named_cases.nominations)
+        if state.kind.takes_from_lists:
+            sharing.check_can_share_decision(rules)
         now = state.stage_since
         signing = load_colleague_as_actor(self._database, sent_act.request.actor, state.signer_id, now)
         signer = decision.get_current_signer(signing, state.province_id, now)
@@ -449,7 +456,7 @@ class CaseOpener:
         decision.check_signer_has_authority(signer, find_assignment(signer.account_id, state.province_id, now))
         state = replace(state, signer_name=signer.name, signer_role=signer.role)
         decision.check_not_drafted_by_signer(state, sent_act.request.name_author(state, state.stage_since))
-        rulebook = self._rulebooks.of(named_cases.nominations[0]).to_vote_on([state.award_id])
+        rulebook = sharing.build_decision_rulebook(rules).to_vote_on()
         _dry_run_opening_act(sent_act, state, rulebook, now)
         return DecisionCase(state, rulebook)
 

@@ -76,8 +76,7 @@ class ProvinceActs:
         request.require_permission(case, now)
         today = now.astimezone(HANOI).date()
         check_printable(self.papers.renderer.check_printable, request)
-        if isinstance(request, SetRule) and request.rule.startswith(BLOC_SCALE_PREFIX):
-            bloc_id = request.rule.removeprefix(BLOC_SCALE_PREFIX)
+        for bloc_id in _list_named_blocs(request):
             if bloc_id not in self.database.records.list_administered_blocs(province_id):
                 raise Unknown(noun="bloc", id=bloc_id)
         for unit_id in request.unit_ids if isinstance(request, SetAllowance) else ():
@@ -156,3 +155,9 @@ class ProvinceActs:
     def _record_act(self, case: Centre, key: str, request: OnCentre) -> Receipt:
         _, act_id, now = get_actor_key_and_time(request.actor, key)
         return self.database.centres.apply_request(case, request, act_id, now, self.rulebooks.packs()[-1])
+
+
+def _list_named_blocs(request: OnOwnRules) -> tuple[str, ...]:
+    if isinstance(request, SetRule) and request.rule.startswith(BLOC_SCALE_PREFIX):
+        return (request.rule.removeprefix(BLOC_SCALE_PREFIX),)
+    return request.bloc_ids if isinstance(request, SetAllowance) else ()

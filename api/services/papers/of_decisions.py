@@ -8,6 +8,7 @@ from enum import StrEnum
 
 from api.services.papers.sources import FILE_NAMES, PDF, PaperSources, Reader, RenderedFile, check_paper_available
 from api.services.queries.explanations import find_rulebook
+from api.services.shared_rules import load_decision_rulebook, load_decision_rulebooks
 from api.services.visibility import get_visible_decision, get_visible_nomination, may_read_unit_data
 from suyton.adapters.documents.rendering import Content
 from suyton.adapters.persistence.nomination_queries import Visibility
@@ -276,15 +277,13 @@ def _find_rejecting_vote_count(sources: PaperSources, nomination: Nomination) ->
 def add_expected_prizes(sources: PaperSources, decisions: Iterable[Decision], at: datetime) -> tuple[Decision, ...]:
     """Give each draft its prize money as of `at`, dropping a prepared PDF that shows other amounts."""
     current = tuple(sync_draft_with_amended_award(sources.records, one) for one in decisions)
-    first_nominations = sources.records.find_nominations_by_id(
-        one.recipients[0].nomination_id for one in current if one.stage is DecisionStage.IN_SIGNING
-    )
+    drafts = [one for one in current if one.stage is DecisionStage.IN_SIGNING]
+    rulebooks = load_decision_rulebooks(sources.records, sources.rulebooks, drafts)
 
     def add_prize_money(decision: Decision) -> Decision:
-        first = first_nominations.get(decision.recipients[0].nomination_id)
-        if first is not None and decision.stage is DecisionStage.IN_SIGNING:
+        if decision.id in rulebooks:
             with suppress(PrizeUncertain):  # the signer gets this error when preparing it
-                priced = with_calculated_prizes(decision, sources.rulebooks.of(first), at)
+                priced = with_calculated_prizes(decision, rulebooks[decision.id], at)
                 return priced if has_same_prizes(decision, priced) else replace(priced, paper=None)
         return decision
 
@@ -296,6 +295,4 @@ def add_expected_prizes(sources: PaperSources, decisions: Iterable[Decision], at
 
 
 def get_decision_rulebook(sources: PaperSources, decision: Decision) -> Rulebook:
-    """Return the first nomination's rulebook, which all of a decision's nominations share."""
-    first = sources.records.get_nomination(decision.recipients[0].nomination_id)
-    return sources.rulebooks.of(first)
+    return load_decision_rulebook(sources.records, sources.rulebooks, decision)

@@ -11,6 +11,7 @@ from temporalio.client import Client, RPCError
 from temporalio.common import TypedSearchAttributes, WorkflowIDConflictPolicy, WorkflowIDReusePolicy
 from temporalio.service import RPCStatusCode
 
+from api.services.shared_rules import load_decision_rulebook, load_sitting_rulebook
 from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
 from suyton.domain.decision.decision import Decision
 from suyton.domain.nomination.nomination import Nomination
@@ -51,12 +52,10 @@ def build_workflow_start(
             rulebook = narrow_rulebook_for_round(rulebooks.of(stored))
             return WorkflowStart("BlocRoundWorkflow", RoundCase(stored, rulebook, woken=woken))
         case Sitting():
-            first, *_ = (*stored.agenda, *(one.item for one in stored.set_aside))
-            rulebook = rulebooks.of(records.get_nomination(first.nomination_id)).to_vote_on()
+            rulebook = load_sitting_rulebook(records, rulebooks, stored)
             return WorkflowStart("CouncilSessionWorkflow", SittingCase(stored, rulebook))
         case Decision():
-            first_nomination = records.get_nomination(stored.recipients[0].nomination_id)
-            rulebook = rulebooks.of(first_nomination).only([stored.award_id])
+            rulebook = load_decision_rulebook(records, rulebooks, stored)
             # An annulment reopens nominations with this rulebook, and they may be appraised again.
             if not (stored.is_on_paper or stored.annulled_entries):
                 rulebook = rulebook.to_vote_on()

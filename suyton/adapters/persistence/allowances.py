@@ -39,7 +39,13 @@ from suyton.domain.procedure import Step
 from suyton.domain.record.award_names import find_award_id, index_awards_by_name
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.record import FactKind
-from suyton.domain.rules.allowance import Allowance, Milestone, ShareBase, select_allowances_for_unit
+from suyton.domain.rules.allowance import (
+    Allowance,
+    Milestone,
+    ShareBase,
+    select_allowances_for_bloc,
+    select_allowances_for_unit,
+)
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.domain.units.organisation import UnitHistories
@@ -87,7 +93,7 @@ class AllowanceReader:
         for source in (self._list_rule_allowances(claim), of_movement):
             names_kinds = any(one.unit_kind for one in source)
             kind = self._kinds_by_unit_id.get(claim.unit_id) if names_kinds else None
-            found += select_allowances_for_unit(source, claim.unit_id, kind)
+            found += select_allowances_for_unit(select_allowances_for_bloc(source, claim.bloc_id), claim.unit_id, kind)
         return [pool for one in found if (pool := allowance_use.find_pool(one, claim))]
 
     def list_uses(self, case: Nomination) -> list[AllowanceUse]:

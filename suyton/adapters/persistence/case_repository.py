@@ -261,6 +261,11 @@ class SqlCaseRepository(Queries):
             raise Unknown(noun="nomination", id=missing[0])
         return tuple(found[one] for one in nomination_ids)
 
+    def rules_of_nomination(self, nomination_id: str) -> Rulebook:
+        (case,) = self.nominations_named([nomination_id])
+        with self._transactions.open_read_session() as session:
+            return read_case_rulebook(session, case).only([case.award_id])
+
     def round(self, round_id: str) -> BlocRound | None:
         return self._find_first_value(select(RoundRow.state).where(RoundRow.id == round_id))
 

@@ -47,7 +47,7 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage, l
 from suyton.domain.procedure import Step
 from suyton.domain.record.linked_records import SubjectFile
 from suyton.domain.record.record import Finding
-from suyton.domain.round.score_table import list_top_scoring_units
+from suyton.domain.round.bloc_round import leads_bloc
 from suyton.domain.rules.terms import CommendationKind
 
 _GRANTED_STAGES = frozenset({NominationStage.AWARDED, NominationStage.FORWARDED})
@@ -280,13 +280,13 @@ def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
     facts = dict(session.execute(passes.order_by(EntryRow.id)).all())
     round_ids = {one.case.round_id for one in checks if not one.case.subject_id} - {""}
     rounds = session.scalars(select(RoundRow.state).where(RoundRow.id.in_(round_ids))) if round_ids else ()
-    leaders = {round_.id: list_top_scoring_units(round_.scores) for round_ in rounds}
+    rounds_by_id = {round_.id: round_ for round_ in rounds}
 
     def complete(check: FinalCheck) -> FinalCheck:
         case = check.case
-        first = () if case.subject_id else leaders.get(case.round_id, ())
-        leads_bloc = case.unit_id in first if first else None
-        evidence = replace(check.evidence, leads_bloc=leads_bloc, appraisal_facts=facts.get(case.chain, {}))
+        round_ = None if case.subject_id else rounds_by_id.get(case.round_id)
+        leads = leads_bloc(round_, case.unit_id, case.award_id, check.rulebook) if round_ else None
+        evidence = replace(check.evidence, leads_bloc=leads, appraisal_facts=facts.get(case.chain, {}))
         return replace(check, evidence=evidence)
 
     return list(map(complete, checks))

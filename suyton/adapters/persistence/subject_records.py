@@ -28,6 +28,7 @@ from suyton.adapters.persistence.record_links import (
     lock_people,
     read_linked_records,
 )
+from suyton.adapters.persistence.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.subject_files import (
     ReaderUnits,
     build_subject_records,
@@ -73,7 +74,7 @@ from suyton.domain.record.fact_copies import map_copies
 from suyton.domain.record.identity import SubjectIdentity, build_new_record, match_identity
 from suyton.domain.record.linked_records import LinkedRecords, SubjectFile
 from suyton.domain.record.record import Fact, Finding, Honour, SubjectRecord
-from suyton.domain.round.score_table import list_top_scoring_units
+from suyton.domain.round.bloc_round import leads_bloc
 from suyton.domain.rules.terms import SubjectKind
 
 _TAGS = {row.act: row.tag for row in fact_keeping.PROCEDURE.transitions}
@@ -408,14 +409,14 @@ def _list_parallel_case_stages(
 
 
 def _is_top_scorer_in_round(session: Session, evidence_query: EvidenceQuestion) -> bool | None:
-    """Return whether the unit has the top adopted score; None for people and before adoption."""
+    """Return whether the unit leads its bloc; None for people and before adoption."""
     unit_id = evidence_query.subject.unit_id
     found = select(RoundRow.state).where(RoundRow.id == evidence_query.round_id)
     round_ = session.scalar(found) if evidence_query.subject.id == unit_id else None
     if round_ is None:
         return None
-    first = list_top_scoring_units(round_.scores)
-    return unit_id in first if first else None
+    rulebook = find_archived_rulebook(session, round_.pack_id, round_.pack_sha256)
+    return leads_bloc(round_, unit_id, evidence_query.award_id, rulebook)
 
 
 def _find_case_using_achievement(session: Session, query: EvidenceQuestion, nominee: LinkedRecords) -> str:

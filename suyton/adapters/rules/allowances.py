@@ -29,6 +29,7 @@ _OPTIONAL_ENUM_TERMS: Mapping[str, type[StrEnum]] = {
     "unit_kind": UnitKind,
     "commendation": CommendationKind,
 }
+_LIST_TERMS = ("unit_ids", "bloc_ids")
 _ALLOWED_BY_TERM = {
     "name": "a table name of small letters, digits, - and _",
     "number": "either a whole number from 0, or a share",
@@ -36,6 +37,7 @@ _ALLOWED_BY_TERM = {
     "share_of": "with a share: bloc_members per bloc, movement_units or movement_people per movement, award_nominees",
     "of_award": "another award, with share_of award_nominees",
     "unit_ids": "one of unit_ids, unit_kind and other_units, with per unit",
+    "bloc_ids": "a list of blocs, with per bloc",
     "counted_from": "recommendation, with per sitting",
 }
 
@@ -45,6 +47,7 @@ def parse_allowance(section: Section, allowance_id: str) -> Allowance:
         name: parse_enum(section, name, kind) for name, kind in _OPTIONAL_ENUM_TERMS.items() if section.has_key(name)
     }
     terms |= {name: section.get_text(name, "") for name in ("share", "of_award", "except_ground")}
+    terms |= {name: section.get_texts(name) for name in _LIST_TERMS if section.has_key(name)}
     number = section.get_raw_value("number", _ALLOWED_BY_TERM["number"]) if section.has_key("number") else None
     if number is not None and type(number) is not int:
         section.raise_invalid_key("number", f"is {number!r}", _ALLOWED_BY_TERM["number"])
@@ -55,7 +58,6 @@ def parse_allowance(section: Section, allowance_id: str) -> Allowance:
         per=parse_enum(section, "per", AllowanceScope),
         if_exceeded=parse_enum(section, "if_exceeded", IfExceeded),
         number=number,
-        unit_ids=section.get_texts("unit_ids") if section.has_key("unit_ids") else (),
         other_units=section.has_key("other_units") and section.get_bool("other_units"),
         **terms,
     )
@@ -72,8 +74,7 @@ def build_allowance_table(texts: Iterable[str]) -> dict[str, Any]:
     table: dict[str, Any] = dict(text.split("=", 1) for text in texts)
     if "number" in table:
         table["number"] = int(table["number"])
-    if "unit_ids" in table:
-        table["unit_ids"] = list(dict.fromkeys(table["unit_ids"].split(", ")))
+    table |= {name: list(dict.fromkeys(table[name].split(", "))) for name in _LIST_TERMS if name in table}
     if "other_units" in table:
         table["other_units"] = ("False", "True").index(table["other_units"]) == 1
     return table

@@ -65,7 +65,7 @@ class ArchivedRulebooks:
         return packs
 
     def proposed(self, province_id: str, own: OwnRules, on: date) -> RulePacks:
-        return self._loaded.apply_province_rules(own).require_no_newly_rejected_rule(self.in_force(province_id), on)
+        return self._loaded.apply_province_rules(own).require_no_new_fault(self.in_force(province_id), on)
 
     def of(self, nomination: Nomination | BlocRound) -> Rulebook:
         """Return the rulebook of the case's edition and hash, loaded or archived.
@@ -80,14 +80,7 @@ class ArchivedRulebooks:
         judging = (nomination.pack_id, nomination.pack_sha256)
         loaded = {(one.pack_id, one.pack_sha256): one for one in (*self.packs(), *packs.packs())}
         rulebook = loaded.get(judging) or self._archived(*judging)
-        return replace(
-            rulebook,
-            chosen_because=nomination.pack_reason,
-            days_off=newest.days_off,
-            days_worked=newest.days_worked,
-            base_wages=newest.base_wages,
-            prize_rounding=newest.prize_rounding,
-        )
+        return replace(rulebook.with_dated_rules_of(newest), chosen_because=nomination.pack_reason)
 
     def select_for_day_of_receipt(self, begun: Nomination, received_on: date) -> Rulebook:
         """Return that day's national rules with the province's own rules that the case has.

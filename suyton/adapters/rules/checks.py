@@ -4,6 +4,7 @@ from itertools import pairwise
 from typing import cast
 
 from suyton.adapters.rules.assembling import find_award_provision
+from suyton.adapters.rules.merging import resolve_former_names
 from suyton.adapters.rules.pack import AwardName, Overlay, Pack
 from suyton.adapters.rules.provision import Provision
 from suyton.adapters.rules.tables import BALLOT_KEYS, BALLOT_TABLES, CORE_LIMITS, PLAIN_KEYS
@@ -61,7 +62,7 @@ Papers = tuple[str, ...]
 
 def check_overlay_not_weaker(pack: Pack, overlay: Overlay) -> None:
     """Raise AsksLess if the province's overlay relaxes a rule of a law or decree."""
-    for path, ours in overlay.provisions.items():
+    for path, ours in resolve_former_names(pack, overlay.provisions).items():
         if law := find_stricter_law(pack, path, ours.value):
             raise AsksLess(overlay.file, path, law, pack)
 
@@ -89,7 +90,9 @@ def _is_weaker_than_law(own_value: object, law: object) -> bool:
         case Condition(), Condition():
             share = (own_value.at_least, law.at_least)
             return (
-                (own_value.measure, own_value.any_of) != (law.measure, law.any_of)
+                own_value.measure is not law.measure
+                or own_value.any_of not in {law.any_of, *((name,) for name in law.formerly)}
+                or not set(own_value.formerly) <= set(law.formerly)
                 or (own_value.years < law.years or own_value.count < law.count)
                 or (None not in share and _is_weaker_than_law(*share))
             )

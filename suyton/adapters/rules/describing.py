@@ -79,10 +79,8 @@ def _describe_provision_value(path: str, value: object) -> tuple[str, Facts]:
     match value:
         case Route():
             return "route", {"stations": ", ".join(value.stations)}
-        case Condition(measure=Measure.ATTESTED) if value.name_vi and not value.name_en:
-            return "condition.standard", {"name": value.name_vi}
         case Condition():
-            return f"condition.{value.measure}", _describe_condition(value)
+            return _describe_condition(value)
         case Ground():
             return "ground", {"kinds": ", ".join(value.kinds), "subjects": ", ".join(value.subjects)}
         case Prize():
@@ -143,7 +141,16 @@ def _list_required_papers(value: object) -> tuple[str, ...]:
     return ()
 
 
-def _describe_condition(condition: Condition) -> Facts:
+def _describe_condition(condition: Condition) -> tuple[str, Facts]:
+    facts = _list_condition_facts(condition)
+    if condition.measure is Measure.ATTESTED and condition.name_vi and not condition.name_en:
+        return "condition.standard", {"name": condition.name_vi}
+    if condition.measure is Measure.ATTESTED and condition.formerly:
+        return "condition.attested_or_former", facts | {"formerly": ", ".join(condition.formerly)}
+    return f"condition.{condition.measure}", facts
+
+
+def _list_condition_facts(condition: Condition) -> Facts:
     accepted, years, count = ", ".join(condition.any_of), str(condition.years), str(condition.count)
     match condition.measure:
         case Measure.RATING | Measure.HONOUR:

@@ -8,6 +8,7 @@ from suyton.adapters.rules.pack import AwardName, Overlay, Pack
 from suyton.adapters.rules.provision import Provisions
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.rules.edition import Origin, extract_award_id
+from suyton.domain.rules.terms import Condition
 
 
 def merge_packs_with_bases(packs: Iterable[Pack]) -> tuple[Pack, ...]:
@@ -41,16 +42,39 @@ def apply_overlay(packs: tuple[Pack, ...], overlay: Overlay) -> tuple[Pack, ...]
     return tuple(_apply_overlay_to_pack(pack, overlay) for pack in packs)
 
 
+def _map_former_paths(pack: Pack) -> dict[str, str]:
+    """Map the paths that renamed conditions once had to today's."""
+    return {
+        f"{path.rpartition('.')[0]}.{name}": path
+        for path, found in pack.provisions.items()
+        if isinstance(found.value, Condition)
+        for name in found.value.formerly
+    }
+
+
+def resolve_former_names(pack: Pack, overrides: Provisions) -> Provisions:
+    """Move overrides of renamed conditions to today's paths. An override of the same fact keeps its former names."""
+    moved = {old: new for old, new in _map_former_paths(pack).items() if new not in overrides}
+    resolved = {moved.get(path, path): found for path, found in overrides.items()}
+    for path, found in resolved.items():
+        ours, law = found.value, pack.provisions[path].value if path in pack.provisions else None
+        if isinstance(ours, Condition) and isinstance(law, Condition):
+            formerly = ours.formerly or (law.formerly if ours.any_of == law.any_of else ())
+            resolved[path] = replace(found, value=replace(ours, id=law.id, formerly=formerly))
+    return resolved
+
+
 def _apply_overlay_to_pack(pack: Pack, overlay: Overlay) -> Pack:
     pack = replace(pack, awards=pack.awards + overlay.awards)
     awards = {name.id for name in pack.awards}
     overrides = {
         path: replace(found, origin=Origin.FILE)
-        for path, found in overlay.provisions.items()
+        for path, found in resolve_former_names(pack, overlay.provisions).items()
         if not extract_award_id(path) or extract_award_id(path) in awards
     }
     edition = f"+{overlay.id}.{overlay.version}" if overlay.version > 1 else ""
-    return replace(pack, provisions={**pack.provisions, **overrides}, overlay=edition)
+    renamed = tuple(one for one in _map_former_paths(pack).items() if one[0] in overlay.provisions.keys() - overrides)
+    return replace(pack, provisions={**pack.provisions, **overrides}, overlay=edition, renamed_overrides=renamed)
 
 
 def _merge_pack_with_base(pack: Pack, base: Pack) -> Pack:

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from suyton.adapters.rules import tables, values
 from suyton.adapters.rules.provision import Provision, Provisions, read_citation
+from suyton.adapters.rules.reference import check_keys_known
 from suyton.adapters.toml_reader import DataFileFault, Section
 from suyton.domain.rules.terms import AwardCategory, Citation
 
@@ -48,6 +49,8 @@ class Pack:
     """The suffix that the province's overlay and own rules add to the edition, if any."""
     amends: tuple[str, ...] = ()
     """The instruments that have been amended since the text in ``instruments/``, such as ``Luật 06/2022/QH15``."""
+    renamed_overrides: tuple[tuple[str, str], ...] = ()
+    """The former paths that the overlay uses, each with today's."""
 
     @property
     def edition_id(self) -> str:
@@ -71,10 +74,10 @@ class Overlay:
 
 def read_pack(file: Path) -> Pack:
     """Parse ``file`` and the other TOML files in its folder; raise DataFileFault."""
-    root = Section.from_toml_file(file)
+    root = _read_rule_file(file)
     pack = _parse_pack_header(root, file.parent.name)
     others = sorted(path for path in file.parent.glob("*.toml") if path.name != MAIN_FILE_NAME)
-    for part in (root, *map(Section.from_toml_file, others)):
+    for part in (root, *map(_read_rule_file, others)):
         names, provisions = parse_awards_and_provisions(part)
         for path in [f"award.{name.id}" for name in names] + list(provisions):
             if path in pack.provisions or path in {f"award.{name.id}" for name in pack.awards}:
@@ -85,12 +88,11 @@ def read_pack(file: Path) -> Pack:
 
 
 def read_overlay(file: Path) -> Overlay:
-    root = Section.from_toml_file(file)
+    root = _read_rule_file(file)
     head = root.get_table("overlay")
     overlay_id, province_id = head.get_text("id"), head.get_text("province_id")
     version = head.get_positive_int("version") if head.has_key("version") else 1
     calendar = head.get_text("calendar", "")
-    head.check_all_keys_read()
     names, provisions = parse_awards_and_provisions(root)
     for name in names:
         if not re.fullmatch("[a-z][a-z0-9_]{0,59}", name.id):
@@ -98,6 +100,12 @@ def read_overlay(file: Path) -> Overlay:
             raise DataFileFault(root.file, f"award.{name.id}", "is not a valid id", allowed)
     awards = tuple(replace(name, is_own=True) for name in names)
     return Overlay(overlay_id, root.file, province_id, provisions, version, calendar, awards)
+
+
+def _read_rule_file(file: Path) -> Section:
+    root = Section.from_toml_file(file)
+    check_keys_known(root)
+    return root
 
 
 def _parse_pack_header(root: Section, folder: str) -> Pack:
@@ -115,7 +123,6 @@ def _parse_pack_header(root: Section, folder: str) -> Pack:
         without=head.get_texts("without") if head.has_key("without") else (),
         amends=head.get_texts("amends") if head.has_key("amends") else (),
     )
-    head.check_all_keys_read()
     if pack.id != folder:
         head.raise_invalid_key("id", f"is {pack.id!r}", f"the name of its folder, {folder!r}")
     return pack
@@ -131,8 +138,7 @@ def parse_awards_and_provisions(root: Section) -> tuple[tuple[AwardName, ...], d
             if any(award.has_key(name) for name in AWARD_NAME_KEYS):
                 names.append(_parse_award_name(award_id, award))
             provisions |= tables.parse_award_provisions(award)
-            award.check_all_keys_read()
-    root.check_all_keys_read()
+    root.check_all_keys_read("does not belong in this file")
     return tuple(names), provisions
 
 
@@ -141,6 +147,4 @@ def _parse_award_name(award_id: str, award: Section) -> AwardName:
     category = values.parse_enum(award, "category", AwardCategory)
     created = award.get_table("created_by")
     citation, phrase = read_citation(created), created.get_text("phrase", "")
-    created.get_text("note", "")
-    created.check_all_keys_read()
     return AwardName(award_id, name_vi, name_en, citation, phrase, category)

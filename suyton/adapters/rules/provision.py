@@ -46,11 +46,5 @@ def read_citation(section: Section) -> Citation:
 def read_provision(section: Section, value: object) -> Provision:
     citation = read_citation(section)
     phrase, note = section.get_text("phrase", ""), section.get_text("note", "")
-    section.check_all_keys_read()
+    section.check_all_keys_read("does not go with the other keys")
     return Provision(value, citation, phrase, note, section.file)
-
-
-def check_no_unknown_keys(section: Section, known: tuple[str, ...]) -> None:
-    for name in section.list_keys():
-        if name not in known:
-            section.raise_invalid_key(name, "is not known here", ", ".join(known))

@@ -1,6 +1,6 @@
 """Loads all rule packs and selects the one that applies to a case by its dates."""
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import MAXYEAR, MINYEAR, date
 from functools import cache
@@ -8,6 +8,7 @@ from pathlib import Path
 
 from suyton.adapters.rules.assembling import build_rulebook
 from suyton.adapters.rules.checks import check_distinct_start_dates, check_overlay_not_weaker, check_pack_complete
+from suyton.adapters.rules.conflicts import Conflict, list_conflicts
 from suyton.adapters.rules.describing import describe_edition
 from suyton.adapters.rules.merging import apply_overlay, merge_packs_with_bases
 from suyton.adapters.rules.own import apply_allowed_rules
@@ -102,17 +103,33 @@ class RulePacks:
 
     def list_rejected_rules(self, on: date) -> Mapping[OwnRule | OwnAward, DomainError]:
         """Return the province's rules that a pack in force on or after that day rejects."""
-        over = (one.valid_to is not None and one.valid_to <= on for one in self._editions)
+        over = (one.has_ended_by(on) for one in self._editions)
         found: dict[OwnRule | OwnAward, DomainError] = {}
         for is_over, rejected_rules in zip(over, self._rejected, strict=False):
             found |= {} if is_over else rejected_rules
         return found
 
-    def require_no_newly_rejected_rule(self, previous_packs: "RulePacks", on: date) -> "RulePacks":
+    def list_conflicts(self, on: date, bloc_ids: Collection[str] | None = None) -> list[DomainError]:
+        return [one.refusal for one in self._find_conflicts(on, bloc_ids)]
+
+    def _find_conflicts(self, on: date, bloc_ids: Collection[str] | None = None) -> list[Conflict]:
+        """List the conflicts in the packs that are in force on or after that day, each once."""
+        current = (pack for pack, one in zip(self._packs, self._editions, strict=True) if not one.has_ended_by(on))
+        return list(
+            dict.fromkeys(one for pack in current for one in list_conflicts(pack, self._rulebooks[pack.id], bloc_ids))
+        )
+
+    def require_no_new_fault(self, previous_packs: "RulePacks", on: date) -> "RulePacks":
+        """Raise for the first rule that is rejected or in conflict here, but was not in ``previous_packs``."""
         rejected_before = previous_packs.list_rejected_rules(on)
         for one, error in self.list_rejected_rules(on).items():
             if one not in rejected_before:
                 raise error
+        # A change that only lessens a conflict is accepted, so that several can be resolved in turn.
+        known_paths = {one.path for one in previous_packs._find_conflicts(on)}
+        for conflict in self._find_conflicts(on):
+            if conflict.path not in known_paths:
+                raise conflict.refusal
         return self
 
     def list_open_award_years(self, on: date) -> tuple[int, ...]:
@@ -172,7 +189,7 @@ class RulePacks:
         return self
 
     def proposed(self, _province_id: str, own: OwnRules, on: date) -> "RulePacks":
-        return self.apply_province_rules(own).require_no_newly_rejected_rule(self, on)
+        return self.apply_province_rules(own).require_no_new_fault(self, on)
 
     def select_for_day_of_receipt(self, begun: Nomination, received_on: date) -> Rulebook:
         return self.select_rulebook_for_case(begun.kind, begun.year, received_on)

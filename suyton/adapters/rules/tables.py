@@ -1,20 +1,17 @@
-"""Parses a rule file's TOML tables, all optional for overlays; ``checks.py`` verifies completeness."""
+"""Parses a rule file's TOML tables, after ``reference.py`` has checked their keys; ``checks.py`` verifies completeness."""
 
 from collections.abc import Callable
 
 from suyton.adapters.rules import values
 from suyton.adapters.rules.allowances import parse_allowance
-from suyton.adapters.rules.provision import Provision, check_no_unknown_keys, read_provision
+from suyton.adapters.rules.provision import Provision, read_provision
 from suyton.adapters.toml_reader import Section
 from suyton.domain.authority import Role
 from suyton.domain.rules.terms import (
     EqualScores,
-    GeneralRuleId,
     RulesBy,
     Silence,
     StandIns,
-    SubjectKind,
-    UnitKind,
     Unproven,
     Unreturned,
     VotingForms,
@@ -87,12 +84,9 @@ ProvisionsByPath = dict[str, Provision]
 
 
 def parse_non_award_provisions(root: Section) -> ProvisionsByPath:
-    policies = (*POLICY_ROLES, *POLICY_TEXTS, *POLICY_ENUMS, "school_year_units", LAST_YEAR_UNTIL.partition(".")[2])
-    found = _parse_table_entries(
-        root, "limit", _parse_positive_int_value, (*CORE_LIMITS, *FURTHER_LIMITS, *CALENDAR_DAY_LIMITS)
-    )
-    found |= _parse_table_entries(root, "policy", _parse_policy_value, policies)
-    found |= _parse_table_entries(root, "general", _parse_general_rule_value, tuple(GeneralRuleId))
+    found = _parse_table_entries(root, "limit", _parse_positive_int_value)
+    found |= _parse_table_entries(root, "policy", _parse_policy_value)
+    found |= _parse_table_entries(root, "general", _parse_general_rule_value)
     found |= _parse_table_entries(root, "bloc_score_maximum", _parse_positive_int_value)
     if root.has_key("money"):
         money = root.get_table("money")
@@ -101,12 +95,10 @@ def parse_non_award_provisions(root: Section) -> ProvisionsByPath:
             found[f"money.base_wage.{read.valid_from}"] = read_provision(wage, read)
         if money.has_key("rounding"):
             found["money.rounding"] = _parse_provision(money, "rounding", _parse_positive_int_value)
-        money.check_all_keys_read()
     if root.has_key("default"):
         default = root.get_table("default")
         found |= _parse_simple_and_ballot_rules(default, DEFAULT_KEYS)
-        found |= _parse_table_entries(default, UNIT_CUT_OFF, values.parse_unit_deadline, tuple(UnitKind))
-        check_no_unknown_keys(default, DEFAULT_KEYS + BALLOT_TABLES + (UNIT_CUT_OFF,))
+        found |= _parse_table_entries(default, UNIT_CUT_OFF, values.parse_unit_deadline)
     return found
 
 
@@ -119,9 +111,9 @@ def parse_award_provisions(award: Section) -> ProvisionsByPath:
     if award.has_key("cut_off"):
         table = award.get_table("cut_off")
         found[table.path] = read_provision(table, values.parse_submission_deadline(table))
-    found |= _parse_table_entries(award, UNIT_CUT_OFF, values.parse_unit_deadline, tuple(UnitKind))
-    found |= _parse_table_entries(award, "prize", values.parse_prize, tuple(SubjectKind))
-    found |= _parse_table_entries(award, "route", values.parse_route, tuple(values.ROUTES))
+    found |= _parse_table_entries(award, UNIT_CUT_OFF, values.parse_unit_deadline)
+    found |= _parse_table_entries(award, "prize", values.parse_prize)
+    found |= _parse_table_entries(award, "route", values.parse_route)
     found |= _parse_table_entries(award, "requirement", values.parse_eligibility_condition)
     found |= _parse_table_entries(award, "allowance", parse_allowance)
     if award.has_key("ground"):
@@ -138,7 +130,7 @@ def _parse_simple_and_ballot_rules(section: Section, keys: tuple[str, ...]) -> P
         for name in present
     }
     for body in BALLOT_TABLES:
-        found |= _parse_table_entries(section, body, values.parse_award_provision_value, BALLOT_KEYS)
+        found |= _parse_table_entries(section, body, values.parse_award_provision_value)
     return found
 
 
@@ -150,14 +142,10 @@ def _parse_ground_provisions(section: Section, ground_id: str) -> ProvisionsByPa
     return found
 
 
-def _parse_table_entries(
-    parent: Section, key: str, parse_value: ValueParser, allowed_names: tuple[str, ...] | None = None
-) -> ProvisionsByPath:
+def _parse_table_entries(parent: Section, key: str, parse_value: ValueParser) -> ProvisionsByPath:
     if not parent.has_key(key):
         return {}
     section = parent.get_table(key)
-    if allowed_names is not None:
-        check_no_unknown_keys(section, allowed_names)
     return {section.format_key_path(name): _parse_provision(section, name, parse_value) for name in section.list_keys()}
 
 

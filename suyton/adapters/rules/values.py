@@ -104,9 +104,12 @@ def parse_route(section: Section, name: str) -> Route:
 
 
 def parse_eligibility_condition(section: Section, condition_id: str) -> Condition:
+    measure = parse_enum(section, "measure", Measure)
+    if measure in {Measure.SHARE, Measure.ATTESTED} and not _parse_optional_texts(section, "any_of"):
+        section.raise_invalid_key("any_of", "is missing or empty", "a list with the name of one fact")
     return Condition(
         condition_id,
-        parse_enum(section, "measure", Measure),
+        measure,
         read_citation(section),
         any_of=_parse_optional_texts(section, "any_of"),
         years=section.get_positive_int("years") if section.has_key("years") else 1,
@@ -117,6 +120,7 @@ def parse_eligibility_condition(section: Section, condition_id: str) -> Conditio
         kinds=_parse_enum_list(section, "kinds", CommendationKind) if section.has_key("kinds") else (),
         name_vi=section.get_text("name_vi", ""),
         name_en=section.get_text("name_en", ""),
+        formerly=_parse_optional_texts(section, "formerly"),
     )
 
 
@@ -145,9 +149,7 @@ def _parse_required_prior_award(section: Section) -> Holding:
     counts = {
         name: section.get_positive_int(name) for name in ("times", "within", "before", "apart") if section.has_key(name)
     }
-    found = Holding(section.get_text("award"), **counts, besides=_parse_optional_texts(section, "besides"))
-    section.check_all_keys_read()
-    return found
+    return Holding(section.get_text("award"), **counts, besides=_parse_optional_texts(section, "besides"))
 
 
 def parse_prize(section: Section, subject: str) -> Prize:

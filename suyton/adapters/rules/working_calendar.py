@@ -12,7 +12,7 @@ from pathlib import Path
 
 import holidays
 
-from suyton.adapters.rules.provision import check_no_unknown_keys, read_citation
+from suyton.adapters.rules.provision import read_citation
 from suyton.adapters.toml_reader import Section
 from suyton.domain.rules.own import OwnDay
 from suyton.domain.rules.terms import Citation
@@ -68,7 +68,7 @@ def read_calendar(file: Path, province_file: Path | None = None) -> WorkingCalen
     announced = _parse_announced_days(root, years)
     if province_file:
         province = Section.from_toml_file(province_file)
-        check_no_unknown_keys(province, TABLES)
+        _check_no_unknown_keys(province, TABLES)
         announced += _parse_announced_days(province, years)
     days_off = tuple(_list_weekday_holidays(years))
     plain = WorkingCalendar(days_off, (), years, swaps_known_to, announced, citation)
@@ -113,3 +113,9 @@ def _parse_day_citation(table: Section) -> Citation:
     table.get_text("phrase", "")
     table.check_all_keys_read()
     return citation
+
+
+def _check_no_unknown_keys(section: Section, known: tuple[str, ...]) -> None:
+    for name in section.list_keys():
+        if name not in known:
+            section.raise_invalid_key(name, "is not known here", ", ".join(known))

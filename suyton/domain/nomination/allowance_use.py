@@ -46,6 +46,7 @@ class PlaceClaim:
     achievement_id: str
     unit_id: str
     round_id: str
+    bloc_id: str
     sitting_id: str
     subject_id: str
     subject_kind: SubjectKind

@@ -42,6 +42,7 @@ class EvidenceQuestion:
     achievement_id: str = ""
     once_only_award_id: str = ""
     """The claimed award, if nobody may receive it twice."""
+    award_id: str = ""
 
 
 @dataclass(frozen=True)
@@ -78,6 +79,7 @@ def build_evidence_query(nomination: Nomination) -> EvidenceQuestion:
         nomination.round_id,
         nomination.achievement_id,
         nomination.award_id if nomination.is_once_only else "",
+        nomination.award_id,
     )
 
 

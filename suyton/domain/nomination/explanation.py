@@ -167,7 +167,9 @@ def _explain_route(
     passed_count = _count_stations_passed(nomination, last_station_stage)
     return tuple(
         Stop(
-            station, _get_station_status(nomination, at, passed_count), explain_station_rules(station, award, rulebook)
+            station,
+            _get_station_status(nomination, at, passed_count),
+            explain_station_rules(station, award, rulebook, nomination.bloc_id),
         )
         for at, station in enumerate(nomination.route)
     )
@@ -280,12 +282,16 @@ def _explain_outcome(nomination: Nomination) -> ExplanationLine | None:
     )
 
 
-def explain_station_rules(station: Station, award: AwardRule, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
+def explain_station_rules(
+    station: Station, award: AwardRule, rulebook: Rulebook, bloc_id: str = ""
+) -> tuple[ExplanationLine, ...]:
     by, source = award.decided_by, award.decided_by_source
     match station:
         case Station.BLOC:
             stands = build_explanation_line("candidates", award.citation, who=award.candidates.value)
-            return (stands, *explain_vote_rules(award.bloc_ballot, award.candidates))
+            # The bloc's size is not known here, so only fixed numbers lower its quota.
+            fixed = replace(award, allowances=tuple(one for one in award.allowances if not one.share))
+            return (stands, *explain_vote_rules(fixed.build_bloc_ballot_rule(bloc_id, 0), award.candidates))
         case Station.UNIT_DECISION:
             return (build_explanation_line("unit_decides", source, by=by),)
         case Station.APPRAISAL:
@@ -319,8 +325,8 @@ def explain_vote_rules(
     ]
     if rule.quota is not None:
         code = "quota_voted_again" if rule.second_ballots else "quota"
-        # If only top scorers are candidates, their scores are equal and cannot break a tie.
-        by_equal_scores = rule.tie is TieRule.RANKING and candidates is CandidateRule.TOP_SCORER
+        # If only those in the first place are candidates, their scores are equal and cannot break a tie.
+        by_equal_scores = rule.tie is TieRule.RANKING and candidates is CandidateRule.TOP_SCORER and rule.quota == 1
         tie = TieRule.NOBODY if by_equal_scores else rule.tie
         found.append(build_explanation_line(code, rule.citation, quota=str(rule.quota), tie=tie.value))
     return tuple(found)

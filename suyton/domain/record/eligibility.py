@@ -633,8 +633,12 @@ def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int)
     attested_fact = condition.any_of[0]
     if proof := next(filter(None, map(claim_facts.list_proof_of_past_awards, condition.held)), None):
         return RuleResult(Answer.ELIGIBLE, proof, code="attested.held")
-    attestations = [one for one in claim_facts.attestations.get(year, ()) if one.what == attested_fact]
-    used = tuple(f"attestation {year}: {attested_fact} {'so' if one.holds else 'not so'}" for one in attestations)
+    # A former name may ask for more than today's, so its denial says nothing.
+    of_year = claim_facts.attestations.get(year, ())
+    attestations = [
+        one for one in of_year if one.what == attested_fact or (one.what in condition.formerly and one.holds)
+    ]
+    used = tuple(f"attestation {year}: {one.what} {'so' if one.holds else 'not so'}" for one in attestations)
     remedies = (f"attestation:{attested_fact}:{year}",)
     proven = any(one.holds and one.evidence for one in attestations)
     denied = any(not one.holds for one in attestations)

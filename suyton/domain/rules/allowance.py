@@ -5,12 +5,13 @@
 
 import re
 from collections.abc import Collection
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, field, fields
 from enum import StrEnum
 from fractions import Fraction
 from math import ceil, floor
 from typing import Any
 
+from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.errors import AllowanceInvalid
 from suyton.domain.rules.terms import CommendationKind, SubjectKind, UnitKind
 
@@ -121,6 +122,8 @@ class AllowanceTerms:
     """The award whose nominees are the base of a share of `award_nominees`."""
     except_ground: str = ""
     """Nominees on this ground take no place, and are taken out of a base of `award_nominees`."""
+    bloc_ids: tuple[str, ...] = field(default=(), metadata=HASHED_IF_SET)
+    """Only for each of these blocs. For them it replaces the award's other allowances per bloc."""
 
     def get_terms(self) -> dict[str, Any]:
         return {one.name: getattr(self, one.name) for one in fields(AllowanceTerms)}
@@ -212,11 +215,22 @@ def check_allowance(allowance: Allowance) -> None:
         "share_of": bool(base) == bool(allowance.share) and (base is None or _SCOPE_BY_BASE.get(base, per) is per),
         "of_award": (base is ShareBase.AWARD_NOMINEES) == (allowance.of_award not in {"", allowance.award_id}),
         "unit_ids": unit_filters <= (per is AllowanceScope.UNIT),
+        "bloc_ids": not allowance.bloc_ids or per is AllowanceScope.BLOC,
         "counted_from": per is not AllowanceScope.SITTING or allowance.milestone is Milestone.RECOMMENDATION,
     }
     for term, holds in is_valid.items():
         if not holds:
             raise AllowanceInvalid(term=term)
+
+
+def select_allowances_for_bloc(allowances: Collection[Allowance], bloc_id: str) -> tuple[Allowance, ...]:
+    """Keep the allowances per bloc that name this bloc or, if there are none, those that name no bloc; keep all others."""
+    is_named = any(bloc_id in one.bloc_ids for one in allowances)
+    return tuple(
+        one
+        for one in allowances
+        if one.per is not AllowanceScope.BLOC or (bloc_id in one.bloc_ids if is_named else not one.bloc_ids)
+    )
 
 
 def select_allowances_for_unit(

@@ -63,6 +63,11 @@ class Stated:
         return rest.partition(".")[2] if head == "award" else rest
 
     @property
+    def limits_awards_of_bloc(self) -> bool:
+        """Whether it says how many of an award a bloc has."""
+        return self.path_without_prefix == "bloc_ballot.quota" or ("per", "bloc") in self.facts
+
+    @property
     def key(self) -> str:
         """The last segment of the path, such as ``threshold`` or the id of a condition."""
         return self.path.rpartition(".")[2]
@@ -103,7 +108,10 @@ class Edition:
     """Those of ``award_ids`` that the province has created."""
 
     def is_in_force_on(self, on: date) -> bool:
-        return self.valid_from <= on and (self.valid_to is None or on < self.valid_to)
+        return self.valid_from <= on and not self.has_ended_by(on)
+
+    def has_ended_by(self, on: date) -> bool:
+        return self.valid_to is not None and self.valid_to <= on
 
     @property
     def base_pack_name(self) -> str:
@@ -123,6 +131,11 @@ class Edition:
         overridden = {one.path_without_prefix for one in its_own}
         defaults = (one for one in self.provisions if one.path.startswith("default."))
         return (*its_own, *(one for one in defaults if one.path_without_prefix not in overridden))
+
+    def find_leading_condition(self, award_id: str) -> Stated | None:
+        """Return the condition that a nominee for this award leads its bloc, if there is one."""
+        found = (one for one in self.provisions if (one.award_id, one.code) == (award_id, "condition.leads_bloc"))
+        return next(found, None)
 
     @property
     def unconfirmed(self) -> int:

@@ -11,7 +11,7 @@ from enum import StrEnum
 
 from suyton.domain.authority import Role
 from suyton.domain.errors import AwardRetired, AwardUnknown, ListFact, RouteUnknown, UnitsAlone
-from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone
+from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone, select_allowances_for_bloc
 
 # These types are defined in terms.py and re-exported here.
 from suyton.domain.rules.terms import (
@@ -80,6 +80,13 @@ class BallotRule:
             return self.choose_at_most
         return self.quota if self.caps_yes or self.form is PaperForm.CHOOSE else None
 
+    def can_carry(self, candidates: int) -> bool:
+        """Return whether the marks that the papers allow are enough for so many candidates to reach the threshold."""
+        if self.marks is None:
+            return True
+        needed, given = candidates * self.threshold.numerator, self.marks * self.threshold.denominator
+        return needed < given if self.threshold.more_than else needed <= given
+
     def limit_quota(self, places: int | None) -> "BallotRule":
         """Return the rule with a quota of at most ``places``; None limits nothing."""
         return replace(self, quota=min((one for one in (self.quota, places) if one is not None), default=None))
@@ -90,6 +97,7 @@ class CandidateRule(StrEnum):
 
     ANY_MEMBER = "any_member"
     TOP_SCORER = "top_scorer"
+    """The units that lead the bloc; see `AwardRule.count_leading_places`."""
 
 
 @dataclass(frozen=True)
@@ -159,17 +167,26 @@ class AwardRule:
         )
         return (*self.allowances, *quotas)
 
-    def build_bloc_ballot_rule(self, members: int) -> BallotRule:
-        """Return the ballot rule for a bloc of this size, whose refusing allowances lower its quota."""
-        sizes = (
-            one.compute_size(members)
-            for one in self.allowances
+    def build_bloc_ballot_rule(self, bloc_id: str, members: int) -> BallotRule:
+        """Return the ballot rule for a bloc, whose refusing allowances lower its quota."""
+        limits = (one for one in self._list_bloc_allowances(bloc_id) if one.is_quota_at(Milestone.ENDORSEMENT))
+        return self.bloc_ballot.limit_quota(min((one.compute_size(members) for one in limits), default=None))
+
+    def count_leading_places(self, bloc_id: str, members: int) -> int:
+        """Count the first places that lead a bloc: as many as it has of this award, or one if that is not limited."""
+        quota = self.build_bloc_ballot_rule(bloc_id, members).quota
+        sizes = [one.compute_size(members) for one in self._list_bloc_allowances(bloc_id)]
+        return max(min(sizes, default=1) if quota is None else quota, 1)
+
+    def _list_bloc_allowances(self, bloc_id: str) -> list[Allowance]:
+        """List the allowances that limit all of a bloc's candidates, and whose size follows from the bloc alone."""
+        return [
+            one
+            for one in select_allowances_for_bloc(self.allowances, bloc_id)
             if one.per is AllowanceScope.BLOC
-            and one.is_quota_at(Milestone.ENDORSEMENT)
             and one.counts(CommendationKind.MERIT, SubjectKind.COLLECTIVE, one.except_ground)
             and not one.of_award
-        )
-        return self.bloc_ballot.limit_quota(min(sizes, default=None))
+        ]
 
     def route(self, kind: CommendationKind, *, within: bool = False) -> tuple[Station, ...]:
         """Return the stations for a kind of commendation.
@@ -300,6 +317,20 @@ class Rulebook:
         """Return a copy with only these awards, for a case to carry."""
         ids = set(award_ids)
         return replace(self, awards=tuple(rule for rule in self.awards if rule.id in ids))
+
+    def with_awards(self, awards: Iterable[AwardRule]) -> "Rulebook":
+        """Return a copy in which these rules replace those of the same award; the last of an award counts."""
+        return replace(self, awards=tuple({rule.id: rule for rule in (*self.awards, *awards)}.values()))
+
+    def with_dated_rules_of(self, newest: "Rulebook") -> "Rulebook":
+        """Return a copy with the rules that depend on the date instead of the case: working days and wages."""
+        return replace(
+            self,
+            days_off=newest.days_off,
+            days_worked=newest.days_worked,
+            base_wages=newest.base_wages,
+            prize_rounding=newest.prize_rounding,
+        )
 
     def to_vote_on(self, award_ids: Iterable[str] | None = None) -> "Rulebook":
         """Return a copy with these awards (None: all), without the grounds and requirements used in appraisal."""

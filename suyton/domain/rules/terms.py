@@ -178,7 +178,7 @@ class Measure(StrEnum):
     ATTESTED = "attested"
     """The fact ``any_of[0]`` was attested for the year, with evidence."""
     LEADS_BLOC = "leads_bloc"
-    """Leads its bloc by the scores that the bloc adopted for the year."""
+    """Leads its bloc by the adopted scores: it has one of as many first places as the bloc has awards."""
     MOVEMENT_YEARS = "movement_years"
     """The movement under review lasted at least ``count`` years."""
     NEVER_HELD = "never_held"
@@ -226,6 +226,8 @@ class Condition:
     name_vi: str = ""
     """The wording of the attested fact, if it is a province's own standard."""
     name_en: str = ""
+    formerly: tuple[str, ...] = ()
+    """Earlier names of the condition and of its attested fact. Facts and overlays that use them still count."""
 
 
 @dataclass(frozen=True)

@@ -63,6 +63,11 @@ def add_agenda_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
     return replace(after, agenda=tuple(agenda))
 
 
+def with_rules_of_added_items(sitting: Sitting, rulebook: Rulebook, added: Rulebook) -> Rulebook:
+    """Return the sitting's rulebook with the rules of the added items. An empty sitting takes all their rules."""
+    return rulebook.with_awards(added.awards) if sitting.all_items else added
+
+
 def find_item_vote(sitting: Sitting, nomination_id: str) -> ItemVote | None:
     found = (vote for vote in sitting.item_votes if vote.nomination_id == nomination_id)
     return next(found, None)

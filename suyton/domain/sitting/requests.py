@@ -28,6 +28,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Change, Scopes, Step, build_case_step, undo_last_act
 from suyton.domain.request import File, LookedUp, Reason, Remark, Request, Text, find_requests
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.sharing import CaseRules, check_can_share_sitting
 from suyton.domain.rules.terms import StandIns, VoteBy
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting import paper_vote, vote_entitlement
@@ -96,6 +97,8 @@ class AddItems(OnSitting):
     nomination_ids: tuple[str, ...]
     nominations: Annotated[tuple[Nomination, ...] | None, LookedUp] = None
     """The nominations with these ids; None until the handler has loaded them."""
+    rulebook: Annotated[Rulebook | None, LookedUp] = None
+    """The rules of these nominations' awards. None in older workflow histories, where the editions had to be equal."""
     endpoint = Endpoint("/items", "Add items to an agenda")
     example = {"nomination_ids": [EXAMPLE_ID]}
     refusals = "list_voted_on no_candidates nomination_not_ready not_for_this_body mixed_rules"
@@ -107,11 +110,11 @@ class AddItems(OnSitting):
             raise errors.NoCandidates()
         added = self.nominations or ()
         decision.check_ready_for_sitting(added, case.body)
-        packs = {case.pack_id, *(one.pack_id for one in added)}
-        if len(packs) > 1:
+        if self.rulebook is not None:
+            listed = CaseRules.for_awards(rulebook, (one.award_id for one in case.all_items))
+            check_can_share_sitting([*listed, *CaseRules.for_awards(self.rulebook, (one.award_id for one in added))])
+        elif len(packs := {case.pack_id, *(one.pack_id for one in added)}) > 1:
             raise errors.MixedRules(packs=", ".join(sorted(packs)))
-        for one in added:
-            rulebook.award(one.award_id)
         after = sitting_items.add_agenda_items(case, tuple(map(decision.build_ballot_candidate, added)))
         numbers = (f"{after.numbers[one.id]}: {one.id}" for one in added)
         return Change(after, {"added": ", ".join(numbers)})

@@ -548,7 +548,7 @@ class SetRule(OnOwnRules):
     example = {"rule": "council_ballot.quorum", "value": ["3/4"],
                "source": "Quyết định 12/2026/QĐ-UBND Điều 5", "is_checked": True, "award_id": "",
                "remark": ""}  # fmt: skip
-    refusals = "rule_value_wrong rule_below_law rule_unfounded award_unknown already_so"
+    refusals = "rule_value_wrong rule_below_law rule_unfounded rule_conflict award_unknown already_so"
 
     @property
     def own(self) -> OwnRule:
@@ -582,7 +582,7 @@ class SetAllowance(AllowanceTerms, OnOwnRules):
     example = {"name": "Mỗi năm", "award_id": "provincial_emulation_fighter", "per": "year", "number": 10,
                "other_units": False, "if_exceeded": "refuse", "source": "Quyết định 12/2026/QĐ-UBND Điều 3",
                "is_checked": True}  # fmt: skip
-    refusals = "allowance_invalid rule_value_wrong rule_below_law award_unknown already_so"
+    refusals = "allowance_invalid rule_value_wrong rule_below_law rule_conflict award_unknown already_so"
 
     @property
     def rule(self) -> str:
@@ -605,7 +605,7 @@ class TakeBackRule(OnOwnRules):
     endpoint = Endpoint("/rules/end", "Use the common rule again")
     example = {"rule": "council_ballot.quorum", "award_id": "",
                "remark": "Quy chế mới không còn quy định"}  # fmt: skip
-    refusals = "rule_unfounded"
+    refusals = "rule_unfounded rule_conflict"
 
     def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         after = own_rules.without_override(own_rules.get_rule(self.rule, self.award_id))
@@ -648,7 +648,7 @@ class SetAward(OnOwnRules):
                "source": "Quyết định 71/2026/QĐ-UBND Điều 3", "is_checked": True, "name_en": "Outstanding citizen",
                "begins_in_bloc": False, "conditions": ["never_held", "not_posthumous"], "standards": [],
                "prize_multiple": "", "prize_vnd": "20000000", "award_id": ""}  # fmt: skip
-    refusals = "own_award_invalid name_taken already_so"
+    refusals = "own_award_invalid rule_conflict name_taken already_so"
 
     def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         name = " ".join(self.name_vi.split())

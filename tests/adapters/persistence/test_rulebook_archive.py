@@ -122,7 +122,7 @@ def test_a_case_outlives_the_pack_that_judges_it(database, home):
     case = _opened_under(database, before)
     (home / "packs" / "2026-10" / "pack.toml").unlink()
     rulebooks = _start(database, home)
-    assert "2026-10.6" not in {rulebook.pack_id for rulebook in rulebooks.packs()}
+    assert "2026-10.7" not in {rulebook.pack_id for rulebook in rulebooks.packs()}
     assert rulebooks.of(case) == before
     with pytest.raises(RulesMissing):
         rulebooks.of(replace(case, pack_sha256="00" * 32))

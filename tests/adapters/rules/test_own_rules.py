@@ -138,7 +138,7 @@ def test_what_another_rule_rests_on_is_not_taken_back_under_it():
     own = having(quota, rule("bloc_ballot.second_ballots", "1", award_id=MERIT))
     now = PACKS.proposed("", own, TODAY)
     with pytest.raises(RuleUnfounded):
-        PACKS.apply_province_rules(own.without_override(quota)).require_no_newly_rejected_rule(now, TODAY)
+        PACKS.apply_province_rules(own.without_override(quota)).require_no_new_fault(now, TODAY)
 
 
 def test_a_rule_that_a_newer_law_forbids_is_skipped_and_reported_and_blocks_nothing():
@@ -150,7 +150,7 @@ def test_a_rule_that_a_newer_law_forbids_is_skipped_and_reported_and_blocks_noth
     ballot = packs.packs()[-1].award(MERIT).council_ballot
     assert (ballot.quorum, ballot.tie) == (Ratio(2, 3), TieRule.NOBODY)
     more = having(below, tie, rule("limit.signing_limit_working_days", "3"))
-    assert PACKS.apply_province_rules(more).require_no_newly_rejected_rule(packs, TODAY)
+    assert PACKS.apply_province_rules(more).require_no_new_fault(packs, TODAY)
 
 
 def test_the_same_rules_are_the_same_edition_and_none_of_ones_own_is_the_states():

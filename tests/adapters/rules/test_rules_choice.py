@@ -18,7 +18,7 @@ CERTIFICATE = "provincial_certificate_of_merit"
 
 def test_the_packs_are_what_the_port_asks_for(packs):
     port: Rulebooks = packs
-    assert [rulebook.pack_id for rulebook in port.packs()] == ["2017-10.2", "2024-01.5", "2025-07.5", "2026-10.6"]
+    assert [rulebook.pack_id for rulebook in port.packs()] == ["2017-10.2", "2024-01.5", "2025-07.5", "2026-10.7"]
 
 
 @pytest.mark.parametrize(
@@ -28,8 +28,8 @@ def test_the_packs_are_what_the_port_asks_for(packs):
         (2023, "2024-01.5"),
         (2024, "2024-01.5"),
         (2025, "2025-07.5"),
-        (2026, "2026-10.6"),
-        (2027, "2026-10.6"),
+        (2026, "2026-10.7"),
+        (2027, "2026-10.7"),
     ],
 )
 def test_a_year_is_judged_by_the_pack_in_force_when_it_has_closed(packs, year, pack_id):
@@ -46,9 +46,9 @@ def test_the_reason_for_2023_names_the_transitional_article(packs):
     ("year", "received", "pack_id"),
     [
         (2026, date(2026, 9, 30), "2025-07.5"),
-        (2026, date(2026, 10, 1), "2026-10.6"),
+        (2026, date(2026, 10, 1), "2026-10.7"),
         (2025, date(2026, 9, 30), "2025-07.5"),
-        (2025, date(2026, 10, 1), "2026-10.6"),
+        (2025, date(2026, 10, 1), "2026-10.7"),
         (2023, date(2023, 12, 27), "2024-01.5"),
     ],
 )

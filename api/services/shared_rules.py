@@ -1,0 +1,50 @@
+"""Load the rules that a sitting or a decision follows, from the rulebooks of its cases."""
+
+from collections.abc import Iterable, Mapping, Sequence
+
+from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.domain.decision.decision import Decision
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.rules import sharing
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.sharing import CaseRules
+from suyton.domain.sitting.state import Sitting
+from suyton.ports import Rulebooks
+
+
+def list_case_rules(rulebooks: Rulebooks, cases: Iterable[Nomination]) -> list[CaseRules]:
+    return [CaseRules(rulebooks.of(one), one.award_id, one.subject_kind) for one in cases]
+
+
+def list_agenda_rules(records: RegisterQueries, rulebooks: Rulebooks, sitting: Sitting) -> list[CaseRules]:
+    """List the rules of one item for each award."""
+    ids = {one.award_id: one.nomination_id for one in reversed(sitting.all_items)}
+    cases = records.find_nominations_by_id(ids.values())
+    return list_case_rules(rulebooks, (cases[one] for one in reversed(ids.values())))
+
+
+def load_sitting_rulebook(records: RegisterQueries, rulebooks: Rulebooks, sitting: Sitting) -> Rulebook:
+    return sharing.build_sitting_rulebook(list_agenda_rules(records, rulebooks, sitting))
+
+
+def load_decision_rulebooks(
+    records: RegisterQueries, rulebooks: Rulebooks, decisions: Sequence[Decision]
+) -> Mapping[str, Rulebook]:
+    """Map each decision's id to its rulebook, with one query. A draft whose nominations are not stored is left out."""
+    ids = {one.id: _list_first_recipient_of_each_kind(one) for one in decisions}
+    cases = records.find_nominations_by_id(id_ for some in ids.values() for id_ in some)
+    return {
+        decision_id: sharing.build_decision_rulebook(list_case_rules(rulebooks, (cases[one] for one in some)))
+        for decision_id, some in ids.items()
+        if all(one in cases for one in some)
+    }
+
+
+def load_decision_rulebook(records: RegisterQueries, rulebooks: Rulebooks, decision: Decision) -> Rulebook:
+    cases = map(records.get_nomination, _list_first_recipient_of_each_kind(decision))
+    return sharing.build_decision_rulebook(list_case_rules(rulebooks, cases))
+
+
+def _list_first_recipient_of_each_kind(decision: Decision) -> list[str]:
+    ids = {one.subject_kind: one.nomination_id for one in reversed(decision.recipients)}
+    return [one.nomination_id for one in decision.recipients if ids[one.subject_kind] == one.nomination_id]

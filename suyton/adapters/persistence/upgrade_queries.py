@@ -1,0 +1,49 @@
+"""Reads what an upgrade can affect. The queries use only columns that every release has, as they run before migrating."""
+
+from collections import Counter
+from dataclasses import dataclass
+
+from sqlalchemy import Engine, inspect, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
+from suyton.adapters.persistence.tables.records import FactRow
+from suyton.adapters.persistence.tables.rules import OwnRulesRow, RulebookRow
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import CLOSED_STAGES
+from suyton.domain.record.fact_acts import FactStanding
+from suyton.domain.record.record import FactKind
+from suyton.domain.rules.own import OwnRules
+from suyton.domain.rules.rulebook import Rulebook
+
+
+@dataclass(frozen=True)
+class StoredRuleUse:
+    open_cases: list[Nomination]
+    editions_in_use: set[tuple[str, str]]
+    """The id and hash of each edition that a nomination or round has."""
+    rulebooks: dict[tuple[str, str], Rulebook]
+    """The archived editions, oldest first."""
+    own_rules: dict[str, OwnRules]
+    """The newest own rules, by province."""
+    attestations: Counter[str]
+    """The number of attested facts on record, by name."""
+
+
+def read_stored_rule_use(engine: Engine) -> StoredRuleUse:
+    with Session(engine.execution_options(suyton_writes=False)) as session:
+        has_own_rules = inspect(session.connection()).has_table(OwnRulesRow.__tablename__)
+        own = select(OwnRulesRow.province_id, OwnRulesRow.content).order_by(OwnRulesRow.edition)
+        cases = select(NominationRow.state).where(NominationRow.stage.not_in(CLOSED_STAGES)).order_by(NominationRow.id)
+        used = (select(row.pack_id, row.pack_sha256).distinct() for row in (NominationRow, RoundRow))
+        rulebooks = session.scalars(select(RulebookRow.content).order_by(RulebookRow.kept_at))
+        attested = select(FactRow.content["what"].as_string()).where(
+            FactRow.kind == FactKind.ATTESTATION, FactRow.standing != FactStanding.STRUCK
+        )
+        return StoredRuleUse(
+            rulebooks={(one.pack_id, one.pack_sha256): one for one in rulebooks},
+            open_cases=list(session.scalars(cases)),
+            editions_in_use={(id_, sha256) for query in used for id_, sha256 in session.execute(query)},
+            own_rules=dict(session.execute(own).all()) if has_own_rules else {},
+            attestations=Counter(session.scalars(attested)),
+        )

@@ -1,0 +1,122 @@
+"""Finds rules that are valid singly but cannot take effect together.
+
+A conflict refuses a change by page or API, and fails ``suyton rules check``. It does not stop the
+service from starting, because releases before 1.2.0 accepted such rules.
+"""
+
+import re
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+
+from suyton.adapters.rules.assembling import find_award_provision
+from suyton.adapters.rules.pack import Pack
+from suyton.domain.errors import RuleConflict
+from suyton.domain.record.record import DISCIPLINE_LEVELS, INITIATIVE_SCOPES, RatingLevel
+from suyton.domain.rules.allowance import Allowance, AllowanceScope
+from suyton.domain.rules.edition import Origin, extract_award_id
+from suyton.domain.rules.own import BLOC_SCALE_PREFIX
+from suyton.domain.rules.rulebook import AwardRule, BallotRule, Rulebook
+from suyton.domain.rules.terms import CommendationKind, Condition, CutOff, Measure, Station, SubjectKind
+
+FIRST_MONTH_OF_LAST_DAYS = 6
+"""No year can be judged before June, when the school year ends. An earlier last day must mean the next year."""
+
+_BALLOT_BY_SCOPE = {AllowanceScope.BLOC: "bloc_ballot", AllowanceScope.SITTING: "council_ballot"}
+_STATIONS_BY_SCOPE = {
+    AllowanceScope.BLOC: {Station.BLOC},
+    AllowanceScope.SITTING: {Station.COUNCIL, Station.STANDING_COMMITTEE},
+}
+Facts = dict[str, str | int]
+
+
+@dataclass(frozen=True)
+class Conflict:
+    path: str
+    """The provision that cannot take effect."""
+    facts: tuple[tuple[str, str | int], ...]
+
+    @property
+    def refusal(self) -> RuleConflict:
+        return RuleConflict(path=self.path, award=extract_award_id(self.path), **dict(self.facts))
+
+
+def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | None = None) -> Iterator[Conflict]:
+    """List the conflicts of the province's rules. The ids of blocs are checked if ``bloc_ids`` is given."""
+    for path, provision in pack.provisions.items():
+        value = provision.value
+        found: list[Facts] = []
+        if isinstance(value, Allowance):
+            found += _check_allowance(pack, rulebook.award(value.award_id), value)
+        elif isinstance(value, Condition):
+            found += _check_condition(rulebook, value)
+        elif isinstance(value, CutOff) and _is_too_early(rulebook, extract_award_id(path), value):
+            found.append({"variant": "early_last_day", "day": f"{value.day:02}/{value.month:02}"})
+        if bloc_ids is not None:
+            found += (
+                {"variant": "bloc_unknown", "bloc": one} for one in _list_blocs(path, value) if one not in bloc_ids
+            )
+        yield from (Conflict(path, tuple(facts.items())) for facts in found)
+
+
+def _is_too_early(rulebook: Rulebook, award_id: str, last_day: CutOff) -> bool:
+    """Return whether the year cannot be judged by that day. A province's own award outside the blocs may have any day."""
+    has_own_season = any(one.is_own and not one.begins_in_bloc for one in rulebook.only([award_id]).awards)
+    return not last_day.years_later and last_day.month < FIRST_MONTH_OF_LAST_DAYS and not has_own_season
+
+
+def _list_blocs(path: str, value: object) -> tuple[str, ...]:
+    if isinstance(value, Allowance):
+        return value.bloc_ids
+    return (path.removeprefix(BLOC_SCALE_PREFIX),) if path.startswith(BLOC_SCALE_PREFIX) else ()
+
+
+def _check_allowance(pack: Pack, award: AwardRule, allowance: Allowance) -> Iterator[Facts]:
+    if not award.is_retired and not _counts_some_case(award, allowance):
+        yield {"variant": "counts_nothing", "per": allowance.per}
+    elif ballot_name := _BALLOT_BY_SCOPE.get(allowance.per):
+        ballot: BallotRule = getattr(award, ballot_name)
+        quota = find_award_provision(pack, award.id, f"{ballot_name}.quota")
+        facts: Facts = {"ballot": ballot_name, "number": allowance.share or allowance.number or 0}
+        # A share grows with the bloc. A quota that the province has set itself is meant to cap it.
+        has_foreign_cap = bool(allowance.share) and quota is not None and quota.origin is Origin.STATE
+        if ballot.quota is not None and (has_foreign_cap or (allowance.number or 0) > ballot.quota):
+            yield facts | {"variant": "above_quota", "quota": ballot.quota}
+        elif ballot.choose_at_most and not ballot.can_carry(allowance.number or 0):
+            yield facts | {"variant": "too_few_marks", "marks": ballot.choose_at_most}
+
+
+def _counts_some_case(award: AwardRule, allowance: Allowance) -> bool:
+    """Return whether any route and kind of nominee of the award falls under the allowance."""
+    stations = _STATIONS_BY_SCOPE.get(allowance.per)
+    kinds = [CommendationKind.MOVEMENT] if allowance.per is AllowanceScope.MOVEMENT else list(CommendationKind)
+    subjects = set(award.subjects)
+    if allowance.per is AllowanceScope.BLOC:
+        subjects &= {SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE}
+    return any(
+        allowance.counts(kind, subject, "")
+        for kind in kinds
+        for route in award.ways(kind).values()
+        if stations is None or stations.intersection(route)
+        for subject in subjects
+    )
+
+
+def _check_condition(rulebook: Rulebook, condition: Condition) -> Iterator[Facts]:
+    """Report missing content, and values that no fact can have. An imported award keeps its name, so only ids of awards are checked."""
+    awards, ratings = [one.id for one in rulebook.awards], [one.value for one in RatingLevel]
+    known = {
+        Measure.RATING: ratings,
+        Measure.HONOUR: awards,
+        Measure.MEMBER_HONOUR: awards,
+        Measure.RATING_OR_HONOUR: [*ratings, *awards],
+        Measure.INITIATIVE: [*INITIATIVE_SCOPES],
+        Measure.NO_DISCIPLINE: [*DISCIPLINE_LEVELS],
+    }.get(condition.measure, condition.any_of)
+    if known and not condition.any_of:
+        yield {"variant": "no_content", "known": ", ".join(known)}
+    if condition.measure is Measure.SHARE and condition.at_least is None:
+        yield {"variant": "no_least_share"}
+    takes_names = condition.measure in {Measure.HONOUR, Measure.RATING_OR_HONOUR}
+    for one in condition.any_of:
+        if one not in known and not (takes_names and not re.fullmatch("[a-z0-9_]+", one)):
+            yield {"variant": "value_unknown", "value": one, "known": ", ".join(known)}

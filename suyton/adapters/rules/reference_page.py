@@ -1,0 +1,45 @@
+"""Renders the reference of rule keys as the Markdown of ``docs/rule-keys.md``."""
+
+from collections.abc import Iterator
+from itertools import groupby
+
+from suyton.adapters.rules.reference import RULE_FILE, SOURCE, KeySpec, TableSpec
+
+_INTRODUCTION = """# Keys of a rule file
+
+`suyton rules keys` writes this page from the code. [Moving in](moving-in.md#2-set-your-own-rules) has examples.
+
+A key that ends in `.value` stands in a table with the keys of its [source](#source), for example
+`quota = { value = 2, citation = "Điều 5", confirmed = false }`. You choose each `<name>`.
+"""
+
+
+def render_reference_page() -> Iterator[str]:
+    yield _INTRODUCTION.rstrip()
+    pending = [RULE_FILE]
+    for table in pending:
+        rows = list(_list_rows(table))
+        for _, key in rows:
+            if isinstance(key.holds, TableSpec) and key.holds not in pending:
+                pending.append(key.holds)
+        yield from ("", f"## {table.title}", "")
+        if table.has_source:
+            yield from (f"It also has the keys of its {_format_link(SOURCE)}.", "")
+        yield from ("| key | meaning | value |", "|---|---|---|")
+        for key, same in groupby(rows, lambda row: row[1]):
+            paths = ", ".join(f"`{path}`" for path, _ in same)
+            holds = _format_link(key.holds) if isinstance(key.holds, TableSpec) else key.holds
+            yield f"| {paths} | {key.meaning} | {holds} |"
+
+
+def _list_rows(table: TableSpec, prefix: str = "") -> Iterator[tuple[str, KeySpec]]:
+    """List a table's keys by path, with those of the inner tables that have no section of their own."""
+    for name, key in table.keys.items():
+        if isinstance(key.holds, TableSpec) and not key.holds.title:
+            yield from _list_rows(key.holds, f"{prefix}{name}.")
+        else:
+            yield prefix + name, key
+
+
+def _format_link(table: TableSpec) -> str:
+    return f"[{table.title.lower()}](#{table.title.lower().replace(' ', '-')})"

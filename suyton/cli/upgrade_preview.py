@@ -1,0 +1,88 @@
+"""``suyton migrate --dry-run``: say which open cases, facts and own rules this version affects, and change nothing."""
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from datetime import date
+
+from sqlalchemy import Engine
+
+from suyton.adapters.persistence.schema_revision import get_latest_migration_revision, read_schema_revision
+from suyton.adapters.persistence.upgrade_queries import StoredRuleUse, read_stored_rule_use
+from suyton.adapters.rules import RulePacks
+from suyton.adapters.rules.archived_rulebooks import check_edition_unchanged
+from suyton.cli.rules import list_rule_faults
+from suyton.domain.rules.edition import extract_pack_name
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.sharing import CaseRules
+from suyton.domain.rules.upgrade_effects import CaseEffect, compare_case_rules, map_counted_attestations
+
+
+def describe_upgrade(engine: Engine, overlay: str, today: date) -> Iterator[str]:
+    """Yield the report's lines. Raise DataFileFault or CannotStart where migrating would."""
+    packs = RulePacks.load(overlay=overlay)
+    revision, latest = read_schema_revision(engine), get_latest_migration_revision()
+    if not revision:
+        yield "The database is empty, so nothing is affected."
+        return
+    yield f"Schema: revision {revision}; " + (
+        f"it will be migrated to {latest}." if revision < latest else "no migration is due."
+    )
+    stored = read_stored_rule_use(engine)
+    for rulebook in packs.packs():
+        check_edition_unchanged(rulebook, stored.editions_in_use)
+    by_province = {province_id: packs.apply_province_rules(own) for province_id, own in stored.own_rules.items()}
+    sections = {
+        "Open nominations": _describe_cases(stored, packs, by_province),
+        "Facts on record": _describe_facts(stored, packs, by_province),
+        "The province's own rules": _describe_own_rules(packs, by_province, today),
+    }
+    for title, lines in sections.items():
+        found = list(lines)
+        yield from (f"{title}:", *found) if found else (f"{title}: none is affected.",)
+    yield "Nothing was changed. Run `suyton migrate` to upgrade."
+
+
+def _describe_cases(stored: StoredRuleUse, packs: RulePacks, by_province: Mapping[str, RulePacks]) -> Iterator[str]:
+    groups: defaultdict[tuple[str, str, str, CaseEffect], list[str]] = defaultdict(list)
+    for case in stored.open_cases:
+        new = _find_same_pack(by_province.get(case.province_id, packs), case.pack_id)
+        old = stored.rulebooks.get((case.pack_id, case.pack_sha256))
+        if old is not None and new is not None and old.pack_id != new.pack_id:
+            effect = compare_case_rules(CaseRules(old, case.award_id, case.subject_kind), new)
+            groups[case.award_id, old.pack_id, new.pack_id, effect].append(case.id)
+    for (award_id, old_id, new_id, effect), ids in groups.items():
+        if effect.changed:
+            mark = "!" if effect.splits_sitting or effect.splits_decision else "·"
+            yield f"{mark} {award_id}: {len(ids)} keep {old_id}. New ones get {new_id}, which differs in: {', '.join(effect.changed)}."
+            yield f"    {_describe_sharing('sitting', effect.splits_sitting)} {_describe_sharing('decision', effect.splits_decision)}"
+            yield from (f"    {one}" for one in ids)
+    if equal := sum(len(ids) for (*_, effect), ids in groups.items() if not effect.changed):
+        yield f"· {equal} keep an earlier edition with equal rules for their award, and can share a list with new ones."
+
+
+def _describe_sharing(noun: str, differing_rule: str) -> str:
+    if differing_rule:
+        return f"They need a {noun} of their own, because the rule `{differing_rule}` differs."
+    return f"Old and new ones can share a {noun}."
+
+
+def _find_same_pack(packs: RulePacks, edition_id: str) -> Rulebook | None:
+    return next((one for one in packs.packs() if extract_pack_name(one.pack_id) == extract_pack_name(edition_id)), None)
+
+
+def _describe_facts(stored: StoredRuleUse, packs: RulePacks, by_province: Mapping[str, RulePacks]) -> Iterator[str]:
+    """Describe the attested facts that an archived edition asked for by name, and today's editions do not."""
+    asked_before = map_counted_attestations(stored.rulebooks.values())
+    counted = map_counted_attestations(one for some in (packs, *by_province.values()) for one in some.packs())
+    for name, count in sorted(stored.attestations.items()):
+        if name in asked_before and name not in counted:
+            yield f"! {name}: {count} on record, which no rule for new cases asks for."
+        elif counted.get(name, name) != name:
+            yield f"· {name}: {count} on record, which count as `{counted[name]}` for new cases."
+
+
+def _describe_own_rules(packs: RulePacks, by_province: Mapping[str, RulePacks], today: date) -> Iterator[str]:
+    for old, new in dict.fromkeys(one for pack in packs.list_source_packs() for one in pack.renamed_overrides):
+        yield f"· {old} in the overlay is now called {new}, and overrides it."
+    faults = (line for some in (packs, *by_province.values()) for line in list_rule_faults(some, today))
+    yield from dict.fromkeys(faults)

@@ -1,0 +1,107 @@
+"""Decide which cases can share a sitting or a decision, and build the rulebook that it follows.
+
+Cases can share one if the rules that it applies to them are equal, whichever edition of a pack each
+began under. Citations are not compared. Time limits follow the first case.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, fields, replace
+from typing import Self
+
+from suyton.domain.errors import MixedRules
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.rules.terms import SubjectKind
+
+RuleKey = tuple[str, str, str]
+"""A rule's name, the award that it is for, and the kind of nominee. The last two are empty if it is for all."""
+AppliedRules = Mapping[RuleKey, object]
+
+
+@dataclass(frozen=True)
+class CaseRules:
+    """A case's rulebook, and what selects the rules that apply to the case."""
+
+    rulebook: Rulebook
+    award_id: str
+    subject_kind: SubjectKind = SubjectKind.COLLECTIVE
+
+    @property
+    def award(self) -> AwardRule:
+        return self.rulebook.award(self.award_id)
+
+    @classmethod
+    def for_awards(cls, rulebook: Rulebook, award_ids: Iterable[str]) -> list[Self]:
+        return [cls(rulebook, one) for one in dict.fromkeys(award_ids)]
+
+    def map_sitting_rules(self) -> AppliedRules:
+        ballot = self.award.council_ballot
+        names = (one.name for one in fields(ballot) if one.name != "citation")
+        policies = ("voting_form", "stand_ins", "unreturned_opinions")
+        return {
+            **{(name, "", ""): getattr(self.rulebook, name) for name in policies},
+            **{(name, self.award_id, ""): getattr(ballot, name) for name in names},
+        }
+
+    def map_decision_rules(self) -> AppliedRules:
+        award = self.award
+        prize = [(one.multiple, one.by_class, one.vnd) for one in award.prizes if one.subject is self.subject_kind]
+        return {
+            ("fund", "", ""): self.rulebook.fund,
+            ("award_name", award.id, ""): (award.name_vi, award.category),
+            ("decided_by", award.id, ""): award.decided_by,
+            ("signed_for_by", award.id, ""): set(award.signed_for_by),
+            ("prize", award.id, self.subject_kind): prize,
+        }
+
+
+class SharedRules:
+    """The rules that the cases of one sitting or decision have fixed so far."""
+
+    def __init__(self) -> None:
+        self._fixed: dict[RuleKey, tuple[object, str]] = {}
+
+    def add(self, rules: AppliedRules, edition_id: str) -> MixedRules | None:
+        """Add a case's rules, or else return the refusal that names the first one that differs."""
+        for key, value in rules.items():
+            fixed, fixed_by = self._fixed.get(key, (value, edition_id))
+            if fixed != value:
+                rule, award_id, _ = key
+                packs = ", ".join(sorted({fixed_by, edition_id}))
+                return MixedRules(rule=rule, packs=packs, award=award_id, variant="of_award" if award_id else "general")
+        self._fixed = {key: (value, edition_id) for key, value in rules.items()} | self._fixed
+        return None
+
+
+def list_sitting_refusals(cases: Iterable[CaseRules]) -> list[MixedRules | None]:
+    """Return for each case why it cannot share a sitting with the earlier ones that can, or None."""
+    shared = SharedRules()
+    return [shared.add(one.map_sitting_rules(), one.rulebook.pack_id) for one in cases]
+
+
+def list_decision_refusals(cases: Iterable[CaseRules]) -> list[MixedRules | None]:
+    """Return for each case why it cannot share a decision with the earlier ones that can, or None."""
+    shared = SharedRules()
+    return [shared.add(one.map_decision_rules(), one.rulebook.pack_id) for one in cases]
+
+
+def check_can_share_sitting(cases: Iterable[CaseRules]) -> None:
+    for refusal in filter(None, list_sitting_refusals(cases)):
+        raise refusal
+
+
+def check_can_share_decision(cases: Iterable[CaseRules]) -> None:
+    for refusal in filter(None, list_decision_refusals(cases)):
+        raise refusal
+
+
+def build_sitting_rulebook(cases: Sequence[CaseRules]) -> Rulebook:
+    """Return the first case's rulebook, with each award's rules from the first case for that award."""
+    return cases[0].rulebook.with_awards(one.award for one in reversed(cases)).to_vote_on()
+
+
+def build_decision_rulebook(cases: Sequence[CaseRules]) -> Rulebook:
+    """Return the first case's rulebook for its award, with each kind of nominee's prize from that kind's first case."""
+    first, by_kind = cases[0], {one.subject_kind: one for one in reversed(cases)}
+    prizes = [one for one in first.award.prizes if one.subject not in by_kind]
+    prizes += [one for kind, case in by_kind.items() for one in case.award.prizes if one.subject is kind]
+    return replace(first.rulebook, awards=(replace(first.award, prizes=tuple(prizes)),))

@@ -1,0 +1,50 @@
+"""``suyton migrate --dry-run`` on the databases that releases left."""
+
+import json
+import sqlite3
+from contextlib import closing
+
+import pytest
+
+from suyton.__main__ import run
+from tests.compatibility.test_earlier_folder import CASES_IN_COUNCIL, home  # noqa: F401 (a fixture)
+from tests.compatibility.test_stored_rule_names import COMMUNE, NEW_NAME, OLD_NAME, override
+
+
+@pytest.fixture
+def database(home, monkeypatch):  # noqa: F811
+    (file,) = home.glob("suyton*.db")
+    monkeypatch.setenv("SUYTON_DATABASE_URL", f"sqlite:///{file}")
+    monkeypatch.setenv("SUYTON_PROVINCE_OVERLAY", "bac-kan")
+    return file
+
+
+def dump(file):
+    with closing(sqlite3.connect(file)) as connection:
+        return list(connection.iterdump())
+
+
+@pytest.mark.parametrize("archive_name", CASES_IN_COUNCIL)
+def test_a_dry_run_lists_open_cases_and_changes_nothing(archive_name, database, capsys):
+    before = dump(database)
+    assert run(["migrate", "--dry-run"]) == 0
+    report = capsys.readouterr().out
+    assert "it will be migrated to" in report
+    assert "Old and new ones can share a sitting." in report
+    assert dump(database) == before
+
+
+@pytest.mark.parametrize("archive_name", ["var-2"])
+def test_a_dry_run_names_the_facts_and_overlay_entries_of_a_renamed_condition(database, tmp_path, monkeypatch, capsys):
+    content = json.dumps({"what": OLD_NAME, "year": 2026, "holds": True})
+    with closing(sqlite3.connect(database)) as connection, connection:
+        connection.execute(
+            "UPDATE facts SET kind = 'attestation', content = ? WHERE id = (SELECT min(id) FROM facts)", [content]
+        )
+    override(tmp_path, OLD_NAME, OLD_NAME)
+    assert run(["migrate", "--dry-run"]) == 0
+    assert f"{OLD_NAME}: 1 on record, which count as `{NEW_NAME}`" in capsys.readouterr().out
+
+    monkeypatch.setenv("SUYTON_PROVINCE_OVERLAY", str(tmp_path / "own.toml"))
+    assert run(["migrate", "--dry-run"]) == 0
+    assert f"is now called award.{COMMUNE}.requirement.{NEW_NAME}" in capsys.readouterr().out

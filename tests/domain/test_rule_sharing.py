@@ -1,0 +1,79 @@
+"""Which cases can share a sitting or a decision, and the rules that it then follows."""
+
+from dataclasses import replace
+from decimal import Decimal
+
+import pytest
+
+from suyton.domain.authority import Role
+from suyton.domain.errors import MixedRules
+from suyton.domain.rules import sharing
+from suyton.domain.rules.sharing import CaseRules
+from suyton.domain.rules.terms import Citation, Limit, Prize, Ratio, StandIns, SubjectKind
+from tests.domain.cases import FLAG, MERIT, SOURCE, award_rule, ballot_rule, rulebook
+
+PERSON, TEAM = SubjectKind.INDIVIDUAL, SubjectKind.COLLECTIVE
+OTHER_SOURCE = Citation("another article", confirmed=False)
+
+
+def list_prizes(person, team, source=SOURCE):
+    return Prize(PERSON, Decimal(person), source), Prize(TEAM, Decimal(team), source)
+
+
+OLD = rulebook(award_rule(FLAG), replace(award_rule(MERIT), prizes=list_prizes(1, 2)))
+
+
+def correct_pack(award_id=MERIT, general=None, **changes):
+    corrected = OLD.with_awards([replace(OLD.award(award_id), **changes)])
+    return replace(corrected, pack_id="test-pack.2", **(general or {}))
+
+
+def test_other_editions_citations_conditions_and_time_limits_part_no_cases():
+    new = correct_pack(
+        general={"signing_limit_working_days": Limit(3, SOURCE)},
+        council_ballot=replace(ballot_rule(), citation=OTHER_SOURCE),
+        bloc_ballot=ballot_rule(quota=2),
+        dossier=(),
+        prizes=list_prizes(1, 2, OTHER_SOURCE),
+    )
+    cases = [CaseRules(OLD, MERIT), CaseRules(new, MERIT)]
+    assert sharing.list_sitting_refusals(cases) == sharing.list_decision_refusals(cases) == [None, None]
+
+
+@pytest.mark.parametrize(
+    ("new", "check", "rule", "award_id"),
+    [
+        (correct_pack(council_ballot=ballot_rule(Ratio(4, 5))), sharing.check_can_share_sitting, "threshold", MERIT),
+        (correct_pack(general={"stand_ins": StandIns.ALLOWED}), sharing.check_can_share_sitting, "stand_ins", ""),
+        (correct_pack(prizes=list_prizes(1, 3)), sharing.check_can_share_decision, "prize", MERIT),
+        (correct_pack(signed_for_by=(Role.CHAIRMAN,)), sharing.check_can_share_decision, "signed_for_by", MERIT),
+        (correct_pack(name_vi="Tên khác"), sharing.check_can_share_decision, "award_name", MERIT),
+        (correct_pack(general={"fund": "Quỹ khác"}), sharing.check_can_share_decision, "fund", ""),
+    ],
+)
+def test_the_refusal_names_the_rule_that_differs(new, check, rule, award_id):
+    with pytest.raises(MixedRules) as refusal:
+        check([CaseRules(OLD, MERIT), CaseRules(new, MERIT)])
+    facts = refusal.value.facts
+    assert (facts["rule"], facts["award"], facts["packs"]) == (rule, award_id, "test-pack, test-pack.2")
+
+
+def test_a_sitting_votes_on_each_award_by_the_rules_of_its_own_cases():
+    new = correct_pack(council_ballot=ballot_rule(Ratio(4, 5)))
+    cases = [CaseRules(OLD, FLAG), CaseRules(new, MERIT)]
+    sharing.check_can_share_sitting(cases)
+    assert sharing.build_sitting_rulebook(cases).award(MERIT).council_ballot.threshold == Ratio(4, 5)
+
+
+def test_a_decision_pays_each_kind_of_nominee_by_the_rules_of_its_own_cases():
+    cases = [CaseRules(OLD, MERIT, TEAM), CaseRules(correct_pack(prizes=list_prizes(5, 6)), MERIT, PERSON)]
+    sharing.check_can_share_decision(cases)
+    prizes = sharing.build_decision_rulebook(cases).award(MERIT).prizes
+    assert {one.subject: one.multiple for one in prizes} == {TEAM: 2, PERSON: 5}
+
+
+def test_a_case_that_is_refused_fixes_no_rule_for_later_ones():
+    stricter = correct_pack(council_ballot=ballot_rule(Ratio(4, 5)))
+    odd = CaseRules(replace(stricter, stand_ins=StandIns.ALLOWED), MERIT)
+    refusals = sharing.list_sitting_refusals([CaseRules(OLD, FLAG), odd, CaseRules(OLD, MERIT)])
+    assert [bool(one) for one in refusals] == [False, True, False]

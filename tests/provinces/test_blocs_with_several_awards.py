@@ -1,0 +1,63 @@
+"""Hưng Yên's blocs, with three flags and two certificates for one, and two and one for the others."""
+
+import pytest
+
+from tests.api.callers import MERIT, in_days
+from tests.api.test_wages import settled
+from tests.factories.blanks import FLAG
+from tests.fixtures.province import province_file
+from tests.pages.signing_in import open_as
+from tests.provinces.province import get_id
+
+YEAR = 2024
+
+
+async def play_round(province, bloc_id, flags, certificates):
+    """Score the members in their order, and nominate the first for flags and the last for certificates.
+
+    Each award has one nominee more than the bloc may endorse. Return the cases by award, best first.
+    """
+    bloc = next(one for one in province_file().bloc_years if (one.bloc_id, one.year) == (bloc_id, YEAR))
+    members, leader = bloc.member_unit_ids, await province.sign_in(bloc.leader_unit_id)
+    opening = {"bloc_id": bloc_id, "year": YEAR, "scores_due_at": in_days(1)}
+    round_ = "/rounds/" + await leader.open_case("/rounds", opening)
+    nominees = {FLAG: members[: flags + 1], MERIT: members[-certificates - 1 :]}
+    cases = {
+        award_id: [await province.propose(unit, award_id=award_id, round_id=get_id(round_)) for unit in units]
+        for award_id, units in nominees.items()
+    }
+    scores = [{"unit_id": unit, "score": str(98 - place)} for place, unit in enumerate(members)]
+    for score in scores:
+        await settled(await province.sign_in(score["unit_id"]), f"{round_}/self-scores", score)
+    await settled(leader, f"{round_}/adoption", {"finals": scores})
+    page = await open_as(province.client, "so-noi-vu", f"{round_}/scores")
+    assert f"dành cho {flags} vị trí đầu" in page.words
+    assert "tập thể dẫn đầu phong trào thi đua của cụm, khối thi đua" in page.words
+
+    await settled(leader, f"{round_}/ballot", {"closes_at": in_days(1)})
+    opened = await leader.read(round_)
+    for unit in members:
+        choices = {one["nomination_id"]: "yes" for one in opened["slate"]}
+        answer = await (await province.sign_in(unit)).act(
+            f"/ballots/{opened['ballot_id']}/papers", {"choices": choices}
+        )
+        assert answer.is_success, answer.text
+    for *endorsed, last in cases.values():
+        stages = [(await province.wait_until_past(one, "in_bloc", "in_ballot"))["stage"] for one in (*endorsed, last)]
+        assert stages == ["acclaimed"] * len(endorsed) + ["not_acclaimed"]
+    await settled(leader, f"{round_}/report", {"minutes": [await leader.hand_in("selection_minutes")]})
+    return {award_id: found[:-1] for award_id, found in cases.items()}
+
+
+@pytest.mark.timeout(600)
+@pytest.mark.parametrize("rule_file", ["hung-yen"])
+async def test_each_bloc_gets_its_own_number_of_flags_and_certificates(province):
+    large, small = await play_round(province, "vhxh", 3, 2), await play_round(province, "kinh-te", 2, 1)
+    flags, certificates = ([*large[award_id], *small[award_id]] for award_id in (FLAG, MERIT))
+    for case in (*flags, *certificates):
+        await province.wait_until_past(case, "acclaimed")
+        await province.appraise(case)
+    sitting = await province.convene(*flags, *certificates)
+    await province.count_votes(sitting, dict.fromkeys((*flags, *certificates), 15))
+    decisions = [await province.office.read(await province.award(*cases)) for cases in (flags, certificates)]
+    assert [len(one["recipients"]) for one in decisions] == [5, 3]

@@ -1,0 +1,70 @@
+"""Cases from before and after a change of the province's rules, in one sitting and one decision."""
+
+import pytest
+
+from tests.api.callers import KINDS, MERIT, code, in_days
+from tests.api.test_wages import settled
+from tests.pages.signing_in import open_as
+from tests.provinces.province import YEAR, get_id
+from tests.support.plain_papers import SECRET
+
+FIGHTER = "provincial_emulation_fighter"
+pytestmark = [pytest.mark.timeout(600), pytest.mark.parametrize("rule_file", ["hung-yen"])]
+
+
+async def bring_to_council(province, name, award_id=FIGHTER):
+    nominee = {"subject_kind": "individual", "subject_name": name, "year": YEAR}
+    papers = (*KINDS, "ballot_result", "initiative_recognition")
+    case = await province.propose("so-y-te", award_id=award_id, papers=papers, **nominee)
+    await province.appraise(case)
+    return case
+
+
+async def set_rule(province, rule, value, award_id=""):
+    body = {"rule": rule, "award_id": award_id, "value": [value], "source": "Điều 5", "is_checked": False}
+    await (await province.sign_in("quan-tri")).do("/provinces/bac-kan/rules", body)
+
+
+async def test_each_item_is_voted_on_by_its_own_rules_and_only_a_differing_rule_is_refused(province):
+    first = await bring_to_council(province, "Lê Thị Hạnh")
+    sitting = await province.convene(first)
+    await set_rule(province, "council_ballot.threshold", "1/1", MERIT)
+    second, merit = (
+        await bring_to_council(province, "Hà Văn Nam"),
+        await bring_to_council(province, "Ngô Thị Thu", MERIT),
+    )
+    await set_rule(province, "council_ballot.threshold", "1/1", FIGHTER)
+    stricter = await bring_to_council(province, "Mai Văn Sơn")
+
+    page = await open_as(province.client, "so-noi-vu", sitting)
+    assert ("Hà Văn Nam" in page.words, "Mai Văn Sơn" in page.words) == (True, False)
+    refused = await province.office.act(f"{sitting}/items", {"nomination_ids": [get_id(stricter)]})
+    assert code(refused) == (422, "mixed_rules")
+    convening = {
+        "council_id": "hoi-dong-tdkt",
+        "meets_at": in_days(1),
+        "nomination_ids": [get_id(second), get_id(stricter)],
+    }
+    for answer in (refused, await province.office.act("/sittings", convening)):
+        assert (answer.json()["facts"]["rule"], answer.json()["facts"]["award"]) == ("threshold", FIGHTER)
+    await province.act(f"{sitting}/items", {"nomination_ids": [get_id(second), get_id(merit)]})
+    stages = await province.count_votes(sitting, dict.fromkeys((first, second, merit), 14))
+    assert stages == ["awaiting_decision", "awaiting_decision", "not_recommended"]
+    await province.award(first, second)
+
+
+async def test_a_cancellation_reopens_each_nomination_with_its_own_rules(province):
+    first = await bring_to_council(province, "Lê Thị Hạnh")
+    await set_rule(province, "limit.recovery_limit_days", "200")
+    cases = first, await bring_to_council(province, "Hà Văn Nam")
+    await province.count_votes(await province.convene(*cases), dict.fromkeys(cases, 15))
+    grant = await province.award(*cases)
+    body = {"title": "Hủy bỏ", "signer_id": "chu-tich", "ground": "later_finding", "reason": "Kết luận thanh tra"}
+    ids = {"nomination_ids": list(map(get_id, cases))}
+    cancellation = "/decisions/" + await province.office.open_case(f"{grant}/cancellations", body | ids)
+    signer = await province.sign_in("chu-tich")
+    await settled(signer, f"{cancellation}/preparation", {})
+    await settled(signer, f"{cancellation}/signature", {"secret": SECRET})
+    await settled(await province.sign_in("van-thu"), f"{cancellation}/issue", {"secret": SECRET})
+    earlier, later = [(await province.wait_until_past(one, "awarded"))["due_at"] for one in cases]
+    assert earlier < in_days(30) < in_days(150) < later
