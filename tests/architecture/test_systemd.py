@@ -82,3 +82,10 @@ def test_a_second_version_keeps_the_settings_and_is_linked_only_once_installed(r
     assert b"The API can read the ballot keys" in run_install().stderr
     assert link.resolve().name == f"suyton-{VERSION}"
     assert settings.read_text() == "SUYTON_BALLOT_KEYS_DIR=/var/lib/suyton/ballot-keys\n"
+
+
+def test_a_backup_that_is_made_up_at_boot_waits_for_the_database():
+    def read_order(unit):
+        return re.findall(r"(?m)^(?:Wants|After)=.*", UNITS[unit])
+
+    assert read_order("suyton-backup.service") == read_order("suyton@.service")
