@@ -3,6 +3,7 @@
 import json
 import re
 import subprocess
+import sys
 import tomllib
 from dataclasses import fields
 from ipaddress import ip_network
@@ -17,6 +18,7 @@ from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 from suyton.cli.temporal_download import find_or_download_temporal_cli
 from suyton.settings import Settings, to_env_var_name
 from tests.support.command_line import parse
+from tests.support.small_servers import closed_address, serving_text
 
 HOME = Path(__file__).parents[2]
 SCHEMA = json.loads((HOME / "tests/support/compose_spec/compose-spec.json").read_text(encoding="utf-8"))
@@ -86,6 +88,19 @@ def test_a_proxy_in_dot_env_is_trusted_besides_the_one_on_the_host():
     proxies = compose()["services"]["api"]["environment"]["SUYTON_TRUSTED_PROXIES"]
     (network,) = compose()["networks"]["default"]["ipam"]["config"]
     assert fill(proxies, {"SUYTON_TRUSTED_PROXIES": "10.0.0.7"}) == f"{fill(network['subnet'])},10.0.0.7"
+
+
+@pytest.mark.parametrize("service", ["worker", "api"])
+def test_an_outgoing_proxy_is_read_from_dot_env(service):
+    environment = compose()["services"][service]["environment"]
+    assert [environment.get(name, "absent") for name in ("HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY")] == [None] * 3
+
+
+def test_the_health_check_of_the_api_bypasses_an_outgoing_proxy():
+    *_, script = compose()["services"]["api"]["healthcheck"]["test"]
+    with serving_text("ok") as address, closed_address() as proxy:
+        command = [sys.executable, "-c", script.replace("127.0.0.1:8080", address)]
+        assert subprocess.run(command, env={"HTTP_PROXY": f"http://{proxy}"}).returncode == 0
 
 
 def test_one_service_builds_the_image_and_none_pulls_it():

@@ -1,7 +1,9 @@
 """A server of the standard library that plays another system for a while."""
 
+import socket
 from collections.abc import Iterator
 from contextlib import contextmanager
+from http.server import BaseHTTPRequestHandler, HTTPServer
 from socketserver import BaseServer
 from threading import Thread
 
@@ -17,3 +19,25 @@ def answering(server: BaseServer) -> Iterator[None]:
             yield
         finally:
             server.shutdown()
+
+
+@contextmanager
+def serving_text(text: str) -> Iterator[str]:
+    """Yield the ``host:port`` of a server that answers every GET with this text."""
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            self.send_response(200)
+            self.end_headers()
+            self.wfile.write(text.encode())
+
+    with answering(server := HTTPServer(("127.0.0.1", 0), Handler)):
+        yield f"127.0.0.1:{server.server_port}"
+
+
+@contextmanager
+def closed_address() -> Iterator[str]:
+    """Yield a ``host:port`` that refuses connections, and that no other process can take meanwhile."""
+    with socket.socket() as held:
+        held.bind(("127.0.0.1", 0))
+        yield f"127.0.0.1:{held.getsockname()[1]}"

@@ -4,7 +4,7 @@ import time
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from datetime import UTC, datetime
-from urllib.request import urlopen
+from urllib.request import ProxyHandler, build_opener
 
 from prometheus_client import REGISTRY, CollectorRegistry, Counter, Gauge, Histogram
 from prometheus_client import start_http_server as serve
@@ -111,8 +111,9 @@ class TemporalMetrics:
 
     def collect(self) -> Iterable[Metric]:
         """Scrape the SDK's metrics; none while its server is down, as before the first connection."""
+        without_proxy = build_opener(ProxyHandler({}))
         try:
-            with urlopen(f"http://{self._address}/metrics", timeout=2) as answer:
+            with without_proxy.open(f"http://{self._address}/metrics", timeout=2) as answer:
                 return list(text_string_to_metric_families(answer.read().decode()))
         except OSError:
             return []

@@ -12,10 +12,11 @@ import pytest
 import yaml
 from prometheus_client.parser import text_string_to_metric_families
 
-from suyton.adapters.monitoring.metrics import serve_metrics
+from suyton.adapters.monitoring.metrics import TemporalMetrics, serve_metrics
 from suyton.adapters.persistence.database import Database
 from suyton.process import CannotStart, find_free_port
 from tests.architecture.source import ROOT
+from tests.support.small_servers import closed_address, serving_text
 
 FOLDER = ROOT / "docs/monitoring"
 NAMED = re.compile(r"\b((?:suyton|temporal|process)_\w+)(?:\{([^}]*)\})?")
@@ -93,3 +94,18 @@ def test_a_taken_port_is_reported_in_a_sentence(sqlite_database):
     address = f"127.0.0.1:{find_free_port()}"
     with serve_metrics(address, sqlite_database), pytest.raises(CannotStart), serve_metrics(address, sqlite_database):
         pass
+
+
+def test_temporals_metrics_are_read_past_an_outgoing_proxy(monkeypatch):
+    monkeypatch.setattr("urllib.request._opener", None)  # it remembers the proxies of its first use
+    with serving_text("temporal_num_pollers 1\n") as address, closed_address() as proxy:
+        monkeypatch.setenv("http_proxy", f"http://{proxy}")
+        monkeypatch.setenv("no_proxy", "")
+        assert [one.name for one in TemporalMetrics(address).collect()] == ["temporal_num_pollers"]
+
+
+def test_the_alert_on_failed_replays_leaves_going_back_to_the_upgrade_page():
+    [action] = [rule["annotations"]["action"] for rule in rules() if rule["alert"] == "HistoryNoLongerFits"]
+    assert "docs/upgrading.md#going-back" in action
+    assert "\n## Going back\n" in (ROOT / "docs/upgrading.md").read_text("utf-8")
+    assert "Roll every worker back" not in action
