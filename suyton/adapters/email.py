@@ -178,8 +178,7 @@ class SmtpMailer:
     ) -> Letter | None:
         """Compose a user's e-mail, or return None if there is nothing to report."""
         now = datetime.now(UTC)
-        # An e-mail that was still deferred at the end of its day never arrived.
-        arrived = [one for one in earlier_emails if one.day == day or not one.is_deferred]
+        arrived = [one for one in earlier_emails if one.day == day or not one.is_still_owed]
         reported = {id_ for one in arrived for id_ in one.reported or ()}
         older = (one.text.splitlines() for one in arrived if one.reported is None)
         known_by_text = Counter(line.removeprefix("- ") for lines in older for line in lines)

@@ -41,12 +41,15 @@ class Received:
 
     letters: list[EmailMessage] = field(default_factory=list)
     seen: set[str] = field(default_factory=set)
+    refusals: dict[str, str] = field(default_factory=dict)
 
     async def handle_RCPT(  # noqa: N802 (aiosmtpd's name)
         self, server: SMTP, session: Session, envelope: Envelope, address: str, _: list[str]
     ) -> str:
         if address.startswith("gone"):
             return "550 no such mailbox"
+        if refusal := self.refusals.get(address):
+            return refusal
         if address.startswith("grey") and address not in self.seen:
             self.seen.add(address)
             return "450 4.2.0 greylisted"

@@ -47,9 +47,9 @@ def certificate(tmp_path):
 
 
 @contextmanager
-def run_relay(certificate=None):
+def run_relay(certificate=None, refusals=()):
     """Yield a relay's port and what it receives. With a certificate it insists on STARTTLS."""
-    tls, received = None, Received()
+    tls, received = None, Received(refusals=dict(refusals))
     if certificate:
         tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
         tls.load_cert_chain(certificate)
@@ -113,10 +113,29 @@ async def test_the_status_names_a_relay_that_refuses_everybody_but_no_address(sq
 
     for _ in range(REFUSALS_IN_A_ROW):
         assert await list_mail_troubles(sqlite_database, tmp_path) == {}
-        record("554 <lan@example.vn>: Relay access denied")
-    assert await list_mail_troubles(sqlite_database, tmp_path) == {"mail_refused": ("554 … Relay access denied",)}
+        record("550 <lan@example.vn>: User unknown")
+    assert await list_mail_troubles(sqlite_database, tmp_path) == {"mail_refused": ("550 … User unknown",)}
     record("")
     assert await list_mail_troubles(sqlite_database, tmp_path) == {}
     settings = replace(settings_for(tmp_path), smtp_url="smtp://localhost:25")
     health = ServiceHealth(settings, sqlite_database, await connect(NO_SERVER, lazy=True))
     assert health.count_recent_emails() == {"accepted": 1, "refused": REFUSALS_IN_A_ROW}
+
+
+@pytest.mark.parametrize(
+    ("refusal", "is_servers_fault"),
+    [
+        ("554 5.7.1 <lan@example.vn>: Relay access denied", True),
+        ("550 relay not permitted", True),
+        ("550 5.7.54 SMTP; Unable to relay recipient in non-accepted domain", True),
+        ("530 Authentication required", True),
+        ("550 5.1.1 <lan@example.vn>: User unknown in relay recipient table", False),
+    ],
+)
+async def test_a_refusal_to_relay_shows_at_once_and_loses_no_news(database, tmp_path, refusal, is_servers_fault):
+    with run_relay(refusals={"lan@example.vn": refusal}) as (port, _):
+        assert build_mailer(database, f"smtp://127.0.0.1:{port}").deliver(TODAY) == 0
+    assert ("mail_refused" in await list_mail_troubles(database, tmp_path)) is is_servers_fault
+    with run_relay() as (port, _):
+        assert build_mailer(database, f"smtp://127.0.0.1:{port}").deliver(TODAY + timedelta(1)) == is_servers_fault
+    assert await list_mail_troubles(database, tmp_path) == {}

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
+from itertools import takewhile
 from pathlib import Path
 
 from sqlalchemy import make_url
@@ -21,6 +22,7 @@ from suyton.adapters.documents.signing.certificates import has_trusted_issuer_wi
 from suyton.adapters.documents.signing.trust import Authority, TrustFolder
 from suyton.adapters.monitoring.metrics import TROUBLE
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.email_store import is_relay_refusal
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import CertificateExpired, CertificateUntrusted, DomainError
@@ -221,9 +223,10 @@ class ServiceHealth:
         if outage := self._database.letters.find_outage():
             yield Trouble("mail_away", {"since": outage.since}, (outage.reason,))
         latest = self._database.letters.list_refusals_since(datetime.now(UTC) - MAIL_PERIOD, REFUSALS_IN_A_ROW)
-        if len(latest) == REFUSALS_IN_A_ROW and all(latest):
-            without_addresses = (re.sub(r"\S+@\S+", "…", one) for one in latest)
-            yield Trouble("mail_refused", {"count": len(latest)}, tuple(dict.fromkeys(without_addresses)))
+        refused = [*takewhile(bool, latest)]
+        if len(refused) == REFUSALS_IN_A_ROW or any(map(is_relay_refusal, refused)):
+            without_addresses = (re.sub(r"\S+@\S+", "…", one) for one in refused)
+            yield Trouble("mail_refused", {"count": len(refused)}, tuple(dict.fromkeys(without_addresses)))
 
     def count_recent_emails(self) -> Mapping[str, int] | None:
         """Count the last day's accepted and refused e-mails; None if no mail server is set."""

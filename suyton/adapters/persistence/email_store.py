@@ -1,5 +1,6 @@
 """Users' e-mail preferences, and the e-mails that were sent to them."""
 
+import re
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
 
@@ -12,6 +13,18 @@ from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.email_preferences import EmailFrequency, EmailPreferences, EmailTopic
 
 EMAIL_RETENTION = timedelta(days=30)
+
+_RELAY_REFUSAL = re.compile(
+    r"^530 |relay(ing)? (access )?(denied|not (permitted|allowed))|(unable|not permitted) to relay"
+    r"|(client host|sender address) rejected",
+    re.IGNORECASE,
+)
+"""Servers answer these to a recipient, and share no status code for them that a mailbox does not use too."""
+
+
+def is_relay_refusal(refusal: str) -> bool:
+    """Return whether the mail server refused to work for this service, and not just for one mailbox."""
+    return bool(_RELAY_REFUSAL.search(refusal))
 
 
 @dataclass(frozen=True)
@@ -33,6 +46,11 @@ class Letter:
     def is_deferred(self) -> bool:
         """Whether the rejection is temporary, so that it can be retried (RFC 5321, 4.2.1)."""
         return self.refusal.startswith("4")
+
+    @property
+    def is_still_owed(self) -> bool:
+        """Whether it did not arrive although the mailbox may exist, so that a later e-mail must cover its news."""
+        return self.is_deferred or is_relay_refusal(self.refusal)
 
 
 @dataclass(frozen=True)
