@@ -13,6 +13,7 @@ from temporalio.service import RPCError
 from suyton.adapters.documents.store import DISK_FULL_ERRNOS
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
+from suyton.adapters.persistence.page_check import DatabaseDamaged
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.errors import DomainError
 from suyton.process import CannotStart
@@ -72,6 +73,11 @@ def describe_outage(error: BaseException, language: Language) -> str | None:
     """Describe the outage of the database or Temporal that caused the error, or return None if none did."""
     outage = next((one for one in _list_causes(error) if _classify_error(one) in OUTAGES), None)
     return describe_operator_error(outage, language) if outage else None
+
+
+def is_database_damage(error: BaseException) -> bool:
+    causes = _list_causes(error)
+    return any(isinstance(one, DatabaseDamaged) or _classify_error(one) == "database_damaged" for one in causes)
 
 
 def _list_causes(error: BaseException | None) -> Iterator[BaseException]:

@@ -5,6 +5,7 @@ import gc
 import logging
 import socket
 import sys
+import traceback
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from datetime import UTC, datetime
@@ -22,11 +23,12 @@ from suyton.adapters.documents.offices import IssuingOffices, read_office_file, 
 from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.monitoring.logs import configure_logging
-from suyton.adapters.operator_errors import describe_operator_error
+from suyton.adapters.operator_errors import describe_operator_error, is_database_damage
 from suyton.adapters.outages import retry_during_outages
 from suyton.adapters.payloads.keys import PayloadKeys, read_payload_keys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import grant_service_role
+from suyton.adapters.persistence.page_check import check_pages_readable
 from suyton.adapters.persistence.schema_revision import is_schema_current
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
@@ -82,19 +84,38 @@ def verify_service_data(
 
     def check(database: Database) -> int:
         saved = [Checkpoint.parse_unverified(file.read_text("utf-8")) for file in checkpoints]
+        check_pages_readable(database.engine)
         status = verify_audit_log_and_documents(
-            database, build_document_store(_locate_stores(environ, home)), hash_file, saved
+            database, build_document_store(locate_stores(environ, home)), hash_file, saved
         )
-        report_violations(database.consistency.find_violations(), sys.stderr)
+        try:
+            report_violations(database.consistency.find_violations(), sys.stderr)
+        except Exception as error:
+            failure = _report_failed_check(error)
+            return status or failure
         return status
 
-    return run_on_database(environ, home, check)
+    return check_database(environ, home, check)
+
+
+def check_database(environ: Mapping[str, str], home: Path, check: Callable[[Database], int]) -> int:
+    """Run ``check`` on the service's database. If it breaks off, return 1 for damage and 2 for any other cause."""
+    try:
+        return run_on_database(environ, home, check)
+    except Exception as error:
+        return _report_failed_check(error)
+
+
+def _report_failed_check(error: Exception) -> int:
+    """Print the cause, or a defect's traceback: left to Python, that would exit with 1, which means damage."""
+    cause = describe_operator_error(error, get_console_language()) or "".join(traceback.format_exception(error))
+    return print_error(cause, status=1 if is_database_damage(error) else 2)
 
 
 def run_on_database(environ: Mapping[str, str], home: Path, action: Callable[[Database], int]) -> int:
     """Run ``action`` on the service's database and return its exit status."""
     try:
-        with _open_ready_database(_locate_stores(environ, home)) as database:
+        with open_ready_database(locate_stores(environ, home)) as database:
             return action(database)
     except ProofFault as error:
         return print_error(error)
@@ -102,7 +123,7 @@ def run_on_database(environ: Mapping[str, str], home: Path, action: Callable[[Da
         return print_error("The document store does not answer. Run this check again later.")
 
 
-def _locate_stores(environ: Mapping[str, str], home: Path) -> StoreSettings:
+def locate_stores(environ: Mapping[str, str], home: Path) -> StoreSettings:
     """Find the database and document store in the settings, else in ``home``; raise CannotStart."""
     if "SUYTON_DATABASE_URL" in environ:
         return StoreSettings.read(environ)
@@ -112,7 +133,7 @@ def _locate_stores(environ: Mapping[str, str], home: Path) -> StoreSettings:
 
 
 @contextmanager
-def _open_ready_database(settings: StoreSettings) -> Iterator[Database]:
+def open_ready_database(settings: StoreSettings) -> Iterator[Database]:
     with Database.connect(settings.database_url) as database:
         if not is_schema_current(database.engine):
             raise CannotStart(cause="schema")
@@ -128,7 +149,7 @@ def _open_ready_database(settings: StoreSettings) -> Iterator[Database]:
 @exit_on_errors(DomainError, describe=format_refusal)
 def reset_password(environ: Mapping[str, str], login: str, reason: str, home: Path) -> None:
     now, renew = datetime.now(UTC), RenewAccess(SYSTEM_ACTOR, reason)
-    with _open_ready_database(_locate_stores(environ, home)) as database:
+    with open_ready_database(locate_stores(environ, home)) as database:
         person = database.people.get_person(database.credentials.find_id_by_login(login) or login)
         rules = RulePacks.load().packs()[-1]
         database.people.apply_request(person, renew, f"command:{now.isoformat()}", now, rules)
@@ -144,9 +165,15 @@ def verify_audit_log_and_documents(
     before = hash_file.read_text().strip() if hash_file and hash_file.exists() else ""
     errors = 0
     progress = partial(_print_audit_chain_progress, chains)
-    for link in database.verifications.verify_log_and_record_heads(documents, before, progress, checkpoints):
-        errors += 1
-        click.echo(f"✗ {link.chain}, entry {link.sequence}: {link.fault}")
+    try:
+        for link in database.verifications.verify_log_and_record_heads(documents, before, progress, checkpoints):
+            errors += 1
+            click.echo(f"✗ {link.chain}, entry {link.sequence}: {link.fault}")
+    except Exception as error:
+        if not errors:
+            raise
+        _report_failed_check(error)
+        return 1
     for chain, column in database.verifications.list_stale_columns():
         click.echo(f"! {chain}: another version left its list column {column} stale. Run `suyton migrate`.", err=True)
     log_hash = database.marks.get_new_hash_unless_old_broken(before)

@@ -9,14 +9,15 @@ from typing import Any
 
 import click
 import psycopg
-from sqlalchemy.exc import SQLAlchemyError
+from sqlalchemy.exc import DBAPIError, SQLAlchemyError
 
 from suyton.adapters.documents.store import FolderStore
-from suyton.adapters.operator_errors import describe_operator_error
+from suyton.adapters.operator_errors import describe_operator_error, is_database_damage
 from suyton.adapters.persistence import backup as copying
 from suyton.adapters.persistence.backup import DatabaseState
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import grant_service_role
+from suyton.adapters.persistence.page_check import DatabaseDamaged, check_pages_readable
 from suyton.adapters.persistence.schema_revision import is_schema_current
 from suyton.cli.backup import Stores, describe_main_database, print_copied_stores, write_backup_folder
 from suyton.cli.backup_folder import MAIN_DATABASE, BackupFolder
@@ -69,7 +70,7 @@ def restore_backup(stores: Stores, folder: Path, options: RestoreOptions = Resto
             copying.check_no_connections(url)
         click.echo(f"Replaces {describe_main_database(stores)},\nby {source.read_description()}.")
         if not options.is_confirmed:
-            _require_yes("go_on")
+            _require_yes("go_on", can_be_undone=not (filled and options.skip_saving))
         saved = _save_current_data(replace(stores, databases=filled), options.save_to or source.path.parent, options)
         last_event = _read_last_event_position(filled[MAIN_DATABASE]) if MAIN_DATABASE in filled else None
         for url in missing:
@@ -92,44 +93,67 @@ def _check_backup(stores: Stores, source: BackupFolder, *, without_temporal: boo
         copying.check_backup_fits_database(source.path / name, url)
 
 
-def _require_yes(question: str) -> None:
-    """Raise CannotStart unless the answer is yes, or a script gives no input at all."""
+def _require_yes(question: str, *, can_be_undone: bool = False) -> None:
+    """Raise CannotStart unless the answer is yes. A script that gives no input agrees only to what can be undone."""
     try:
-        is_agreed = input(f"{format_console_message(f'console.backup.{question}')} ").strip().lower() in YES
+        answer = input(f"{format_console_message(f'console.backup.{question}')} ").strip().lower()
     except (EOFError, OSError):  # nohup makes the input unreadable
-        is_agreed = not sys.stdin.isatty()
+        answer = None
     if not sys.stdin.isatty():
         click.echo()  # no terminal has echoed the end of the line
-    if not is_agreed:
-        raise CannotStart(cause="nothing_changed")
+        if answer is None and can_be_undone:
+            return
+    if answer not in YES:
+        raise CannotStart(cause="not_confirmed" if answer is None else "nothing_changed")
 
 
 def _save_current_data(current: Stores, folder: Path, options: RestoreOptions) -> Path | None:
     """Back up what is about to be replaced. If not all of it can be saved, go on only with the operator's consent."""
     if options.skip_saving or not current.databases:
         return None
-    if saved := _try_saving(current, folder):
+    saved, why = _try_saving(current, folder)
+    if saved:
         return saved
-    if len(current.databases) > 1 and MAIN_DATABASE in current.databases:
-        # Only Temporal's data may be damaged, and the database alone has every act.
-        saved = _try_saving(replace(current, databases={MAIN_DATABASE: current.databases[MAIN_DATABASE]}), folder)
+    damaged = {name: fault for name, url in current.databases.items() if (fault := _find_damage(url))}
+    for name, fault in damaged.items():
+        click.echo(format_console_message("console.backup.too_damaged_to_save", name=name, fault=fault))
+    if damaged:
+        why = ""
+    if len(current.databases) > 1 and MAIN_DATABASE in current.databases.keys() - damaged.keys():
+        # The cause may lie in Temporal's data, and the database alone has every act.
+        main_only = replace(current, databases={MAIN_DATABASE: current.databases[MAIN_DATABASE]})
+        saved, why_not_alone = _try_saving(main_only, folder)
+        why = why or why_not_alone
+    if why:
+        click.echo(format_console_message("console.backup.cannot_save", folder=folder, why=why))
     if not options.is_interactive:
-        raise CannotStart(cause="not_saved")
-    _require_yes("go_on_unsaved")
+        raise CannotStart(cause="not_saved" if why else "damaged_not_saved")
+    _require_yes("go_on_unsaved" if why else "go_on_damaged")
     return saved
 
 
-def _try_saving(current: Stores, folder: Path) -> Path | None:
-    parts = ", ".join(current.databases)
+def _try_saving(current: Stores, folder: Path) -> tuple[Path | None, str]:
+    """Return the folder of the copy, or else why there is none."""
     try:
         saved, _ = write_backup_folder(current, folder, "-before-restore")
     except Exception as error:
         if (why := describe_operator_error(error, get_console_language())) is None:
             raise
-        click.echo(format_console_message("console.backup.cannot_save", parts=parts, folder=folder, why=why))
-        return None
-    click.echo(format_console_message("console.backup.saved", parts=parts, folder=saved))
-    return saved
+        return None, why
+    click.echo(format_console_message("console.backup.saved", parts=", ".join(current.databases), folder=saved))
+    return saved, ""
+
+
+def _find_damage(url: str) -> str:
+    """Return the error with which a corrupt page is read; empty if none is found."""
+    try:
+        with Database.connect(url) as database:
+            check_pages_readable(database.engine)
+    except DatabaseDamaged as error:
+        return error.fault
+    except DBAPIError as error:
+        return str(error.orig).partition("\n")[0] if is_database_damage(error) else ""
+    return ""
 
 
 def _read_last_event_position(url: str) -> int | None:

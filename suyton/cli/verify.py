@@ -44,7 +44,7 @@ def verify_stored_data(ctx: click.Context, home: Path, checkpoint_files: Sequenc
 def verify_invariants_only(ctx: click.Context, home: Path | None, at_once: bool) -> int:
     """Check only that the cases agree with each other."""
     from suyton.cli.invariants import verify_invariants
-    from suyton.cli.production import run_on_database
+    from suyton.cli.production import check_database
 
     home = home or (ctx.parent or ctx).params["home"]  # --var may precede the subcommand
-    return run_on_database(ctx.obj, home, partial(verify_invariants, at_once=at_once))
+    return check_database(ctx.obj, home, partial(verify_invariants, at_once=at_once))

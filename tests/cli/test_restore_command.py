@@ -14,6 +14,9 @@ from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import migrate_schema
 from tests.cli.test_backup_command import back_up, note, said
+from tests.fixtures.database import new_postgres_database
+from tests.support.not_run import needs_postgresql
+from tests.support.tampering import corrupt_page
 
 
 @pytest.fixture
@@ -73,6 +76,42 @@ def test_a_piped_answer_counts_and_empty_input_goes_on(home, taken, monkeypatch,
     assert said(home / "suyton.db") == (["before", "after"] if status else ["before"])
 
 
+def test_empty_input_is_no_consent_to_a_restore_without_a_safety_copy(home, taken, monkeypatch, capsys):
+    monkeypatch.setattr("sys.stdin", io.StringIO(""))
+    assert restore(home, taken, "--no-save") == 2
+    assert "--yes" in capsys.readouterr().err
+    assert said(home / "suyton.db") == ["before", "after"]
+    shutil.rmtree(home)  # now nothing can be lost
+    assert restore(home, taken, "--no-save") == 0
+
+
+@pytest.mark.parametrize("file", ["suyton.db", "temporal.db"])
+def test_another_folder_is_not_suggested_for_what_is_too_damaged_to_save(home, taken, file, capsys):
+    (home / file).write_bytes(b"damaged" * 1000)
+    assert restore(home, taken, "--yes") == 2
+    printed = "".join(capsys.readouterr())
+    assert (printed.count("file is not a database"), "--save-to" in printed, "--no-save" in printed) == (1, False, True)
+
+
+@needs_postgresql
+def test_a_corrupt_page_in_postgresql_is_damage_and_is_named_once(postgres_server, home, tmp_path, capsys):
+    with new_postgres_database(postgres_server) as url:
+        environ = {
+            "SUYTON_DATABASE_URL": url,
+            "SUYTON_STORE_DIR": str(home / "documents"),
+            "SUYTON_TEMPORAL_ADDRESS": "unused:1",
+            "SUYTON_ENGINE_DATABASE_URLS": f"sqlite:///{home}/temporal.db",
+        }
+        with Database.connect(url) as database:
+            database.migrate()
+        assert run(["backup", folder := str(tmp_path / "backups")], environ) == 0
+        corrupt_page(url, "audit_entries")
+        assert run(["restore", folder, "--yes"], environ) == 2
+        printed = "".join(capsys.readouterr())
+        assert (printed.count("invalid page"), "--save-to" in printed) == (1, False)
+        assert run(["verify"], environ) == 1
+
+
 def test_the_end_of_a_terminals_input_is_no_consent(home, taken, monkeypatch):
     type_answers(monkeypatch)
     assert restore(home, taken) == 2
@@ -90,7 +129,7 @@ def test_files_that_an_earlier_version_left_in_a_backup_are_no_parts(home, taken
 
 def test_a_damaged_database_is_replaced_after_a_second_question(home, taken, monkeypatch, capsys):
     (home / "suyton.db").write_bytes(b"damaged" * 1000)
-    assert run(["verify", "--var", str(home)], {}) == 2
+    assert run(["verify", "--var", str(home)], {}) == 1
     assert "run `suyton restore`" in capsys.readouterr().err
     assert restore(home, taken, "--yes") == 2
     assert "--no-save" in capsys.readouterr().err

@@ -2,6 +2,7 @@
 
 import shutil
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -9,7 +10,7 @@ from suyton.__main__ import run
 from suyton.adapters.persistence.database import Database
 from suyton.version import VERSION
 from tests.adapters.persistence import samples
-from tests.support.tampering import tamper
+from tests.support.tampering import corrupt_page, tamper
 
 
 @pytest.fixture
@@ -70,3 +71,27 @@ def test_a_column_that_another_version_derived_is_stale_and_migrating_mends_it(h
         database.migrate()
     assert run(["verify", "--var", str(home)]) == 0
     assert "stale" not in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("table", ["audit_entries", "notices"])
+def test_a_corrupt_page_is_damage_in_any_table(home, table, capsys):
+    corrupt_page(f"sqlite:///{home}/suyton.db", table)
+    assert run(["verify", "--var", str(home)]) == 1
+    assert capsys.readouterr().err.count("The database is damaged") == 1
+
+
+def test_a_corrupt_page_is_damage_for_the_check_of_invariants_too(home):
+    corrupt_page(f"sqlite:///{home}/suyton.db", "rounds")
+    assert run(["verify", "invariants", "--var", str(home)]) == 1
+
+
+@pytest.mark.parametrize(
+    "step", ["consistency.ConsistencyChecks.find_violations", "audit_marks.AuditMarks.record_verified_chain_heads"]
+)
+def test_a_check_that_breaks_off_is_no_damage_and_hides_none(home, step, monkeypatch, capsys):
+    monkeypatch.setattr(f"suyton.adapters.persistence.{step}", Mock(side_effect=RuntimeError("a defect")))
+    assert run(["verify", "--var", str(home)]) == 2
+    assert "RuntimeError: a defect" in capsys.readouterr().err
+    with Database.connect(f"sqlite:///{home}/suyton.db") as database:
+        tamper(database, "UPDATE rounds SET year = 2022")
+    assert run(["verify", "--var", str(home)]) == 1

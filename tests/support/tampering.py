@@ -1,9 +1,12 @@
 """Change the past as the database's owner could, bypassing the audit log's guards."""
 
+import sqlite3
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
+from pathlib import Path
 from typing import Any
 
+import psycopg
 from sqlalchemy import Connection, delete, select, text
 from sqlalchemy.orm import Session
 
@@ -95,3 +98,20 @@ def rehash_audit_log(database: Database) -> None:
         for kind in (MarkRow, TileRow, CheckpointRow):
             session.execute(delete(kind))
         session.flush()
+
+
+def corrupt_page(url: str, table: str) -> None:
+    """Overwrite a table's first page. On PostgreSQL the table must be empty, so that no page of it is cached."""
+    if url.startswith("postgresql"):
+        with psycopg.connect(url) as server:
+            [(garbage,)] = server.execute("SELECT lo_from_bytea(0, %s)", [b"\xff" * 8192])
+            server.execute("SELECT lo_export(%s, pg_relation_filepath(%s))", [garbage, table])
+            server.rollback()
+        return
+    file = Path(url.removeprefix("sqlite:///"))
+    with closing(sqlite3.connect(file)) as connection:
+        find = "SELECT (rootpage - 1) * page_size FROM sqlite_master, pragma_page_size WHERE name = ?"
+        [(offset,)] = connection.execute(find, [table])
+    with file.open("r+b") as content:
+        content.seek(offset)
+        content.write(b"\xff" * 512)
