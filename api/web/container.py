@@ -17,7 +17,7 @@ from api.services.award_labels import AwardLabelRefresher, collect_award_labels
 from api.services.background.live_updates import AuditLogWatcher, ChangeWatcher
 from api.services.background.portal_intake import PortalIntake
 from api.services.background.revocations import RevocationRefresher
-from api.services.background.service_health import ServiceHealth
+from api.services.background.service_health import AdministratorNotifier, ServiceHealth
 from api.services.background.tasks import (
     BatchSigner,
     BulkActRunner,
@@ -181,6 +181,7 @@ class Container:
                 acts.history.starter,
                 refresher,
                 health,
+                AdministratorNotifier(health, database.jobs),
             ),
             secrets=secrets,
             wording=wording,

@@ -113,6 +113,8 @@ _ACT_URL_PATTERNS = {
 def build_case_url(chain: str) -> str:
     """Return the page URL of the case ``type:id``, or "" if it has no page."""
     case_type, _, case_id = chain.partition(":")
+    if case_type == "service":
+        return "/condition"
     if case_type == "casework":
         return f"/nominations/{quote(case_id)}"
     if case_type == "assignment":

@@ -8,21 +8,26 @@ count.
 """
 
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from pathlib import Path
 from shutil import rmtree
 from typing import Self
 
 import click
+from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.operator_errors import describe_operator_error
 from suyton.adapters.persistence import backup as copying
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.scheduled_jobs import Job
 from suyton.cli.backup_folder import DOCUMENTS, MAIN_DATABASE, BackupFolder
 from suyton.cli.base import command, format_console_message, get_console_language, var_option
-from suyton.process import build_sqlite_url
+from suyton.process import CannotStart, build_sqlite_url
 from suyton.settings import Settings
 
 UNFINISHED = ".unfinished"
@@ -66,9 +71,41 @@ class Stores:
 @click.pass_obj
 def backup(environ: Mapping[str, str], folder: Path, keep_days: int, check: bool, home: Path) -> int:
     stores = Stores.locate(environ, home)
-    if check:
+    if not check:
+        return _run_and_record(stores, Job.BACKUP, partial(create_backup, stores, folder, keep_days))
+    if _is_older_backup(folder):  # its state says nothing about the nightly backups
         return verify_newest_backup(stores, folder)
-    return create_backup(stores, folder, keep_days)
+    return _run_and_record(stores, Job.BACKUP_CHECK, partial(verify_newest_backup, stores, folder))
+
+
+def _is_older_backup(folder: Path) -> bool:
+    with suppress(CannotStart, OSError):
+        named = BackupFolder.find(folder)
+        return named != BackupFolder.find(named.path.parent)
+    return False
+
+
+def _run_and_record(stores: Stores, job: Job, action: Callable[[], int]) -> int:
+    """Run the job, and record its outcome for the administrators."""
+    try:
+        status = action()
+    except Exception as error:
+        _record_outcome(stores, job, describe_operator_error(error, get_console_language()) or type(error).__name__)
+        raise
+    _record_outcome(stores, job, format_console_message("console.backup.found_damage") if status else "")
+    return status
+
+
+def _record_outcome(stores: Stores, job: Job, failure: str) -> None:
+    """Record it if the database can be used; if not, the backup's age reveals the failure later."""
+    url = stores.service or stores.databases[MAIN_DATABASE]  # the owner's URL may be the cause
+    with suppress(SQLAlchemyError, CannotStart):
+        if copying.find_database_state(url) is copying.DatabaseState.FILLED:
+            with Database.connect(url) as database:
+                if failure:
+                    database.jobs.record_failure(job, failure)
+                else:
+                    database.jobs.clear_failure(job)
 
 
 def create_backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:

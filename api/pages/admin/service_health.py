@@ -20,6 +20,7 @@ async def show_service_health(ctx: SignedIn) -> Response:
     if not may_see_service_health(ctx.actor, ctx.now):
         raise HTTPException(404)
     troubles = await ctx.container.health.list_failed_checks()
+    troubles += await run_in_threadpool(lambda: tuple(ctx.container.health.check_backups()))
     verifications = await run_in_threadpool(
         ctx.container.database.verifications.list_latest_results, VERIFICATIONS_SHOWN
     )

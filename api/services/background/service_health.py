@@ -16,6 +16,7 @@ from sqlalchemy import make_url
 from sqlalchemy.exc import SQLAlchemyError
 from temporalio.client import Client
 
+from api.services.periodic_task import PeriodicTask
 from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
 from suyton.adapters.documents.signing.binding import find_signing_certificate_problem
 from suyton.adapters.documents.signing.certificates import has_trusted_issuer_with_crl
@@ -23,6 +24,7 @@ from suyton.adapters.documents.signing.trust import Authority, TrustFolder
 from suyton.adapters.monitoring.metrics import TROUBLE
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.email_store import is_relay_refusal
+from suyton.adapters.persistence.scheduled_jobs import Job, ScheduledJobs
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import CertificateExpired, CertificateUntrusted, DomainError
@@ -37,8 +39,8 @@ TEMPORAL_CHECK_TIMEOUT = timedelta(seconds=2)
 MIN_FREE_DISK_MB = 1024
 EXPIRY_WARNING_PERIOD = timedelta(days=30)
 """An office needs some weeks to get a new certificate."""
-MAX_VERIFICATION_AGE = timedelta(days=2)
-"""The audit log is verified nightly; one missed night is tolerated."""
+MAX_NIGHTLY_JOB_AGE = timedelta(days=2)
+"""The audit log is verified and backed up nightly; one missed night is tolerated."""
 MAIL_PERIOD = timedelta(days=1)
 REFUSALS_IN_A_ROW = 5
 """So many refused e-mails, with no accepted one between them, point at the server and not at a mailbox."""
@@ -132,7 +134,7 @@ class ServiceHealth:
         try:
             if self._database.records.is_database_ready():
                 return (
-                    *self._check_audit_log(),
+                    *self.check_audit_log(),
                     *self._check_certificates(),
                     *self._check_portal_backlog(),
                     *self.check_mail(),
@@ -141,7 +143,7 @@ class ServiceHealth:
             pass  # the database went down between two queries
         return (Trouble(DATABASE_UNAVAILABLE),)
 
-    def _check_audit_log(self) -> Iterator[Trouble]:
+    def check_audit_log(self) -> Iterator[Trouble]:
         since = self._began_at
         for last in self._database.verifications.list_latest_results():
             since = last.began_at
@@ -154,8 +156,21 @@ class ServiceHealth:
                 yield Trouble("columns_stale", {"count": last.stale, "at": last.ended_at})
             if last.undestroyed:
                 yield Trouble("files_undestroyed", named=last.undestroyed)
-        if since < datetime.now(UTC) - MAX_VERIFICATION_AGE:
+        if since < datetime.now(UTC) - MAX_NIGHTLY_JOB_AGE:
             yield Trouble("book_unverified", {"since": since})
+        yield from self._check_jobs(Job.VERIFICATION)
+
+    def check_backups(self) -> Iterator[Trouble]:
+        """Yield what is wrong with the backups. Readiness leaves it out: it is public, and users can work on."""
+        yield from self._check_jobs(Job.BACKUP, Job.BACKUP_CHECK)
+        last = self._database.jobs.find_last_backup_time()
+        if last and last < datetime.now(UTC) - MAX_NIGHTLY_JOB_AGE:
+            yield Trouble("backup_old", {"since": last})
+
+    def _check_jobs(self, *jobs: Job) -> Iterator[Trouble]:
+        for job in jobs:
+            if failure := self._database.jobs.find_failure(job):
+                yield Trouble(f"{job}_failed", {"since": failure.since}, (failure.reason,))
 
     def _check_certificates(self) -> Iterator[Trouble]:
         now = datetime.now(UTC)
@@ -237,6 +252,25 @@ class ServiceHealth:
 
     def _check_disk_space(self) -> tuple[Trouble, ...]:
         return tuple(trouble for folder in self._folders for trouble in _check_free_space(folder))
+
+
+class AdministratorNotifier(PeriodicTask):
+    """Keeps a notice to the administrators for each problem of the backups and the nightly check, while it lasts."""
+
+    name = "administrator_notices"
+    pause_seconds = 60.0
+
+    def __init__(self, health: ServiceHealth, jobs: ScheduledJobs) -> None:
+        super().__init__()
+        self._health = health
+        self._jobs = jobs
+
+    async def run_once(self) -> None:
+        await run_in_threadpool(self._sync_notices)
+
+    def _sync_notices(self) -> None:
+        troubles = (*self._health.check_audit_log(), *self._health.check_backups())
+        self._jobs.sync_notices(one.code for one in troubles)
 
 
 def _list_data_folders(settings: Settings) -> Iterator[Path]:

@@ -1,10 +1,12 @@
 """Runs verifications of the whole audit log, and stores their results."""
 
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
 from datetime import UTC, datetime
 from itertools import islice
 
 from sqlalchemy import select
+from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.audit_marks import AuditMarks
@@ -13,6 +15,7 @@ from suyton.adapters.persistence.derived_columns import find_stale_columns
 from suyton.adapters.persistence.erasure import FILES_TO_DESTROY
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row
 from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.persistence.scheduled_jobs import Job, ScheduledJobs
 from suyton.adapters.persistence.tables.audit_log import VerificationRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.adapters.persistence.transparency_log import TransparencyLog
@@ -37,7 +40,15 @@ class SqlVerifications(Queries):
         self._marks = marks
 
     def verify(self, key: str, documents: DocumentStore | None = None, before: str = "") -> Verification:
-        return self._find_stored_result(key) or self._verify_and_store(key, documents, before)
+        jobs = ScheduledJobs(self._transactions)
+        try:
+            result = self._find_stored_result(key) or self._verify_and_store(key, documents, before)
+        except Exception as error:
+            with suppress(SQLAlchemyError):  # the first error says more
+                jobs.record_failure(Job.VERIFICATION, f"{type(error).__name__}: {error}".partition("\n")[0])
+            raise
+        jobs.clear_failure(Job.VERIFICATION)
+        return result
 
     def verify_log_and_record_heads(
         self,

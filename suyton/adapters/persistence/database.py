@@ -44,6 +44,7 @@ from suyton.adapters.persistence.province_settings import ProvinceSettingsStore
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.revocations import SqlRevocationStore
 from suyton.adapters.persistence.rulebooks import SqlRulebookArchive
+from suyton.adapters.persistence.scheduled_jobs import ScheduledJobs
 from suyton.adapters.persistence.signing import ReadPapers, SigningBatches, SqlCertificates
 from suyton.adapters.persistence.stalled_drafts import UnsignedDrafts
 from suyton.adapters.persistence.subject_records import SqlSubjectRecords
@@ -154,6 +155,10 @@ class Database:
         """Record that a full backup was taken."""
         with self._transactions.open_write_session() as session:
             session.add(BackupRow(taken_at=at))
+
+    @property
+    def jobs(self) -> ScheduledJobs:
+        return ScheduledJobs(self._transactions)
 
     @property
     def connections_in_use(self) -> int:

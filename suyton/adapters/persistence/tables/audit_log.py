@@ -144,6 +144,16 @@ class BackupRow(Base):
     taken_at: Mapped[datetime] = mapped_column(primary_key=True)
 
 
+class JobFailureRow(Base):
+    """Exists from the failure of a backup or nightly check until the same job succeeds."""
+
+    __tablename__ = "job_failures"
+
+    job: Mapped[str] = mapped_column(primary_key=True)
+    since: Mapped[datetime]
+    reason: Mapped[str]
+
+
 class MarkRow(Base):
     """The head of an audit chain as recorded by a verification. Append-only, like audit entries."""
 
