@@ -25,6 +25,7 @@ cli = CommandGroup(
         "worker": ("workers:run_worker", "Run a Temporal worker (SUYTON_* settings)."),
         "check-worker": ("workers:report_whether_worker_polls", "Check that a worker here polls Temporal."),
         "migrate": ("production:migrate", "Migrate the database to this version's schema."),
+        "doctor": ("doctor:doctor", "Run every check, and name the next step for each problem."),
         "verify": ("verify:verify_stored_data", "Verify the audit log, all cases and documents."),
         "backup": ("backup:backup", "Back up Temporal, the database and the documents."),
         "restore": ("restore:restore", "Restore a backup, while the service is stopped."),

@@ -69,6 +69,9 @@ log = logging.getLogger("suyton")
 
 province_group = CommandGroup()
 
+HASH_FILE = "book-sum"
+"""Where the embedded service's folder keeps the hash of the audit log."""
+
 
 def verify_service_data(
     environ: Mapping[str, str], home: Path, hash_file: Path | None, checkpoints: Sequence[Path] = ()
@@ -80,7 +83,7 @@ def verify_service_data(
     and do not change the status.
     """
     if hash_file is None and "SUYTON_DATABASE_URL" not in environ:
-        hash_file = home / "book-sum"
+        hash_file = home / HASH_FILE
 
     def check(database: Database) -> int:
         saved = [Checkpoint.parse_unverified(file.read_text("utf-8")) for file in checkpoints]
@@ -162,7 +165,7 @@ def verify_audit_log_and_documents(
 ) -> int:
     """Verify the whole audit log and the documents. Return 1 if anything is broken."""
     chains = database.records.count_audit_chains()
-    before = hash_file.read_text().strip() if hash_file and hash_file.exists() else ""
+    before = read_saved_hash(hash_file)
     errors = 0
     progress = partial(_print_audit_chain_progress, chains)
     try:
@@ -184,6 +187,10 @@ def verify_audit_log_and_documents(
         return 1
     click.echo(f"✓ All {chains} chains are intact. Hash of the audit log: {log_hash}")
     return 0
+
+
+def read_saved_hash(hash_file: Path | None) -> str:
+    return hash_file.read_text().strip() if hash_file and hash_file.exists() else ""
 
 
 def _print_audit_chain_progress(total_chains: int, done: int) -> None:

@@ -131,8 +131,11 @@ def format_workflow_mismatch_report(
     if len(found) > max(lost, len(repaired)):
         yield UNREPAIRED_ADVICE
     for one in found:
-        gap = GAP_DESCRIPTIONS[one.gap].format(known=one.known, registered=one.registered)
-        yield f"{'✓' if one in repaired else '✗'} {one.chain}: {gap}."
+        yield f"{'✓' if one in repaired else '✗'} {describe_gap(one)}"
+
+
+def describe_gap(found: CaseGap) -> str:
+    return f"{found.chain}: {GAP_DESCRIPTIONS[found.gap].format(known=found.known, registered=found.registered)}."
 
 
 async def _wait_for_worker(client: Client) -> None:

@@ -114,7 +114,7 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         monitor = stack.enter_context(monitor_process(database, options.metrics_address))
         client = await connect(temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime)
         await register_attributes_and_schedules(client)
-        settings = _build_settings(options, instance, temporal, _choose_demo_overlay(demonstration))
+        settings = _build_settings(options, instance, temporal, choose_demo_overlay(demonstration))
         stack.enter_context(share_embedded_settings(instance.home, settings))
         paperwork = build_decision_pdf_adapters(
             settings,
@@ -192,7 +192,7 @@ def migrate_and_seed_database(database: Database, store: FolderStore, demo_id: s
         if province_id == "bac-kan":
             subject_records.load_demo_records(database, store, loaded)
     try:
-        packs = RulePacks.load(overlay=_choose_demo_overlay(province_id))
+        packs = RulePacks.load(overlay=choose_demo_overlay(province_id))
         rulebooks = archive_rulebooks(packs, database.rulebooks)
     except CannotStart as error:
         raise CannotStart(f"{error} Or begin a new demonstration: --var ANOTHER_FOLDER.") from error
@@ -214,7 +214,7 @@ def describe_demonstration(demo_province_id: str) -> Demonstration | None:
     return Demonstration(password, FEATURED_LOGINS)
 
 
-def _choose_demo_overlay(demo_province_id: str) -> str:
+def choose_demo_overlay(demo_province_id: str) -> str:
     """Return the rule overlay for a demo province; only Bắc Kạn uses one.
 
     Sơn Hà's overlay shows everything that a province may set, and requires more evidence than its

@@ -43,6 +43,23 @@ def read_running_service_settings(environ: Mapping[str, str], home: Path) -> Set
     raise CannotStart(cause="not_running", folder=home)
 
 
+def read_service_settings(environ: Mapping[str, str], home: Path) -> Settings:
+    """Read the settings for a check that needs no Temporal, so that the embedded service may be stopped."""
+    if "SUYTON_DATABASE_URL" in environ:
+        return Settings.read(environ)
+    folder = StateFolder(home)
+    running = _read_embedded_settings(home).get("SUYTON_PAYLOAD_KEYS_FILE")
+    named = running if running is not None else environ.get("SUYTON_PAYLOAD_KEYS_FILE")
+    own = folder.payload_keys_file if folder.payload_keys_file.exists() else None
+    return Settings(
+        database_url=folder.database_url,
+        temporal_address="",
+        store_dir=folder.documents_dir,
+        trust_dir=folder.trusted_authorities_dir,
+        payload_keys_file=Path(named) if named else own,
+    )
+
+
 def find_public_url(environ: Mapping[str, str], home: Path | None = None) -> str:
     embedded = _read_embedded_settings(home) if home and "SUYTON_DATABASE_URL" not in environ else {}
     return {**environ, **embedded}.get("SUYTON_PUBLIC_URL") or Settings.public_url

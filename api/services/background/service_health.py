@@ -65,10 +65,11 @@ class ServiceHealth:
         self,
         settings: Settings,
         database: Database,
-        client: Client,
+        client: Client | None,
         list_stuck_dossiers: Callable[[], Mapping[str, str]] = dict,
         get_mirrored_folder: Callable[[], Path | None] = find_no_mirrored_folder,
     ) -> None:
+        """Take None as ``client`` to run only the checks that need no Temporal."""
         self._database = database
         self._unreceived = list_stuck_dossiers
         self._client = client
@@ -87,8 +88,8 @@ class ServiceHealth:
             if time.monotonic() - self._looked_at >= CACHE_SECONDS:
                 database, temporal, disk = await asyncio.gather(
                     run_in_threadpool(self._run_database_backed_checks),
-                    self._check_temporal(),
-                    run_in_threadpool(self._check_disk_space),
+                    self.check_temporal(polled_after=self._began_at),
+                    run_in_threadpool(self.check_disk_space),
                 )
                 self._found = (*database, *temporal, *disk)
                 self._looked_at = time.monotonic()
@@ -108,7 +109,10 @@ class ServiceHealth:
         for kind in self._counted:
             TROUBLE.labels(kind).set(kind in found)
 
-    async def _check_temporal(self) -> tuple[Trouble, ...]:
+    async def check_temporal(self, polled_after: datetime | None = None) -> tuple[Trouble, ...]:
+        """Check Temporal and the workers. Beside a sound worker, others count only if they ``polled_after``."""
+        if self._client is None:
+            return (Trouble("engine_away"),)
         try:
             workers = await list_worker_statuses(self._client, within=TEMPORAL_CHECK_TIMEOUT)
         except TEMPORAL_UNAVAILABLE_ERRORS:
@@ -116,15 +120,17 @@ class ServiceHealth:
         if not workers:
             return (Trouble("worker_away"),)
         if wanted := [one for one in workers if one.gets_tasks or one.waits_for_migration]:
-            return await self._check_workers(wanted)
+            return await self._check_workers(self._client, wanted, polled_after)
         return (Trouble("version_not_current", named=tuple(one.name for one in workers)),)
 
-    async def _check_workers(self, workers: list[WorkerStatus]) -> tuple[Trouble, ...]:
-        keys_in_use = await sample_keys_in_use(self._client, self._began_at, within=TEMPORAL_CHECK_TIMEOUT)
-        problems = {one: one.find_problem(list_key_ids(self._client), keys_in_use) for one in workers}
-        if None in problems.values():
+    async def _check_workers(
+        self, client: Client, workers: list[WorkerStatus], polled_after: datetime | None
+    ) -> tuple[Trouble, ...]:
+        keys_in_use = await sample_keys_in_use(client, self._began_at, within=TEMPORAL_CHECK_TIMEOUT)
+        problems = {one: one.find_problem(list_key_ids(client), keys_in_use) for one in workers}
+        if polled_after and None in problems.values():
             # Temporal still lists the workers that an upgrade stopped just before it started this process.
-            problems = {one: problem for one, problem in problems.items() if one.polled_at > self._began_at}
+            problems = {one: problem for one, problem in problems.items() if one.polled_at > polled_after}
         return tuple(
             Trouble(code, named=tuple(one.name for one in problems if problems[one] == code))
             for code in sorted({problem for problem in problems.values() if problem})
@@ -135,8 +141,8 @@ class ServiceHealth:
             if self._database.records.is_database_ready():
                 return (
                     *self.check_audit_log(),
-                    *self._check_certificates(),
-                    *self._check_portal_backlog(),
+                    *self.check_certificates(),
+                    *self.check_portal_backlog(),
                     *self.check_mail(),
                 )
         except SQLAlchemyError:
@@ -172,7 +178,7 @@ class ServiceHealth:
             if failure := self._database.jobs.find_failure(job):
                 yield Trouble(f"{job}_failed", {"since": failure.since}, (failure.reason,))
 
-    def _check_certificates(self) -> Iterator[Trouble]:
+    def check_certificates(self) -> Iterator[Trouble]:
         now = datetime.now(UTC)
         try:
             trusted = self._trust.load_snapshot()
@@ -228,7 +234,7 @@ class ServiceHealth:
         subject, issuer = certificate.subject, certificate.issuer
         return CertificateUntrusted(subject=subject, issuer=issuer, cause="file_missing", authority=issuer)
 
-    def _check_portal_backlog(self) -> Iterator[Trouble]:
+    def check_portal_backlog(self) -> Iterator[Trouble]:
         unreported = {one.chain: one.reason for one in self._database.untold.list_items_by_chain().values()}
         if waiting := {**unreported, **self._unreceived()}:
             named = tuple(f"{dossier}: {reason}" for dossier, reason in waiting.items())
@@ -250,7 +256,7 @@ class ServiceHealth:
         refusals = self._database.letters.list_refusals_since(datetime.now(UTC) - MAIL_PERIOD)
         return {"accepted": refusals.count(""), "refused": sum(map(bool, refusals))}
 
-    def _check_disk_space(self) -> tuple[Trouble, ...]:
+    def check_disk_space(self) -> tuple[Trouble, ...]:
         return tuple(trouble for folder in self._folders for trouble in _check_free_space(folder))
 
 

@@ -26,6 +26,8 @@ from suyton.transparency.notes import Checkpoint
 
 MAX_STORED_FINDINGS = 100
 """How many findings of each kind are stored; ``suyton verify`` prints them all."""
+WHOLE_LOG = "book"
+"""The chain that a broken link names if the audit log differs from its earlier hash."""
 
 
 class SqlVerifications(Queries):
@@ -50,7 +52,7 @@ class SqlVerifications(Queries):
         jobs.clear_failure(Job.VERIFICATION)
         return result
 
-    def verify_log_and_record_heads(
+    def find_broken_links(
         self,
         documents: DocumentStore | None = None,
         earlier_hash: str = "",
@@ -59,16 +61,26 @@ class SqlVerifications(Queries):
     ) -> Iterator[BrokenLink]:
         """Verify each chain, then the audit log as a whole, and yield the broken links.
 
-        The whole is checked against ``earlier_hash``, the transparency log and the external ``checkpoints``. At the
-        end, the intact chains are marked and a checkpoint is signed.
+        The whole is checked against ``earlier_hash``, the transparency log and the external ``checkpoints``. Without
+        such checkpoints, nothing is written.
         """
+        yield from self._records.find_broken_audit_links(documents, on_progress)
+        if earlier_hash and not self._marks.old_chain_heads_match_hash(earlier_hash):
+            yield BrokenLink(WHOLE_LOG, 1, f"its hash was {earlier_hash}; it has since been restored or rewritten")
+        yield from self._log.verify_against_checkpoints(checkpoints)
+
+    def verify_log_and_record_heads(
+        self,
+        documents: DocumentStore | None = None,
+        earlier_hash: str = "",
+        on_progress: Callable[[int], object] = int,
+        checkpoints: Iterable[Checkpoint] = (),
+    ) -> Iterator[BrokenLink]:
+        """Yield the broken links, then mark the intact chains and sign a checkpoint."""
         broken = set()
-        for link in self._records.find_broken_audit_links(documents, on_progress):
+        for link in self.find_broken_links(documents, earlier_hash, on_progress, checkpoints):
             broken.add(link.chain)
             yield link
-        if earlier_hash and not self._marks.old_chain_heads_match_hash(earlier_hash):
-            yield BrokenLink("book", 1, f"its hash was {earlier_hash}; it has since been restored or rewritten")
-        yield from self._log.verify_against_checkpoints(checkpoints)
         self._marks.record_verified_chain_heads(failed_chains=broken)
         self._log.sign_checkpoint_if_log_grew()
 

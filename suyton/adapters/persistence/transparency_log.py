@@ -17,7 +17,7 @@ from sqlalchemy import Select, bindparam, exists, func, insert, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit_log import insert_if_absent
-from suyton.adapters.persistence.audit_order import AuditLogOrder
+from suyton.adapters.persistence.audit_order import LAST_POSITION, AuditLogOrder
 from suyton.adapters.persistence.audit_queries import build_entries_for_reader
 from suyton.adapters.persistence.nomination_queries import EVERYTHING
 from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, CheckpointRow, EntryRow, TileRow
@@ -197,13 +197,16 @@ class TransparencyLog(Queries):
 
     def verify_against_checkpoints(self, external_checkpoints: Iterable[Checkpoint] = ()) -> Iterator[BrokenLink]:
         """Yield mismatches between the audit log and the checkpoints, rereading all hashes and trusting no tile."""
-        size, tree, verified_size = self._order.assign_and_get_last_position(), StreamedTree(), 0
+        if external_checkpoints := tuple(external_checkpoints):  # after a restore, their entries may await positions
+            self._order.assign_and_get_last_position()
+        tree, verified_size = StreamedTree(), 0
         with self._transactions.open_read_session() as session:
             latest = select(CheckpointRow.origin).order_by(CheckpointRow.at.desc()).limit(1)
             own = session.scalars(_CHECKPOINT_NOTES, {"origin": session.scalar(latest)}).all()
             signed = sorted(
                 (*map(Checkpoint.parse_unverified, own), *external_checkpoints), key=lambda checkpoint: checkpoint.size
             )
+            size = session.scalar(LAST_POSITION) or 0
             if session.scalar(select(exists(_UNPOSITIONED_ENTRIES))):
                 yield BrokenLink("log", size, "some entries have no global position")
             with closing(

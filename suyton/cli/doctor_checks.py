@@ -1,0 +1,303 @@
+"""The checks of ``suyton doctor``: the read-only parts of the other commands and of the health checks."""
+
+import asyncio
+import io
+import ssl
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, redirect_stdout, suppress
+from dataclasses import dataclass
+from datetime import datetime
+from enum import Enum
+from functools import cache, partial
+from pathlib import Path
+from typing import TypeVar
+
+import httpx
+from temporalio.client import Client
+
+from api.services.background.service_health import ServiceHealth, Trouble
+from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, WorkflowRepairer
+from suyton.adapters.documents.configured import build_document_store
+from suyton.adapters.documents.mirrored_files import MirroredFiles
+from suyton.adapters.payloads.keys import list_unpromoted_key_ids, read_payload_keys
+from suyton.adapters.persistence.audit_verification_runs import WHOLE_LOG
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.page_check import check_pages_readable
+from suyton.adapters.rules import DataFileFault, RulePacks
+from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, check_edition_unchanged
+from suyton.cli.backup import Stores, verify_newest_backup
+from suyton.cli.base import format_console_message, get_console_language
+from suyton.cli.production import HASH_FILE, locate_stores, open_ready_database, read_saved_hash
+from suyton.cli.repair import describe_gap
+from suyton.cli.serve import choose_demo_overlay, find_demo_province_id
+from suyton.cli.service_settings import read_running_service_settings, read_service_settings
+from suyton.domain.calendar import HANOI
+from suyton.process import CannotStart
+from suyton.settings import Settings
+from workflows.connection import connect_from_settings
+
+T = TypeVar("T")
+
+API_TIMEOUT_SECONDS = 10
+NO_WORKER_ANSWERS = frozenset({"engine_away", "worker_away", "version_not_current", "worker_keys"})
+"""With one of these troubles, every query of a workflow would wait for its timeout."""
+CHECKED_AFRESH = frozenset({"invariants_violated", "columns_stale"})
+"""What the nightly check found of these may have been mended since."""
+
+
+class Verdict(Enum):
+    """From the worst to the best, each with its sign."""
+
+    DAMAGED = "✗"
+    UNCHECKED = "?"
+    WARNING = "!"
+    OK = "✓"
+
+
+@dataclass(frozen=True)
+class Finding:
+    verdict: Verdict
+    message: str
+    """What was found, and what to do next."""
+    details: Sequence[str] = ()
+
+
+Check = Callable[[], Iterable[Finding]]
+
+
+class ServiceChecks(ExitStack):
+    """The checks of one service. Each opens only what it needs, and raises if it cannot."""
+
+    def __init__(self, environ: Mapping[str, str], home: Path, backups: Path | None) -> None:
+        super().__init__()
+        self._environ, self._home, self._backups = environ, home, backups
+        self._is_embedded = "SUYTON_DATABASE_URL" not in environ
+        self._run = self.enter_context(asyncio.Runner()).run
+        self._reported_troubles: set[str] = set()
+        self._get_stores = _once(lambda: locate_stores(environ, home))
+        self._get_database = _once(lambda: self.enter_context(open_ready_database(self._get_stores())))
+        self._get_client = _once(self._connect_to_temporal)
+        self._get_temporal_troubles = _once(self._find_temporal_troubles)
+
+    def list_checks(self) -> Mapping[str, Check]:
+        """List the checks by their key in ``console.doctor.check``, the slow ones last."""
+        return {
+            "database": self._check_database,
+            "payload_keys": self._check_payload_keys,
+            "temporal": self._check_temporal,
+            "disk": lambda: self._describe_troubles(self._build_health().check_disk_space()),
+            "rules": self._check_rules,
+            "certificates": lambda: self._describe_troubles(self._build_ready_health().check_certificates()),
+            "messages": self._check_mail_and_portal,
+            "backups": self._check_backups,
+            "nightly": self._check_nightly_results,
+            "api": self._check_api,
+            "pages": self._check_pages,
+            "audit_log": self._check_audit_log,
+            "invariants": self._check_invariants,
+            "workflows": self._check_workflows,
+            **({"newest_backup": partial(self._check_newest_backup, self._backups)} if self._backups else {}),
+        }
+
+    # --- what the checks need ---
+
+    def _read_settings(self) -> Settings:
+        self._get_stores()
+        return read_service_settings(self._environ, self._home)
+
+    def _read_running_settings(self) -> Settings:
+        self._get_stores()
+        return read_running_service_settings(self._environ, self._home)
+
+    def _connect_to_temporal(self) -> Client:
+        settings = self._read_running_settings()
+        rules = self.enter_context(Database.connect(settings.database_url)).rulebooks
+        return self._run(connect_from_settings(settings, read_payload_keys(settings), rules=rules, lazy=True))
+
+    def _build_health(self, client: Client | None = None) -> ServiceHealth:
+        settings = self._read_settings()
+        database = self.enter_context(Database.connect(settings.database_url))
+        uploaded = MirroredFiles(build_document_store(settings), database.centres.list_uploaded_files)
+        return ServiceHealth(settings, database, client, get_mirrored_folder=uploaded.sync_folder)
+
+    def _build_ready_health(self) -> ServiceHealth:
+        self._get_database()
+        return self._build_health()
+
+    def _find_temporal_troubles(self) -> tuple[Trouble, ...]:
+        return self._run(self._build_health(self._get_client()).check_temporal())
+
+    def _load_rule_packs(self) -> RulePacks:
+        if self._is_embedded:
+            return RulePacks.load(overlay=choose_demo_overlay(find_demo_province_id(self._get_database())))
+        return RulePacks.load(overlay=self._get_stores().province_overlay)
+
+    def _describe_troubles(self, troubles: Iterable[Trouble], verdict: Verdict = Verdict.WARNING) -> Iterator[Finding]:
+        for one in troubles:
+            self._reported_troubles.add(one.code)
+            yield Finding(verdict, format_console_message(f"condition.{one.code}", **one.facts), one.named)
+
+    # --- the checks ---
+
+    def _check_database(self) -> Iterable[Finding]:
+        self._get_database()
+        return ()
+
+    def _check_payload_keys(self) -> Iterator[Finding]:
+        settings = self._read_settings()
+        keys, file = read_payload_keys(settings), settings.payload_keys_file
+        if keys and file and list_unpromoted_key_ids(file):
+            yield _build_finding(Verdict.WARNING, "key_unpromoted", file=file)
+        elif keys and len(keys.keys) > 1:
+            yield _build_finding(Verdict.OK, "older_keys")
+
+    def _check_temporal(self) -> Iterator[Finding]:
+        return self._describe_troubles(self._get_temporal_troubles())
+
+    def _check_rules(self) -> Iterator[Finding]:
+        try:
+            packs = self._load_rule_packs()
+        except DataFileFault as error:
+            yield _build_finding(Verdict.DAMAGED, "rules_invalid", details=str(error).splitlines())
+            return
+        database = self._get_database()
+        in_use = database.rulebooks.list_rulebooks_in_use()
+        for rulebook in packs.packs():
+            try:
+                check_edition_unchanged(rulebook, in_use)
+            except CannotStart as error:
+                yield Finding(Verdict.DAMAGED, str(error))
+        for province in database.records.list_provinces():
+            own = packs.apply_province_rules(database.rulebooks.get_province_rules(province.id))
+            if rejected := own.list_rejected_rules(datetime.now(HANOI).date()):
+                details = [f"{province.id}: {rule.key.removesuffix('@')}: {why}" for rule, why in rejected.items()]
+                yield _build_finding(Verdict.WARNING, "rules_left_out", details)
+
+    def _check_mail_and_portal(self) -> Iterator[Finding]:
+        health = self._build_ready_health()
+        return self._describe_troubles((*health.check_mail(), *health.check_portal_backlog()))
+
+    def _check_backups(self) -> Iterator[Finding]:
+        troubles = [*self._build_ready_health().check_backups()]
+        yield from self._describe_troubles(troubles)
+        if not troubles:
+            last = self._get_database().jobs.find_last_backup_time()
+            yield (
+                _build_finding(Verdict.OK, "backed_up", at=last)
+                if last
+                else _build_finding(Verdict.WARNING, "no_backup")
+            )
+
+    def _check_nightly_results(self) -> Iterator[Finding]:
+        for trouble in self._build_ready_health().check_audit_log():
+            self._reported_troubles.add(trouble.code)
+            if trouble.code == "book_broken" and WHOLE_LOG in trouble.named:  # only Temporal has that hash
+                yield _build_finding(Verdict.DAMAGED, "nightly_hash_differs", at=trouble.facts["at"])
+            elif trouble.code == "book_broken":
+                yield _build_finding(Verdict.WARNING, "nightly_found_damage", at=trouble.facts["at"])
+            elif trouble.code not in CHECKED_AFRESH:
+                yield from self._describe_troubles([trouble])
+
+    def _check_api(self) -> Iterator[Finding]:
+        """Ask for readiness, and report what only the API's own process can see."""
+        settings = self._read_running_settings()
+        local = () if self._is_embedded else (f"http://{_bracket_ipv6(settings.api_host)}:{settings.api_port}",)
+        urls = [f"{one}/health/ready" for one in dict.fromkeys((*local, settings.public_url))]
+        troubles = next((found for url in urls if (found := _ask_for_troubles(url)) is not None), None)
+        if troubles is None:
+            yield _build_finding(Verdict.UNCHECKED, "api_away", urls)
+            return
+        for code, message in troubles.items():
+            if code not in self._reported_troubles:
+                yield Finding(Verdict.WARNING, message)
+
+    def _check_pages(self) -> Iterable[Finding]:
+        check_pages_readable(self._get_database().engine)
+        return ()
+
+    def _check_audit_log(self) -> Iterator[Finding]:
+        database, hash_file = self._get_database(), self._home / HASH_FILE
+        saved_hash = read_saved_hash(hash_file if self._is_embedded else None)
+        broken = []
+        try:
+            for link in database.verifications.find_broken_links(build_document_store(self._get_stores()), saved_hash):
+                if link.chain == WHOLE_LOG:
+                    yield _build_finding(Verdict.DAMAGED, "hash_differs", file=hash_file)
+                else:
+                    broken.append(f"{link.chain}, entry {link.sequence}: {link.fault}")
+        finally:  # damage counts even if the check then breaks off
+            if broken:
+                yield _build_finding(Verdict.DAMAGED, "log_broken", broken, count=len(broken))
+        if stale := database.verifications.list_stale_columns():
+            yield _build_finding(Verdict.WARNING, "columns_stale", count=len(stale))
+
+    def _check_invariants(self) -> Iterator[Finding]:
+        if found := [f"[{one.code}] {one}." for one in self._get_database().consistency.find_violations()]:
+            yield _build_finding(Verdict.WARNING, "violations", found, count=len(found))
+
+    def _check_workflows(self) -> Iterator[Finding]:
+        database = self._get_database()
+        if NO_WORKER_ANSWERS & {one.code for one in self._get_temporal_troubles()}:
+            yield _build_finding(Verdict.UNCHECKED, "same_cause", check=_format("check.temporal"))
+            return
+        rulebooks = ArchivedRulebooks(RulePacks.load(), database.rulebooks)  # only a restart would use them
+        gaps = self._run(WorkflowRepairer(self._get_client(), database, rulebooks).list_out_of_sync_cases())
+        by_advice: dict[str, list[str]] = {}
+        for one in gaps:
+            by_advice.setdefault(_choose_advice(one), []).append(describe_gap(one))
+        for advice, details in by_advice.items():
+            verdict = Verdict.UNCHECKED if advice == "workflows_silent" else Verdict.DAMAGED
+            yield _build_finding(verdict, advice, details, count=len(details))
+
+    def _check_newest_backup(self, folder: Path) -> Iterator[Finding]:
+        with redirect_stdout(io.StringIO()) as printed:
+            status = verify_newest_backup(Stores.locate(self._environ, self._home), folder)
+        if status:
+            details = [line for line in printed.getvalue().splitlines() if line.startswith(Verdict.DAMAGED.value)]
+            yield _build_finding(Verdict.DAMAGED, "backup_damaged", details, folder=folder)
+
+
+def _format(key: str, **facts: object) -> str:
+    return format_console_message(f"console.doctor.{key}", **facts)
+
+
+def _build_finding(verdict: Verdict, key: str, details: Sequence[str] = (), **facts: object) -> Finding:
+    return Finding(verdict, _format(key, **facts), details)
+
+
+def _choose_advice(found: CaseGap) -> str:
+    if found.gap in REPAIRABLE_GAPS:
+        return "workflows_lost"
+    return "workflows_silent" if found.gap is Gap.SILENT else "workflows_ahead"
+
+
+def _ask_for_troubles(url: str) -> Mapping[str, str] | None:
+    """Return the messages of a readiness response by their code, or None if the API does not answer there."""
+    headers, authorities = {"Accept-Language": get_console_language()}, ssl.create_default_context()
+    with suppress(httpx.HTTPError, httpx.InvalidURL, ValueError, LookupError, TypeError):
+        # No proxy: it is for requests that leave the province's network.
+        response = httpx.get(url, headers=headers, timeout=API_TIMEOUT_SECONDS, verify=authorities, trust_env=False)
+        return {one["code"]: one["said"] for one in response.json()["troubles"]}
+    return None
+
+
+def _bracket_ipv6(host: str) -> str:
+    return f"[{host}]" if ":" in host else host
+
+
+def _once(open_resource: Callable[[], T]) -> Callable[[], T]:
+    """Cache the result, and the error too, so that only the first check waits for a server that does not answer."""
+
+    @cache
+    def attempt() -> T | Exception:
+        try:
+            return open_resource()
+        except Exception as error:
+            return error
+
+    def get() -> T:
+        if isinstance(result := attempt(), Exception):
+            raise result
+        return result
+
+    return get
