@@ -46,6 +46,8 @@ def test_people_go_on_from_a_backup_that_was_taken_while_they_worked(postgres_ma
     status, output = machine.verify()
     assert status == 0, output
     assert machine.run("repair")[0] == 0
+    status, output = machine.run("doctor", "--backups", str(backups))
+    assert (status, "✓ Workflows" in output) == (0, True), output
     machine.assert_invariants_hold()
 
 

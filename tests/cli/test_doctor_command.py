@@ -1,0 +1,167 @@
+"""``suyton doctor`` runs every check that it can, changes nothing, and names the next command."""
+
+import json
+import shutil
+import sqlite3
+from contextlib import closing
+from unittest.mock import AsyncMock, Mock
+
+import pytest
+
+from api.services.temporal.repairs import CaseGap, Gap
+from suyton.__main__ import run
+from suyton.adapters.payloads.keys import append_new_key_to_file, create_key_file
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.scheduled_jobs import Job
+from tests.adapters.persistence import samples
+from tests.support.small_servers import closed_address, serving_text
+from tests.support.tampering import corrupt_page, tamper
+
+
+@pytest.fixture
+def home(tmp_path, sqlite_template):
+    """The folder of a stopped embedded service, with one case."""
+    (home := tmp_path / "var").mkdir()
+    shutil.copyfile(sqlite_template, home / "suyton.db")
+    with connect(home) as database:
+        database.register.record_round(samples.opened_round(2023))
+    return home
+
+
+@pytest.fixture
+def doctor(home, capsys):
+    def run_doctor(*flags, **environ):
+        capsys.readouterr()
+        return run(["doctor", "--var", str(home), *map(str, flags)], environ), capsys.readouterr().out
+
+    return run_doctor
+
+
+@pytest.fixture
+def production(home):
+    """Settings by which neither Temporal nor the API answers."""
+    with closed_address() as nobody:
+        yield {
+            "SUYTON_DATABASE_URL": f"sqlite:///{home}/suyton.db",
+            "SUYTON_STORE_DIR": str(home / "documents"),
+            "SUYTON_TEMPORAL_ADDRESS": nobody,
+            "SUYTON_API_PORT": nobody.partition(":")[2],
+            "SUYTON_PUBLIC_URL": f"http://{nobody}",
+        }
+
+
+@pytest.fixture
+def workflow_gaps(monkeypatch):
+    """Stand in for a Temporal with a sound worker; tests/faults/test_restored.py has a real one."""
+    health, repairer = "api.services.background.service_health", "api.services.temporal.repairs.WorkflowRepairer"
+    monkeypatch.setattr(f"{health}.ServiceHealth.check_temporal", AsyncMock(return_value=()))
+    monkeypatch.setattr(f"{repairer}.list_out_of_sync_cases", AsyncMock(return_value=(gaps := [])))
+    return gaps
+
+
+def connect(home):
+    return Database.connect(f"sqlite:///{home}/suyton.db")
+
+
+def dump(home):
+    with closing(sqlite3.connect(home / "suyton.db")) as connection:
+        return [*connection.iterdump()]
+
+
+def find_line(printed, start):
+    [line] = [line for line in printed.splitlines() if line.startswith(start)]
+    return line
+
+
+def test_a_stopped_service_is_checked_as_far_as_possible_and_stays_unchanged(home, doctor):
+    before = dump(home)
+    status, printed = doctor()
+    assert (status, printed.count("Start `suyton serve`"), printed.count("\n? ")) == (2, 1, 3)
+    assert "✓ Audit log and documents" in printed
+    assert "`suyton repair data`" in find_line(printed, "! Invariants")  # the case's units have no officers
+    assert (dump(home), [file.name for file in home.iterdir()]) == (before, ["suyton.db"])
+
+
+def test_damage_outranks_what_could_not_be_checked_in_both_languages(home, doctor):
+    with connect(home) as database:
+        tamper(database, "UPDATE rounds SET year = 2022")
+    for language, title in (("en", "✗ Audit log"), ("vi_VN", "✗ Sổ")):
+        status, printed = doctor(LANG=language)
+        assert (status, "`suyton restore" in find_line(printed, title)) == (1, True)
+        assert "    round:2023.vhxh, entry 1" in printed
+
+
+def test_a_corrupt_page_is_damage_and_stops_no_other_check(home, doctor):
+    corrupt_page(f"sqlite:///{home}/suyton.db", "notices")
+    status, printed = doctor()
+    assert (status, "`suyton restore`" in find_line(printed, "✗ Database files")) == (1, True)
+    assert "✓ Audit log and documents" in printed
+
+
+def test_an_old_copy_of_the_database_is_found_by_the_saved_hashes(home, doctor):
+    (home / "book-sum").write_text("9:other")
+    with connect(home) as database:
+        database.verifications.verify("tonight", before="9:other")
+    status, printed = doctor()
+    assert (status, "book-sum" in find_line(printed, "✗ Audit log")) == (1, True)
+    assert "`temporal schedule delete" in find_line(printed, "✗ Nightly check")
+
+
+def test_a_defect_in_one_check_is_no_damage(doctor, monkeypatch):
+    monkeypatch.setattr("shutil.disk_usage", Mock(side_effect=RuntimeError("a defect")))
+    status, printed = doctor()
+    assert (status, "RuntimeError" in find_line(printed, "? Disk space"), "✓ Rules" in printed) == (2, True, True)
+
+
+def test_without_any_server_each_cause_is_named_once(doctor, production):
+    url = f"postgresql://suyton:secret@{production['SUYTON_TEMPORAL_ADDRESS']}/suyton"
+    status, printed = doctor(**production | {"SUYTON_DATABASE_URL": url})
+    assert (status, printed.count("correct SUYTON_DATABASE_URL"), "secret" in printed) == (2, 1, False)
+    assert "Start Temporal" in find_line(printed, "! Temporal")
+    assert "Start `suyton api`" in find_line(printed, "? API")
+
+
+def test_bad_keys_and_rules_stop_no_other_check(doctor, production, tmp_path):
+    (bad := tmp_path / "bad.toml").write_text("[")
+    status, printed = doctor(**production, SUYTON_PAYLOAD_KEYS_FILE=str(bad), SUYTON_PROVINCE_OVERLAY=str(bad))
+    assert (status, str(bad) in find_line(printed, "? Payload keys")) == (1, True)
+    assert "cannot be loaded" in find_line(printed, "✗ Rules")
+    assert "✓ Certificates" in printed
+
+
+def test_warnings_alone_exit_with_0_and_the_api_adds_only_its_own(home, doctor, production, workflow_gaps):
+    create_key_file(keys := home / "payload.keys")
+    append_new_key_to_file(keys)
+    with connect(home) as database:
+        database.letters.record_outage("ConnectionRefusedError")
+        database.jobs.record_failure(Job.BACKUP, "The disk is full")
+    troubles = [{"code": code, "said": f"said of {code}"} for code in ("mail_away", "portal_waits")]
+    with serving_text(json.dumps({"troubles": troubles})) as api:
+        status, printed = doctor(
+            **production | {"SUYTON_PUBLIC_URL": f"http://{api}", "SUYTON_PAYLOAD_KEYS_FILE": str(keys)}
+        )
+    assert (status, find_line(printed, "! API")) == (0, "! API: said of portal_waits")
+    assert f"`suyton payload-keys promote {keys}`" in find_line(printed, "! Payload keys")
+    assert "`suyton backup FOLDER`.\n    The disk is full" in printed
+
+
+@pytest.mark.parametrize(
+    ("gap", "status", "advice"),
+    [(Gap.GONE, 1, "`suyton repair`;"), (Gap.AHEAD, 1, "`suyton restore"), (Gap.SILENT, 2, "workers' log")],
+)
+def test_each_kind_of_workflow_gap_has_its_own_next_step(doctor, production, workflow_gaps, gap, status, advice):
+    workflow_gaps += [CaseGap(f"nomination:{number}", gap, 1) for number in range(12)]
+    found, printed = doctor(**production)
+    assert (found, advice in find_line(printed, f"{'✗' if status == 1 else '?'} Workflows")) == (status, True)
+    assert "    And 2 more." in printed
+
+
+def test_a_named_folder_of_backups_is_test_restored_and_nothing_is_recorded(home, doctor, tmp_path):
+    assert "There is no backup" in find_line(doctor("--backups", tmp_path)[1], "? Test restore")
+    shutil.copyfile(home / "suyton.db", home / "temporal.db")
+    assert run(["backup", str(tmp_path), "--var", str(home)], {}) == 0
+    assert "✓ Test restore" in doctor("--backups", tmp_path)[1]
+    next(tmp_path.glob("2*/engine-1")).unlink()
+    before = dump(home)
+    status, printed = doctor("--backups", tmp_path)
+    assert (status, "engine-1 is damaged" in printed, dump(home)) == (1, True, before)
