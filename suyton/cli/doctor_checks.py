@@ -45,7 +45,7 @@ CHECKED_AFRESH = frozenset({"invariants_violated", "columns_stale"})
 """What the nightly check found of these may have been mended since."""
 
 
-class Verdict(Enum):
+class Severity(Enum):
     """From the worst to the best, each with its sign."""
 
     DAMAGED = "✗"
@@ -55,14 +55,14 @@ class Verdict(Enum):
 
 
 @dataclass(frozen=True)
-class Finding:
-    verdict: Verdict
+class Diagnosis:
+    severity: Severity
     message: str
     """What was found, and what to do next."""
     details: Sequence[str] = ()
 
 
-Check = Callable[[], Iterable[Finding]]
+Check = Callable[[], Iterable[Diagnosis]]
 
 
 class ServiceChecks(ExitStack):
@@ -132,33 +132,35 @@ class ServiceChecks(ExitStack):
             return RulePacks.load(overlay=choose_demo_overlay(find_demo_province_id(self._get_database())))
         return RulePacks.load(overlay=self._get_stores().province_overlay)
 
-    def _describe_troubles(self, troubles: Iterable[Trouble], verdict: Verdict = Verdict.WARNING) -> Iterator[Finding]:
+    def _describe_troubles(
+        self, troubles: Iterable[Trouble], severity: Severity = Severity.WARNING
+    ) -> Iterator[Diagnosis]:
         for one in troubles:
             self._reported_troubles.add(one.code)
-            yield Finding(verdict, format_console_message(f"condition.{one.code}", **one.facts), one.named)
+            yield Diagnosis(severity, format_console_message(f"condition.{one.code}", **one.facts), one.named)
 
     # --- the checks ---
 
-    def _check_database(self) -> Iterable[Finding]:
+    def _check_database(self) -> Iterable[Diagnosis]:
         self._get_database()
         return ()
 
-    def _check_payload_keys(self) -> Iterator[Finding]:
+    def _check_payload_keys(self) -> Iterator[Diagnosis]:
         settings = self._read_settings()
         keys, file = read_payload_keys(settings), settings.payload_keys_file
         if keys and file and list_unpromoted_key_ids(file):
-            yield _build_finding(Verdict.WARNING, "key_unpromoted", file=file)
+            yield _build_diagnosis(Severity.WARNING, "key_unpromoted", file=file)
         elif keys and len(keys.keys) > 1:
-            yield _build_finding(Verdict.OK, "older_keys")
+            yield _build_diagnosis(Severity.OK, "older_keys")
 
-    def _check_temporal(self) -> Iterator[Finding]:
+    def _check_temporal(self) -> Iterator[Diagnosis]:
         return self._describe_troubles(self._get_temporal_troubles())
 
-    def _check_rules(self) -> Iterator[Finding]:
+    def _check_rules(self) -> Iterator[Diagnosis]:
         try:
             packs = self._load_rule_packs()
         except DataFileFault as error:
-            yield _build_finding(Verdict.DAMAGED, "rules_invalid", details=str(error).splitlines())
+            yield _build_diagnosis(Severity.DAMAGED, "rules_invalid", details=str(error).splitlines())
             return
         database = self._get_database()
         in_use = database.rulebooks.list_rulebooks_in_use()
@@ -166,79 +168,79 @@ class ServiceChecks(ExitStack):
             try:
                 check_edition_unchanged(rulebook, in_use)
             except CannotStart as error:
-                yield Finding(Verdict.DAMAGED, str(error))
+                yield Diagnosis(Severity.DAMAGED, str(error))
         for province in database.records.list_provinces():
             own = packs.apply_province_rules(database.rulebooks.get_province_rules(province.id))
             if rejected := own.list_rejected_rules(datetime.now(HANOI).date()):
                 details = [f"{province.id}: {rule.key.removesuffix('@')}: {why}" for rule, why in rejected.items()]
-                yield _build_finding(Verdict.WARNING, "rules_left_out", details)
+                yield _build_diagnosis(Severity.WARNING, "rules_left_out", details)
 
-    def _check_mail_and_portal(self) -> Iterator[Finding]:
+    def _check_mail_and_portal(self) -> Iterator[Diagnosis]:
         health = self._build_ready_health()
         return self._describe_troubles((*health.check_mail(), *health.check_portal_backlog()))
 
-    def _check_backups(self) -> Iterator[Finding]:
+    def _check_backups(self) -> Iterator[Diagnosis]:
         troubles = [*self._build_ready_health().check_backups()]
         yield from self._describe_troubles(troubles)
         if not troubles:
             last = self._get_database().jobs.find_last_backup_time()
             yield (
-                _build_finding(Verdict.OK, "backed_up", at=last)
+                _build_diagnosis(Severity.OK, "backed_up", at=last)
                 if last
-                else _build_finding(Verdict.WARNING, "no_backup")
+                else _build_diagnosis(Severity.WARNING, "no_backup")
             )
 
-    def _check_nightly_results(self) -> Iterator[Finding]:
+    def _check_nightly_results(self) -> Iterator[Diagnosis]:
         for trouble in self._build_ready_health().check_audit_log():
             self._reported_troubles.add(trouble.code)
             if trouble.code == "book_broken" and WHOLE_LOG in trouble.named:  # only Temporal has that hash
-                yield _build_finding(Verdict.DAMAGED, "nightly_hash_differs", at=trouble.facts["at"])
+                yield _build_diagnosis(Severity.DAMAGED, "nightly_hash_differs", at=trouble.facts["at"])
             elif trouble.code == "book_broken":
-                yield _build_finding(Verdict.WARNING, "nightly_found_damage", at=trouble.facts["at"])
+                yield _build_diagnosis(Severity.WARNING, "nightly_found_damage", at=trouble.facts["at"])
             elif trouble.code not in CHECKED_AFRESH:
                 yield from self._describe_troubles([trouble])
 
-    def _check_api(self) -> Iterator[Finding]:
+    def _check_api(self) -> Iterator[Diagnosis]:
         """Ask for readiness, and report what only the API's own process can see."""
         settings = self._read_running_settings()
         local = () if self._is_embedded else (f"http://{_bracket_ipv6(settings.api_host)}:{settings.api_port}",)
         urls = [f"{one}/health/ready" for one in dict.fromkeys((*local, settings.public_url))]
         troubles = next((found for url in urls if (found := _ask_for_troubles(url)) is not None), None)
         if troubles is None:
-            yield _build_finding(Verdict.UNCHECKED, "api_away", urls)
+            yield _build_diagnosis(Severity.UNCHECKED, "api_away", urls)
             return
         for code, message in troubles.items():
             if code not in self._reported_troubles:
-                yield Finding(Verdict.WARNING, message)
+                yield Diagnosis(Severity.WARNING, message)
 
-    def _check_pages(self) -> Iterable[Finding]:
+    def _check_pages(self) -> Iterable[Diagnosis]:
         check_pages_readable(self._get_database().engine)
         return ()
 
-    def _check_audit_log(self) -> Iterator[Finding]:
+    def _check_audit_log(self) -> Iterator[Diagnosis]:
         database, hash_file = self._get_database(), self._home / HASH_FILE
         saved_hash = read_saved_hash(hash_file if self._is_embedded else None)
         broken = []
         try:
             for link in database.verifications.find_broken_links(build_document_store(self._get_stores()), saved_hash):
                 if link.chain == WHOLE_LOG:
-                    yield _build_finding(Verdict.DAMAGED, "hash_differs", file=hash_file)
+                    yield _build_diagnosis(Severity.DAMAGED, "hash_differs", file=hash_file)
                 else:
                     broken.append(f"{link.chain}, entry {link.sequence}: {link.fault}")
         finally:  # damage counts even if the check then breaks off
             if broken:
-                yield _build_finding(Verdict.DAMAGED, "log_broken", broken, count=len(broken))
+                yield _build_diagnosis(Severity.DAMAGED, "log_broken", broken, count=len(broken))
         if stale := database.verifications.list_stale_columns():
-            yield _build_finding(Verdict.WARNING, "columns_stale", count=len(stale))
+            yield _build_diagnosis(Severity.WARNING, "columns_stale", count=len(stale))
 
-    def _check_invariants(self) -> Iterator[Finding]:
+    def _check_invariants(self) -> Iterator[Diagnosis]:
         if found := [f"[{one.code}] {one}." for one in self._get_database().consistency.find_violations()]:
-            yield _build_finding(Verdict.WARNING, "violations", found, count=len(found))
+            yield _build_diagnosis(Severity.WARNING, "violations", found, count=len(found))
 
-    def _check_workflows(self) -> Iterator[Finding]:
+    def _check_workflows(self) -> Iterator[Diagnosis]:
         database = self._get_database()
         if NO_WORKER_ANSWERS & {one.code for one in self._get_temporal_troubles()}:
-            yield _build_finding(Verdict.UNCHECKED, "same_cause", check=_format("check.temporal"))
+            yield _build_diagnosis(Severity.UNCHECKED, "same_cause", check=_format("check.temporal"))
             return
         rulebooks = ArchivedRulebooks(RulePacks.load(), database.rulebooks)  # only a restart would use them
         gaps = self._run(WorkflowRepairer(self._get_client(), database, rulebooks).list_out_of_sync_cases())
@@ -246,23 +248,23 @@ class ServiceChecks(ExitStack):
         for one in gaps:
             by_advice.setdefault(_choose_advice(one), []).append(describe_gap(one))
         for advice, details in by_advice.items():
-            verdict = Verdict.UNCHECKED if advice == "workflows_silent" else Verdict.DAMAGED
-            yield _build_finding(verdict, advice, details, count=len(details))
+            severity = Severity.UNCHECKED if advice == "workflows_silent" else Severity.DAMAGED
+            yield _build_diagnosis(severity, advice, details, count=len(details))
 
-    def _check_newest_backup(self, folder: Path) -> Iterator[Finding]:
+    def _check_newest_backup(self, folder: Path) -> Iterator[Diagnosis]:
         with redirect_stdout(io.StringIO()) as printed:
             status = verify_newest_backup(Stores.locate(self._environ, self._home), folder)
         if status:
-            details = [line for line in printed.getvalue().splitlines() if line.startswith(Verdict.DAMAGED.value)]
-            yield _build_finding(Verdict.DAMAGED, "backup_damaged", details, folder=folder)
+            details = [line for line in printed.getvalue().splitlines() if line.startswith(Severity.DAMAGED.value)]
+            yield _build_diagnosis(Severity.DAMAGED, "backup_damaged", details, folder=folder)
 
 
 def _format(key: str, **facts: object) -> str:
     return format_console_message(f"console.doctor.{key}", **facts)
 
 
-def _build_finding(verdict: Verdict, key: str, details: Sequence[str] = (), **facts: object) -> Finding:
-    return Finding(verdict, _format(key, **facts), details)
+def _build_diagnosis(severity: Severity, key: str, details: Sequence[str] = (), **facts: object) -> Diagnosis:
+    return Diagnosis(severity, _format(key, **facts), details)
 
 
 def _choose_advice(found: CaseGap) -> str:
