@@ -29,6 +29,7 @@ from suyton.cli.backup import Stores, verify_newest_backup
 from suyton.cli.base import format_console_message, get_console_language
 from suyton.cli.production import HASH_FILE, locate_stores, open_ready_database, read_saved_hash
 from suyton.cli.repair import describe_gap
+from suyton.cli.rules import list_rule_faults
 from suyton.cli.serve import choose_demo_overlay, find_demo_province_id
 from suyton.cli.service_settings import read_running_service_settings, read_service_settings
 from suyton.domain.calendar import HANOI
@@ -171,9 +172,9 @@ class ServiceChecks(ExitStack):
                 yield Diagnosis(Severity.DAMAGED, str(error))
         for province in database.records.list_provinces():
             own = packs.apply_province_rules(database.rulebooks.get_province_rules(province.id))
-            if rejected := own.list_rejected_rules(datetime.now(HANOI).date()):
-                details = [f"{province.id}: {rule.key.removesuffix('@')}: {why}" for rule, why in rejected.items()]
-                yield _build_diagnosis(Severity.WARNING, "rules_left_out", details)
+            bloc_ids = database.records.list_administered_blocs(province.id)
+            if faults := list(list_rule_faults(own, datetime.now(HANOI).date(), bloc_ids)):
+                yield _build_diagnosis(Severity.WARNING, "rules_left_out", [f"{province.id}: {one}" for one in faults])
 
     def _check_mail_and_portal(self) -> Iterator[Diagnosis]:
         health = self._build_ready_health()

@@ -111,7 +111,7 @@ def check_packs(path: Path | None, overlay: str, province_id: str) -> None:
             path, overlay = None, str(path)
         packs = _load_packs(overlay, province_id, path)
         faults = list(list_rule_faults(packs, datetime.now(HANOI).date(), _read_bloc_ids(province_id)))
-    for line in (*_describe_packs(packs), *faults):
+    for line in (*_describe_packs(packs), *(f"✗ {one}" for one in faults)):
         click.echo(line)
     if faults:
         click.get_current_context().exit(1)
@@ -122,11 +122,11 @@ def check_packs(path: Path | None, overlay: str, province_id: str) -> None:
 def list_rule_faults(packs: RulePacks, today: date, bloc_ids: Collection[str] | None = None) -> Iterator[str]:
     """Yield a line for each of the province's rules that is left out or cannot take effect."""
     for rule, why in packs.list_rejected_rules(today).items():
-        yield f"✗ {rule.key.removesuffix('@')} no longer holds: {why}"
+        yield f"{rule.key.removesuffix('@')} no longer holds: {why}"
     for conflict in packs.list_conflicts(today, bloc_ids):
         language = get_console_language()
         wording = load_wording_with_awards(language, packs.list_source_packs())
-        yield f"✗ {conflict.facts['path']}: {wording.format_message(language, f'error.{conflict.code}', **conflict.facts)}"
+        yield f"{conflict.facts['path']}: {wording.format_message(language, f'error.{conflict.code}', **conflict.facts)}"
 
 
 def _read_bloc_ids(province_id: str) -> Collection[str] | None:

@@ -84,5 +84,5 @@ def _describe_facts(stored: StoredRuleUse, packs: RulePacks, by_province: Mappin
 def _describe_own_rules(packs: RulePacks, by_province: Mapping[str, RulePacks], today: date) -> Iterator[str]:
     for old, new in dict.fromkeys(one for pack in packs.list_source_packs() for one in pack.renamed_overrides):
         yield f"· {old} in the overlay is now called {new}, and overrides it."
-    faults = (line for some in (packs, *by_province.values()) for line in list_rule_faults(some, today))
+    faults = (f"! {line}" for some in (packs, *by_province.values()) for line in list_rule_faults(some, today))
     yield from dict.fromkeys(faults)
