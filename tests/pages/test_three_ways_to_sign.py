@@ -25,9 +25,10 @@ from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.page_reading import read_page
 from tests.support.itext import OwnBox
-from tests.support.not_run import needs_itext
+from tests.support.not_run import needs_itext, needs_poppler
 from tests.support.paper_office import photograph
 from tests.support.pki import Authority, Issued, government_chain, write_keys
+from tests.support.poppler import sign_with_poppler
 
 pytestmark = pytest.mark.timeout(300)
 
@@ -377,6 +378,24 @@ async def test_signed_and_sealed_with_itext_under_a_sha1_chain(province, itext):
     paper = read_sealed(sealed, keys)
     assert (paper.signer, paper.units) == (PEOPLE[SIGNER][0], ["Sở Y tế"])
     await compare_all(province, decision, paper)
+
+
+@needs_poppler
+async def test_signed_and_sealed_with_poppler(province):
+    keys = await enter_certificates(province, *government_chain())
+    decision = await bring_to_signer(province)
+
+    await province.do(SIGNER, f"{decision}/preparation", {})
+    prepared = await province.download(SIGNER, f"{decision}/papers/prepared")
+    document = await province.upload(SIGNER, "signed_paper", sign_with_poppler(prepared, keys[SIGNATURE]))
+    await province.do(SIGNER, f"{decision}/signature", {"document": document})
+
+    await province.do(CLERK, f"{decision}/number", {})
+    sealed = sign_with_poppler(await province.download(CLERK, f"{decision}/papers/numbered"), keys[SEAL])
+    document = await province.upload(CLERK, "sealed_paper", sealed)
+    await province.do(CLERK, f"{decision}/issue", {"document": document, "publish": True})
+
+    await compare_public_check(province, decision, read_sealed(sealed, keys))
 
 
 async def keep_keys(province: Province) -> tuple[Authority, dict[str, Issued]]:

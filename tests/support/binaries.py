@@ -65,6 +65,20 @@ def lack_of_pdfsig() -> str:
     return "" if shutil.which("pdfsig") else "no pdfsig (Poppler) is installed here"
 
 
+POPPLER = "SUYTON_TEST_POPPLER"
+"""A folder with a current ``pdfsig`` and NSS's ``pk12util``. Debian 12's Poppler writes malformed signatures."""
+
+
+def poppler_folder() -> Path:
+    return Path(os.environ.get(POPPLER) or ".venv/poppler/bin").absolute()
+
+
+def lack_of_poppler() -> str:
+    """Return why nothing can be signed with Poppler, or an empty value if it can."""
+    is_there = (poppler_folder() / "pdfsig").exists()
+    return "" if is_there else f"no current Poppler is installed in .venv/poppler or in {POPPLER}"
+
+
 ITEXT_JARS = tuple(Path(f"/usr/share/java/{name}.jar") for name in ("itext5", "bcprov", "bcpkix", "bcutil"))
 """Where Debian's libitext5-java, libbcprov-java and libbcpkix-java put them."""
 

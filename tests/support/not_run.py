@@ -1,13 +1,13 @@
 """Which tests are run where, and which cannot be run here.
 
 ``make test`` runs what needs nothing but Python. The rest is left to ``make proof``: whatever needs
-PostgreSQL, Chromium, SoftHSM, pdfsig, iText, veraPDF, Node.js or curl, and what ``tests/slow.toml`` lists. Such a test gets
+PostgreSQL, Chromium, SoftHSM, pdfsig, a current Poppler, iText, veraPDF, Node.js or curl, and what ``tests/slow.toml`` lists. Such a test gets
 the mark ``proof``. A single slow test may also carry ``@pytest.mark.proof`` itself.
 
 Mark a test (or a fixture's parameter) with ``needs_postgresql``, ``needs_chromium``,
-``needs_softhsm``, ``needs_pdfsig``, ``needs_itext``, ``needs_verapdf``, ``needs_node`` or ``needs_curl``. Where the thing is missing, the test is taken out of the
+``needs_softhsm``, ``needs_pdfsig``, ``needs_poppler``, ``needs_itext``, ``needs_verapdf``, ``needs_node`` or ``needs_curl``. Where the thing is missing, the test is taken out of the
 run and named at the end of the report with the reason, never skipped.
-``SUYTON_TEST_REQUIRE=postgresql,chromium,softhsm,pdfsig,itext,node,curl`` turns that into an error, as the full run
+``SUYTON_TEST_REQUIRE=postgresql,chromium,softhsm,pdfsig,poppler,itext,node,curl`` turns that into an error, as the full run
 does.
 """
 
@@ -27,6 +27,7 @@ needs_postgresql = pytest.mark.needs_postgresql
 needs_chromium = pytest.mark.needs_chromium
 needs_softhsm = pytest.mark.needs_softhsm
 needs_pdfsig = pytest.mark.needs_pdfsig
+needs_poppler = pytest.mark.needs_poppler
 needs_itext = pytest.mark.needs_itext
 needs_verapdf = pytest.mark.needs_verapdf
 needs_node = pytest.mark.needs_node
@@ -50,6 +51,7 @@ NEEDS = (
     Need("chromium", binaries.lack_of_chromium),
     Need("softhsm", binaries.lack_of_softhsm),
     Need("pdfsig", binaries.lack_of_pdfsig),
+    Need("poppler", binaries.lack_of_poppler),
     Need("itext", binaries.lack_of_itext),
     Need("verapdf", binaries.lack_of_verapdf),
     Need("node", binaries.lack_of_node),

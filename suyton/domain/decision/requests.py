@@ -194,7 +194,7 @@ class HandInSigned(Sign):
 
     endpoint = Endpoint("/signed-file", "Hand in what the signer has signed elsewhere")
     example = {"document": example_file("signed_paper", "quyet-dinh-da-ky.pdf")}
-    refusals = f"""not_signed document_altered signature_covers signature_locks weak_digest
+    refusals = f"""not_signed document_altered document_malformed signature_covers signature_locks weak_digest
         wrong_certificate certificate_expired certificate_revoked certificate_untrusted
         signs_on_paper drafter_cannot_sign not_the_signer no_live_assignment prize_uncertain
         already_cancelled document_not_prepared template_failed

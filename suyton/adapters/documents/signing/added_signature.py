@@ -4,7 +4,6 @@ from collections.abc import Iterable, Iterator
 from io import BytesIO
 
 from pyhanko.pdf_utils.generic import ArrayObject, DictionaryObject, Reference
-from pyhanko.pdf_utils.misc import PdfError
 from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.fields import MDPPerm, enumerate_sig_fields
 from pyhanko.sign.validation import EmbeddedPdfSignature
@@ -16,6 +15,7 @@ from suyton.adapters.documents.signing.number_fields import FILLABLE_FIELDS, SIG
 from suyton.domain.errors import (
     CertifiedTooLate,
     DocumentAltered,
+    DocumentMalformed,
     NotSigned,
     SealFieldRequired,
     SignatureCovers,
@@ -41,32 +41,46 @@ def require_one_added_signature(
     Raises:
         NotSigned: the expected signature was not added.
         DocumentAltered: something else was changed.
+        DocumentMalformed, PdfError: the file breaks the PDF standard.
         SignatureCovers: the signature covers text.
         SignatureLocks: the signature prevents filling in the number.
         CertifiedTooLate, SealFieldRequired: it would invalidate the earlier signature.
     """
     if not after.startswith(before):
-        raise DocumentAltered()
+        raise DocumentAltered(cause="other_original")
     if len(after) == len(before):
         raise NotSigned(field=field_name)
-    try:
-        old, new = (PdfFileReader(BytesIO(pdf)) for pdf in (before, after))
-        signatures = _list_added_signatures(old, new)
-        if not signatures:
-            raise NotSigned(field=field_name)
-        signature = signatures[0]
-        _check_signature_field_and_locks(signature, field_name)
-        _check_earlier_signature_survives(old, signature)
-        if len(signatures) > 1 or not _adds_only_signatures(old, new, signature):
-            raise DocumentAltered()
-        _check_content_not_covered(before, old, new)
-    except PdfError:
-        raise DocumentAltered() from None
+    _, end_marker, rest = after[len(before) :].rpartition(b"%%EOF")
+    if end_marker and rest.strip(b"\0\t\n\f\r "):
+        raise DocumentAltered(cause="bytes_after_signature")
+    old, new = (PdfFileReader(BytesIO(pdf)) for pdf in (before, after))
+    signatures = _list_added_signatures(old, new)
+    if not signatures:
+        raise NotSigned(field=field_name)
+    signature = signatures[0]
+    _check_signature_field_and_locks(signature, field_name)
+    _check_earlier_signature_survives(old, signature)
+    if len(signatures) > 1:
+        raise DocumentAltered(cause="several_signatures")
+    if not _adds_only_signatures(old, new, signature):
+        known = _list_object_numbers(old)
+        if (first := min(_list_object_numbers(new) - known, default=max(known))) < max(known):
+            raise DocumentMalformed(cause=f"Object {first} fills a gap in a paper of version 1.1 or earlier.")
+        raise DocumentAltered(cause="other_changes")
+    _check_content_not_covered(before, old, new)
     return SignedFile(after, new), signature
+
+
+def _list_object_numbers(reader: PdfFileReader) -> set[int]:
+    revisions = range(reader.xrefs.total_revisions)
+    return {one.idnum for revision in revisions for one in reader.xrefs.explicit_refs_in_revision(revision)}
 
 
 def _list_added_signatures(old: PdfFileReader, new: PdfFileReader) -> list[EmbeddedPdfSignature]:
     known = {name for name, _, _ in enumerate_sig_fields(old, filled_status=True)}
+    filled = {name for name, _, _ in enumerate_sig_fields(new, filled_status=True)}
+    if filled - known - {one.field_name for one in new.embedded_signatures}:  # pyHanko skips what it cannot read
+        raise DocumentMalformed(cause="The signature is unreadable, or has an unknown SubFilter.")
     return [one for one in new.embedded_regular_signatures if one.field_name not in known]
 
 

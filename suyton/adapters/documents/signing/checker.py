@@ -23,12 +23,13 @@ from suyton.adapters.documents.signing.evidence import SignatureEvidence, Signed
 from suyton.adapters.documents.signing.number_fields import read_log_proof_field
 from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot, get_common_name
 from suyton.domain.decision.signing import Examination, SignatureFacts
-from suyton.domain.errors import DocumentAltered, DomainError, WeakDigest, WrongCertificate
+from suyton.domain.errors import DocumentAltered, DocumentMalformed, DomainError, WeakDigest, WrongCertificate
 
 MAX_SIGNATURES = 30
 """The limit per file. Each takes up to a second to verify, and a paper has two."""
+MAX_CAUSE_LENGTH = 200
 
-_log = logging.getLogger(__name__)
+_log = logging.getLogger("suyton.signing")
 
 
 def _utc_now() -> datetime:
@@ -46,6 +47,15 @@ class PadesChecker:
         self, before: bytes, after: bytes, field_name: str, fingerprints: tuple[str, ...]
     ) -> SignatureFacts:
         """Verify and return the one signature that ``after`` adds to ``before``; see the port."""
+        try:
+            return self._verify_added_signature(before, after, field_name, fingerprints)
+        except DomainError as refusal:
+            _log.warning("signed_file.refused %s", refusal.code, extra={"cause": refusal.facts.get("cause", "")})
+            raise
+
+    def _verify_added_signature(
+        self, before: bytes, after: bytes, field_name: str, fingerprints: tuple[str, ...]
+    ) -> SignatureFacts:
         trusted = self._trust.load_snapshot()
         try:
             file, signature = require_one_added_signature(before, after, field_name)
@@ -53,13 +63,15 @@ class PadesChecker:
         except DomainError:
             raise
         except Exception as error:
-            # A crafted file can make the parser raise anything. It is then not the prepared file.
-            _log.info("a file offered as signed cannot be read: %s", type(error).__name__)
-            raise DocumentAltered() from None
+            # A crafted file can make the parser raise anything. Only a PdfError's text is about the file.
+            cause = str(error) if isinstance(error, PdfError) else type(error).__name__
+            raise DocumentMalformed(cause=cause[:MAX_CAUSE_LENGTH]) from None
+        if evidence.malformation and not evidence.weak_digest:
+            raise DocumentMalformed(cause=evidence.malformation[:MAX_CAUSE_LENGTH])
         _require_intact_signature(evidence)
         # Bytes after the last signature are not displayed, but they are not part of the paper.
         if not file.last_signature_covers_whole_file():
-            raise DocumentAltered()
+            raise DocumentAltered(cause="bytes_after_signature")
         if compute_fingerprint(evidence.certificate) not in fingerprints:
             raise WrongCertificate(subject=get_common_name(evidence.certificate.subject))
         now = self._clock()
@@ -69,7 +81,7 @@ class PadesChecker:
         # Never accept a file that the public verification would reject.
         found = self.examine(after)
         if not found.whole or any(one.fault == DocumentAltered.code for one in found.signatures):
-            raise DocumentAltered()
+            raise DocumentAltered(cause="earlier_signature_broken")
         found.check_signatures()
         return _build_signature_facts(evidence, error_code="")
 
@@ -110,8 +122,10 @@ def _require_intact_signature(evidence: SignatureEvidence) -> None:
     """Raise unless the signature is valid and covers this file. Trust is not checked."""
     if evidence.weak_digest:
         raise WeakDigest(algorithm=evidence.weak_digest)
-    if not (evidence.intact and evidence.valid and evidence.covers_file):
-        raise DocumentAltered()
+    if not (evidence.intact and evidence.valid):
+        raise DocumentAltered(cause="signature_mismatch")
+    if not evidence.covers_file:
+        raise DocumentAltered(cause="changed_after_signing")
 
 
 def _find_trust_error(evidence: SignatureEvidence, trusted: TrustSnapshot) -> str:

@@ -46,6 +46,8 @@ class SignatureEvidence:
     level: str
     weak_digest: str = ""
     """The name of the hash function with which the document was signed, if it is a broken one."""
+    malformation: str = ""
+    """Why the signature could not be verified at all."""
 
 
 def read_log_proof_and_hashes(pdf: bytes) -> tuple[str, set[str]]:
@@ -81,7 +83,14 @@ class SignedFile:
 
     def verify_signature(self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot) -> SignatureEvidence:
         """Verify one signature. Raises ValueError if it is too broken to identify a signer."""
-        intact, valid, stamped_at = self._check_integrity_and_timestamp(signature, trusted)
+        intact, valid, stamped_at, malformation = False, False, None, ""
+        if at := _read_unverified_timestamp(signature) or signature.self_reported_timestamp:
+            try:
+                intact, valid, stamped_at = self._check_integrity_and_timestamp(signature, trusted, at)
+            except (SignatureValidationError, PdfError) as error:
+                malformation = str(error)
+        else:
+            malformation = "The signature has no signing time."
         crls = self._read_embedded_crls()
         return SignatureEvidence(
             field=signature.field_name,
@@ -95,22 +104,17 @@ class SignedFile:
             stamped=stamped_at is not None,
             level=self._determine_pades_level(signature, trusted, stamped=stamped_at is not None, has_crls=bool(crls)),
             weak_digest=_find_weak_digest(signature),
+            malformation=malformation,
         )
 
     def _check_integrity_and_timestamp(
-        self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot
+        self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot, at: datetime
     ) -> tuple[bool, bool, datetime | None]:
         """Return whether the signature is intact and valid, and its trusted time stamp if any."""
-        at = _read_unverified_timestamp(signature) or signature.self_reported_timestamp
-        if at is None:
-            return False, False, None
         context = trusted.build_path_context(at, signature.other_embedded_certs)
-        try:
-            status = asyncio.run(
-                async_validate_pdf_signature(signature, context, skip_diff=True, key_usage_settings=_ANY_KEY_USAGE)
-            )
-        except (SignatureValidationError, PdfError):
-            return False, False, None
+        status = asyncio.run(
+            async_validate_pdf_signature(signature, context, skip_diff=True, key_usage_settings=_ANY_KEY_USAGE)
+        )
         stamp = status.timestamp_validity
         attested = stamp is not None and self._is_trusted_timestamp(stamp, trusted, at)
         return status.intact, status.valid, stamp.timestamp if stamp and attested else None

@@ -18,6 +18,9 @@ class Revision(IncrementalPdfFileWriter):
     def __init__(self, pdf: bytes) -> None:
         """Parse the PDF and derive the new revision's id from its hash. Raises PdfReadError."""
         super().__init__(BytesIO(pdf))
+        # pyHanko takes /Size for the last number in use, but it is the first free one (ISO 32000-1, 7.5.5).
+        # LibreOffice and Poppler write broken files when a number is skipped.
+        self._lastobj_id = self.prev.trailer["/Size"] - 1
         first = self._document_id[0]
         changed = ByteStringObject(hashlib.sha256(pdf).digest()[:16])
         if "/ID" not in self.prev.trailer:

@@ -13,7 +13,7 @@ from pyhanko.pdf_utils.generic import DictionaryObject, NameObject
 from pyhanko.pdf_utils.misc import PdfError
 from pyhanko.sign import Signer as Key
 from pyhanko.sign.fields import SigSeedSubFilter, enumerate_sig_fields
-from pyhanko.sign.signers import PdfSignatureMetadata, PdfSigner
+from pyhanko.sign.signers import PdfSignatureMetadata, PdfSigner, PdfTimeStamper
 from pyhanko.sign.signers.pdf_byterange import BuildProps
 from pyhanko.sign.signers.pdf_cms import PdfCMSSignedAttributes
 from pyhanko.sign.signers.pdf_signer import DSSContentSettings, SigDSSPlacementPreference
@@ -151,8 +151,10 @@ class PadesSigner:
         to_sign = session.prepare_tbs_document(validation, self._reserved_bytes[certificate])
         out = BytesIO()
         digest, _ = to_sign.digest_tbs_document(output=out)
-        done = await to_sign.perform_signature(digest.document_digest, PdfCMSSignedAttributes(signing_time=wish.at))
-        await done.post_signature_processing(out)
+        await to_sign.perform_signature(digest.document_digest, PdfCMSSignedAttributes(signing_time=wish.at))
+        if self._level is PadesLevel.ARCHIVE and self._time_stamper:
+            # pyHanko would add this time stamp with its own writer, which skips an object number.
+            out = await PdfTimeStamper(self._time_stamper).async_timestamp_pdf(Revision(out.getvalue()), "sha256")
         return out.getvalue()
 
     def _build_signature_metadata(self, wish: SigningWish, key: Key) -> PdfSignatureMetadata:
@@ -164,7 +166,6 @@ class PadesSigner:
             subfilter=SigSeedSubFilter.PADES,
             app_build_props=BuildProps("Suy Tôn"),
             embed_validation_info=is_long_term,
-            use_pades_lta=self._level is PadesLevel.ARCHIVE,
             validation_context=(
                 self._trust.load_snapshot().build_long_term_signing_context(wish.at, key.cert_registry)
                 if is_long_term

@@ -1,0 +1,47 @@
+"""Poppler as the outside software. Unlike iText, it reuses any object number that a paper leaves unused."""
+
+from datetime import UTC, datetime
+from unittest.mock import patch
+
+import pytest
+
+from suyton.adapters.documents.signing.revision import Revision
+from suyton.ports.documents import SEAL, SIGNATURE
+from tests.adapters.documents.signing.kit import (
+    CHAIRMAN,
+    DATED,
+    FIELDS,
+    NUMBER_GIVEN,
+    OFFICE,
+    refused,
+    render_decision,
+)
+from tests.support.not_run import needs_poppler
+from tests.support.poppler import sign_with_poppler
+
+pytestmark = needs_poppler
+
+
+@pytest.mark.parametrize("by_poppler", [SIGNATURE, SEAL])
+def test_poppler_and_a_key_in_the_service_sign_one_paper(kit, by_poppler):
+    def hand_in(pdf, field, holder, key):
+        signed = sign_with_poppler(pdf, key) if field == by_poppler else kit.signed_by(holder, pdf, datetime.now(UTC))
+        kit.checker.check_added(pdf, signed, field, (key.fingerprint,))
+        return signed
+
+    numbered = FIELDS.fill_number_and_date(hand_in(kit.paper, SIGNATURE, CHAIRMAN, kit.chairman), NUMBER_GIVEN, DATED)
+    found = kit.checker.examine(hand_in(numbered, SEAL, OFFICE, kit.office))
+    assert (found.whole, [one.fault for one in found.signatures]) == (True, ["", ""])
+
+
+def test_filling_the_gap_in_a_paper_of_a_released_version_is_not_called_an_alteration(kit):
+    with patch("suyton.adapters.documents.signing.number_fields.Revision", SkippingRevision):
+        paper = FIELDS.add_empty_fields(render_decision())
+    signed = sign_with_poppler(paper, kit.chairman)
+    assert refused(lambda: kit.checker.check_added(paper, signed, SIGNATURE, ())) == "document_malformed"
+
+
+class SkippingRevision(Revision):
+    def __init__(self, pdf):
+        super().__init__(pdf)
+        self._lastobj_id = self.prev.trailer["/Size"]
