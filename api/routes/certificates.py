@@ -216,7 +216,10 @@ def list_certificate_authorities(caller: SignedIn, container: AppContainer) -> L
 async def upload_authority_or_crl(
     request: Request, caller: SignedIn, key: IdempotencyKey, response: Response, container: AppContainer
 ) -> Receipt:
-    """Upload a PEM or DER file, as the administrator. A revocation list replaces the last one."""
+    """Upload a PEM, DER or PKCS#7 (`.p7b`) file, as the administrator. Each authority in it is entered by itself.
+
+    A revocation list replaces the one with the same issuer, key, scope and kind (base or delta).
+    """
     async with request.form() as fields:
         file = require_form_file(fields)
         content = await file.read()

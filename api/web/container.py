@@ -138,6 +138,7 @@ class Container:
             *triggers,
             secrets,
             binder,
+            trust,
             refresher.trigger_run_now,
         )
         lost_updates = LostUpdateRecovery(database.records, client, repairs.restart_if_lost)

@@ -156,3 +156,11 @@ async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(ad
             await admin.do(switch, {"is_fetching": is_fetching})
             await refresher.run_once()
             assert sorted(online.asked) == expected_paths
+
+
+async def test_the_background_task_remembers_revocations_while_nothing_is_fetched(admin, refresher, sqlite_database):
+    authority = Authority.root("CA thử nghiệm")
+    authority.revoke(authority.issue("Người đã nghỉ"), VALID_FROM)
+    await enter(admin, authority.own.der, authority.crl())
+    await refresher.run_once()
+    assert sqlite_database.revocations.count_seen_revocations() == 1

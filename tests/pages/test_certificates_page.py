@@ -5,7 +5,7 @@ import httpx
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.online_authority import online_authority
-from tests.support.pki import Authority
+from tests.support.pki import Authority, pack
 from tests.support.plain_papers import SECRET, bind_plain, signed_by
 
 
@@ -76,6 +76,15 @@ async def enters(visitor: httpx.AsyncClient, name: str, content: bytes) -> None:
     assert f"Tệp {name} không phải chứng thư của nơi cấp" in refused.text
     done = await visitor.post(form.action, data=form.fields, files={"file": (name, content)})
     assert done.status_code == 303, done.text
+
+
+async def test_a_p7b_file_adds_each_of_its_authorities(visitor):
+    root = Authority.root("CA gốc quốc gia")
+    await sign_in(visitor, "quan-tri")
+    await enters(visitor, "chuoi.p7b", pack("DER p7b", root.below("CA cấp dưới").own, root.own))
+    page = await open_page(visitor, AUTHORITIES)
+    assert "CA gốc quốc gia - chuoi.p7b" in page.text
+    assert "CA cấp dưới - chuoi.p7b" in page.text
 
 
 async def test_a_certificate_that_can_never_sign_is_refused_with_its_cause(visitor):

@@ -60,7 +60,7 @@ class OnlineAuthority:
             made_at,
             made_at + timedelta(hours=1),
             revoked_at,
-            None,
+            self.authority.reasons.get(issued.certificate.serial_number) if revoked_at else None,
         )
         builder = builder.responder_id(ocsp.OCSPResponderEncoding.NAME, signer.certificate)
         signed = builder.certificates([signer.certificate]).sign(signer.key, hashes.SHA256())

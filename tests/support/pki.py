@@ -22,6 +22,7 @@ from cryptography.hazmat.primitives.serialization import (
     Encoding,
     NoEncryption,
     PrivateFormat,
+    pkcs7,
     pkcs12,
 )
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
@@ -94,6 +95,7 @@ class Authority:
     revoked: dict[int, datetime] = field(default_factory=dict)
     digest: str = "sha256"
     """What it signs with; ``sha1`` and ``md5`` need an RSA key."""
+    reasons: dict[int, x509.ReasonFlags | None] = field(default_factory=dict)
 
     @classmethod
     def root(cls, name: str, digest: str = "sha256") -> "Authority":
@@ -133,22 +135,39 @@ class Authority:
         )
         return Issued(certificate, key, (self.own.certificate, *self.own.chain))
 
-    def revoke(self, issued: Issued, at: datetime) -> None:
-        """It stands on every list made from now on."""
-        self.revoked[issued.certificate.serial_number] = at
+    def revoke(self, issued: Issued, at: datetime, reason: str = "") -> None:
+        """It stands on every list made from now on. ``reason`` is a name in ``x509.ReasonFlags``."""
+        serial = issued.certificate.serial_number
+        self.revoked[serial] = at
+        self.reasons[serial] = x509.ReasonFlags[reason] if reason else None
 
-    def crl(self, made_at: datetime = VALID_FROM, until: datetime = VALID_TO) -> bytes:
+    def crl(self, made_at: datetime = VALID_FROM, until: datetime = VALID_TO, *extensions: x509.ExtensionType) -> bytes:
         """The list of revocations, DER."""
-        entries = [x509.RevokedCertificateBuilder(*one).build() for one in self.revoked.items()]
+        entries = []
+        for serial, at in self.revoked.items():
+            entry, reason = x509.RevokedCertificateBuilder(serial, at), self.reasons.get(serial)
+            entries.append((entry.add_extension(x509.CRLReason(reason), critical=False) if reason else entry).build())
         builder = x509.CertificateRevocationListBuilder(
             self.own.certificate.subject, made_at, until, revoked_certificates=entries
         )
-        der = (
-            builder.add_extension(x509.CRLNumber(len(self.revoked) + 1), critical=False)
-            .sign(self.own.key, hashes.SHA256())
-            .public_bytes(Encoding.DER)
-        )
+        for extension in (x509.CRLNumber(len(self.revoked) + 1), *extensions):
+            builder = builder.add_extension(extension, critical=isinstance(extension, x509.DeltaCRLIndicator))
+        der = builder.sign(self.own.key, hashes.SHA256()).public_bytes(Encoding.DER)
         return _sign_again(asn1_crl.CertificateList.load(der), self.own.key, self.digest)
+
+    def delta_crl(self, made_at: datetime, base_number: int = 1) -> bytes:
+        return self.crl(made_at, VALID_TO, x509.DeltaCRLIndicator(base_number))
+
+
+def pack(form: str, *issued: Issued) -> bytes:
+    """Put certificates in one file: a ``PEM bundle``, a ``PEM p7b`` or a ``DER p7b``."""
+    if form == "PEM bundle":
+        return b"".join(one.pem for one in issued)
+    return pkcs7.serialize_certificates([one.certificate for one in issued], getattr(Encoding, form[:3]))
+
+
+def name_points(url: str) -> list[x509.DistributionPoint]:
+    return [x509.DistributionPoint([x509.UniformResourceIdentifier(url)], None, None, None)]
 
 
 def government_chain() -> tuple[Authority, Authority]:

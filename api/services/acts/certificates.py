@@ -1,21 +1,28 @@
 """Acts on signing certificates and the authorities that issue them."""
 
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from io import BytesIO
 
+from asn1crypto import x509
+
 from api.services.acts.callers import DoAct, find_administered_province, get_actor_key_and_time
 from api.services.visibility import check_administers_account
+from suyton.adapters.documents.signing.authority_files import split_authority_file
 from suyton.adapters.documents.signing.binding import CertificateBinder
 from suyton.adapters.documents.signing.certificates import parse_first_certificate
-from suyton.adapters.documents.signing.trust import describe_authority_file
+from suyton.adapters.documents.signing.revocation_memory import list_possible_signers, remember_revocations
+from suyton.adapters.documents.signing.trust import CRLS, TrustFolder, TrustSnapshot
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
-from suyton.domain.documents import sanitize_file_name
-from suyton.domain.units.province_settings import EnterAuthority
+from suyton.domain.documents import DocumentReference, sanitize_file_name
+from suyton.domain.errors import AuthorityUnreadable
+from suyton.domain.units.province_settings import AuthorityPart, EnterAuthority
 from suyton.ports import DocumentStore
 
 
@@ -24,6 +31,7 @@ class CertificateActs:
     database: Database
     store: DocumentStore
     binder: CertificateBinder
+    trust: TrustFolder
     dispatch_act: DoAct
 
     async def bind_certificate(self, actor: Actor, key: str, holder: str, content: bytes, file_name: str) -> Receipt:
@@ -38,16 +46,42 @@ class CertificateActs:
         return await self.binder.validate_and_bind(bound, content, actor, act_id)
 
     async def add_trusted_authority_or_crl(self, actor: Actor, key: str, content: bytes, name: str) -> Receipt:
-        """Store a trusted authority or its revocation list; may raise AuthorityUnreadable."""
-        authority = await run_in_threadpool(describe_authority_file, content, name)
-        now, name = datetime.now(UTC), sanitize_file_name(name)
-        stored = await run_in_threadpool(
-            self.store.put, BytesIO(content), "application/octet-stream", name, "authority"
-        )
-        await run_in_threadpool(self.database.handed_in.record_upload, stored, actor.account_id, name, now)
-        until = authority.valid_to.isoformat() if authority.valid_to else ""
-        request = EnterAuthority(actor, stored, authority.place, authority.issuer, until)
+        """Store the trusted authorities and revocation lists in a file; may raise AuthorityUnreadable."""
+        now = datetime.now(UTC)
+        request = await run_in_threadpool(self._store_authority_file, actor, content, name, now)
         return await self.dispatch_act(find_administered_province(actor, now), key, request)
+
+    def remember_revocations(self) -> None:
+        remember_revocations(self._load_trust(), self.database.revocations, self.database.certificates.list_files())
+
+    def _load_trust(self) -> TrustSnapshot:
+        try:
+            return self.trust.load_snapshot()
+        except (ValueError, OSError):
+            return TrustSnapshot()  # the administrator must be able to replace or remove the unreadable file
+
+    def _store_authority_file(self, actor: Actor, content: bytes, name: str, now: datetime) -> EnterAuthority:
+        def store(content: bytes, name: str) -> DocumentReference:
+            name = sanitize_file_name(name)
+            stored = self.store.put(BytesIO(content), "application/octet-stream", name, "authority")
+            self.database.handed_in.record_upload(stored, actor.account_id, name, now)
+            return stored
+
+        signers = list_possible_signers(self._load_trust(), self.database.certificates.list_files())
+        found = split_authority_file(content, name, signers)
+        whole, parts = store(content, name), []
+        for one in found:
+            file = store(one.content, name if len(found) == 1 else f"{one.issuer} - {name}")
+            parts.append(AuthorityPart(file, one.place, one.issuer, one.valid_to.isoformat() if one.valid_to else ""))
+        return EnterAuthority(actor, whole, tuple(parts), dict(self._iter_current_places(signers)))
+
+    def _iter_current_places(self, signers: Sequence[x509.Certificate]) -> Iterator[tuple[str, str]]:
+        for place, file in self.database.centres.list_uploaded_files().items():
+            if place.startswith(f"{CRLS}/"):
+                # An unreadable file, or one with several lists that a release stored whole, keeps its place.
+                with suppress(AuthorityUnreadable, ValueError), self.store.open(file.sha256) as content:
+                    (listed,) = split_authority_file(content.read(), file.name, signers)
+                    yield place, listed.place
 
     def unbind_certificate(self, actor: Actor, key: str, fingerprint: str, reason: str) -> Receipt:
         return self.database.certificates.unbind(fingerprint, *get_actor_key_and_time(actor, key), reason)

@@ -28,6 +28,7 @@ from api.services.papers.sources import PaperSources
 from api.services.temporal.repairs import WorkflowRepairer
 from api.services.temporal.sender import ActSender, SentAct
 from suyton.adapters.documents.signing.binding import CertificateBinder
+from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
@@ -57,6 +58,7 @@ class Acts:
         wake_subscription_starter: Callable[[], None],
         secrets: Secrets,
         binder: CertificateBinder,
+        trust: TrustFolder,
         wake_revocation_refresher: Callable[[], None],
     ) -> None:
         sender, check_text = ActSender(client, database, repairs), papers.renderer.check_printable
@@ -75,12 +77,14 @@ class Acts:
         self.accounts = AccountActs(database, rulebooks, papers.renderer.check_name_printable)
         self.assignments = AssignmentActs(database, file_access)
         self.casework = CaseworkActs(database)
-        self.certificates = CertificateActs(database, papers.store, binder, self.perform_act)
+        self.certificates = CertificateActs(database, papers.store, binder, trust, self.perform_act)
         self.exemplars = ExemplarActs(database, rulebooks, self.perform_act)
         history_starter = HistoryImportStarter(database.history_imports, client)
         self.history = HistoryImportActs(database, paperwork.store, history_starter)
         self.movements = MovementActs(database, rulebooks, file_access)
-        self.province = ProvinceActs(database, rulebooks, papers, sender, wake_revocation_refresher)
+        self.province = ProvinceActs(
+            database, rulebooks, papers, sender, wake_revocation_refresher, self.certificates.remember_revocations
+        )
         self.subscriptions = SubscriptionActs(database, rulebooks, secrets, wake_subscription_starter)
         self.units = UnitActs(database, papers.renderer.check_name_printable)
         self.votes = VoteActs(database, wake_turnout_relay)

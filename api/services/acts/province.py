@@ -32,6 +32,7 @@ from suyton.domain.units.province_settings import (
     ChooseSigningMode,
     ContinueNumbers,
     DemandKeys,
+    DropFile,
     EnterAuthority,
     EnterOffice,
     FetchRevocations,
@@ -54,6 +55,7 @@ class ProvinceActs:
     papers: PaperSources
     sender: ActSender
     wake_revocation_refresher: Callable[[], None]
+    remember_revocations: Callable[[], None]
 
     async def create_province(self, actor: Actor, key: str, request: FoundProvince) -> Receipt:
         """Create a province in a new database, for the holder of the first invitation link."""
@@ -99,6 +101,8 @@ class ProvinceActs:
                 today = now.astimezone(HANOI).date()
                 dossiers = list_awaiting_handover(self.database, self.rulebooks, province_id, request.year, today)
                 request = replace(request, awaiting=tuple(dossier.chain for dossier in dossiers))
+            case EnterAuthority() | DropFile():
+                self.remember_revocations()
             case _:
                 self._validate_document_setting(province_id, request, now)
         receipt = self._record_act(case, key, request)

@@ -1,9 +1,11 @@
-"""Keeps fetched revocation lists and OCSP answers current, where an administrator turned that on."""
+"""Remembers revocations, and keeps fetched lists and OCSP answers current where an administrator turned that on."""
 
+from contextlib import suppress
 from datetime import UTC, datetime
 
 from api.services.periodic_task import PeriodicTask
 from suyton.adapters.documents.signing.fetching import RevocationFetcher
+from suyton.adapters.documents.signing.revocation_memory import remember_revocations
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
@@ -17,6 +19,7 @@ class RevocationRefresher(PeriodicTask):
 
     def __init__(self, trust: TrustFolder, database: Database) -> None:
         super().__init__()
+        self._trust = trust
         self._database = database
         self._fetcher = RevocationFetcher(trust, database.revocations)
         self._is_everything_due = False
@@ -27,9 +30,16 @@ class RevocationRefresher(PeriodicTask):
 
     async def run_once(self) -> None:
         everything, self._is_everything_due = self._is_everything_due, False
+        await run_in_threadpool(self._remember_revocations)
         if provinces := await run_in_threadpool(self._database.revocations.list_fetching_provinces):
             files = await run_in_threadpool(self._load_unexpired_certificates, provinces)
             await self._fetcher.refresh_revocation_data(files, everything=everything)
+
+    def _remember_revocations(self) -> None:
+        """Run also while nothing is fetched: the operator may overwrite a list in the trust folder at any time."""
+        with suppress(ValueError, OSError):  # the service status names the unreadable file
+            files = self._database.certificates.list_files()
+            remember_revocations(self._trust.load_snapshot(), self._database.revocations, files)
 
     def _load_unexpired_certificates(self, provinces: tuple[str, ...]) -> list[bytes]:
         """Load unexpired certificates, even unlinked ones: a lost token's revocation may predate its signatures."""

@@ -1,13 +1,14 @@
-"""The revocation lists and OCSP answers that were fetched, shared by all processes."""
+"""The revocation lists and OCSP answers that were fetched, and every revocation seen, shared by all processes."""
 
-from sqlalchemy import or_, select, update
+from sqlalchemy import func, or_, select, update
 
 from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.mapping import dataclass_to_columns
 from suyton.adapters.persistence.tables.bodies import OwnPapersRow
 from suyton.adapters.persistence.tables.signing import RevocationSourceRow as Row
+from suyton.adapters.persistence.tables.signing import SeenRevocationsRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.decision.revocation import RevocationSource
+from suyton.domain.decision.revocation import RevocationSource, SeenRevocations
 
 
 class SqlRevocationStore(Queries):
@@ -37,3 +38,14 @@ class SqlRevocationStore(Queries):
                 session.execute(
                     failed.values(tried_at=source.tried_at, failure=source.failure, http_status=source.http_status)
                 )
+
+    def count_seen_revocations(self) -> int:
+        return self._find_first_value(select(func.count()).select_from(SeenRevocationsRow)) or 0
+
+    def list_seen_revocations(self) -> tuple[SeenRevocations, ...]:
+        query = select(SeenRevocationsRow).order_by(SeenRevocationsRow.issued_at)
+        return self._list_as_dataclasses(SeenRevocations, query)
+
+    def save_seen_revocations(self, seen: SeenRevocations) -> None:
+        with self._transactions.open_write_session() as session:
+            insert_if_absent(session, SeenRevocationsRow, **dataclass_to_columns(seen, SeenRevocationsRow))

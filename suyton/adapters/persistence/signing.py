@@ -256,6 +256,9 @@ def find_assignment_on_day(session: Session, decision: Decision, day: date) -> A
 
 
 class SqlCertificates(Queries):
+    def list_files(self) -> tuple[bytes, ...]:
+        return self._list_values(select(CertificateFileRow.content))
+
     def file(self, fingerprint: str) -> bytes:
         query = select(CertificateFileRow.content).filter_by(fingerprint=fingerprint)
         return self._find_first_value(query) or b""

@@ -55,3 +55,15 @@ class RevocationSource:
             return True  # renew a short-lived response before it expires
         is_valid_crl = self.kind is SourceKind.CRL and self.failure is None
         return at >= self.tried_at + (CRL_REFRESH_INTERVAL if is_valid_crl else OCSP_REFRESH_INTERVAL)
+
+
+@dataclass(frozen=True)
+class SeenRevocations:
+    """The revocations that one list or OCSP response was the first to bring. They are never deleted."""
+
+    id: str
+    signer: str
+    """A hash of the name and key of the authority."""
+    issued_at: datetime
+    entries: bytes
+    """Consecutive CRL entries, as DER."""

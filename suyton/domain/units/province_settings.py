@@ -19,7 +19,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import format_decision_number
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.departures import UNDO, USUAL
-from suyton.domain.documents import MEDIA_TYPES, DraftPaper
+from suyton.domain.documents import MEDIA_TYPES, DocumentReference, DraftPaper
 from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, define_transition, drop_empty_values
@@ -358,36 +358,55 @@ class DemandKeys(OnCentre):
         return Change(replace(case, province=province), {"keyed_roles": ", ".join(roles)})
 
 
-class EnterAuthority(OnCentre):
-    """Upload a trusted certificate authority, or its certificate revocation list (CRL).
+@dataclass(frozen=True)
+class AuthorityPart:
+    """One certificate or revocation list of an uploaded file."""
 
-    Signatures with the authority's certificates are accepted while its CRL is valid. A newer CRL
-    replaces the previous one.
+    file: DocumentReference
+    place: str
+    """Its path on every machine. Lists of one issuer, key, scope and kind share the part before the dot, and sort by age."""
+    issuer: str
+    valid_to: str = ""
+
+
+class EnterAuthority(OnCentre):
+    """Upload trusted certificate authorities, or their certificate revocation lists (CRLs).
+
+    Signatures with an authority's certificates are accepted while its CRL is valid. A newer CRL
+    replaces the one with the same issuer, key, scope and kind.
     """
 
     file: File
-    place: Annotated[str, LookedUp] = ""
-    """The file's path on every machine. A CRL's is under ``crls/``, with its issuer and date."""
-    issuer: Annotated[str, LookedUp] = ""
-    valid_to: Annotated[str, LookedUp] = ""
+    parts: Annotated[tuple[AuthorityPart, ...], LookedUp] = ()
+    current_places: Annotated[Mapping[str, str], LookedUp] = field(default_factory=dict)
+    """Where each stored list would be placed today. A release placed it by name, or its signer was not yet known."""
+
+    @property
+    def attached_files(self) -> tuple[DocumentReference, ...]:
+        return tuple(dict.fromkeys((*super().attached_files, *(one.file for one in self.parts))))
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if self.file is None:
             raise errors.DossierIncomplete(missing="authority")
         before = case.papers or OwnPapers()
-        issuer_prefix = f"{self.place.partition('.')[0]}."
-        earlier = {one for one in before.files if one.startswith(issuer_prefix)}
-        if any(one > self.place for one in earlier):
-            raise errors.RevocationsOlder(issuer=self.issuer)
-        other_files = {path: one for path, one in before.files.items() if path not in earlier}
-        papers = replace(before, files={**other_files, self.place: self.file})
-        facts = {"issuer": self.issuer, "valid_to": self.valid_to}
-        return Change(replace(case, papers=papers), drop_empty_values(facts))
+        files = dict(before.files)
+        for part in sorted(self.parts, key=lambda one: one.place):
+            series = f"{part.place.partition('.')[0]}."
+            places = {one: self.current_places.get(one, one) for one in files}
+            earlier = {one: place for one, place in places.items() if place.startswith(series)}
+            if any(place > part.place for place in earlier.values()):
+                raise errors.RevocationsOlder(issuer=part.issuer)
+            files = {path: one for path, one in files.items() if path not in earlier} | {part.place: part.file}
+        facts = {
+            "issuer": ", ".join(dict.fromkeys(one.issuer for one in self.parts)),
+            "valid_to": min((one.valid_to for one in self.parts if one.valid_to), default=""),
+        }
+        return Change(replace(case, papers=replace(before, files=files)), drop_empty_values(facts))
 
 
 class FetchRevocations(OnCentre):
     """Turn on or off the fetching of revocation lists and OCSP answers from the URLs in the
-    uploaded certificates.
+    uploaded certificates and their lists.
 
     Uploaded lists count either way. Turning it on again fetches at once.
     """

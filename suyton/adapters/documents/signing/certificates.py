@@ -192,7 +192,7 @@ def has_trusted_issuer_with_crl(certificate: Certificate, trusted: TrustSnapshot
     crl_issuers = {one.issuer.human_friendly for one in trusted.crls}
     return certificate.issuer in {
         _format_x509_name(one, "subject")
-        for one in (*trusted.roots, *trusted.intermediates)
+        for one in trusted.authorities
         if one.subject.human_friendly in crl_issuers and not trusted.find_missing_issuer(one)
     }
 

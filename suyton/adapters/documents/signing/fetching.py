@@ -1,38 +1,39 @@
 """Fetches, verifies and stores revocation lists (CRLs) and OCSP responses (RFC 6960).
 
 Only this module fetches revocation data, and only from URLs in certificates that an administrator
-entered and that chain to a trusted root. Signature verification reads the stored results.
+entered and that chain to a trusted root, or in their authorities' lists. Signature verification reads the stored results.
 """
 
 import asyncio
 import logging
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from hashlib import sha256
+from itertools import pairwise
 
 import httpx
 from asn1crypto import ocsp, x509
-from cryptography.exceptions import InvalidSignature
 from pyhanko_certvalidator.errors import OCSPValidationError, RevokedError
 from pyhanko_certvalidator.fetchers.common_utils import format_ocsp_request
 from pyhanko_certvalidator.path import ValidationPath
 from pyhanko_certvalidator.policy_decl import FRESHNESS_FALLBACK_VALIDITY_DEFAULT
 from pyhanko_certvalidator.revinfo.validate_ocsp import verify_ocsp_response
 
+from suyton.adapters.documents.signing.bundles import split_der_objects
 from suyton.adapters.documents.signing.certificates import (
     build_trusted_paths,
     compute_fingerprint,
     parse_x509_certificates,
 )
 from suyton.adapters.documents.signing.revocation_lists import parse_crl_cached
+from suyton.adapters.documents.signing.revocation_memory import remember_revocations
 from suyton.adapters.documents.signing.trust import (
-    SignatureVerifier,
     TrustFolder,
     TrustSnapshot,
+    find_list_signer,
     get_common_name,
-    split_der_objects,
 )
 from suyton.domain.decision.revocation import FetchFailure, RevocationSource, SourceKind
 from suyton.domain.errors import CertificateUntrusted
@@ -68,20 +69,29 @@ class RevocationFetcher:
         self._trust = trust
         self._store = store
 
-    async def refresh_revocation_data(self, files: Iterable[bytes], *, everything: bool = False) -> None:
+    async def refresh_revocation_data(self, files: Sequence[bytes], *, everything: bool = False) -> None:
         """Fetch revocation data for the entered authorities and the certificates in ``files``.
 
         Only sources that are due are fetched, unless ``everything`` is set. A failure is stored
         with its source, not raised.
         """
         trusted = await asyncio.to_thread(self._trust.load_snapshot)
-        now = datetime.now(UTC)
-        chains = [*([one] for one in trusted.intermediates), *map(parse_x509_certificates, files)]
-        targets: dict[str, _FetchTarget] = {}
-        for certificate, *others in chains:
+        await asyncio.to_thread(remember_revocations, trusted, self._store, files)
+        paths = []
+        for certificate, *others in [*([one] for one in trusted.intermediates), *map(parse_x509_certificates, files)]:
             with suppress(CertificateUntrusted, ValueError, TypeError):
-                paths = await build_trusted_paths(certificate, trusted, now, others)
-                targets |= {one.source.id: one for one in _list_fetch_targets(paths[0])}
+                paths.append((await build_trusted_paths(certificate, trusted, datetime.now(UTC), others))[0])
+        targets = await asyncio.to_thread(_map_fetch_targets, paths, trusted)
+        await self._refresh_sources(targets.values(), trusted, everything=everything)
+        # A list that has just arrived may name a delta list.
+        trusted = await asyncio.to_thread(self._trust.load_snapshot)
+        named = await asyncio.to_thread(_map_fetch_targets, paths, trusted)
+        await self._refresh_sources([named[id_] for id_ in named.keys() - targets], trusted, everything=everything)
+
+    async def _refresh_sources(
+        self, targets: Iterable[_FetchTarget], trusted: TrustSnapshot, *, everything: bool
+    ) -> None:
+        now = datetime.now(UTC)
         known = {one.id: one for one in await asyncio.to_thread(self._store.list_sources)}
         slots = asyncio.Semaphore(MAX_PARALLEL)
 
@@ -91,7 +101,7 @@ class RevocationFetcher:
                 async with slots:
                     await self._refresh_source(replace(target, source=source), trusted)
 
-        await asyncio.gather(*map(refresh_if_due, targets.values()))
+        await asyncio.gather(*map(refresh_if_due, targets))
 
     async def _refresh_source(self, target: _FetchTarget, trusted: TrustSnapshot) -> None:
         try:
@@ -106,19 +116,27 @@ class RevocationFetcher:
             await asyncio.to_thread(self._store.save_fetched_content, verified, content)
 
 
-def _list_fetch_targets(path: ValidationPath) -> Iterator[_FetchTarget]:
-    issuer, *chain = path.iter_certs(include_root=True)
-    for certificate in chain:
-        for source in _list_revocation_sources(certificate, issuer):
-            if source.address.lower().startswith(("http://", "https://")):
-                yield _FetchTarget(source, certificate, issuer, path)
-        issuer = certificate
+def _map_fetch_targets(paths: Iterable[ValidationPath], trusted: TrustSnapshot) -> Mapping[str, _FetchTarget]:
+    targets = {}
+    for path in paths:
+        for issuer, certificate in pairwise(path.iter_certs(include_root=True)):
+            with suppress(ValueError, TypeError):  # a malformed extension
+                for source in _list_revocation_sources(certificate, issuer, trusted):
+                    if source.address.lower().startswith(("http://", "https://")):
+                        targets[source.id] = _FetchTarget(source, certificate, issuer, path)
+    return targets
 
 
-def _list_revocation_sources(certificate: x509.Certificate, issuer: x509.Certificate) -> Iterator[RevocationSource]:
+def _list_revocation_sources(
+    certificate: x509.Certificate, issuer: x509.Certificate, trusted: TrustSnapshot
+) -> Iterator[RevocationSource]:
     authority, fingerprint = get_common_name(issuer.subject), compute_fingerprint(certificate)
-    for point in (*certificate.crl_distribution_points, *certificate.delta_crl_distribution_points):
-        for name in point["distribution_point"].chosen:
+    points = [*(certificate.crl_distribution_points_value or ()), *(certificate.freshest_crl_value or ())]
+    for listed in trusted.crls:
+        if listed.names_delta and find_list_signer(listed, [issuer]):
+            points += listed.build_excerpt().freshest_crl_value
+    for names in (one["distribution_point"] for one in points):
+        for name in names.chosen if names and names.name == "full_name" else ():
             if name.name == "uniform_resource_identifier":
                 id_ = _hash_revocation_source_id(SourceKind.CRL, name.native, compute_fingerprint(issuer))
                 yield RevocationSource(id_, SourceKind.CRL, name.native, authority)
@@ -184,13 +202,8 @@ async def _download_revocation_data(source: RevocationSource, ocsp_request: byte
 
 def _verify_crl(target: _FetchTarget, content: bytes) -> RevocationSource:
     parsed = parse_crl_cached(content)
-    full_crl, key = parsed.load_full_crl(), target.issuer.public_key
-    try:
-        SignatureVerifier().validate_signature(
-            full_crl.signature, parsed.signed_bytes, key, full_crl["signature_algorithm"]
-        )
-    except InvalidSignature:
-        raise _FetchFailed(FetchFailure.NOT_SIGNED) from None
+    if not find_list_signer(parsed, [target.issuer]):
+        raise _FetchFailed(FetchFailure.NOT_SIGNED)
     valid_to = _require_unexpired_valid_to(parsed.this_update, parsed.next_update)
     return replace(target.source, issued_at=parsed.this_update, valid_to=valid_to)
 

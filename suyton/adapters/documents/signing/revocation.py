@@ -1,19 +1,28 @@
-"""Checks a validated certificate path against revocation lists and stored OCSP responses."""
+"""Checks a validated certificate path against revocation lists, stored OCSP responses and remembered revocations."""
 
 import asyncio
-from collections.abc import Iterable
-from datetime import datetime
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from itertools import pairwise
 
 from asn1crypto import crl, x509
-from pyhanko_certvalidator import ValidationContext
 from pyhanko_certvalidator.errors import CRLValidationError, RevokedError
 from pyhanko_certvalidator.path import ValidationPath
 from pyhanko_certvalidator.revinfo.validate_crl import verify_crl
 from pyhanko_certvalidator.util import get_declared_revinfo
 
-from suyton.adapters.documents.signing.revocation_lists import RevocationList, parse_crl_cached
-from suyton.adapters.documents.signing.trust import TrustSnapshot, get_common_name
+from suyton.adapters.documents.signing.revocation_lists import (
+    RevocationList,
+    get_serial_bytes,
+    parse_crl_cached,
+    read_ocsp_answer,
+    to_crl_entries,
+)
+from suyton.adapters.documents.signing.trust import TrustSnapshot, find_list_signer, get_common_name, identify_signer
 from suyton.domain.errors import CertificateRevoked, CertificateUntrusted
+
+_HOLD, _REMOVED = "certificate_hold", "remove_from_crl"
 
 
 async def require_unrevoked(
@@ -26,25 +35,20 @@ async def require_unrevoked(
     """Raise CertificateRevoked or CertificateUntrusted unless the path was good at ``at``.
 
     The last certificate needs a current CRL or OCSP response. An authority above it needs one only
-    if its certificate has a URL for it. A revocation by either source counts.
+    if its certificate has a URL for it. A revocation by any source counts, however old the source is;
+    only a hold yields to a later one.
     """
-    chain = list(path.iter_certs(include_root=False))
-    lists = (*trusted.crls, *_parse_embedded_crls(crls))
-    context = trusted.build_crl_context(at, others, lists, chain)
-    for certificate in chain:
-        answers = trusted.list_ocsp_answers(certificate)
-        latest = max(answers, key=lambda one: one.issued_at or at, default=None)
-        if latest and latest.revoked_at and latest.revoked_at <= at:
-            raise _make_revoked_error(certificate, latest.revoked_at)
-        if await _is_cleared_by_crl(certificate, path, context):
-            continue
-        if latest and (until := latest.revoked_at or latest.valid_to) and at <= until:
+    chain = list(path.iter_certs(include_root=True))
+    lists, known = (*trusted.crls, *_parse_embedded_crls(crls)), (*chain, *others)
+    for issuer, certificate in pairwise(chain):
+        check = _CertificateCheck(certificate, issuer, path, trusted, lists, known)
+        if await check.is_known_good(at):
             continue
         if certificate is chain[-1] or any(get_declared_revinfo(certificate)):
             raise CertificateUntrusted(
                 subject=get_common_name(chain[-1].subject),
                 issuer=get_common_name(chain[-1].issuer),
-                cause=_explain_unusable_crls([one for one in lists if one.issuer == certificate.issuer], at),
+                cause=check.explain_unusable_lists(at),
                 authority=get_common_name(certificate.issuer),
             )
 
@@ -60,25 +64,116 @@ def is_unrevoked(
     return True
 
 
-async def _is_cleared_by_crl(certificate: x509.Certificate, path: ValidationPath, context: ValidationContext) -> bool:
-    try:
-        await verify_crl(certificate, path, context)
-    except RevokedError as error:
-        raise _make_revoked_error(certificate, error.revocation_dt) from None
-    except CRLValidationError:
-        return False
-    return True
+@dataclass(frozen=True)
+class _Revocation:
+    signer: x509.Certificate
+    issued_at: datetime
+    """When the list or OCSP response that has it was issued."""
+    revoked_at: datetime
+    reason: str
 
 
-def _make_revoked_error(certificate: x509.Certificate, at: datetime) -> CertificateRevoked:
-    return CertificateRevoked(subject=get_common_name(certificate.subject), revoked_at=at.isoformat())
+@dataclass(frozen=True)
+class _UpdatedList:
+    """A base list with its delta list applied, reduced to one certificate's entry."""
+
+    base: RevocationList
+    issued_at: datetime
+    entry: bytes
 
 
-def _explain_unusable_crls(crls: list[RevocationList], at: datetime) -> str:
-    if not crls:
-        return "list_missing"
-    is_any_current = any(one.next_update and at <= one.next_update for one in crls)
-    return "list_invalid" if is_any_current else "list_expired"
+@dataclass(frozen=True)
+class _CertificateCheck:
+    """The revocation data for one certificate of a path. pyHanko judges a list's scope, signer and validity period."""
+
+    certificate: x509.Certificate
+    issuer: x509.Certificate
+    path: ValidationPath
+    trusted: TrustSnapshot
+    lists: Sequence[RevocationList]
+    others: Sequence[x509.Certificate]
+
+    async def is_known_good(self, at: datetime) -> bool:
+        """Return whether a current source covers the certificate; raise CertificateRevoked."""
+        revocations = [one for one in self._iter_revocations() if one.revoked_at <= at and one.reason != _REMOVED]
+        lists = list(self._iter_updated_lists())
+        for one in revocations:
+            if one.reason != _HOLD or not await self._is_lifted(one, lists):
+                raise self._make_revoked_error(one.revoked_at)
+        if revocations:  # all are lifted holds, which an earlier list may still have
+            lists = [one for one in lists if not one.entry or _read_entry(one.entry)[1] != _HOLD]
+        if await self._is_cleared_by_lists(lists, at):
+            return True
+        ends = (one.revoked_at or one.valid_to for one, _ in self.trusted.list_ocsp_answers(self.certificate))
+        return any(until and at <= until for until in ends)
+
+    def explain_unusable_lists(self, at: datetime) -> str:
+        bases = [one for one in self.lists if one.issuer == self.certificate.issuer and not one.is_delta]
+        current = [one for one in bases if one.next_update and at <= one.next_update]
+        if not current:
+            return "list_expired" if bases else "list_missing"
+        return "delta_missing" if any(map(self._lacks_delta, current)) else "list_invalid"
+
+    def _iter_revocations(self) -> Iterator[_Revocation]:
+        serial = get_serial_bytes(self.certificate)
+        for signer in self.trusted.list_generations(self.issuer):
+            id_ = identify_signer(signer)
+            for seen in self.trusted.remembered:
+                if seen.signer == id_ and (entry := seen.entries.get(serial)):
+                    yield _Revocation(signer, seen.issued_at, *_read_entry(entry))
+            for listed in self.lists:
+                if (entry := listed.find_entry(self.certificate)) and find_list_signer(listed, [signer]):
+                    yield _Revocation(signer, listed.this_update, *_read_entry(entry))
+        for _, response in self.trusted.list_ocsp_answers(self.certificate):
+            answer = read_ocsp_answer(response)
+            for entry in to_crl_entries(answer).values():
+                yield _Revocation(self.issuer, answer["this_update"].native, *_read_entry(entry))
+
+    async def _is_lifted(self, hold: _Revocation, lists: Iterable[_UpdatedList]) -> bool:
+        """Return whether a later OCSP response, or a later list of the same key, no longer has the hold."""
+        for answer, _ in self.trusted.list_ocsp_answers(self.certificate):
+            if answer.issued_at and answer.issued_at > hold.issued_at:
+                return True  # if it has a hold too, that one is judged by itself
+        later = [one for one in lists if one.issued_at > hold.issued_at and find_list_signer(one.base, [hold.signer])]
+        # Judge as of the hold, so that it stays lifted after the later list has expired.
+        return await self._is_cleared_by_lists(later, max(hold.issued_at, hold.revoked_at) + timedelta(seconds=1))
+
+    def _iter_updated_lists(self) -> Iterator[_UpdatedList]:
+        """Apply to each base list its latest delta list (RFC 5280, 5.2.4), wherever that one is named."""
+        for base in self.lists:
+            if base.is_delta or self._lacks_delta(base):
+                continue
+            deltas = (one for one in self._list_deltas(base) if one.can_update(base))
+            latest = max(deltas, key=lambda one: (one.this_update, one.number), default=base)
+            entry = latest.find_entry(self.certificate) or base.find_entry(self.certificate)
+            yield _UpdatedList(base, latest.this_update, entry)
+
+    def _lacks_delta(self, base: RevocationList) -> bool:
+        return base.names_delta and not self._list_deltas(base)
+
+    def _list_deltas(self, base: RevocationList) -> list[RevocationList]:
+        deltas = [one for one in self.lists if one.is_delta and (one.issuer, one.scope) == (base.issuer, base.scope)]
+        signer = find_list_signer(base, [*self.others, *self.trusted.authorities]) if deltas else None
+        return [one for one in deltas if signer and find_list_signer(one, [signer])]
+
+    async def _is_cleared_by_lists(self, lists: Iterable[_UpdatedList], at: datetime) -> bool:
+        context = self.trusted.build_crl_context(at, self.others, [(one.base, one.entry) for one in lists])
+        try:
+            await verify_crl(self.certificate, self.path, context, use_deltas=False)
+        except RevokedError as error:
+            raise self._make_revoked_error(error.revocation_dt) from None
+        except CRLValidationError:
+            return False
+        return True
+
+    def _make_revoked_error(self, at: datetime) -> CertificateRevoked:
+        return CertificateRevoked(subject=get_common_name(self.certificate.subject), revoked_at=at.isoformat())
+
+
+def _read_entry(der: bytes) -> tuple[datetime, str]:
+    """Return the date and reason of a list's entry."""
+    entry = crl.RevokedCertificate.load(der)
+    return entry["revocation_date"].native, entry.crl_reason_value.native if entry.crl_reason_value else ""
 
 
 def _parse_embedded_crls(crls: Iterable[crl.CertificateList]) -> Iterable[RevocationList]:

@@ -1,16 +1,17 @@
 """Certificate revocation lists (RFC 5280, 5), parsed once and indexed by serial number.
 
 pyHanko walks through every entry of a list at every check. So it is given an excerpt: the list's
-own header and signature, with only the entries of the certificates in question.
+own header and signature, with only the entry of the certificate in question.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
 from datetime import datetime
 from hashlib import sha256
 from weakref import WeakValueDictionary
 
-from asn1crypto import crl, parser, x509
+from asn1crypto import crl, ocsp, parser, x509
+from pyhanko_certvalidator.revinfo.constants import KNOWN_CRL_EXTENSIONS
 
 _SEQUENCE = 0, 1, 16
 """The ASN.1 class, method and tag of a SEQUENCE."""
@@ -26,6 +27,24 @@ class RevocationList:
     this_update: datetime
     next_update: datetime | None
     entries: Mapping[bytes, bytes]
+    number: int
+    base_number: int | None
+    """For a delta list, the lowest number of a base list that it can update."""
+    scope: bytes
+    """Its issuing distribution point; empty if it covers all of the issuer's certificates."""
+    is_indirect: bool
+    names_delta: bool
+    verified_keys: dict[bytes, bool] = field(default_factory=dict, compare=False)
+    """Caches, by a public key's hash, whether that key signed the list."""
+
+    @property
+    def is_delta(self) -> bool:
+        return self.base_number is not None
+
+    def can_update(self, base: "RevocationList") -> bool:
+        """Return whether this delta list continues a base list of the same key and scope."""
+        is_understood = self.build_excerpt().critical_extensions <= KNOWN_CRL_EXTENSIONS
+        return is_understood and (self.base_number or 0) <= base.number and self.this_update >= base.this_update
 
     def load_full_crl(self) -> crl.CertificateList:
         """Return the whole list. Its entries are parsed lazily."""
@@ -35,19 +54,48 @@ class RevocationList:
     def signed_bytes(self) -> bytes:
         return bytes(self.load_full_crl()["tbs_cert_list"].dump())
 
-    def build_excerpt(self, certificates: Iterable[x509.Certificate]) -> crl.CertificateList:
-        """Return the list with only these certificates' entries; its signature still covers :attr:`signed_bytes`."""
-        full_crl = self.load_full_crl()
-        scope = full_crl.issuing_distribution_point_value
-        if scope and scope["indirect_crl"].native:
-            return self.load_full_crl()  # there an entry's issuer depends on the entries before it
-        serials = (one["tbs_certificate"]["serial_number"].contents for one in certificates)
-        entries = parser.emit(*_SEQUENCE, b"".join(self.entries.get(one, b"") for one in serials))
+    def find_entry(self, certificate: x509.Certificate) -> bytes:
+        """Return the certificate's entry, or nothing."""
+        serial = get_serial_bytes(certificate)
+        if not self.is_indirect or serial not in self.entries:
+            return self.entries.get(serial, b"") if self.issuer == certificate.issuer else b""
+        # In an indirect list, an entry that names an issuer does so for the entries after it too.
+        issuer = self.issuer
+        for entry in self.load_full_crl()["tbs_cert_list"]["revoked_certificates"]:
+            issuer = entry.issuer_name or issuer
+            if entry["user_certificate"].contents == serial and issuer == certificate.issuer:
+                return _name_issuer_in_entry(entry, issuer)
+        return b""
+
+    def build_excerpt(self, entry: bytes = b"") -> crl.CertificateList:
+        """Return the list with only this entry; its signature still covers :attr:`signed_bytes`."""
+        full_crl, entries = self.load_full_crl(), parser.emit(*_SEQUENCE, entry)
         fields = full_crl["tbs_cert_list"]
         parts = (entries if name == "revoked_certificates" else fields[name].dump() for name in fields)
         signed = parser.emit(*_SEQUENCE, b"".join(parts))
         signature = full_crl["signature_algorithm"].dump() + full_crl["signature"].dump()
         return crl.CertificateList.load(parser.emit(*_SEQUENCE, signed + signature))
+
+
+@dataclass(frozen=True)
+class SignedEntries:
+    """Entries, by serial number, of a list or OCSP response whose signature was verified."""
+
+    signer: str
+    issued_at: datetime
+    entries: Mapping[bytes, bytes]
+
+
+def get_serial_bytes(certificate: x509.Certificate) -> bytes:
+    return bytes(certificate["tbs_certificate"]["serial_number"].contents)
+
+
+def _name_issuer_in_entry(entry: crl.RevokedCertificate, issuer: x509.Name) -> bytes:
+    if entry.issuer_name is None:
+        names = [x509.GeneralName("directory_name", issuer.copy())]
+        naming = {"extn_id": "certificate_issuer", "critical": True, "extn_value": names}
+        entry["crl_entry_extensions"] = [*(entry["crl_entry_extensions"] or ()), naming]
+    return bytes(entry.dump())
 
 
 _parsed_crls: WeakValueDictionary[bytes, RevocationList] = WeakValueDictionary()
@@ -63,16 +111,28 @@ def parse_crl_cached(der: bytes) -> RevocationList:
 
 
 def _parse_crl(der: bytes) -> RevocationList:
-    fields = crl.CertificateList.load(der, strict=True)["tbs_cert_list"]
+    whole = crl.CertificateList.load(der, strict=True)
+    fields, scope = whole["tbs_cert_list"], whole.issuing_distribution_point_value
+    number, base_number = whole.crl_number_value, whole.delta_crl_indicator_value
     found = RevocationList(
         der,
         x509.Name.load(fields["issuer"].dump()),
         fields["this_update"].native,
         fields["next_update"].native,
-        dict(_split_crl_entries(fields["revoked_certificates"].contents or b"")),
+        index_crl_entries(fields["revoked_certificates"].contents or b""),
+        number=0 if number is None else number.native,
+        base_number=None if base_number is None else base_number.native,
+        scope=b"" if scope is None else scope.dump(),
+        is_indirect=scope is not None and scope["indirect_crl"].native,
+        names_delta=bool(whole.freshest_crl_value),
     )
-    found.build_excerpt(()).native  # noqa: B018 (a broken header fails here, not at the first signature)
+    found.build_excerpt().native  # noqa: B018 (a broken header fails here, not at the first signature)
     return found
+
+
+def index_crl_entries(entries: bytes) -> dict[bytes, bytes]:
+    """Map the serial number of each of these consecutive DER entries to that entry."""
+    return dict(_split_crl_entries(entries))
 
 
 def _split_crl_entries(entries: bytes) -> Iterator[tuple[bytes, bytes]]:
@@ -82,3 +142,23 @@ def _split_crl_entries(entries: bytes) -> Iterator[tuple[bytes, bytes]]:
         *_, serial, _ = parser.parse(content)
         yield serial, header + content
         start += len(header) + len(content)
+
+
+def read_ocsp_answer(response: bytes) -> ocsp.SingleResponse:
+    """Return the one answer in a verified OCSP response."""
+    return ocsp.OCSPResponse.load(response).basic_ocsp_response["tbs_response_data"]["responses"][0]
+
+
+def to_crl_entries(answer: ocsp.SingleResponse) -> dict[bytes, bytes]:
+    """Return what a list would say in the answer's place: one entry, or none."""
+    if answer["cert_status"].name != "revoked":
+        return {}
+    revoked = answer["cert_status"].chosen
+    entry = {
+        "user_certificate": answer["cert_id"]["serial_number"].native,
+        "revocation_date": x509.Time("general_time", revoked["revocation_time"].native),
+        "crl_entry_extensions": [
+            {"extn_id": "crl_reason", "extn_value": revoked["revocation_reason"].native or "unspecified"}
+        ],
+    }
+    return index_crl_entries(crl.RevokedCertificate(entry).dump())

@@ -8,10 +8,11 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from hashlib import sha256
+from itertools import chain
 from pathlib import Path
 from typing import Any, TypeVar
 
-from asn1crypto import algos, keys, ocsp, pem, x509
+from asn1crypto import algos, keys, ocsp, x509
 from cryptography.exceptions import InvalidSignature
 from pyhanko_certvalidator import ValidationContext
 from pyhanko_certvalidator.policy_decl import (
@@ -28,9 +29,14 @@ from pyhanko_certvalidator.sig_validate import (
 )
 
 from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
-from suyton.adapters.documents.signing.revocation_lists import RevocationList, parse_crl_cached
+from suyton.adapters.documents.signing.bundles import split_der_objects
+from suyton.adapters.documents.signing.revocation_lists import (
+    RevocationList,
+    SignedEntries,
+    index_crl_entries,
+    parse_crl_cached,
+)
 from suyton.domain.decision.revocation import CRL_REFRESH_INTERVAL, RevocationSource, SourceKind
-from suyton.domain.errors import AuthorityUnreadable
 from suyton.ports.documents import RevocationStore
 
 Kind = TypeVar("Kind")
@@ -86,6 +92,32 @@ class SignatureVerifier(DefaultSignatureValidator):
         super().validate_signature(signature, signed_data, public_key_info, signature_algorithm, context)
 
 
+def find_list_signer(listed: RevocationList, authorities: Iterable[x509.Certificate]) -> x509.Certificate | None:
+    """Return the first of these authorities that has the name of the list's issuer and the key that signed it."""
+    return next(
+        (one for one in authorities if one.subject == listed.issuer and _is_signed_with(listed, one.public_key)), None
+    )
+
+
+def _is_signed_with(listed: RevocationList, key: keys.PublicKeyInfo) -> bool:
+    if key.sha256 not in listed.verified_keys:
+        whole = listed.load_full_crl()
+        try:
+            SignatureVerifier().validate_signature(
+                whole.signature, listed.signed_bytes, key, whole["signature_algorithm"]
+            )
+        except (InvalidSignature, ValueError, NotImplementedError):
+            listed.verified_keys[key.sha256] = False
+        else:
+            listed.verified_keys[key.sha256] = True
+    return listed.verified_keys[key.sha256]
+
+
+def identify_signer(authority: x509.Certificate) -> str:
+    """Hash an authority's name and key. The database stores it, so it must not change."""
+    return sha256(authority.subject.sha256 + authority.public_key.sha256).hexdigest()
+
+
 @dataclass(frozen=True)
 class Authority:
     """A trusted certificate authority and the state of its revocation data."""
@@ -129,6 +161,27 @@ class TrustSnapshot:
     """The verified OCSP responses."""
     responses: tuple[bytes, ...] = ()
     """The same responses as DER, for long-term signatures to embed."""
+    remembered: tuple[SignedEntries, ...] = ()
+    """The entries of all lists and responses that were ever in use."""
+
+    @property
+    def authorities(self) -> tuple[x509.Certificate, ...]:
+        return (*self.roots, *self.intermediates)
+
+    def list_generations(self, authority: x509.Certificate) -> list[x509.Certificate]:
+        """List the authority, then its renewals under the same superior: each may sign lists for the others."""
+
+        def lineage(one: x509.Certificate) -> object:
+            return one.subject, one.issuer, one.authority_key_identifier
+
+        return [
+            authority,
+            *(
+                one
+                for one in self.intermediates
+                if lineage(one) == lineage(authority) and one.sha256 != authority.sha256
+            ),
+        ]
 
     def build_path_context(self, at: datetime, others: Iterable[x509.Certificate] = ()) -> ValidationContext:
         """Build the context for path validation at ``at`` (RFC 5280, 6). It does not check revocation."""
@@ -140,20 +193,16 @@ class TrustSnapshot:
         return self._build_validation_context(at, others, crls=crls, ocsps=self.responses)
 
     def build_crl_context(
-        self,
-        at: datetime,
-        others: Iterable[x509.Certificate],
-        lists: Sequence[RevocationList],
-        chain: Sequence[x509.Certificate],
+        self, at: datetime, others: Iterable[x509.Certificate], lists: Sequence[tuple[RevocationList, bytes]]
     ) -> ValidationContext:
-        """Build a context with the entries of ``lists`` for the certificates in ``chain``."""
+        """Build a context with an excerpt of each list, which holds only the entry beside it."""
         # pyHanko verifies each signature only once, so a forged list must not borrow a real one's.
         # The earlier list wins, and entered lists come before those in a signed file.
-        distinct = {one.load_full_crl().signature: one for one in reversed(lists)}
-        excerpts = [(one.build_excerpt(chain), one) for one in distinct.values()]
+        distinct = {one.load_full_crl().signature: (one, entry) for one, entry in reversed(lists)}
+        excerpts = [(one.build_excerpt(entry), one) for one, entry in distinct.values()]
         originals = {part["tbs_cert_list"].dump(): whole for part, whole in excerpts}
         return self._build_validation_context(
-            at, [*others, *chain], crls=[part for part, _ in excerpts], signature_validator=SignatureVerifier(originals)
+            at, others, crls=[part for part, _ in excerpts], signature_validator=SignatureVerifier(originals)
         )
 
     def build_ocsp_context(
@@ -176,14 +225,20 @@ class TrustSnapshot:
             **options,
         )
 
-    def list_ocsp_answers(self, certificate: x509.Certificate) -> list[RevocationSource]:
-        return [one for one in self.answers if one.fingerprint == certificate.sha256.hex()]
+    def list_ocsp_answers(self, certificate: x509.Certificate) -> list[tuple[RevocationSource, bytes]]:
+        answers = zip(self.answers, self.responses, strict=True)
+        return [(one, response) for one, response in answers if one.fingerprint == certificate.sha256.hex()]
+
+    def _find_latest_base_list(self, authority: x509.Certificate) -> RevocationList | None:
+        """Prefer a list of the authority's own key to one of a renewal."""
+        by_age = sorted((one for one in self.crls if not one.is_delta), key=lambda one: one.this_update, reverse=True)
+        signers = self.list_generations(authority)
+        return next((one for signer in signers for one in by_age if find_list_signer(one, [signer])), None)
 
     def iter_authorities(self) -> Iterator["Authority"]:
-        by_age = sorted(self.crls, key=lambda one: one.this_update)
-        lists = {one.issuer.human_friendly: (one.this_update, one.next_update) for one in by_age}
-        for one in (*self.roots, *self.intermediates):
-            since, until = lists.get(one.subject.human_friendly, (None, None))
+        for one in self.authorities:
+            listed = self._find_latest_base_list(one)
+            since, until = (listed.this_update, listed.next_update) if listed else (None, None)
             missing_issuer, ocsp_to = self.find_missing_issuer(one), self._find_next_ocsp_expiry(one.subject)
             yield Authority(get_common_name(one.subject), one.not_valid_after, since, until, missing_issuer, ocsp_to)
 
@@ -215,41 +270,10 @@ class TrustSnapshot:
     def list_authority_expiries(self) -> dict[str, datetime]:
         """Return when each authority's certificate expires, by the authority's name."""
         ends: dict[str, datetime] = {}
-        for one in (*self.roots, *self.intermediates):
+        for one in self.authorities:
             name = one.subject.human_friendly
             ends[name] = max(one.not_valid_after, ends.get(name, one.not_valid_after))
         return ends
-
-
-@dataclass(frozen=True)
-class AuthorityFile:
-    """Describes a file with an authority's certificate or revocation list."""
-
-    place: str
-    """The relative path in a :class:`TrustFolder`. One authority's lists sort by issue time."""
-    issuer: str
-    valid_to: datetime | None
-
-
-def describe_authority_file(content: bytes, file: str) -> AuthorityFile:
-    """Identify a PEM or DER file as an authority's certificate or CRL; else raise AuthorityUnreadable."""
-    try:
-        der = split_der_objects(content)[0]
-        try:
-            certificate = x509.Certificate.load(der, strict=True)
-            fingerprint, name, until = (certificate.sha256.hex(), certificate.subject, certificate.not_valid_after)
-            subfolder = ROOTS if certificate.subject == certificate.issuer else INTERMEDIATES
-            path = f"{subfolder}/{fingerprint[:16]}.cer"
-            if not certificate.ca:
-                raise AuthorityUnreadable(file=file)
-        except ValueError:
-            parsed_crl = parse_crl_cached(der)
-            name, since, until = parsed_crl.issuer, parsed_crl.this_update, parsed_crl.next_update
-            issuer_hash = sha256(name.dump()).hexdigest()[:16]
-            path = f"{CRLS}/{issuer_hash}.{since:%Y%m%d%H%M%S}.crl"
-    except (ValueError, TypeError, IndexError) as error:
-        raise AuthorityUnreadable(file=file) from error
-    return AuthorityFile(path, get_common_name(name), until)
 
 
 def get_common_name(name: x509.Name) -> str:
@@ -261,8 +285,8 @@ def get_common_name(name: x509.Name) -> str:
 class TrustFolder:
     """Loads and caches the trust store from the subfolders ``roots``, ``intermediates``, ``crls``.
 
-    Files are PEM or DER. They are read from ``folder`` and from the folder of uploads; without either, nobody is
-    trusted. Fetched revocation data is added.
+    Files are PEM, DER or PKCS#7. They are read from ``folder`` and from the folder of uploads; without either, nobody
+    is trusted. Fetched revocation data and remembered revocations are added.
     """
 
     def __init__(
@@ -276,6 +300,7 @@ class TrustFolder:
         self._fetched = fetched
         self._last: tuple[object, TrustSnapshot] = None, TrustSnapshot()
         """The cache key (the state of the files and sources) and the cached snapshot."""
+        self._remembered: dict[str, SignedEntries] = {}
 
     def list_folders(self) -> tuple[Path, ...]:
         return tuple(filter(None, (self._folder, self._laid())))
@@ -284,17 +309,20 @@ class TrustFolder:
         """Return the snapshot, reloaded if a file or source changed; raise ValueError for an invalid file."""
         folders = self.list_folders()
         sources = [one for one in self._fetched.list_sources() if one.sha256] if self._fetched else []
-        state = tuple(_list_file_mtimes_and_sizes(folders)), tuple(one.sha256 for one in sources)
+        seen_count = self._fetched.count_seen_revocations() if self._fetched else 0
+        state = tuple(_list_file_mtimes_and_sizes(folders)), tuple(one.sha256 for one in sources), seen_count
         known, trusted = self._last
         if state != known:
             answers = tuple(one for one in sources if one.kind is SourceKind.OCSP)
             lists = self._load_fetched_revocation_data(one for one in sources if one.kind is SourceKind.CRL)
+            roots, bundled = _load_roots(folders)
             trusted = TrustSnapshot(
-                tuple(_parse_subfolder(folders, ROOTS, _parse_certificate)),
-                tuple(_parse_subfolder(folders, INTERMEDIATES, _parse_certificate)),
-                (*_parse_subfolder(folders, CRLS, parse_crl_cached), *map(parse_crl_cached, lists)),
+                roots,
+                (*bundled, *chain(*_parse_subfolder(folders, INTERMEDIATES, parse_certificate))),
+                (*chain(*_parse_subfolder(folders, CRLS, parse_crl_cached)), *map(parse_crl_cached, lists)),
                 answers,
                 self._load_fetched_revocation_data(answers),
+                self._load_remembered_revocations(seen_count),
             )
             self._last = state, trusted
         return trusted
@@ -311,17 +339,38 @@ class TrustFolder:
     def _load_fetched_revocation_data(self, sources: Iterable[RevocationSource]) -> tuple[bytes, ...]:
         return tuple(self._fetched.read_source_content(one.id) for one in sources) if self._fetched else ()
 
+    def _load_remembered_revocations(self, count: int) -> tuple[SignedEntries, ...]:
+        if self._fetched and count != len(self._remembered):
+            self._remembered = {
+                one.id: self._remembered.get(one.id)
+                or SignedEntries(one.signer, one.issued_at, index_crl_entries(one.entries))
+                for one in self._fetched.list_seen_revocations()
+            }
+        return tuple(self._remembered.values())
 
-def _parse_subfolder(folders: Iterable[Path], subfolder: str, parse: Callable[[bytes], Kind]) -> Iterator[Kind]:
+
+def _load_roots(folders: Iterable[Path]) -> tuple[tuple[x509.Certificate, ...], tuple[x509.Certificate, ...]]:
+    """Return the roots, and the intermediates that stand in one file with their issuer."""
+    roots: list[x509.Certificate] = []
+    bundled: list[x509.Certificate] = []
+    for file in _parse_subfolder(folders, ROOTS, parse_certificate):
+        for one in file:
+            is_below = one.subject != one.issuer and any(other.subject == one.issuer for other in file)
+            (bundled if is_below else roots).append(one)
+    return tuple(roots), tuple(bundled)
+
+
+def _parse_subfolder(folders: Iterable[Path], subfolder: str, parse: Callable[[bytes], Kind]) -> Iterator[list[Kind]]:
+    """Yield the contents of each file."""
     for path in _list_subfolder_files(folders, subfolder):
         try:
-            yield from map(parse, split_der_objects(path.read_bytes()))
+            yield [parse(der) for der in split_der_objects(path.read_bytes())]
         except (ValueError, TypeError) as error:
             kind = "CertificateList" if subfolder == CRLS else "Certificate"
             raise ValueError(f"{path} is no {kind}: {error}") from error
 
 
-def _parse_certificate(der: bytes) -> x509.Certificate:
+def parse_certificate(der: bytes) -> x509.Certificate:
     found = x509.Certificate.load(der, strict=True)
     found.native  # noqa: B018 (it is parsed whole here, not at the first signature)
     return found
@@ -339,10 +388,3 @@ def _list_file_mtimes_and_sizes(folders: Iterable[Path]) -> Iterator[tuple[str, 
         for path in _list_subfolder_files(folders, subfolder):
             stat = path.stat()
             yield str(path), stat.st_mtime_ns, stat.st_size
-
-
-def split_der_objects(content: bytes) -> list[bytes]:
-    """Return the DER objects in a PEM or DER file."""
-    if not pem.detect(content):
-        return [content]
-    return [der for _, _, der in pem.unarmor(content, multiple=True)]

@@ -56,6 +56,15 @@ class RevocationSourceRow(Base):
     content: Mapped[bytes | None] = mapped_column(deferred=True)
 
 
+class SeenRevocationsRow(Base):
+    __tablename__ = "seen_revocations"
+
+    id: Mapped[str] = mapped_column(primary_key=True)
+    signer: Mapped[str]
+    issued_at: Mapped[datetime]
+    entries: Mapped[bytes]
+
+
 class SigningBatchRow(Base):
     __tablename__ = "signing_batches"
     __table_args__ = (Index(None, "account_id", "begun_at"),)

@@ -5,9 +5,10 @@ from io import BytesIO
 from suyton.adapters.documents.decision_papers import DecisionRenderer
 from suyton.adapters.documents.mirrored_files import MirroredFiles
 from suyton.adapters.documents.offices import IssuingOffices
+from suyton.adapters.documents.signing.authority_files import split_authority_file
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.signer import PadesSigner
-from suyton.adapters.documents.signing.trust import TrustFolder, describe_authority_file
+from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.documents.store import FolderStore
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.documents import DocumentReference
@@ -27,7 +28,7 @@ def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
     for number, content in enumerate((*own, kit.root.own.der)):
         lacking = {one.name: one.certified_by for one in trust.load_snapshot().iter_authorities()}
         assert lacking == ({"CA thử nghiệm": "CA gốc thử nghiệm"} if number else {})
-        place = describe_authority_file(content, "x").place
+        place = split_authority_file(content, "x")[0].place
         named[place] = store.put(BytesIO(content), "application/octet-stream", "x", "authority")
     for holder, issued, field in ((CHAIRMAN, kit.chairman, SIGNATURE), (OFFICE, kit.office, SEAL)):
         page = papers.lay_test(BoundCertificate(holder, "bac-kan", issued.described, AT))

@@ -1,0 +1,72 @@
+"""Decides where the certificates and revocation lists of an uploaded file belong in the trust store."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from hashlib import sha256
+
+from asn1crypto import x509
+
+from suyton.adapters.documents.signing.bundles import decode_pem_blocks, split_der_objects
+from suyton.adapters.documents.signing.revocation_lists import RevocationList, parse_crl_cached
+from suyton.adapters.documents.signing.trust import (
+    CRLS,
+    INTERMEDIATES,
+    ROOTS,
+    find_list_signer,
+    get_common_name,
+    identify_signer,
+    parse_certificate,
+)
+from suyton.domain.errors import AuthorityUnreadable
+
+
+@dataclass(frozen=True)
+class AuthorityFile:
+    """One authority's certificate, or one revocation list."""
+
+    content: bytes
+    place: str
+    """The relative path in a :class:`TrustFolder`."""
+    issuer: str
+    valid_to: datetime | None
+
+
+def split_authority_file(content: bytes, file: str, known: Sequence[x509.Certificate] = ()) -> list[AuthorityFile]:
+    """Return the authorities and lists in a file, without any signer's certificate; else raise AuthorityUnreadable.
+
+    ``known`` are the other authorities that may have signed a list.
+    """
+    certificates, lists = [], []
+    try:
+        for der in dict.fromkeys(split_der_objects(content)):
+            try:
+                certificates.append(parse_certificate(der))
+            except ValueError:
+                lists.append(parse_crl_cached(der))
+        authorities = [one for one in certificates if one.ca]
+        parts = [
+            *map(_describe_authority, authorities),
+            *(_describe_list(one, [*authorities, *known]) for one in lists),
+        ]
+    except (ValueError, TypeError, LookupError) as error:
+        raise AuthorityUnreadable(file=file) from error
+    if not parts:
+        raise AuthorityUnreadable(file=file)
+    is_whole_file = decode_pem_blocks(content) == [parts[0].content]
+    return [replace(parts[0], content=content)] if is_whole_file else parts
+
+
+def _describe_authority(certificate: x509.Certificate) -> AuthorityFile:
+    subfolder = ROOTS if certificate.subject == certificate.issuer else INTERMEDIATES
+    place = f"{subfolder}/{certificate.sha256.hex()[:16]}.cer"
+    return AuthorityFile(certificate.dump(), place, get_common_name(certificate.subject), certificate.not_valid_after)
+
+
+def _describe_list(listed: RevocationList, authorities: Sequence[x509.Certificate]) -> AuthorityFile:
+    """Place a list so that those of one issuer, key, scope and kind share the part before the dot, and sort by age."""
+    # Only the signature tells the key. Without a known signer a list is a series of its own, and replaces none.
+    signer = find_list_signer(listed, authorities)
+    series = f"{identify_signer(signer)} {listed.is_delta} ".encode() + listed.scope if signer else listed.der
+    place = f"{CRLS}/{sha256(series).hexdigest()[:16]}.{listed.this_update:%Y%m%d%H%M%S}-{listed.number:040x}.crl"
+    return AuthorityFile(listed.der, place, get_common_name(listed.issuer), listed.next_update)

@@ -1,0 +1,21 @@
+"""Store every revocation that was seen, so that it outlasts its list."""
+
+import sqlalchemy as sa
+from alembic import op
+
+revision = "0051"
+down_revision = "0050"
+branch_labels = None
+depends_on = None
+
+MOMENT = sa.DateTime(timezone=True).with_variant(sa.String(32), "sqlite")
+
+
+def upgrade() -> None:
+    op.create_table(
+        "seen_revocations",
+        sa.Column("id", sa.Text(), primary_key=True),
+        sa.Column("signer", sa.Text(), nullable=False),
+        sa.Column("issued_at", MOMENT, nullable=False),
+        sa.Column("entries", sa.LargeBinary(), nullable=False),
+    )

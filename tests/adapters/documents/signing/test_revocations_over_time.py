@@ -1,0 +1,177 @@
+"""Which revocation counts when lists, delta lists and OCSP answers follow one another."""
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives.hashes import SHA256
+from cryptography.hazmat.primitives.serialization import Encoding
+
+from suyton.adapters.documents.signing.revocation_memory import remember_revocations
+from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
+from suyton.adapters.documents.signing.trust import TrustFolder
+from tests.adapters.documents.signing.kit import AT
+from tests.adapters.documents.signing.test_fetching import HOUR, Service
+from tests.support.online_authority import online_authority
+from tests.support.pki import VALID_FROM, VALID_TO, Authority, name_points, pack, write_trust
+
+FIRST, SECOND, THIRD = (AT + timedelta(days=days) for days in (1, 2, 3))
+HOLD, REVOKED = "certificate_hold", "certificate_revoked"
+
+
+@pytest.fixture
+def online():
+    with online_authority() as serving:
+        yield serving
+
+
+@pytest.fixture
+def authority(online):
+    return online.authority
+
+
+@pytest.fixture
+def service(authority, sqlite_database, tmp_path):
+    return Service(tmp_path / "entered", sqlite_database, authority)
+
+
+def install(service, **lists):
+    for name, content in lists.items():
+        (service.folder / "crls" / f"{name}.crl").write_bytes(content)
+
+
+@pytest.mark.parametrize("named_in", ["certificate", "base list", "uploaded base list"])
+def test_a_delta_list_is_fetched_and_applied_wherever_it_is_named(online, authority, service, named_in):
+    freshest = [x509.FreshestCRL(name_points(f"{online.url}/delta"))]
+    in_certificate, in_list = (freshest, []) if named_in == "certificate" else ([], freshest)
+    base = authority.crl(FIRST, VALID_TO, *in_list)
+    if named_in == "uploaded base list":
+        install(service, base=base)
+    else:
+        in_certificate.append(x509.CRLDistributionPoints(name_points(f"{online.url}/crl")))
+    good, revoked = (authority.issue(name, extensions=in_certificate) for name in "AB")
+    authority.revoke(revoked, AT)
+    online.replies |= {"/crl": (200, base), "/delta": (200, authority.delta_crl(SECOND))}
+    assert service.fetch(good, revoked) == {"crl": None}
+    assert online.asked.count("/delta") == 1
+    assert (service.judge(good), service.judge(revoked)) == ("good", REVOKED)
+
+
+def test_an_address_in_a_list_that_the_authority_did_not_sign_is_never_contacted(online, authority, service):
+    freshest = x509.FreshestCRL(name_points(f"{online.url}/delta"))
+    install(service, forged=Authority.root("CA trực tuyến").crl(FIRST, VALID_TO, freshest))
+    service.fetch(authority.issue("A"))
+    assert online.asked == []
+
+
+def test_the_missing_half_of_a_base_and_delta_list_is_named(online, authority, service):
+    issued, freshest = authority.issue("A"), x509.FreshestCRL(name_points(f"{online.url}/delta"))
+    install(service, only=authority.delta_crl(SECOND))
+    assert service.judge(issued) == "list_missing"
+    install(service, only=authority.crl(FIRST, VALID_TO, freshest))
+    assert service.judge(issued) == "delta_missing"
+
+
+def test_a_hold_yields_to_a_later_list_but_not_to_an_earlier_one(authority, service):
+    issued, earlier, later = authority.issue("A"), authority.crl(FIRST), authority.crl(THIRD)
+    authority.revoke(issued, AT, HOLD)
+    install(service, earlier=earlier, holding=authority.crl(SECOND))
+    assert service.judge(issued) == REVOKED
+    install(service, later=later)
+    assert service.judge(issued) == "good"
+
+
+def test_only_the_right_delta_list_lifts_a_hold(authority, service):
+    issued, namesake = authority.issue("A"), Authority.root("CA trực tuyến")
+    silent = authority.delta_crl(THIRD)
+    authority.revoke(issued, SECOND, HOLD)
+    install(service, base=authority.crl(SECOND))
+    for one in authority, namesake:
+        one.revoke(issued, SECOND, "remove_from_crl")
+    for delta in silent, authority.delta_crl(FIRST), authority.delta_crl(THIRD, 9), namesake.delta_crl(THIRD):
+        install(service, delta=delta)
+        assert service.judge(issued) == REVOKED
+    install(service, delta=authority.delta_crl(THIRD))
+    assert service.judge(issued) == "good"
+
+
+def test_a_list_of_the_authoritys_next_key_lifts_no_hold(sqlite_database, tmp_path):
+    root = Authority.root("Gốc")
+    old, new = root.below("CA"), root.below("CA")
+    service, issued = Service(tmp_path / "entered", sqlite_database, root, old, new), old.issue("A")
+    old.revoke(issued, AT, HOLD)
+    install(service, old=old.crl(FIRST), new=new.crl(SECOND))
+    assert service.judge(issued) == REVOKED
+
+
+def test_a_lifted_hold_does_not_return_when_the_lists_expire(authority, service):
+    issued, lifting = authority.issue("A"), authority.crl(SECOND, THIRD)
+    authority.revoke(issued, AT, HOLD)
+    install(service, holding=authority.crl(FIRST, SECOND), lifting=lifting)
+    assert service.judge(issued) == "list_expired"
+
+
+@pytest.mark.parametrize("source", ["/crl", "/ocsp"])
+@pytest.mark.parametrize(("reason", "afterwards"), [("key_compromise", REVOKED), ("", REVOKED), (HOLD, "good")])
+def test_a_fetched_revocation_outlasts_its_entry_unless_it_was_a_hold(online, service, source, reason, afterwards):
+    issued, authority = online.issue("A"), online.authority
+    online.replies |= {"/crl": (404, b""), "/ocsp": (404, b"")}
+    authority.revoke(issued, AT, reason)
+    made = {"/crl": authority.crl(datetime.now(UTC) - HOUR), "/ocsp": online.answer(issued, HOUR / 2)}
+    online.replies[source] = 200, made[source]
+    service.fetch(issued)
+    assert service.judge(issued) == REVOKED
+
+    authority.revoked.clear()
+    del online.replies[source]
+    assert service.fetch(issued)[source[1:]] is None
+    assert (service.judge(issued), service.judge(issued, VALID_FROM + HOUR)) == (afterwards, "good")
+
+
+def test_an_expired_list_still_revokes(online, authority, service):
+    issued = online.issue("A")
+    service.fetch(issued)
+    authority.revoke(issued, AT)
+    install(service, expired=authority.crl(FIRST, SECOND))
+    assert service.judge(issued) == REVOKED
+
+
+def test_the_public_check_remembers_a_revocation_too(own_kit, sqlite_database, tmp_path):
+    file, store = tmp_path / "signed.pdf", sqlite_database.revocations
+    file.write_bytes(own_kit.signed)
+    own_kit.revoke(own_kit.chairman, VALID_FROM)
+    for _ in range(2):
+        remember_revocations(TrustFolder(tmp_path / "trust", fetched=store).load_snapshot(), store, ())
+    assert store.count_seen_revocations() == 1
+    own_kit.authority.revoked.clear()
+    write_trust(tmp_path / "trust", own_kit.root, own_kit.authority)
+    (facts,) = SandboxedExaminer(tmp_path / "trust", fetched=store).examine_signatures(file).signatures
+    assert facts.fault == REVOKED
+
+
+def test_an_indirect_list_revokes_only_for_the_issuer_that_it_names(authority, service):
+    below = authority.below("CA")
+    write_trust(service.folder, authority, below)
+    issuer = [x509.DirectoryName(below.own.certificate.subject)]
+    point = x509.CRLDistributionPoints([x509.DistributionPoint(None, None, None, issuer)])
+    good, revoked = (authority.issue(name, extensions=[point]) for name in "AB")
+    naming = x509.CertificateIssuer([x509.DirectoryName(authority.own.certificate.subject)])
+    entries = [
+        x509.RevokedCertificateBuilder(good.certificate.serial_number, AT).build(),
+        x509.RevokedCertificateBuilder(7, AT).add_extension(naming, critical=True).build(),
+        x509.RevokedCertificateBuilder(revoked.certificate.serial_number, AT).build(),
+    ]
+    scope = x509.IssuingDistributionPoint(None, None, False, False, None, True, False)
+    listed = x509.CertificateRevocationListBuilder(issuer[0].value, FIRST, VALID_TO, revoked_certificates=entries)
+    signed = listed.add_extension(scope, critical=True).sign(below.own.key, SHA256())
+    install(service, indirect=signed.public_bytes(Encoding.DER))
+    assert (service.judge(good), service.judge(revoked)) == ("good", REVOKED)
+
+
+@pytest.mark.parametrize("form", ["DER p7b", "PEM bundle"])
+def test_a_bundle_in_the_folder_of_roots_makes_no_root_of_an_intermediate(authority, service, form):
+    below = authority.below("CA")
+    (service.folder / "roots" / "0.pem").write_bytes(pack(form, below.own, authority.own))
+    authority.revoke(below.own, AT)
+    install(service, root=authority.crl(), below=below.crl())
+    assert service.judge(below.issue("A")) == REVOKED
