@@ -145,3 +145,10 @@ async def test_a_bundle_without_an_authority_or_with_a_damaged_part_is_refused_w
     for content in pack("DER p7b", root.issue("A")), pack("DER p7b", root.own)[:-9], root.own.pem + root.own.key_pem():
         assert code(await upload(admin, content)) == (422, "authority_unreadable")
     assert places("") == []
+
+
+async def test_an_authority_may_renew_with_another_kind_of_key(admin, authority, places):
+    old, new = (Authority(authority.issue("CA", kind, is_ca=True)) for kind in ("rsa", "p256"))
+    await enter(admin, old.own.der, new.own.der, old.crl(FIRST), new.crl(SECOND))
+    assert (await link(admin, old.issue("A")), await link(admin, new.issue("B"))) == ("good", "good")
+    assert len(places("crls/")) == 2

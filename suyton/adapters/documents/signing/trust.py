@@ -89,7 +89,10 @@ class SignatureVerifier(DefaultSignatureValidator):
             raise InvalidSignature
         if original := self._originals.get(signed_data):
             signed_data = original.signed_bytes
-        super().validate_signature(signature, signed_data, public_key_info, signature_algorithm, context)
+        try:
+            super().validate_signature(signature, signed_data, public_key_info, signature_algorithm, context)
+        except AssertionError:  # pyHanko asserts that the key suits the algorithm, which a namesake's need not
+            raise InvalidSignature from None
 
 
 def find_list_signer(listed: RevocationList, authorities: Iterable[x509.Certificate]) -> x509.Certificate | None:
@@ -106,7 +109,7 @@ def _is_signed_with(listed: RevocationList, key: keys.PublicKeyInfo) -> bool:
             SignatureVerifier().validate_signature(
                 whole.signature, listed.signed_bytes, key, whole["signature_algorithm"]
             )
-        except (InvalidSignature, ValueError, NotImplementedError):
+        except (InvalidSignature, ValueError):
             listed.verified_keys[key.sha256] = False
         else:
             listed.verified_keys[key.sha256] = True
