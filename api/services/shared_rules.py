@@ -34,15 +34,20 @@ def load_decision_rulebooks(
     ids = {one.id: _list_first_recipient_of_each_kind(one) for one in decisions}
     cases = records.find_nominations_by_id(id_ for some in ids.values() for id_ in some)
     return {
-        decision_id: sharing.build_decision_rulebook(list_case_rules(rulebooks, (cases[one] for one in some)))
-        for decision_id, some in ids.items()
-        if all(one in cases for one in some)
+        one.id: _build_decision_rulebook(rulebooks, one, (cases[id_] for id_ in ids[one.id]))
+        for one in decisions
+        if all(id_ in cases for id_ in ids[one.id])
     }
 
 
 def load_decision_rulebook(records: RegisterQueries, rulebooks: Rulebooks, decision: Decision) -> Rulebook:
     cases = map(records.get_nomination, _list_first_recipient_of_each_kind(decision))
-    return sharing.build_decision_rulebook(list_case_rules(rulebooks, cases))
+    return _build_decision_rulebook(rulebooks, decision, cases)
+
+
+def _build_decision_rulebook(rulebooks: Rulebooks, decision: Decision, cases: Iterable[Nomination]) -> Rulebook:
+    rules = [CaseRules(rulebooks.of(one), decision.award_id, one.subject_kind) for one in cases]
+    return sharing.build_decision_rulebook(rules)
 
 
 def _list_first_recipient_of_each_kind(decision: Decision) -> list[str]:

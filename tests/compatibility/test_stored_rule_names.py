@@ -43,7 +43,7 @@ def test_todays_packs_have_every_name_of_a_release(commit, tmp_path):
 
 
 def judge_movement_condition(packs, **attested):
-    facts = tuple(Attestation(name, 2026, holds, "a" * 64) for name, holds in attested.items())
+    facts = tuple(Attestation(2026, name, holds, "a" * 64) for name, holds in attested.items())
     record = SubjectRecord("xa", SubjectKind.COLLECTIVE, "Xã", "xa", attestations=facts, known_years=frozenset({2026}))
     verdict = judge_eligibility(record, Claim(COMMUNE, 2026, on=date(2026, 12, 1)), packs.packs()[-1])
     (finding,) = (one for one in verdict.findings if one.rule_id in {OLD_NAME, NEW_NAME})

@@ -10,7 +10,7 @@ from suyton.adapters.persistence.nomination_queries import EVERYTHING, Nominatio
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import build_recipients
 from tests.api.callers import code, sign_in_client
-from tests.factories.blanks import blank_decision
+from tests.factories.blanks import FLAG, blank_decision
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as
 from tests.pages.test_pages_render import check
@@ -106,3 +106,25 @@ async def test_the_standing_body_sets_and_removes_an_allowance_on_a_movements_pa
     removal = page.form("remove_movement_allowance")
     assert (await submit(visitor, removal, name="khac", reason="Sửa kế hoạch")).status_code == 303
     assert populated.database.movements.get_movement(movement.id).allowances == ()
+
+
+async def test_a_blocs_own_number_of_flags_is_refused_until_the_quota_allows_it(visitor, populated):
+    form = (await open_as(visitor, "quan-tri", "/rules/own/allowance")).form("set_allowance")
+    source = {"source": "Hướng dẫn A.VI", "is_checked": "no", "review": "first"}
+    typed = {"name": "Khối lớn", "award_id": FLAG, "per": "bloc", "bloc_ids": "vhxh", "number": "3"}
+    typed |= {"if_exceeded": "refuse", **source}
+    assert "hạn mức 3 không thể đạt được" in read_page((await submit(visitor, form, **typed)).text).words
+
+    quota = (await open_page(visitor, f"/rules/own/bloc_ballot.quota?award_id={FLAG}")).form("set_rule")
+    review = read_page((await submit(visitor, quota, value="3", **source)).text)
+    assert "tập thể dẫn đầu phong trào thi đua của cụm, khối thi đua do Bộ" in review.words
+    assert (await submit(visitor, review.form("set_rule"))).status_code == 303
+    review = read_page((await submit(visitor, form, **typed)).text)
+    assert "nhiều nhất 3 cho mỗi khối; chỉ cho Khối thi đua Văn hóa - Xã hội" in review.words
+    assert (await submit(visitor, review.form("set_allowance"))).status_code == 303
+
+
+async def test_the_set_up_list_names_earlier_awards_and_where_they_are_imported(visitor, populated):
+    words = (await open_as(visitor, "quan-tri", "/tasks")).words
+    assert "Khen thưởng trước đây" in words
+    assert "/history-imports" in words

@@ -65,7 +65,9 @@ def require_one_added_signature(
     if not _adds_only_signatures(old, new, signature):
         known = _list_object_numbers(old)
         if (first := min(_list_object_numbers(new) - known, default=max(known))) < max(known):
-            raise DocumentMalformed(cause=f"Object {first} fills a gap in a paper of version 1.1 or earlier.")
+            raise DocumentMalformed(
+                cause=f"Object {first} fills a gap in a paper of version 1.1 or earlier.", variant="old_paper"
+            )
         raise DocumentAltered(cause="other_changes")
     _check_content_not_covered(before, old, new)
     return SignedFile(after, new), signature
