@@ -149,7 +149,7 @@ class Users:
         staff.twins.append(propose(staff, self._late_twin))
         listed = {"nomination_ids": staff.twins}
         self._bring_twins_to("awaiting_council")
-        meets_at = (datetime.now(UTC) + timedelta(minutes=10)).isoformat()
+        meets_at = (datetime.now(UTC) + timedelta(seconds=5)).isoformat()  # the staff wait until then
         staff.act(staff.office, "/sittings", listed | {"council_id": staff.province.council.id, "meets_at": meets_at})
         self._bring_twins_to("awaiting_decision")
         draft = {"award_id": FIGHTER, "title": "Tặng danh hiệu", "signer_id": staff.signer_of(staff.awards[FIGHTER])}
