@@ -1,32 +1,38 @@
-"""Rejects query parameters that a JSON operation does not take, so that a misspelt filter is noticed."""
+"""Decides about query parameters that a JSON operation does not take: most are ignored, misleading ones refused."""
 
+import re
+from collections.abc import Collection, Iterable, Sequence
 from difflib import get_close_matches
-
-from fastapi import Depends, Request
-from fastapi.dependencies.utils import get_flat_params
-from fastapi.params import Query
-from fastapi.routing import APIRoute
+from urllib.parse import quote
 
 from api.errors import ApiFault
 
+IGNORED_HEADER = "X-Ignored-Parameters"
 IGNORED_PREFIX = "_"
 """Marks a parameter that is not meant for the service, such as a cache buster."""
+NOT_FILTERS = frozenset({"limit", "cursor", "page", "wait", "name", "ending", "a", "b"})
+"""Parameters of some operations that neither narrow an answer nor guard an act, so that no other needs to refuse them."""
+MIN_SIMILARITY = 0.75
+"""Two swapped letters in ``year`` are a near miss; ``page`` for ``stage`` is not."""
 MAX_ECHOED_LENGTH = 60
+MAX_ECHOED_NAMES = 20
 
 
-def list_query_param_names(route: APIRoute) -> list[str]:
-    return sorted({one.alias for one in get_flat_params(route.dependant) if isinstance(one.field_info, Query)})
+def reject_misleading_params(unknown: Iterable[str], known: Collection[str], of_any_operation: Iterable[str]) -> None:
+    """Raise ``parameter_unknown`` for a near miss of a known parameter, or for a filter of another operation."""
+    known_by_spelling = {_normalize(name): name for name in known}
+    filters = set(of_any_operation) - NOT_FILTERS
+    for name in (one[:MAX_ECHOED_LENGTH] for one in unknown if not one.startswith(IGNORED_PREFIX)):
+        close = get_close_matches(_normalize(name), known_by_spelling, n=1, cutoff=MIN_SIMILARITY)
+        if close or name.lower() in filters:
+            nearest = known_by_spelling[close[0]] if close else ""
+            raise ApiFault("parameter_unknown", given=name, nearest=nearest, known=", ".join(sorted(known)))
 
 
-async def _reject_unknown_params(request: Request) -> None:
-    # Async, so that FastAPI does not run it in the thread pool.
-    given = [name for name in request.query_params if not name.startswith(IGNORED_PREFIX)]
-    if not given:
-        return
-    known = list_query_param_names(request.scope["route"])
-    if unknown := [name[:MAX_ECHOED_LENGTH] for name in given if name not in known]:
-        nearest = "".join(get_close_matches(unknown[0].lower(), known, n=1))
-        raise ApiFault("parameter_unknown", given=unknown[0], nearest=nearest, known=", ".join(known))
+def format_ignored_header(names: Sequence[str]) -> str:
+    return ", ".join(quote(name, safe="")[:MAX_ECHOED_LENGTH] for name in names[:MAX_ECHOED_NAMES])
 
 
-KNOWN_PARAMS_ONLY = Depends(_reject_unknown_params)
+def _normalize(name: str) -> str:
+    """Reduce ``unit_id``, ``unitId`` and ``unit_ids[]`` to ``unit``."""
+    return re.sub(r"(?<=.)ids?$", "", re.sub(r"[\W_]", "", name.lower()))

@@ -1,31 +1,56 @@
-"""A query parameter that an operation does not take is refused, so that a misspelt filter is noticed."""
+"""An unknown query parameter is refused if the answer would mislead, and is otherwise named in a header."""
 
 import pytest
 
 from api.routes import ROUTES, events
-from api.web.unknown_params import KNOWN_PARAMS_ONLY
+from api.web.routing import QuickRoute
 from tests.api.callers import API, code
+
+IGNORED = "X-Ignored-Parameters"
 
 
 @pytest.mark.parametrize(
     ("path", "advice"),
     [
         ("/nominations?year=2023&stagee=awarded", "the nearest is “stage”"),
+        ("/nominations?lang=en&unitId=so-y-te", "the nearest is “unit_id”"),
+        ("/nominations?bloc=vhxh", "the nearest is “bloc_id”"),
+        ("/nominations?yaer=2023", "the nearest is “year”"),
         ("/events?Limit=1", "the nearest is “limit”"),
         ("/history?q=flag", "chain"),
+        ("/sittings?Year=2023", "“Year”"),
+        ("/nominations?type=x", "“type”"),
         ("/me?year=2023", "Leave out “year”"),
     ],
 )
-async def test_an_unknown_parameter_is_refused_with_advice(unit, path, advice):
+async def test_a_misspelt_filter_and_one_of_other_operations_are_refused_with_advice(unit, path, advice):
     answer = await unit.client.get(API + path, headers=unit.headers | {"Accept-Language": "en"})
     assert code(answer) == (422, "parameter_unknown")
     assert advice in answer.json()["detail"]
 
 
-async def test_known_parameters_and_those_with_an_underscore_pass(unit):
-    assert await unit.read_list("/nominations", year=2023, limit=1, on="2024-01-01", _="1766", _trace="a") == []
+@pytest.mark.parametrize(
+    ("path", "ignored"),
+    [
+        ("/tasks?limit=10", "limit"),
+        ("/nominations?lang=en&year=2023&page=1&lang=vi", "lang, page"),
+        ("/published?utm_source=zalo&fbclid=1", "utm_source, fbclid"),
+        ("/history?lang=en&size=5&user_id=7", "lang, size, user_id"),
+        ("/events?_=1766&_type=a", "_, _type"),
+        ("/me?ng%C3%B4n%0D%0A,=1", "ng%C3%B4n%0D%0A%2C"),
+        ("/nominations?year=2023&limit=1&on=2024-01-01", None),
+    ],
+)
+async def test_other_parameters_are_ignored_and_named(unit, path, ignored):
+    answer = await unit.client.get(API + path, headers=unit.headers)
+    assert (answer.status_code, answer.headers.get(IGNORED)) == (200, ignored)
+
+
+async def test_the_header_stays_short_enough_for_a_proxy(unit):
+    params = {f"{number}{'ữ' * 70}": "" for number in range(30)}
+    answer = await unit.client.get(f"{API}/me", params=params, headers=unit.headers)
+    assert 0 < len(answer.headers[IGNORED]) < 2000
 
 
 def test_every_json_route_checks_its_parameters():
-    unchecked = [one.path for one in (*ROUTES, *events.router.routes) if KNOWN_PARAMS_ONLY not in one.dependencies]
-    assert unchecked == []
+    assert [one.path for one in (*ROUTES, *events.router.routes) if not isinstance(one, QuickRoute)] == []
