@@ -1,4 +1,4 @@
-"""The released checkers read every file that has no new format number, and name the number of any other."""
+"""The released checkers read the counts and case files that today's version writes."""
 
 import json
 import os
@@ -11,16 +11,12 @@ from pydantic import TypeAdapter
 
 from suyton.adapters.ballot_encryption.count_file import parse_count_text, serialize_published_count
 from suyton.adapters.evidence.case_file import build_case_file_zip
+from suyton.domain.audit import to_canonical_json
 from suyton.domain.authority import Role
-from suyton.domain.ballot.published import PublishedCount, build_published_count
+from suyton.domain.ballot.published import PublishedCount, build_published_count, verify_published_count
 from suyton.wording import Wording
 from tests.adapters.persistence import samples
-from tests.compatibility.released_code import (
-    FIRST_RELEASE,
-    SECOND_RELEASE,
-    build_release_environment,
-    check_out_release,
-)
+from tests.compatibility.released_code import RELEASES, build_release_environment, check_out_release
 from tests.factories.databases import LOG_KEYS
 from tests.support import counts
 from tests.support.not_run import needs_node
@@ -32,7 +28,7 @@ print(json.dumps(pydantic.TypeAdapter(PublishedCount).json_schema()))
 """
 
 
-@pytest.fixture(scope="module", params=[FIRST_RELEASE, SECOND_RELEASE])
+@pytest.fixture(scope="module", params=RELEASES)
 def release(request, tmp_path_factory):
     return check_out_release(request.param, tmp_path_factory.mktemp("release"))
 
@@ -42,9 +38,11 @@ def run_released(release, *arguments):
     return subprocess.run([sys.executable, *arguments], env=environ, capture_output=True, text=True, check=False)
 
 
-def build_count(**ballot_changes):
+def build_council_count(papers=9):
+    """Count some papers of a council of ten, whose quorum of seven goes by votes."""
     count = counts.published()
-    return build_published_count(replace(count.ballot, **ballot_changes), count.sealed, count.papers, (), count.ranking)
+    ballot = replace(count.ballot, voter_role=Role.COUNCIL_MEMBER, quorum_by_votes=True)
+    return build_published_count(ballot, count.sealed[:papers], count.papers[:papers], (), count.ranking)
 
 
 def list_keys_and_values(schema):
@@ -59,19 +57,26 @@ def test_a_count_has_nothing_new_but_what_raises_its_format(release):
     assert today - released - only_for_votes_on_paper <= {"quorum_by_votes"}
 
 
-def test_a_count_is_read_or_refused_for_its_format(release, tmp_path):
-    bloc, council = tmp_path / "bloc.json", tmp_path / "council.json"
-    bloc.write_text(serialize_published_count(build_count()), "utf-8")
-    council_count = build_count(voter_role=Role.COUNCIL_MEMBER, quorum_by_votes=True)
-    council.write_text(serialize_published_count(council_count), "utf-8")
-    assert run_released(release, "-m", "suyton", "verify", "count", bloc).returncode == 0
-    assert run_released(release, release / "docs/recount.py", bloc).returncode == 0
-    assert "is 2, and only 1 is known" in run_released(release, "-m", "suyton", "verify", "count", council).stderr
+def test_a_council_count_with_a_bare_quorum_is_read(release, tmp_path):
+    file = tmp_path / "council.json"
+    file.write_text(serialize_published_count(build_council_count(papers=7)), "utf-8")
+    for checker in (("-m", "suyton", "verify", "count"), (release / "docs/recount.py",)):
+        checked = run_released(release, *checker, file)
+        assert checked.returncode == 0, checked.stdout + checked.stderr
+
+
+@pytest.mark.parametrize(("papers", "file_format"), [(9, 1), (7, 1), (6, 2)])
+def test_a_count_has_format_2_only_if_format_1_would_change_its_result(papers, file_format):
+    count = build_council_count(papers)
+    assert (count.format, count.tally.quorum_met) == (file_format, papers >= 7)
+    assert verify_published_count(count).discrepancies == ()
 
 
 @pytest.mark.parametrize("file_format", [1, 2])
-def test_a_council_count_keeps_its_hash_under_either_number(file_format):
-    text = serialize_published_count(replace(build_count(quorum_by_votes=True), format=file_format))
+def test_a_council_count_of_an_earlier_release_keeps_its_bytes(file_format):
+    document = json.loads(serialize_published_count(build_council_count()))
+    document["ballot"]["quorum_by_votes"], document["format"] = True, file_format
+    text = to_canonical_json(document)
     assert serialize_published_count(parse_count_text(text)) == text
 
 

@@ -8,7 +8,7 @@ service itself holds the key.
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from enum import StrEnum
 
@@ -79,7 +79,12 @@ def build_published_count(
     ranking: tuple[tuple[str, ...], ...],
 ) -> PublishedCount:
     """Count the decrypted papers; split them by candidate if one would reveal its voter."""
-    tally = tally_ballot(ballot, [*(paper.choices for paper in papers), *opinions], ranking)
+    votes = [*(paper.choices for paper in papers), *opinions]
+    tally = tally_ballot(ballot, votes, ranking)
+    # Released checkers read format 1, so the key of format 2 is published only if the result depends on it.
+    in_format_1 = replace(ballot, quorum_by_votes=False)
+    if ballot.quorum_by_votes and tally_ballot(in_format_1, votes, ranking) == tally:
+        ballot = in_format_1
     file_format = 2 if ballot.quorum_by_votes else 1
     if not ballot.secret or not any(ballot.recused(one) for one in ballot.slate):
         return PublishedCount(ballot, paper_hashes, papers, opinions, ranking, tally, file_format)
