@@ -19,7 +19,7 @@ from api.schemas.request_bodies import Proposal
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import QuickRoute, create_json_router
+from api.web.routing import JsonRoute, create_json_router
 from suyton.domain.audit import Receipt
 
 FORM_CONTENT_TYPES = ("multipart/form-data", "application/x-www-form-urlencoded")
@@ -28,7 +28,7 @@ MAX_FILES = 100
 ModelT = TypeVar("ModelT", bound=BaseModel)
 
 
-class FormRoute(QuickRoute):
+class FormRoute(JsonRoute):
     """Matches only form requests, leaving others to the JSON route at the same path."""
 
     def matches(self, scope: Scope) -> tuple[Match, Scope]:

@@ -37,30 +37,40 @@ class QuickRoute(APIRoute):
     def _fixed_path_prefix(self) -> str:
         return self.path.partition("{")[0]
 
+    def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
+        respond = super().get_route_handler()
+
+        async def respond_in_callers_language(request: Request) -> Response:
+            response = await respond(request)
+            translate_response(request, response)
+            return response
+
+        return respond_in_callers_language if self.path.startswith(API_PREFIX) else respond
+
+    def matches(self, scope: Scope) -> tuple[Match, Scope]:
+        return super().matches(scope) if self._fixed_path_prefix in scope["path"] else (Match.NONE, {})
+
+
+class JsonRoute(QuickRoute):
+    """Refuses unknown query parameters that would mislead, and names the others in a response header."""
+
     @cached_property
-    def json_query_params(self) -> frozenset[str]:
-        """The names of a JSON operation's query parameters; none for a page."""
-        params = get_flat_params(self.dependant) if self.path.startswith(API_PREFIX) else ()
-        return frozenset(one.alias for one in params if isinstance(one.field_info, Query))
+    def query_param_names(self) -> frozenset[str]:
+        return frozenset(one.alias for one in get_flat_params(self.dependant) if isinstance(one.field_info, Query))
 
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
         respond = super().get_route_handler()
 
-        async def respond_to_api_call(request: Request) -> Response:
-            if unknown := [name for name in request.query_params if name not in self.json_query_params]:
-                routes = (one for one in request.app.routes if isinstance(one, QuickRoute))
-                of_any_operation = (name for one in routes for name in one.json_query_params)
-                reject_misleading_params(unknown, self.json_query_params, of_any_operation)
+        async def check_params_and_respond(request: Request) -> Response:
+            unknown = [name for name in request.query_params if name not in self.query_param_names]
+            if not unknown:
+                return await respond(request)
+            reject_misleading_params(unknown, self.query_param_names)
             response = await respond(request)
-            if unknown:
-                response.headers[IGNORED_HEADER] = format_ignored_header(unknown)
-            translate_response(request, response)
+            response.headers[IGNORED_HEADER] = format_ignored_header(unknown)
             return response
 
-        return respond_to_api_call if self.path.startswith(API_PREFIX) else respond
-
-    def matches(self, scope: Scope) -> tuple[Match, Scope]:
-        return super().matches(scope) if self._fixed_path_prefix in scope["path"] else (Match.NONE, {})
+        return check_params_and_respond
 
 
 def _wrap_in_single_thread_call(endpoint: Callable[..., Any]) -> Callable[..., Any]:
@@ -83,12 +93,12 @@ def _wrap_in_single_thread_call(endpoint: Callable[..., Any]) -> Callable[..., A
 
 
 def create_page_router(prefix: str = "") -> APIRouter:
-    return _make_router(prefix, include_in_schema=False)
+    return _make_router(prefix, QuickRoute, include_in_schema=False)
 
 
-def create_json_router(prefix: str = "", **options: Any) -> APIRouter:
-    return _make_router(API_PREFIX + prefix, generate_unique_id_function=build_operation_id, **options)
+def create_json_router(prefix: str = "", route_class: type[JsonRoute] = JsonRoute, **options: Any) -> APIRouter:
+    return _make_router(API_PREFIX + prefix, route_class, generate_unique_id_function=build_operation_id, **options)
 
 
-def _make_router(prefix: str, route_class: type[APIRoute] = QuickRoute, **more: Any) -> APIRouter:
+def _make_router(prefix: str, route_class: type[QuickRoute], **more: Any) -> APIRouter:
     return APIRouter(prefix=prefix, route_class=route_class, dependencies=[READ_SNAPSHOT], **more)

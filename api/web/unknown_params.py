@@ -10,21 +10,24 @@ from api.errors import ApiFault
 IGNORED_HEADER = "X-Ignored-Parameters"
 IGNORED_PREFIX = "_"
 """Marks a parameter that is not meant for the service, such as a cache buster."""
-NOT_FILTERS = frozenset({"limit", "cursor", "page", "wait", "name", "ending", "a", "b"})
-"""Parameters of some operations that neither narrow an answer nor guard an act, so that no other needs to refuse them."""
+FILTERS = frozenset(
+    {"account_id", "award_id", "ballot_id", "bloc_id", "province_id", "round_id", "signer_id", "unit_id"}
+    | {"case", "chain", "kind", "noun", "officer", "owner", "q", "sector", "stage", "tag", "text", "type"}
+    | {"after", "before", "on", "since", "year", "expected_revision"}
+)
+"""The parameters that narrow some operation's answer, or guard an act. Paging is not among them."""
 MIN_SIMILARITY = 0.75
 """Two swapped letters in ``year`` are a near miss; ``page`` for ``stage`` is not."""
 MAX_ECHOED_LENGTH = 60
 MAX_ECHOED_NAMES = 20
 
 
-def reject_misleading_params(unknown: Iterable[str], known: Collection[str], of_any_operation: Iterable[str]) -> None:
+def reject_misleading_params(unknown: Iterable[str], known: Collection[str]) -> None:
     """Raise ``parameter_unknown`` for a near miss of a known parameter, or for a filter of another operation."""
     known_by_spelling = {_normalize(name): name for name in known}
-    filters = set(of_any_operation) - NOT_FILTERS
     for name in (one[:MAX_ECHOED_LENGTH] for one in unknown if not one.startswith(IGNORED_PREFIX)):
         close = get_close_matches(_normalize(name), known_by_spelling, n=1, cutoff=MIN_SIMILARITY)
-        if close or name.lower() in filters:
+        if close or name.lower() in FILTERS:
             nearest = known_by_spelling[close[0]] if close else ""
             raise ApiFault("parameter_unknown", given=name, nearest=nearest, known=", ".join(sorted(known)))
 

@@ -3,7 +3,8 @@
 import pytest
 
 from api.routes import ROUTES, events
-from api.web.routing import QuickRoute
+from api.web.routing import JsonRoute
+from api.web.unknown_params import FILTERS
 from tests.api.callers import API, code
 
 IGNORED = "X-Ignored-Parameters"
@@ -53,4 +54,9 @@ async def test_the_header_stays_short_enough_for_a_proxy(unit):
 
 
 def test_every_json_route_checks_its_parameters():
-    assert [one.path for one in (*ROUTES, *events.router.routes) if not isinstance(one, QuickRoute)] == []
+    assert [one.path for one in (*ROUTES, *events.router.routes) if not isinstance(one, JsonRoute)] == []
+
+
+def test_every_parameter_is_known_to_be_a_filter_or_not():
+    names = {name for route in (*ROUTES, *events.router.routes) for name in route.query_param_names}
+    assert names ^ FILTERS == {"limit", "cursor", "page", "wait", "name", "ending", "a", "b"}
