@@ -25,6 +25,14 @@ class PageParams:
     limit: Annotated[int, Query(ge=1, le=MAX_PAGE_SIZE)] = DEFAULT_PAGE_SIZE
 
 
+@dataclass(frozen=True)
+class OptionalPageParams:
+    """For a list that was released without paging, and so comes whole unless the caller sets a limit."""
+
+    cursor: Annotated[str, Query(description="`next_cursor` of the page before.")] = ""
+    limit: Annotated[int, Query(ge=0, description="The most items on a page; 0 for the whole list.")] = 0
+
+
 async def get_caller_visibility(caller: SignedIn, container: AppContainer) -> Visibility:
     if caller.visibility is not None:
         return caller.visibility
@@ -68,4 +76,5 @@ def describe_public_operation(
 CallerProvince = Annotated[str, Depends(get_caller_province_id)]
 RecordsAsOf = Annotated[RegisterQueries, Depends(get_records_as_of)]
 RequestedPage = Annotated[PageParams, Depends()]
+OptionalPage = Annotated[OptionalPageParams, Depends()]
 CallerVisibility = Annotated[Visibility, Depends(get_caller_visibility)]

@@ -28,6 +28,7 @@ def vietnamese_sort_key(name: str, *, is_person: bool = False) -> str:
     return "".join(map(_word_sort_key, words))
 
 
+@lru_cache(maxsize=10_000)
 def _word_sort_key(word: str) -> str:
     """Return a word's sort key: its letters, then its tone. A prefix sorts first."""
     letters: list[str] = []

@@ -2,7 +2,7 @@
 
 from suyton.adapters.documents.configured import build_document_store
 from suyton.cli.serve import migrate_and_seed_database
-from suyton.domain.record.prospects import list_attainable_awards
+from suyton.domain.record.prospects import ProspectFinder
 from tests.api.callers import sign_in_client
 from tests.fixtures.service import settings_for
 from tests.support.in_process import build_app, visit
@@ -15,9 +15,11 @@ async def test_every_unit_has_somebody_due_on_the_first_day(sqlite_database, tmp
     [imported] = database.history_imports.list_imports("son-ha")
     today, rules = imported.case.started_at.date(), rulebooks.in_force("son-ha")
     year, units = rules.list_open_award_years(today)[0], [unit.id for unit in database.records.list_units()]
-    records = database.subject_records.records(units, with_people=True)
+    records = database.subject_records.read_records(
+        database.subject_records.list_subjects_once(units, with_people=True)
+    )
     assert {record.known_years for record in records} == {frozenset(range(year - 10, year))}
-    due = [one for one in records if list_attainable_awards(one, year, rules.select_rulebook_for_year(year), today)]
+    due = [*filter(ProspectFinder(year, rules.select_rulebook_for_year(year), today).list_prospects, records)]
     assert {one.unit_id for one in due if one.subject_id != one.unit_id} == set(units)
     assert 2 * sum(one.subject_id == one.unit_id for one in due) > len(units)
 

@@ -6,11 +6,12 @@ from datetime import date
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.record.prospects import list_attainable_awards
-from suyton.domain.record.record import Discipline, Honour, SubjectRecord
+from suyton.domain.record.prospects import ProspectFinder
+from suyton.domain.record.record import Discipline, Honour, Rating, RatingLevel, SubjectRecord
 from tests.domain.eligibility_cases import COLLECTIVE, EXCELLENT, initiative, rated, record
 
 RULES = RulePacks.load().select_rulebook_for_year(2024)
+FINDER = ProspectFinder(2024, RULES, date(2024, 2, 1))
 FIGHTER, CERTIFICATE = "provincial_emulation_fighter", "provincial_certificate_of_merit"
 GRASSROOTS = "grassroots_emulation_fighter"
 TWICE = (Honour(GRASSROOTS, 2022), Honour(GRASSROOTS, 2023))
@@ -19,7 +20,7 @@ IN_PROVINCE = (initiative("sk-1", "provincial", 2023),)
 
 def due(given: SubjectRecord) -> dict[str, tuple[str, ...]]:
     """Each award within reach, with what lacks."""
-    found = list_attainable_awards(given, 2024, RULES, date(2024, 2, 1))
+    found = FINDER.list_prospects(given)
     return {one.award_id: one.lacking for one in found}
 
 
@@ -47,3 +48,38 @@ def test_nobody_is_due_for_what_stands_against_it_or_was_given_already():
 def test_a_unit_is_due_by_its_ratings_and_one_without_a_past_for_nothing():
     assert due(record(COLLECTIVE, ratings=rated(y2023=EXCELLENT)))[CERTIFICATE] == ()
     assert due(record(COLLECTIVE)) == {}
+
+
+PRIME_MINISTER, ORDER = "prime_minister_certificate_of_merit", "state_order"
+GOOD_YEARS = tuple(Rating(year, RatingLevel.GOOD) for year in range(2020, 2024))
+THRICE = (Honour(GRASSROOTS, 2021), *TWICE)
+
+
+@pytest.mark.parametrize(
+    ("honours", "lacking"),
+    [
+        ((), None),
+        ((*THRICE, Honour(CERTIFICATE, 2018)), ()),
+        (THRICE, ("attestation:holds_provincial_certificate:2024",)),
+        ((*TWICE, Honour(CERTIFICATE, 2018)), ("attestation:three_grassroots_titles_in_period:2024",)),
+        ((*TWICE[1:], Honour(CERTIFICATE, 2018)), None),  # even this year's title would make only two
+        (TWICE, None),
+    ],
+)
+def test_a_required_earlier_award_is_named_or_the_suggestion_is_left_out(honours, lacking):
+    found = due(replace(record(ratings=GOOD_YEARS, honours=honours), known_years=frozenset(range(2014, 2024))))
+    assert found.get(PRIME_MINISTER) == lacking
+    assert ORDER not in found
+
+
+def test_a_suggestion_names_what_its_own_year_must_still_bring():
+    (found,) = FINDER.list_prospects(record(COLLECTIVE, ratings=rated(y2023=EXCELLENT)))
+    assert found.to_come == (
+        ("rating:2024", "honour:excellent_labour_collective:2024"),
+        *((f"attestation:{what}:2024",) for what in ("well_run", "conduct", "unity")),
+    )
+
+
+def test_a_year_that_counted_for_the_same_award_is_named():
+    rewarded = record(COLLECTIVE, ratings=rated(y2023=EXCELLENT), honours=(Honour(CERTIFICATE, 2023),))
+    assert due(rewarded)[CERTIFICATE] == ("attestation:another_achievement:2024",)

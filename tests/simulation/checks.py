@@ -9,7 +9,7 @@ from itertools import filterfalse, product
 from typing import Any
 
 from api.services.papers.of_decisions import apply_later_amendments
-from api.services.queries.honours import list_subjects_with_awards
+from api.services.queries.honours import HonourList
 from api.services.visibility import compute_visibility
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
@@ -471,7 +471,7 @@ class Checks:
         listed = {
             honour.nomination_id
             for unit in self._records.list_units()
-            for line in list_subjects_with_awards(database, rule_packs(), visibility, office, "", unit.id, now)
+            for line in HonourList(database, rule_packs(), visibility, office, "", unit.id, now).read_page().items
             for honour in line.subject.honours
         }
         for case in self._view.list_states("nomination", "awarded"):

@@ -1,6 +1,6 @@
 """The page of prospects: who is due for which award, judging by earlier years."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from urllib.parse import urlencode
 
@@ -10,17 +10,19 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.formatting import sort_options_by_name
 from api.pages.nominations.proposals import OpenAwards, list_proposable_awards
 from api.services.queries.finding_text import format_what_would_change_finding, translate_fact_used_by_rule
-from api.services.queries.honours import list_nominable_records
+from api.services.queries.prospects import list_nominable_subjects, list_prospects
 from api.services.visibility import select_units_to_search
 from api.web.routing import create_page_router
 from suyton.domain.authority import Role
 from suyton.domain.record.eligibility import mark_each_import_once
-from suyton.domain.record.prospects import Prospect, list_attainable_awards
+from suyton.domain.record.prospects import Gap, Prospect, ProspectFinder
 from suyton.domain.record.record import SubjectRecord
-from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import CommendationKind, Station
 
 router = create_page_router()
+
+PAGE_SIZE = 100
 
 
 @dataclass(frozen=True)
@@ -28,7 +30,8 @@ class DueAward:
     subject: SubjectRecord
     award_id: str
     used: tuple[str, ...]
-    lacking: tuple[str, ...]
+    lacking: str
+    to_come: tuple[str, ...]
     judged_at: str
     """The URL of the what-if page that evaluates all conditions against the record."""
     proposed_at: str
@@ -36,25 +39,24 @@ class DueAward:
 
 
 @router.get("/prospects")
-def show_attainable_awards(ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "") -> Response:
+def show_attainable_awards(
+    ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", cursor: str = ""
+) -> Response:
     """List prospects of ``unit_id`` or the user's units, with their people; else of every readable unit."""
     year = year or ctx.year
     units, with_people = select_units_to_search(
         ctx.visibility, ctx.actor, ctx.name_lookup.unit_histories, unit_id, ctx.now
     )
-    records = list_nominable_records(
-        ctx.container.database,
-        ctx.visibility,
-        ctx.name_lookup.unit_histories,
-        units,
-        ctx.today,
-        with_people=with_people,
-    )
-    found = [*_list_attainable_award_rows(ctx, year, records)]
+    database, histories = ctx.container.database, ctx.name_lookup.unit_histories
+    subjects = list_nominable_subjects(database, ctx.visibility, histories, units, ctx.today, with_people=with_people)
+    rulebook = ctx.rules_in_force.select_rulebook_for_year(year)
+    finder = ProspectFinder(year, rulebook, ctx.today, award_id)
+    found = list_prospects(database, ctx.visibility, subjects, finder, cursor, PAGE_SIZE)
     return ctx.render_page(
         "record/prospects.html",
-        due=[one for one in found if award_id in {"", one.award_id}],
-        awards=dict.fromkeys(one.award_id for one in found),
+        due=[*_list_attainable_award_rows(ctx, year, rulebook, found.items)],
+        next_cursor=found.next_cursor,
+        awards=ProspectFinder(year, rulebook, ctx.today).award_ids,
         years=(*ctx.open_award_years, ctx.open_award_years[-1] + 1),
         year=year,
         may_import=bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now)),
@@ -65,22 +67,27 @@ def show_attainable_awards(ctx: SignedIn, year: int = 0, unit_id: str = "", awar
     )
 
 
-def _list_attainable_award_rows(ctx: PageContext, year: int, records: tuple[SubjectRecord, ...]) -> Iterator[DueAward]:
-    rulebook, open_now = ctx.rules_in_force.select_rulebook_for_year(year), list_proposable_awards(ctx)
-    wording, language = ctx.container.wording, ctx.language
-    for record in records:
-        for one in list_attainable_awards(record, year, rulebook, ctx.today):
-            yield DueAward(
-                record,
-                one.award_id,
-                tuple(
-                    translate_fact_used_by_rule(wording, language, fact.partition(" ")[2])
-                    for fact in mark_each_import_once(one.used)
-                ),
-                tuple(format_what_would_change_finding(wording, language, name) for name in one.lacking),
-                _build_what_if_url(year, record, one),
-                _find_open_proposal_form_url(open_now, year, record, rulebook.award(one.award_id)),
-            )
+def _list_attainable_award_rows(
+    ctx: PageContext, year: int, rulebook: Rulebook, found: Iterable[tuple[SubjectRecord, Prospect]]
+) -> Iterator[DueAward]:
+    wording, language, open_now = ctx.container.wording, ctx.language, list_proposable_awards(ctx)
+
+    def format_gap(gap: Gap) -> str:
+        return " / ".join(format_what_would_change_finding(wording, language, name) for name in gap)
+
+    for record, one in found:
+        yield DueAward(
+            record,
+            one.award_id,
+            tuple(
+                translate_fact_used_by_rule(wording, language, fact.partition(" ")[2])
+                for fact in mark_each_import_once(one.used)
+            ),
+            format_gap(one.lacking),
+            tuple(map(format_gap, one.to_come)),
+            _build_what_if_url(year, record, one),
+            _find_open_proposal_form_url(open_now, year, record, rulebook.award(one.award_id)),
+        )
 
 
 def _build_what_if_url(year: int, record: SubjectRecord, prospect: Prospect) -> str:

@@ -18,7 +18,7 @@ from suyton.adapters.persistence.audit_log import (
 )
 from suyton.adapters.persistence.mapping import build_fact_from_row, dataclass_to_columns, fact_content_to_json
 from suyton.adapters.persistence.record_links import lock_people, read_linked_records
-from suyton.adapters.persistence.subject_files import read_facts_by_record
+from suyton.adapters.persistence.stored_facts import read_facts_by_record
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow

@@ -76,5 +76,9 @@ def build_fact_row(fact: RecordedFact, declared_at: datetime) -> FactRow:
     return to_row(fact, FactRow, kind=fact.kind, year=fact.year, content=content, declared_at=declared_at)
 
 
+def parse_fact_content(content: object, kind: FactKind) -> Fact:
+    return _FACT_ADAPTERS[kind].validate_python(content)
+
+
 def build_fact_from_row(row: FactRow) -> RecordedFact:
-    return from_row(row, RecordedFact, content=_FACT_ADAPTERS[row.kind].validate_python(row.content))
+    return from_row(row, RecordedFact, content=parse_fact_content(row.content, row.kind))

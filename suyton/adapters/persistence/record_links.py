@@ -1,11 +1,11 @@
 """Queries on the links between records of one subject."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import TypeVar
 
-from sqlalchemy import func, or_, select
-from sqlalchemy.orm import Session
+from sqlalchemy import Select, exists, func, or_, select
+from sqlalchemy.orm import Session, aliased
 
 from suyton.adapters.persistence.mapping import list_columns
 from suyton.adapters.persistence.tables.records import SubjectRow
@@ -50,6 +50,13 @@ def read_linked_records(session: Session, subject_ids: Iterable[str]) -> dict[st
             found |= {row.id: Subject(*row) for row in session.execute(linked)}
         new = {id_ for record in found.values() for id_ in (record.id, record.earlier_id) if id_} - asked
     return group_linked_records(found.values())
+
+
+def select_linked_record_ids(unit_ids: Collection[str]) -> Select[tuple[str]]:
+    """Select the records of these units that continue another, or are continued."""
+    later = aliased(SubjectRow)
+    is_linked = or_(SubjectRow.earlier_id != "", exists().where(later.earlier_id == SubjectRow.id))
+    return select(SubjectRow.id).where(SubjectRow.unit_id.in_(unit_ids), is_linked)
 
 
 def list_joined_record_ids(session: Session, *subject_ids: str) -> set[str]:

@@ -26,7 +26,7 @@ from suyton.adapters.persistence.nomination_queries import (
 )
 from suyton.adapters.persistence.organisation_queries import OrganisationQueries
 from suyton.adapters.persistence.placing import count_nominations_awaiting_update, get_nomination_update_progress
-from suyton.adapters.persistence.record_links import list_joined_record_ids
+from suyton.adapters.persistence.record_links import list_joined_record_ids, split_for_queries
 from suyton.adapters.persistence.schema_revision import is_schema_usable
 from suyton.adapters.persistence.score_keeping import read_current_score_sheets
 from suyton.adapters.persistence.search import Search
@@ -199,8 +199,9 @@ class RegisterQueries(
     def list_subject_nominations(self, unit_id: str, subject_ids: Collection[str]) -> list[Nomination]:
         """List a unit's nominations of these subjects, oldest first."""
         row = NominationRow
-        query = select(row.state).where(row.unit_id == unit_id, row.state["subject_id"].as_string().in_(subject_ids))
-        return list(self._list_values(query.order_by(row.proposed_at)))
+        of_unit, subject_id = select(row.state).where(row.unit_id == unit_id), row.state["subject_id"].as_string()
+        queries = (of_unit.where(subject_id.in_(some)) for some in split_for_queries(subject_ids))
+        return sorted((case for query in queries for case in self._list_values(query)), key=lambda one: one.proposed_at)
 
     def list_unit_achievements(self, unit_id: str) -> tuple[Achievement, ...]:
         """List all movements, and the achievements named by a unit's nominations and honours."""

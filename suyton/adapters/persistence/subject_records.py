@@ -1,10 +1,12 @@
 """Subjects and their facts. Each act is written with its audit entry and its task."""
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime
+from itertools import starmap
+from typing import Any
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit_log import (
@@ -16,23 +18,26 @@ from suyton.adapters.persistence.audit_log import (
     lock_audit_chain,
     replace_tasks,
 )
+from suyton.adapters.persistence.honour_summaries import list_records_with_possible_copies, read_last_award_years
 from suyton.adapters.persistence.mapping import build_fact_row, dataclass_to_columns, from_row, to_row
 from suyton.adapters.persistence.organisation_queries import find_responsible_province
 from suyton.adapters.persistence.record_candidates import RecordCandidates, load_record_candidates
 from suyton.adapters.persistence.record_conflicts import build_conflict_notices, list_case_conflicts, list_live_cases
 from suyton.adapters.persistence.record_links import (
+    SELECT_SUBJECTS,
     find_record_of_unit,
     list_namesakes_to_check,
     list_nominee_namesakes,
     list_possible_duplicates,
     lock_people,
     read_linked_records,
+    select_linked_record_ids,
 )
 from suyton.adapters.persistence.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.stored_facts import read_facts_by_record
 from suyton.adapters.persistence.subject_files import (
     ReaderUnits,
     build_subject_records,
-    read_facts_by_record,
     read_subject_files,
 )
 from suyton.adapters.persistence.subject_names import (
@@ -134,18 +139,41 @@ class SqlSubjectRecords(Queries):
         with self._transactions.open_read_session() as session:
             return build_subject_records(session, [_read_file(session, subject_id, until, reader_units)], until)[0]
 
-    def records(
-        self, unit_ids: Collection[str], *, with_people: bool, reader_units: ReaderUnits = None
-    ) -> tuple[SubjectRecord, ...]:
-        query = select(SubjectRow).where(SubjectRow.unit_id.in_(unit_ids))
-        if not with_people:
-            query = query.where(SubjectRow.id == SubjectRow.unit_id)
+    def list_subjects_once(
+        self, unit_ids: Collection[str], reader_units: ReaderUnits = None, *, with_people: bool
+    ) -> list[Subject]:
+        """List the stored records of these units by name. Of a person with several, only the newest is listed."""
+        query = SELECT_SUBJECTS.where((SubjectRow.unit_id if with_people else SubjectRow.id).in_(unit_ids))
         with self._transactions.open_read_session() as session:
-            subjects = _build_sorted_subjects(session.scalars(query))
-            ids = {one.id for one in subjects}
+            subjects = _read_sorted_subjects(session, query)
+            linked = read_linked_records(
+                session, session.scalars(select_linked_record_ids(unit_ids)) if with_people else ()
+            )
+        ids = {one.id for one in subjects}
+        own_ids = ([id_ for id_ in person.readable_by(reader_units).ids if id_ in ids] for person in linked.values())
+        older_ids = {id_ for newest_first in own_ids for id_ in newest_first[1:]}
+        return [one for one in subjects if one.id not in older_ids]
+
+    def read_records(
+        self, subjects: Sequence[Subject], reader_units: ReaderUnits = None, *, with_member_counts: bool = True
+    ) -> list[SubjectRecord]:
+        with self._transactions.open_read_session() as session:
             files = read_subject_files(session, subjects, None, reader_units)
-            newest = [one for one in files if one.subject.id == next(id_ for id_ in one.linked.ids if id_ in ids)]
-            return tuple(build_subject_records(session, newest))
+            return build_subject_records(session, files, with_member_counts=with_member_counts)
+
+    def read_honours(self, subjects: Sequence[Subject], reader_units: ReaderUnits = None) -> list[SubjectRecord]:
+        """Read the subjects' records with no facts but their awards."""
+        with self._transactions.open_read_session() as session:
+            files = read_subject_files(session, subjects, None, reader_units, only_honours=True)
+            return build_subject_records(session, files, with_member_counts=False)
+
+    def read_last_award_years(self, unit_ids: Collection[str]) -> list[tuple[str, str, int]]:
+        with self._transactions.open_read_session() as session:
+            return read_last_award_years(session, unit_ids)
+
+    def list_records_with_possible_copies(self, unit_ids: Collection[str]) -> set[str]:
+        with self._transactions.open_read_session() as session:
+            return list_records_with_possible_copies(session, unit_ids)
 
     def evidence(self, question: EvidenceQuestion, reader_units: ReaderUnits = None) -> Evidence:
         with self._transactions.open_read_session() as session:
@@ -347,22 +375,20 @@ def list_unit_subjects(session: Session, unit_id: str) -> tuple[Subject, ...]:
     The province has only records without a unit.
     """
     merged_ids = [id_ for id_, successor_id in read_merged_units(session).items() if successor_id == unit_id]
-    query = select(SubjectRow).where(
-        SubjectRow.unit_id.in_([unit_id, *merged_ids]), SubjectRow.id != SubjectRow.unit_id
-    )
+    query = SELECT_SUBJECTS.where(SubjectRow.unit_id.in_([unit_id, *merged_ids]), SubjectRow.id != SubjectRow.unit_id)
     own = (
         ()
         if session.get(ProvinceRow, unit_id) and not session.get(UnitRow, unit_id)
         else (read_subject(session, unit_id),)
     )
-    return (*own, *_build_sorted_subjects(session.scalars(query)))
+    return (*own, *_read_sorted_subjects(session, query))
 
 
-def _build_sorted_subjects(rows: Iterable[SubjectRow]) -> list[Subject]:
+def _read_sorted_subjects(session: Session, query: Select[Any]) -> list[Subject]:
     def get_sort_key(subject: Subject) -> tuple[str, str]:
         return vietnamese_sort_key(subject.name, is_person=subject.kind is SubjectKind.INDIVIDUAL), subject.id
 
-    return sorted((from_row(row, Subject) for row in rows), key=get_sort_key)
+    return sorted(starmap(Subject, session.execute(query).all()), key=get_sort_key)
 
 
 def _read_file(

@@ -35,6 +35,9 @@ def recognise_honour(honour: Honour, awards: AwardIdsByName) -> Honour:
 def recognise_imported_awards(record: SubjectRecord, awards: Iterable[AwardRule]) -> SubjectRecord:
     if not any(honour.imported_from for honour in record.honours):
         return record
-    index = index_awards_by_name(awards)
-    honours = tuple(recognise_honour(honour, index) for honour in record.honours)
+    return recognise_honours_by_index(record, index_awards_by_name(awards))
+
+
+def recognise_honours_by_index(record: SubjectRecord, awards: AwardIdsByName) -> SubjectRecord:
+    honours = tuple(recognise_honour(honour, awards) for honour in record.honours)
     return record if honours == record.honours else replace(record, honours=honours)

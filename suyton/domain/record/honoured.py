@@ -1,7 +1,7 @@
-"""Who was honoured in which year, and who has gone longest without an award."""
+"""Who was honoured in which year."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 
@@ -18,12 +18,6 @@ class YearsHonoured:
     """The latest year of the requested award, or of any award; 0 for none."""
     imported_from: Mapping[int, Mapping[str, str]] = field(default_factory=dict)
     """For imported awards, the hash of their list, by year and award id."""
-
-
-def list_subjects_by_longest_wait(records: Iterable[SubjectRecord], award_id: str = "") -> list[YearsHonoured]:
-    """List each subject's awards, starting with who has waited longest for this (or any) award."""
-    found = [_group_awards_by_year(one, award_id) for one in records]
-    return sorted(found, key=lambda one: one.last)
 
 
 def move_honours_to_successors(
@@ -43,7 +37,7 @@ def move_honours_to_successors(
             yield replace(record, honours=own)
 
 
-def _group_awards_by_year(record: SubjectRecord, award_id: str) -> YearsHonoured:
+def group_awards_by_year(record: SubjectRecord, award_id: str) -> YearsHonoured:
     awards: dict[int, tuple[str, ...]] = {}
     imported: dict[int, dict[str, str]] = {}
     for one in record.honours:

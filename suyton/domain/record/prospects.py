@@ -1,75 +1,151 @@
 """Prospects: awards for which a subject's past years qualify it, before anyone nominates it.
 
-Only conditions that span several years are considered, and only for past years. Facts of the
-current year, such as its rating or the bloc's scores, are still to come.
+Only grounds with a condition that spans several years are considered. The past years decide; facts of the
+award year, such as its rating or the bloc's scores, are named as still to come.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
 
-from suyton.domain.record.award_names import recognise_imported_awards
+from suyton.domain.record.award_names import index_awards_by_name, recognise_honours_by_index
 from suyton.domain.record.eligibility import judge_eligibility
-from suyton.domain.record.record import Answer, Claim, Finding, SubjectRecord, Verdict
+from suyton.domain.record.record import Answer, Claim, Finding, SubjectRecord
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.rules.terms import CommendationKind, Condition, GeneralRuleId, Holding, Measure, SubjectKind
+
+Gap = tuple[str, ...]
+"""One missing fact, as the codes of the alternatives that would supply it."""
+
+RECENT_YEARS = 10
+"""An award of any year is taken as not held if no record has it, and so many years are complete."""
+_BY_RATINGS_OR_HONOURS = frozenset({Measure.RATING, Measure.HONOUR, Measure.RATING_OR_HONOUR})
 
 
 @dataclass(frozen=True)
 class Prospect:
-    """An award for which a subject's past years qualify it, or nearly do."""
+    """An award for which a subject's past years qualify it, or lack one fact."""
 
     award_id: str
     ground_id: str
     used: tuple[str, ...]
     """The facts of past years that support it."""
-    lacking: tuple[str, ...] = ()
-    """If one fact is missing: the alternatives, any of which would do."""
+    lacking: Gap = ()
+    """The one fact about past years that is missing, if any."""
+    to_come: tuple[Gap, ...] = ()
+    """All facts that the award year must still bring."""
 
 
-def list_attainable_awards(record: SubjectRecord, year: int, rulebook: Rulebook, on: date) -> tuple[Prospect, ...]:
-    """List the year's awards that the subject does not have yet, and qualifies for so far or lacks one fact."""
-    record = recognise_imported_awards(record, rulebook.awards)
-    given = {one.award_id for one in record.honours if one.year == year and not one.cancelled}
-    nearest: dict[str, Prospect] = {}
-    for award in rulebook.awards:
-        if record.kind not in award.subjects or award.id in given or award.is_retired:
-            continue
-        for ground_id in _list_multi_year_grounds(award, record.kind):
-            claim = Claim(award.id, year, ground_id=ground_id, on=on)
-            found = _find_award_within_reach(judge_eligibility(record, claim, rulebook), claim)
-            if found and (award.id not in nearest or not found.lacking):
-                nearest[award.id] = found
-    return tuple(nearest.values())
+@dataclass(frozen=True)
+class _Candidate:
+    """An award on one ground, with all its conditions by id."""
+
+    award_id: str
+    ground_id: str
+    conditions: Mapping[str, Condition]
 
 
-def _list_multi_year_grounds(award: AwardRule, subject: SubjectKind) -> Iterator[str]:
-    """List the grounds on which past years count; an empty one for an award without grounds."""
-    always = any(one.years > 1 for one in award.requirements)
-    if always and not award.grounds:
-        yield ""
-    for ground in award.grounds:
-        fits = subject in ground.subjects and CommendationKind.MERIT in ground.kinds
-        if fits and (always or any(one.years > 1 for one in ground.conditions)):
-            yield ground.id
+class ProspectFinder:
+    """Finds the prospects of many records for one year."""
+
+    def __init__(self, year: int, rulebook: Rulebook, on: date, award_id: str = "") -> None:
+        self._year, self._rulebook, self._on = year, rulebook, on
+        self._award_ids_by_name = index_awards_by_name(rulebook.awards)
+        awards = [one for one in rulebook.awards if award_id in {"", one.id} and not one.is_retired]
+        self._candidates = {
+            kind: [one for award in awards if kind in award.subjects for one in _list_candidates(award, kind)]
+            for kind in SubjectKind
+        }
+
+    @property
+    def award_ids(self) -> tuple[str, ...]:
+        """The awards that can be suggested to anyone."""
+        return tuple(dict.fromkeys(one.award_id for some in self._candidates.values() for one in some))
+
+    @property
+    def needs_member_counts(self) -> bool:
+        conditions = (one for some in self._candidates.values() for it in some for one in it.conditions.values())
+        return any(one.measure is Measure.MEMBER_HONOUR for one in conditions)
+
+    def list_prospects(self, record: SubjectRecord) -> tuple[Prospect, ...]:
+        """List the year's awards that the subject does not have yet, and qualifies for so far or lacks one fact."""
+        record = recognise_honours_by_index(record, self._award_ids_by_name)
+        held = {(one.year, one.award_id) for one in record.honours if not one.cancelled}
+        held |= {(one.year, one.level.value) for one in record.ratings}
+        nearest: dict[str, Prospect] = {}
+        for candidate in self._candidates[record.kind]:
+            if (self._year, candidate.award_id) in held or not self._is_worth_judging(candidate, record, held):
+                continue
+            found = self._judge(candidate, record)
+            if found and (found.award_id not in nearest or not found.lacking):
+                nearest[found.award_id] = found
+        return tuple(nearest.values())
+
+    def _is_worth_judging(self, candidate: _Candidate, record: SubjectRecord, held: set[tuple[int, str]]) -> bool:
+        """Rule out cheaply what is out of reach. ``held`` are the record's awards and ratings, with their years."""
+        has_support = False
+        for condition in candidate.conditions.values():
+            if condition.held and not record.attestations:
+                if not any(self._may_hold(one, record, held) for one in condition.held):
+                    return False
+            elif condition.years > 1 and condition.measure in _BY_RATINGS_OR_HONOURS:
+                years = range(self._year - condition.years + 1, self._year + 1)
+                missing = [year for year in years if not any((year, code) in held for code in condition.any_of)]
+                if sum(year < self._year for year in missing) > 1 or record.known_years.intersection(missing):
+                    return False
+                has_support |= len(missing) < len(years)
+            elif condition.years > 1:
+                has_support |= condition.measure is not Measure.INITIATIVE or bool(record.initiatives)
+        return has_support
+
+    def _may_hold(self, holding: Holding, record: SubjectRecord, held: set[tuple[int, str]]) -> bool:
+        """Return whether the required awards are on record, or fit into the years that are not complete."""
+        first = self._year - (holding.within or RECENT_YEARS) + 1
+        possible = {year for year in range(first, self._year + 1) if year not in record.known_years}
+        possible |= {year for year, code in held if code == holding.award_id and (year >= first or not holding.within)}
+        return sum(year <= self._year - holding.before for year in possible) >= holding.times
+
+    def _judge(self, candidate: _Candidate, record: SubjectRecord) -> Prospect | None:
+        claim = Claim(candidate.award_id, self._year, ground_id=candidate.ground_id, on=self._on)
+        verdict = judge_eligibility(record, claim, self._rulebook)
+        if verdict.answer is Answer.NOT_ELIGIBLE:
+            return None
+        used, lacking, to_come = list[str](), list[Gap](), list[Gap]()
+        for finding in verdict.findings:
+            condition = candidate.conditions.get(finding.rule_id)
+            is_about_past = (
+                condition.years > 1 or bool(condition.held)
+                if condition
+                else finding.rule_id == GeneralRuleId.YEARS_ONCE
+            )
+            used += finding.used if is_about_past and condition else ()
+            for year, gap in _list_gaps(finding, condition):
+                (lacking if is_about_past and year != self._year else to_come).append(gap)
+        if not used or len(lacking) > 1:
+            return None
+        once = dict.fromkeys
+        return Prospect(claim.award_id, claim.ground_id, (*once(used),), next(iter(lacking), ()), (*once(to_come),))
 
 
-def _find_award_within_reach(verdict: Verdict, claim: Claim) -> Prospect | None:
-    over_years = [one for one in verdict.findings if "," in dict(one.facts).get("years", "")]
-    used = tuple(fact for one in over_years for fact in one.used)
-    lacking = [gap for one in over_years for gap in _list_missing_facts(one, claim.year)]
-    if verdict.answer is Answer.NOT_ELIGIBLE or not used or len(lacking) > 1:
-        return None
-    return Prospect(claim.award_id, claim.ground_id, used, next(iter(lacking), ()))
+def _list_candidates(award: AwardRule, subject: SubjectKind) -> Iterator[_Candidate]:
+    """List the grounds on which past years count; one with an empty id for an award without grounds."""
+    merit = CommendationKind.MERIT
+    required = tuple(one for one in award.requirements if not one.kinds or merit in one.kinds)
+    fitting = {one.id: one.conditions for one in award.grounds if subject in one.subjects and merit in one.kinds}
+    for ground_id, own in fitting.items() if award.grounds else [("", ())]:
+        if any(one.years > 1 for one in (*required, *own)):
+            yield _Candidate(award.id, ground_id, {one.id: one for one in (*required, *own)})
 
 
-def _list_missing_facts(finding: Finding, current_year: int) -> Iterable[tuple[str, ...]]:
-    """List each missing fact as the codes of the alternatives that would supply it."""
-    if finding.answer is Answer.ELIGIBLE:
+def _list_gaps(finding: Finding, condition: Condition | None) -> list[tuple[int | None, Gap]]:
+    """List each fact that a finding lacks, with its year if the condition asks for one every year."""
+    remedies = tuple(one for one in finding.would_change if not one.startswith("paper:"))
+    if finding.answer is Answer.ELIGIBLE or not remedies:
         return []
-    remedies = [one for one in finding.would_change if not one.startswith("paper:")]
     facts = dict(finding.facts)
     if "found" in facts:
-        return [tuple(remedies)] * (int(facts["count"]) - int(facts["found"]))
-    years = [year for year in facts["unknown"].split(", ") if year != str(current_year)]
-    return [tuple(one for one in remedies if one.endswith(f":{year}")) for year in years]
+        return [(None, remedies)] * (int(facts["count"]) - int(facts["found"]))
+    if condition and condition.years > 1 and "unknown" in facts:
+        years = facts["unknown"].split(", ")
+        return [(int(year), tuple(one for one in remedies if one.endswith(f":{year}"))) for year in years]
+    return [(None, remedies)]

@@ -107,7 +107,8 @@ def test_an_award_that_another_unit_proposed_is_on_the_home_units_record(databas
 
     step = awarded(store(database, NominationStage.IN_SIGNING, **nominee | {"achievement_id": "bao"}))
     database.register.record_nomination(step)
-    records = database.subject_records.records([UNIT, case.home_unit_id], with_people=True)
+    subjects = database.subject_records.list_subjects_once([UNIT, case.home_unit_id], with_people=True)
+    records = database.subject_records.read_records(subjects)
     assert [(one.unit_id, one.subject_id) for one in records if one.honours] == [("so-y-te", subject_id)]
     database.register.record_nomination(cancelled(step.state))
     codes = {one.code for one in database.records.list_notices(samples.officer("so-y-te"), NOW).items}

@@ -57,8 +57,8 @@ def test_somebody_who_returns_to_a_unit_is_one_person_there(office):
     back = office.move(at_b, UNIT)
     assert list_linked_ids(office, "a") == (back, at_b, "a")
     assert match(office, UNIT) == (MatchOutcome.SAME, [back])
-    listed = office.database.subject_records.records([UNIT], with_people=True)
-    assert [one.subject_id for one in listed] == [back]
+    listed = office.database.subject_records.list_subjects_once([UNIT], with_people=True)
+    assert [one.id for one in listed] == [back]
 
 
 def test_two_pairs_of_records_can_be_joined_and_parted_again(office):
