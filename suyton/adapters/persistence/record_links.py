@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import TypeVar
 
-from sqlalchemy import Select, exists, func, or_, select
+from sqlalchemy import ColumnElement, Select, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from suyton.adapters.persistence.mapping import list_columns
@@ -52,11 +52,15 @@ def read_linked_records(session: Session, subject_ids: Iterable[str]) -> dict[st
     return group_linked_records(found.values())
 
 
-def select_linked_record_ids(unit_ids: Collection[str]) -> Select[tuple[str]]:
-    """Select the records of these units that continue another, or are continued."""
+def match_linked_records() -> ColumnElement[bool]:
+    """Match the records that continue another, or are continued."""
+    # Not a correlated EXISTS: nearly all links are empty, so PostgreSQL would scan the table for every record.
     later = aliased(SubjectRow)
-    is_linked = or_(SubjectRow.earlier_id != "", exists().where(later.earlier_id == SubjectRow.id))
-    return select(SubjectRow.id).where(SubjectRow.unit_id.in_(unit_ids), is_linked)
+    return or_(SubjectRow.earlier_id != "", SubjectRow.id.in_(select(later.earlier_id).where(later.earlier_id > "")))
+
+
+def select_linked_record_ids(unit_ids: Collection[str]) -> Select[tuple[str]]:
+    return select(SubjectRow.id).where(SubjectRow.unit_id.in_(unit_ids), match_linked_records())
 
 
 def list_joined_record_ids(session: Session, *subject_ids: str) -> set[str]:

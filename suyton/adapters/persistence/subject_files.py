@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session, aliased
 
 from suyton.adapters.persistence.honour_summaries import count_honoured_members
 from suyton.adapters.persistence.mapping import list_columns
-from suyton.adapters.persistence.record_links import read_linked_records, split_for_queries
+from suyton.adapters.persistence.record_links import match_linked_records, read_linked_records, split_for_queries
 from suyton.adapters.persistence.stored_facts import read_facts_by_record
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, ClosedYearRow, FactRow, SubjectRow
 from suyton.domain.record.fact_acts import (
@@ -75,11 +75,10 @@ def find_copied_honour_ids(session: Session, *where: ColumnElement[bool]) -> set
 
     ``where`` may use the columns of the fact and of its record.
     """
-    other, later = aliased(FactRow), aliased(SubjectRow)
+    other = aliased(FactRow)
     is_imported = [row.source.startswith("history_import:") for row in (FactRow, other)]
     may_be_copy = or_(
-        SubjectRow.earlier_id != "",
-        exists().where(later.earlier_id == SubjectRow.id),
+        match_linked_records(),
         exists().where(
             other.subject_id == SubjectRow.id,
             other.id != FactRow.id,
