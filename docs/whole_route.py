@@ -1,16 +1,17 @@
 """Take a nomination from proposal to issued decision, beside `make run`: python docs/whole_route.py [URL]."""
 
 import sys
-from datetime import date, datetime, timedelta
+from datetime import datetime, timedelta
 from functools import cache
 from pathlib import Path
 
 from suyton.client import Suyton
 
 URL, PASSWORD = sys.argv[1] if sys.argv[1:] else "http://127.0.0.1:8080", "suyton-demo"
-YEAR, AWARD, BLOC = date.today().year, "provincial_certificate_of_merit", "noi-chinh"  # noqa: DTZ011
+YEAR = Suyton.by_password(URL, "so-noi-vu", PASSWORD).organisation.awards()["year"]  # the year under review
+AWARD, BLOC = "provincial_certificate_of_merit", "noi-chinh"
 UNITS = NOMINEE, LEADER, DEPUTY = "so-tu-phap", "van-phong", "thanh-tra"  # each is also its officer's login
-DUE = f"{YEAR + 1}-01-31T17:00+07:00"
+DUE = f"{YEAR + 1}-04-30T17:00+07:00"
 
 
 @cache

@@ -36,9 +36,7 @@ def parse_exception_filter(
     visibility: CallerVisibility,
     year: Annotated[
         int | None,
-        Query(
-            ge=1900, le=9000, description="The calendar year; for allowances, the emulation year. Default: this one."
-        ),
+        Query(ge=1900, le=9000, description="The calendar year; for allowances, the emulation year. Default: today's."),
     ] = None,
     unit_id: Annotated[
         str, Query(description="Only this unit's nominations, and their rounds, sittings and decisions.")

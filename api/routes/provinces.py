@@ -16,6 +16,7 @@ from api.services.queries.retention import (
     list_missing_papers,
 )
 from api.services.visibility import check_is_province_staff, check_visible
+from api.services.years import get_year_under_review
 from api.web.archive_package import stream_archive_package
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
@@ -167,7 +168,8 @@ def get_council(council_id: str, caller: SignedIn, container: AppContainer) -> C
     "/awards", name="awards", **build_route_openapi_args("The awards of a year", examples.AWARDS, "rules_missing")
 )
 def list_awards(caller: SignedIn, province_id: CallerProvince, container: AppContainer, year: int = 0) -> AwardsShown:
-    """List the awards of `year` (default: this one) with dossier and voting rules, and the rule pack and why."""
-    year = year or caller.today_in_vietnam.year
-    rulebook = container.rulebooks.in_force(province_id).select_rulebook_for_year(year)
+    """List the awards of `year` (default: the first still open) with their rules, and the rule pack and why."""
+    rules = container.rulebooks.in_force(province_id)
+    year = year or get_year_under_review(rules, caller.today_in_vietnam)
+    rulebook = rules.select_rulebook_for_year(year)
     return AwardsShown(year, rulebook.pack_id, rulebook.pack_sha256, rulebook.chosen_because, rulebook.awards)

@@ -11,7 +11,7 @@ from api.web.openapi import build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.adapters.persistence.statistics import Figures, Timeliness
-from suyton.domain.calendar import end_of_day
+from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.exemplar.exemplar import ExemplarCounts
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.timeliness import KindTime, StageTime
@@ -23,6 +23,7 @@ router = create_json_router("/statistics", tags=["statistics"])
 @router.get("", **build_route_openapi_args("Figures of what I may read", examples.STATISTICS))
 def get_statistics(
     visibility: CallerVisibility,
+    province_id: CallerProvince,
     container: AppContainer,
     year: int = 0,
     bloc_id: str = "",
@@ -32,12 +33,15 @@ def get_statistics(
 ) -> Figures:
     """Get awards by type, open cases by age, late cases by month, and days at each stage.
 
-    Without a year, awards are those of the latest year that has any.
+    Without a year, awards are those of the first open year that has any, or else of the latest that has any.
     """
     query = NominationFilter(
         bloc_id=bloc_id, unit_id=unit_id, award_id=award_id, year=year, visible_to=visibility, on=on
     )
-    return container.records.compute_statistics(query, end_of_day(on) if on else datetime.now(UTC))
+    at = end_of_day(on) if on else datetime.now(UTC)
+    today = at.astimezone(HANOI).date()
+    open_years = () if on else container.rulebooks.in_force(province_id).list_open_award_years(today)
+    return container.records.compute_statistics(query, at, open_years)
 
 
 _APPRAISED = StageTime(NominationStage.IN_APPRAISAL, 4, (20,), 12, 1)

@@ -41,7 +41,7 @@ class Proposal(RequestBody):
         Field(
             ge=0,
             le=9000,
-            description="The emulation year. Left out: the round's, the one in which the achievement ended, or this one.",
+            description="The emulation year. Left out: the round's, the one in which the achievement ended, or the first still open.",
         ),
     ] = 0
     kind: Annotated[CommendationKind, Field(description="Left out: merit, or the only one that the award is for.")] = (

@@ -1,6 +1,5 @@
 """``suyton serve``, ``story`` and ``demo``."""
 
-from datetime import datetime
 from pathlib import Path
 from typing import Any
 
@@ -8,7 +7,6 @@ import click
 
 from suyton.cli.base import LANGUAGES, LOCAL_URL, PORT, command, print_error, var_option
 from suyton.demo.phases import Phase
-from suyton.domain.calendar import HANOI
 from suyton.process import detect_console_language
 from suyton.wording import Language, Wording
 
@@ -64,7 +62,7 @@ def play_story(name: str, url: str) -> int:
 
 @command
 @click.option("--stage", type=click.Choice([one.value for one in Phase]), default="closing")
-@click.option("--year", default=datetime.now(HANOI).year)
+@click.option("--year", default=0, help="The emulation year; 0 for the first that is still open.")
 @click.option("--dossiers", type=click.IntRange(0), default=400)
 @click.option("--seed", default=1, help="The same seed gives the same dossiers.")
 @url_option

@@ -20,6 +20,7 @@ from temporalio.service import RPCError
 
 from api.app import create_app, warm_up
 from api.services.temporal.repairs import REPAIRABLE_GAPS, WorkflowRepairer
+from api.services.years import get_year_under_review
 from api.web.demonstration import Demonstration
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
@@ -197,8 +198,8 @@ def migrate_and_seed_database(database: Database, store: FolderStore, demo_id: s
     except CannotStart as error:
         raise CannotStart(f"{error} Or begin a new demonstration: --var ANOTHER_FOLDER.") from error
     if is_new and province_id == "son-ha":
-        first_open_year = rulebooks.in_force(province_id).list_open_award_years(datetime.now(HANOI).date())[0]
-        earlier_years.import_demo_history(database, store, loaded, first_open_year - 1)
+        this_year = get_year_under_review(rulebooks.in_force(province_id), datetime.now(HANOI).date())
+        earlier_years.import_demo_history(database, store, loaded, this_year - 1)
     return rulebooks
 
 

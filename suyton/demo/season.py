@@ -9,7 +9,7 @@ import time
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
 from suyton.client import Json, NoAnswer, Refused
@@ -47,6 +47,7 @@ STAGES_PASSED_BY_PHASE: dict[Phase, frozenset[str]] = {
 @dataclass(frozen=True)
 class SeasonOptions:
     year: int
+    """0 for the year under review."""
     until: Phase = Phase.CLOSING
     dossiers: int = 400
     seed: int = 1
@@ -57,9 +58,9 @@ def simulate_year(base_url: str, options: SeasonOptions, *, echo: Echo = print, 
     password = read_province_file(BAC_KAN).initial_password
     try:
         with Site(base_url, password) as site:
-            province_ids = {
-                one["id"] for one in site.get_or_sign_in_user(STANDING_OFFICER).fetch_json("/provinces")["items"]
-            }
+            office = site.get_or_sign_in_user(STANDING_OFFICER)
+            province_ids = {one["id"] for one in office.fetch_json("/provinces")["items"]}
+            options = replace(options, year=options.year or office.fetch_json("/awards")["year"])
             province = read_province_file(
                 next(DEMO_PROVINCE_FILES[one] for one in DEMO_PROVINCE_FILES if one in province_ids)
             )

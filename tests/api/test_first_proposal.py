@@ -1,16 +1,13 @@
 """On the way to a first proposal, each incomplete request is answered with what is missing."""
 
-from datetime import datetime
-
 import pytest
 
-from suyton.domain.calendar import HANOI
 from tests.api.callers import API, KINDS, MERIT, code, fresh_key, sign_in_client
-from tests.fixtures.province import PASSWORD
+from tests.fixtures.province import PASSWORD, get_this_year
 from tests.support.plain_papers import pdf
 
 ENGLISH = {"Accept-Language": "en"}
-YEAR = datetime.now(HANOI).year
+YEAR = get_this_year()
 LABOUR = "excellent_labour_collective"
 SIGN_IN = {"login": "so-y-te", "password": PASSWORD}
 

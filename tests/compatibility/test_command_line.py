@@ -2,18 +2,16 @@
 
 import subprocess
 import sys
-from datetime import datetime
 from pathlib import Path
 
 import click
 import pytest
 
 from suyton.__main__ import cli, run
-from suyton.domain.calendar import HANOI
 from tests.support.command_line import parse
 
 RECORDED = Path(__file__).with_name("commands-2.txt").read_text("utf-8")
-RELEASED = RECORDED.replace("THIS_YEAR", str(datetime.now(HANOI).year)).splitlines()
+RELEASED = RECORDED.replace("THIS_YEAR", "0").splitlines()  # 0 asks the service which year is under review
 
 
 def describe(command, path):

@@ -26,10 +26,9 @@ from suyton.demo.story import STORY_FILES, play_story_and_print_result
 from suyton.demo.story_file import Story, read_story
 from suyton.demo.tour import DemoTour, Stopped
 from suyton.demo.verdict import list_story_differences
-from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT, in_days
 from tests.demo.api_route import Users, find_route_name, run_from_root
-from tests.fixtures.province import PASSWORD
+from tests.fixtures.province import PASSWORD, get_this_year
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 from tests.support.documented import blocks
@@ -282,7 +281,7 @@ async def test_the_first_example_takes_the_whole_route_and_can_be_run_again(play
 @needs_curl
 async def test_the_shell_lines_of_the_readme_work_as_written(played):
     lines = blocks("README.md", "A first API call")["sh"].replace("http://127.0.0.1:8080", played.base_url)
-    lines = lines.replace("$(date +%Y)", "2025")  # this year's round is the next test's
+    lines = lines.replace("$api/awards", "$api/awards?year=2025")  # this year's round is the next test's
     refusal, receipt, tasks = map(json.loads, (await run_from_root("sh", "-ec", lines)).splitlines())
     assert (refusal["status"], refusal["next_steps"][0]["act"]) == (409, "rotate_bloc")
     assert receipt["id"] == "kinh-te"
@@ -290,7 +289,7 @@ async def test_the_shell_lines_of_the_readme_work_as_written(played):
 
 
 async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_next(users):
-    year, leader, office = datetime.now(HANOI).year, "so-tai-chinh", "so-noi-vu"
+    year, leader, office = get_this_year(), "so-tai-chinh", "so-noi-vu"
     round_, early, follow = f"/rounds/{year}.kinh-te", users.send_too_early, users.follow
     units = (leader, "so-xay-dung", "so-nong-nghiep", "so-cong-thuong")
     yes, closing = {"choices": {}, "rest": "yes"}, {"closes_at": in_days(1)}

@@ -34,7 +34,7 @@ def test_each_code_that_the_eligibility_check_can_give_has_a_sentence(language):
     codes |= {f"{rule}.eligible" for rule in GeneralRuleId} | set(UNFIXABLE_FINDING_CODES)
     codes |= {"subject.eligible", "ground.eligible", "one_reward.unnamed", "one_reward.others"}
     codes |= {"one_reward_a_year.others", "discipline_period.cannot_tell", "attested.held"}
-    codes |= {"years_once.cannot_tell", "years_once.not_eligible"}
+    codes |= {"years_once.cannot_tell", "years_once.not_eligible", "year.just_begun"}
     codes |= {f"{rule}.not_eligible" for rule in ("hold", "discipline_period", "one_reward", "one_reward_a_year")}
     codes |= {f"{rule}.left_out" for rule in ("initiative_once", "no_sudden_toward_merit")}
     codes |= {f"repeat.{what}_{state}" for what in ("achievement", "year", "award") for state in ("granted", "pending")}

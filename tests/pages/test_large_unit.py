@@ -10,17 +10,16 @@ from suyton.adapters.persistence import record_links
 from suyton.adapters.persistence.mapping import build_fact_row
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.adapters.persistence.transactions import Transactions
-from suyton.domain.calendar import HANOI
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.terms import SubjectKind
 from tests.api.callers import API, code, sign_in_client
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 
 UNIT, PEOPLE, TITLE = "so-y-te", 160, "grassroots_emulation_fighter"
-YEAR = rule_packs().list_open_award_years(datetime.now(HANOI).date())[0]
+YEAR = get_this_year()
 
 
 def build_honour_row(subject_id, honour, standing=FactStanding.CONFIRMED):

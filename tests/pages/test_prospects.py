@@ -12,13 +12,13 @@ from suyton.domain.rules.terms import SubjectKind
 from tests.api.callers import MERIT, sign_in_client
 from tests.api.test_units import MERGER
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app, visit
 
 UNIT, PERSON = "so-y-te", "bac-si-lan"
-YEAR = rule_packs().list_open_award_years(datetime.now(HANOI).date())[0]
+YEAR = get_this_year()
 FACTS: tuple[tuple[str, Fact], ...] = (
     (UNIT, Rating(YEAR - 1, RatingLevel.EXCELLENT)),
     (PERSON, Honour("grassroots_emulation_fighter", YEAR - 1)),

@@ -49,6 +49,7 @@ from api.services.visibility import (
     get_visible_sitting,
     may_read_nomination,
 )
+from api.services.years import get_year_under_review
 from api.web.auth.identity import get_request_language, identify_user_by_session
 from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import Container, get_app_container
@@ -120,7 +121,7 @@ class PageContext(PageFormatter):
     @property
     def year(self) -> int:
         """The year that pages show by default."""
-        return self.open_award_years[0]
+        return get_year_under_review(self.rules_in_force, self.today)
 
     @property
     def paper_numbering_year(self) -> int:

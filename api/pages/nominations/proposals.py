@@ -69,6 +69,7 @@ from suyton.domain.nomination.candidature import (
     check_candidature_dates,
     derive_achievement_year,
     fill_in_year,
+    has_merit_year_just_begun,
     match_or_create_achievement_id,
     validate_candidature_get_route,
 )
@@ -347,6 +348,7 @@ def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Ca
         for_foreigners=requirements.rule.requires(Measure.FOREIGNER),
         asks_for_year=wanted.kind is not CommendationKind.MERIT
         and wanted.year != derive_achievement_year(wanted.stated_last_day, ctx.today),
+        is_year_just_begun=has_merit_year_just_begun(wanted.kind, wanted.achievement_period[1], ctx.today),
         asks_for_order=requires_state_order(requirements.rule),
         state_orders=[(one, one) for one in requirements.rule.orders],
         namesakes=_list_namesake_options(ctx, round_, wanted),
@@ -677,7 +679,7 @@ def _match_nominee(
 ) -> NomineeMatch:
     database = ctx.container.database
     typed = fill_candidature_from_form(database, replace(base, subject_id="", home_unit_id=""), fields)
-    typed = fill_in_year(typed, ctx.today)
+    typed = fill_in_year(typed, ctx.today, ctx.year)
     if not typed.subject_name:
         return NomineeMatch(typed)
     finder = NomineeFinder(

@@ -6,6 +6,7 @@ from datetime import UTC, datetime
 
 from api.services.nominees import NomineeFinder, TypedNominee
 from api.services.typed_proposals import match_achievement
+from api.services.years import get_year_under_review
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
@@ -15,6 +16,7 @@ from suyton.domain.nomination.candidature import (
     Candidature,
     fill_in_only_allowed_kinds,
     fill_in_year,
+    needs_date_for_earlier_year,
     route_begins_in_bloc,
 )
 from suyton.domain.record.identity import describe_record
@@ -33,9 +35,9 @@ def fill_proposal_defaults(
 ) -> Candidature:
     """Fill in omitted fields; raise UnitNeeded, BlocTakesNone, PossibleNamesake, AwardUnknown, RouteUnknown or UnitsAlone.
 
-    The defaults are the actor's only unit, the achievement's year or the bloc's open round, the award's only options,
-    and the subject with the given name in the unit's records. With ``doubt_new_details``, a record that lacks the given
-    birth or staff number counts as a possible namesake.
+    The defaults are the actor's only unit, the achievement's year or the year under review, the bloc's open round, the
+    award's only options, and the subject with the given name in the unit's records. With ``doubt_new_details``, a record
+    that lacks the given birth or staff number counts as a possible namesake.
     """
     now = datetime.now(UTC)
     today = now.astimezone(HANOI).date()
@@ -46,16 +48,19 @@ def fill_proposal_defaults(
             raise UnitNeeded(units=", ".join(own_units))
         candidature = replace(candidature, unit_id=own_units[0])
     if candidature.unit_id not in units:
-        return fill_in_year(candidature, today)  # reveal nothing to an unauthorised user
+        return fill_in_year(candidature, today, today.year)  # reveal nothing to an unauthorised user
     records, candidature = database.records, match_achievement(database, candidature)
-    year = fill_in_year(candidature, today).year
     if not candidature.round_id:
         rules = rulebooks.in_force(records.get_province_of_unit(candidature.unit_id).id)
+        this_year = get_year_under_review(rules, today)
+        year = fill_in_year(candidature, today, this_year).year
         rule = rules.select_rulebook_for_case(candidature.kind, year, today).award(candidature.award_id)
     elif candidature.subject_name and not candidature.subject_id:
-        rule = rulebooks.of(records.get_round(candidature.round_id)).award(candidature.award_id)
+        round_ = records.get_round(candidature.round_id)
+        year = this_year = round_.year
+        rule = rulebooks.of(round_).award(candidature.award_id)
     else:
-        return replace(candidature, year=year)
+        return fill_in_year(candidature, today, today.year)  # the round's year will replace it
     histories = records.get_unit_histories()
     unit_name = histories.get_history(candidature.unit_id).name_on(today)
     finder = NomineeFinder(database, histories, actor, candidature.unit_id, {rule.id: rule}, now)
@@ -63,9 +68,13 @@ def fill_proposal_defaults(
         finder, fill_in_only_allowed_kinds(candidature, rule, omitted), omitted, doubt_new_details
     )
     if candidature.round_id or candidature.home_unit_id or not route_begins_in_bloc(candidature, rule):
-        return fill_in_year(candidature, today)  # the kind, which is known only now, says which day is the last
+        # The kind, which is known only now, says which day is the last and whether an earlier year needs one.
+        return fill_in_year(
+            candidature, today, today.year if needs_date_for_earlier_year(candidature, rule) else this_year
+        )
     wanted_year = year if candidature.stated_last_day else candidature.year
-    for one in records.list_open_rounds(records.list_round_ids_of_units_or_blocs([candidature.unit_id])):
+    rounds = records.list_open_rounds(records.list_round_ids_of_units_or_blocs([candidature.unit_id]))
+    for one in sorted(rounds, key=lambda one: one.year > year):
         if one.stage in STAGES_TAKING_NOMINATIONS and wanted_year in {0, one.year}:
             return replace(candidature, round_id=one.id, year=one.year)
     raise BlocTakesNone(unit=unit_name, award=candidature.award_id, **_name_round(database, candidature.unit_id, year))

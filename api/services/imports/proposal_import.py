@@ -33,6 +33,7 @@ from api.services.typed_proposals import (
     suggest_fix_for_all_caps_name,
 )
 from api.services.visibility import log_verdict_read, may_read_unit_data
+from api.services.years import get_year_under_review
 from suyton.adapters.spreadsheets.list_format import FilledList, ListEntry
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
@@ -52,7 +53,12 @@ from suyton.domain.errors import (
 )
 from suyton.domain.names import canonicalize_name, has_visible_text
 from suyton.domain.nomination.appraisal import list_decisive_findings
-from suyton.domain.nomination.candidature import Candidature, derive_achievement_year, route_begins_in_bloc
+from suyton.domain.nomination.candidature import (
+    Candidature,
+    derive_achievement_year,
+    has_merit_year_just_begun,
+    route_begins_in_bloc,
+)
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.office_phrases import read_title_years
@@ -116,7 +122,9 @@ def list_bulk_proposal_options(ctx: ImportContext) -> tuple[BulkProposalOffer, .
                 ctx.name_lookup.unit_histories.get_history(unit_id).kind, rulebook, kind, in_bloc=False
             )
             alike.append(AwardOpening(unit_id, year, kind, awards))
-    return tuple(BulkProposalOffer(*key, tuple(alike)) for key, alike in grouped.items())
+    offers = (BulkProposalOffer(*key, tuple(alike)) for key, alike in grouped.items())
+    this_year = get_year_under_review(ctx.rulebooks.in_force(ctx.province_id), ctx.today)
+    return tuple(sorted(offers, key=lambda one: one.year > this_year))
 
 
 def find_bulk_proposal_option(ctx: ImportContext, unit_id: str, year: str, kind: str) -> BulkProposalOffer | None:
@@ -304,6 +312,8 @@ def _list_year_and_summary_warnings(ctx: ImportContext, offer: BulkProposalOffer
     years = {year for row in rows if row.reason in {"title", "part"} for year in read_title_years(row.text)}
     if years and offer.year not in years:
         warnings.append(ctx.say("list.other_year", named=str(max(years)), year=str(offer.year)))
+    if has_merit_year_just_begun(offer.kind, date(offer.year, 12, 31), ctx.today):
+        warnings.append(ctx.say("finding.year.just_begun", year=str(offer.year)))
     if any("summary" in row.lacking and not row.values["summary"] for row in filled.rows):
         warnings.append(ctx.say("list.no_summary"))
     return warnings

@@ -13,7 +13,7 @@ from suyton.domain.record.record import SubjectRecord
 from suyton.domain.units.organisation import UnitHistories
 
 RECORDS_PER_QUERY = 250
-MAX_RECORDS_PER_PAGE = 5000
+MAX_RECORDS_PER_PAGE = 2000
 """A page ends after judging so many records, even if it is not full, so that it comes within seconds."""
 
 

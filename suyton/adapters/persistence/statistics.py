@@ -235,7 +235,7 @@ class Statistics(Queries):
             every_year = replace(filters, year=0, stages=())
             years = _count_cases_by_year(session, replace(every_year, stages=HONOURED_STAGES))
             usual = (one for one in (*preferred_years, *years) if one in years)
-            year = filters.year or next(usual, now.astimezone(HANOI).year)
+            year = filters.year or next(usual, min(preferred_years, default=now.astimezone(HANOI).year))
             honoured = replace(filters, year=year, stages=HONOURED_STAGES)
             return Figures(
                 year,

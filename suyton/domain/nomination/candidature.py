@@ -153,13 +153,22 @@ def get_stated_period(case: Nomination) -> tuple[date | None, date | None]:
 
 
 def derive_achievement_year(last_day: date | None, today: date) -> int:
-    """Return the year of the achievement's last day; this year if it has none, or that day is still to come."""
+    """Return the year of the achievement's last day; the calendar year if it has none, or that day is still to come."""
     return min(last_day or today, today).year
 
 
-def fill_in_year(candidature: Candidature, today: date) -> Candidature:
-    year = candidature.year or derive_achievement_year(candidature.stated_last_day, today)
-    return replace(candidature, year=year)
+def fill_in_year(candidature: Candidature, today: date, year_under_review: int) -> Candidature:
+    """Fill in an omitted year: that of the last day, or else the year under review, unless the first day is later."""
+    if last := candidature.stated_last_day:
+        year = derive_achievement_year(last, today)
+    else:
+        year = max(year_under_review, min(candidature.achieved_from or date.min, today).year)
+    return replace(candidature, year=candidature.year or year)
+
+
+def has_merit_year_just_begun(kind: CommendationKind, last_day: date, today: date) -> bool:
+    """Return whether merit is claimed in the first quarter of its year, which is likely a slip for the year before."""
+    return kind is CommendationKind.MERIT and today.month <= 3 and today < last_day and last_day.year == today.year
 
 
 def check_year_follows_achievement(candidature: Candidature, rule: AwardRule, today: date) -> None:
@@ -175,10 +184,14 @@ def check_year_follows_achievement(candidature: Candidature, rule: AwardRule, to
         return
     if last and kind in KINDS_DATED_BY_LAST_DAY:
         raise errors.YearContradictsDates(year=candidature.year, right=year, last=last.isoformat())
-    # Merit is that of its year, and is judged by that year's ratings.
-    is_free_choice = kind is not CommendationKind.MERIT and candidature.year != today.year
-    if is_free_choice and any(_is_binding_by_year(one, candidature) for one in rule.allowances):
+    if candidature.year != today.year and needs_date_for_earlier_year(candidature, rule):
         raise errors.EarlierYearNeedsDate(year=candidature.year, this_year=today.year)
+
+
+def needs_date_for_earlier_year(candidature: Candidature, rule: AwardRule) -> bool:
+    # Merit is that of its year, and is judged by that year's ratings.
+    is_merit = candidature.kind is CommendationKind.MERIT
+    return not is_merit and any(_is_binding_by_year(one, candidature) for one in rule.allowances)
 
 
 def _is_binding_by_year(allowance: Allowance, candidature: Candidature) -> bool:

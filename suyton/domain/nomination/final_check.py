@@ -7,16 +7,18 @@ that is no longer met is the signer's to judge.
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import datetime
+from datetime import date, datetime
 from enum import IntEnum, StrEnum
 
 from suyton.domain import errors
+from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Recipient
 from suyton.domain.movement.matching import check_movement_not_escaped
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
 from suyton.domain.nomination.appraisal import Evidence, Reservation
+from suyton.domain.nomination.candidature import has_merit_year_just_begun
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.award_names import recognise_imported_awards
@@ -143,7 +145,7 @@ class FinalCheck:
     def list_findings(self, at: datetime, reached: Progress = Progress.PASSED) -> tuple[Finding, ...]:
         """List what speaks against the award: repeats that have ``reached`` this far, and unmet conditions."""
         repeats = (self.describe(repeat) for repeat in self.list_repeats() if repeat.progress >= reached)
-        return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at), *self._list_doubts())))
+        return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at), *self._list_doubts(at))))
 
     def judge_namesake(self, record: SubjectRecord, at: datetime) -> Iterator[Finding]:
         """Yield the awards and disciplinary measures that would speak against the case, were this record its nominee's."""
@@ -179,9 +181,13 @@ class FinalCheck:
             variant = "proposed_deed"
         return errors.AwardRepeated(name=case.honoured_name, findings=findings, nomination=case.id, variant=variant)
 
-    def _list_doubts(self) -> Iterator[Finding]:
-        """Yield warnings that refuse nothing: an unpaid deduction, a similar deed, and discipline that no rule judges."""
+    def _list_doubts(self, at: datetime) -> Iterator[Finding]:
+        """Yield warnings that refuse nothing, such as a similar deed, or discipline that no rule judges."""
         case, record = self.case, self.evidence.record
+        if has_merit_year_just_begun(
+            case.kind, case.achieved_to or date(case.year, 12, 31), at.astimezone(HANOI).date()
+        ):
+            yield _build_doubt("year.just_begun", year=str(case.year))
         if self.evidence.prizes.is_underpaid:
             yield _build_doubt("repeat.prize_unpaid")
         for one in record.honours:

@@ -1,7 +1,7 @@
 """The final check runs in the transaction of every step towards an award, on all records of the nominee."""
 
 from dataclasses import replace
-from datetime import date
+from datetime import date, datetime, time
 from functools import partial
 
 import pytest
@@ -10,6 +10,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
 from suyton.domain.audit import UNMET_CONDITIONS_FACT
 from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.decision.issue import deduct_other_title_prizes, record_numbered_paper, with_recipients
 from suyton.domain.decision.requests import AnnulEntry, Number
@@ -141,6 +142,13 @@ def test_a_deed_with_a_longer_name_than_a_rewarded_one_is_shown_and_noted(office
     reworded = office.passed("a", "dung-cam-cuu-nguoi")
     assert list_codes(office, reworded) == ["repeat.similar"]
     assert "repeat.similar" in read_unmet(office, office.awarded(reworded, 2))
+
+
+@pytest.mark.parametrize(("day", "codes"), [(date(YEAR, 1, 1), ["year.just_begun"]), (date(YEAR, 4, 1), [])])
+def test_merit_of_a_year_that_has_just_begun_is_questioned(office, day, codes):
+    case = replace(office.propose("a"), kind=CommendationKind.MERIT, achieved_to=date(YEAR, 12, 31))
+    found = office.database.final_checks.map_findings([case], datetime.combine(day, time(0, 10), HANOI))[case.id]
+    assert [one.code for one in found if one.rule_id == "year"] == codes
 
 
 def test_a_measure_that_the_cases_rules_do_not_judge_is_shown(office):
