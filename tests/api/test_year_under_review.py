@@ -10,7 +10,7 @@ from api.services.acts import proposal_defaults
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.record.record import Honour
-from suyton.domain.rules.allowance import IfExceeded
+from suyton.domain.rules.allowance import AllowanceScope, IfExceeded
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.units.organisation import BlocYear
@@ -49,7 +49,16 @@ async def test_a_proposal_without_a_year_is_for_the_open_year_unless_its_dates_s
     assert fill_defaults(office, **WORKER, achieved_from=date(2027, 1, 1)).year == 2027
     assert fill_defaults(office, **deed).year == 2026
     assert fill_defaults(office, **deed, achieved_from=date(2027, 1, 1)).year == 2027
-    limit = SetAllowance(office.actor("quan-tri"), "a", MERIT, "Quy chế", True, if_exceeded=IfExceeded.REFUSE, number=1)
+    limit = SetAllowance(
+        office.actor("quan-tri"),
+        "a",
+        MERIT,
+        "Quy chế",
+        True,
+        if_exceeded=IfExceeded.REFUSE,
+        number=1,
+        per=AllowanceScope.YEAR,
+    )
     assert (
         fill_defaults(office, limit.change_rules(OwnRules()).state, **deed).year == 2027
     )  # an earlier year's allowance needs a date

@@ -1,6 +1,8 @@
 """Check out a released version from the repository's history, to run it with today's libraries."""
 
+import os
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -25,3 +27,9 @@ def check_out_release(commit: str, parent: Path) -> Path:
 def build_release_environment(checkout: Path) -> dict[str, str]:
     """Return the variables that make Python, and its child processes, import this checkout."""
     return {"PYTHONPATH": str(checkout), "PYTHONSAFEPATH": "1", "PYTHONDONTWRITEBYTECODE": ""}
+
+
+def run_released(checkout: Path, *arguments: str | Path) -> subprocess.CompletedProcess[str]:
+    """Run Python with this checkout's code."""
+    environ = os.environ | build_release_environment(checkout)
+    return subprocess.run([sys.executable, *arguments], env=environ, capture_output=True, text=True, check=False)

@@ -1,6 +1,6 @@
-"""A client that was written against version 1.0 of the API keeps working.
+"""A client that was written against a released version of the API keeps working.
 
-``openapi-1.json.xz`` (7c61bc3c) and ``openapi-2.json.xz`` (f2746246) are the OpenAPI documents of its two releases,
+``openapi-1.json.xz`` (7c61bc3c), ``-2`` (f2746246) and ``-3`` (a04f0b00) are the OpenAPI documents of the releases,
 without examples and descriptions. Never regenerate them.
 """
 
@@ -15,11 +15,12 @@ import httpx
 from suyton.adapters.persistence.database import Database
 from suyton.version import VERSION
 from tests.api.callers import API
+from tests.compatibility.released_code import RELEASES
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from workflows.connection import connect
 
 Json = dict[str, Any]
-RELEASED = [Path(__file__).with_name(f"openapi-{number}.json.xz") for number in (1, 2)]
+RELEASED = [Path(__file__).with_name(f"openapi-{number}.json.xz") for number, _ in enumerate(RELEASES, 1)]
 
 
 async def test_what_it_sends_is_taken_and_what_it_reads_is_there(tmp_path):

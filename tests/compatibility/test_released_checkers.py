@@ -1,9 +1,7 @@
 """The released checkers read the counts and case files that today's version writes."""
 
 import json
-import os
 import subprocess
-import sys
 from dataclasses import replace
 
 import pytest
@@ -16,7 +14,7 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.published import PublishedCount, build_published_count, verify_published_count
 from suyton.wording import Wording
 from tests.adapters.persistence import samples
-from tests.compatibility.released_code import RELEASES, build_release_environment, check_out_release
+from tests.compatibility.released_code import RELEASES, check_out_release, run_released
 from tests.factories.databases import LOG_KEYS
 from tests.support import counts
 from tests.support.not_run import needs_node
@@ -31,11 +29,6 @@ print(json.dumps(pydantic.TypeAdapter(PublishedCount).json_schema()))
 @pytest.fixture(scope="module", params=RELEASES)
 def release(request, tmp_path_factory):
     return check_out_release(request.param, tmp_path_factory.mktemp("release"))
-
-
-def run_released(release, *arguments):
-    environ = os.environ | build_release_environment(release)
-    return subprocess.run([sys.executable, *arguments], env=environ, capture_output=True, text=True, check=False)
 
 
 def build_council_count(papers=9):
