@@ -316,12 +316,6 @@ class SubjectRecords(Protocol):
         """Return a subject's confirmed facts and decided honours, leaving out anything recorded after `until`."""
         ...
 
-    def records(
-        self, unit_ids: Collection[str], *, with_people: bool, reader_units: Container[str] | None = None
-    ) -> tuple[SubjectRecord, ...]:
-        """Return the existing records of these units, and optionally of their people, each person once."""
-        ...
-
     def evidence(self, question: EvidenceQuestion, reader_units: Container[str] | None = None) -> Evidence:
         """Return the recorded evidence for a question; empty for a subject without a record."""
         ...

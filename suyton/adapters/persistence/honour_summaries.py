@@ -22,7 +22,7 @@ _AWARD_ID = FactRow.content["award_id"].as_string().label("award_id")
 _IS_IMPORTED = FactRow.source.startswith("history_import:")
 
 
-def _select_honours(unit_ids: Collection[str]) -> Select[tuple[str]]:
+def _select_honours(unit_ids: Collection[str]) -> Select[str]:
     query = select(FactRow.subject_id).join(SubjectRow, SubjectRow.id == FactRow.subject_id)
     return query.where(SubjectRow.unit_id.in_(unit_ids), FactRow.kind == FactKind.HONOUR)
 

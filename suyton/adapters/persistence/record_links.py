@@ -59,7 +59,7 @@ def match_linked_records() -> ColumnElement[bool]:
     return or_(SubjectRow.earlier_id != "", SubjectRow.id.in_(select(later.earlier_id).where(later.earlier_id > "")))
 
 
-def select_linked_record_ids(unit_ids: Collection[str]) -> Select[tuple[str]]:
+def select_linked_record_ids(unit_ids: Collection[str]) -> Select[str]:
     return select(SubjectRow.id).where(SubjectRow.unit_id.in_(unit_ids), match_linked_records())
 
 

@@ -201,7 +201,10 @@ class RegisterQueries(
         row = NominationRow
         of_unit, subject_id = select(row.state).where(row.unit_id == unit_id), row.state["subject_id"].as_string()
         queries = (of_unit.where(subject_id.in_(some)) for some in split_for_queries(subject_ids))
-        return sorted((case for query in queries for case in self._list_values(query)), key=lambda one: one.proposed_at)
+        return sorted(
+            (case for query in queries for case in self._list_values(query)),
+            key=lambda one: one.proposed_at or one.stage_since,
+        )
 
     def list_unit_achievements(self, unit_id: str) -> tuple[Achievement, ...]:
         """List all movements, and the achievements named by a unit's nominations and honours."""
