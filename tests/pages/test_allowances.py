@@ -1,21 +1,19 @@
 """Allowances are set on pages, and their use is shown on the form, in a list's preview and on the case."""
 
-from datetime import datetime
-
 import pytest
 
 from api.services.acts.openings import CaseOpener
 from api.services.queries.briefings import load_briefings
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, NominationFilter
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import build_recipients
 from tests.api.callers import code, sign_in_client
 from tests.factories.blanks import FLAG, blank_decision
+from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as
 from tests.pages.test_pages_render import check
 
-YEAR = datetime.now(HANOI).year
+YEAR = get_this_year()
 MERIT, UNIT = "provincial_certificate_of_merit", "so-y-te"
 HEADINGS = "Họ và tên\tChức vụ\tHình thức\tThành tích"
 

@@ -1,18 +1,17 @@
 """A list is compared with what is on record: at its preview, and again at its confirmation."""
 
 from dataclasses import replace
-from datetime import datetime
 
 import pytest
 
 from api.services.acts.units import UnitActs
 from api.services.imports import unit_import
-from suyton.domain.calendar import HANOI
 from suyton.domain.errors import StoreAway
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import Propose
 from tests.api.callers import KINDS, code, sign_in_client
 from tests.factories.registrar import PAPER
+from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.recorded_acts import with_recorded_acts
 from tests.pages.signing_in import sign_in
@@ -20,7 +19,7 @@ from tests.pages.test_proposal_lists import Proposed
 from tests.support.in_process import visit
 from tests.support.plain_papers import pdf
 
-YEAR = datetime.now(HANOI).year
+YEAR = get_this_year()
 HEADINGS = "Họ và tên|Chức vụ|Đơn vị công tác|Hình thức|Thành tích"
 LISTS = "/lists/proposals"
 

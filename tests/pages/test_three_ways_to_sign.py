@@ -21,6 +21,7 @@ from suyton.domain.calendar import HANOI, format_official_date
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.ports.documents import DATE, NUMBER, SEAL, SIGNATURE
 from tests.api.callers import API, MERIT, ApiClient, Json, code, fresh_key, in_days, sign_in_client
+from tests.fixtures.province import get_this_year
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.page_reading import read_page
@@ -150,7 +151,7 @@ async def set_up(province: Province) -> None:
     province.bloc = await enter("/blocs", name="Khối thi đua các sở")
     leader, deputy, _ = UNITS
     await enter(
-        f"/blocs/{province.bloc}/years/{today().year}/leaders",
+        f"/blocs/{province.bloc}/years/{get_this_year()}/leaders",
         leader_unit_id=leader,
         deputy_unit_id=deputy,
         member_unit_ids=list(UNITS),
@@ -185,7 +186,7 @@ async def enter_authority_file(province: Province, name: str, content: bytes) ->
 async def pass_bloc(province: Province, units: tuple[str, ...]) -> list[str]:
     """Have these units nominate themselves and the bloc endorse them; return the nominations."""
     leader, *others = UNITS
-    opening = {"bloc_id": province.bloc, "year": today().year, "scores_due_at": in_days(10)}
+    opening = {"bloc_id": province.bloc, "year": get_this_year(), "scores_due_at": in_days(10)}
     round_id = await province.do(leader, "/rounds", opening)
     path, nominations = f"/rounds/{round_id}", []
     for unit in units:
@@ -234,7 +235,7 @@ async def bring_to_signer(province: Province, units: tuple[str, ...] = ("so-y-te
     await pass_council(province, nominations)
     draft = {
         "award_id": MERIT,
-        "title": f"Tặng Bằng khen năm {today().year}",
+        "title": f"Tặng Bằng khen năm {get_this_year()}",
         "nomination_ids": nominations,
         "signer_id": SIGNER,
     }
