@@ -25,6 +25,7 @@ from tests.adapters.persistence.wrong_data import Awards
 from tests.api.callers import code, sign_in_client
 from tests.factories.blanks import blank_decision
 from tests.factories.registrar import FILE
+from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import read_page, without_papers
 from tests.pages.signing_in import open_as
 from tests.pages.test_paper_counts import pass_on_results
@@ -105,7 +106,7 @@ def site(monkeypatch, visitor, populated, app):
 async def test_a_deed_counts_in_the_year_in_which_it_ended(site):
     assert (await site.propose(achieved_from=DECEMBER)).year == YEAR - 1
     assert (await site.propose(achieved_from=DECEMBER, achieved_to=f"{YEAR}-01-01")).year == YEAR
-    assert (await site.propose()).year == YEAR
+    assert (await site.propose()).year == get_this_year()
     assert await site.refuse(achieved_from=DECEMBER, year=YEAR) == "year_contradicts_dates"
     assert await site.refuse(achieved_from=str(TODAY), year=YEAR - 1) == "year_contradicts_dates"
 
@@ -135,9 +136,8 @@ async def test_an_earlier_years_allowance_needs_a_date_in_that_year(site):
 
 
 async def test_the_form_refuses_another_year_and_lets_the_user_change_it(site):
-    form = (await open_as(site.visitor, UNIT, f"/proposals?unit_id={UNIT}&award_id={MERIT}&kind=sudden")).form(
-        "propose"
-    )
+    url = f"/proposals?year={YEAR}&unit_id={UNIT}&award_id={MERIT}&kind=sudden"
+    form = (await open_as(site.visitor, UNIT, url)).form("propose")
     papers = ("submission_letter", "achievement_report", "selection_minutes", "achievement_confirmation")
     files = {f"paper:{kind}": ("a.pdf", pdf()) for kind in papers}
     typed = {"subject_kind": "collective", "achievement": "Dập lửa", "achieved_from": DECEMBER, "summary": "Tốt"}
