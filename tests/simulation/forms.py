@@ -366,7 +366,7 @@ RULES = (
     ("bloc_ballot.second_ballots", "0", "provincial_emulation_flag"),
     ("policy.stand_ins", "allowed", ""),
     ("publication", "2", "provincial_emulation_fighter"),
-    ("cut_off", "31/03", "provincial_emulation_fighter"),
+    ("cut_off", "01/06", "provincial_emulation_fighter"),
 )
 """What a province may set that opens further rows: ties, objections and late dossiers."""
 

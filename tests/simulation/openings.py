@@ -146,7 +146,7 @@ async def years_later(d: Director) -> None:
 
 async def slow_appraisal(d: Director) -> None:
     """A dossier comes after the cut-off, and meets objections, a silent agency and a hold."""
-    await d.set_rule("cut_off", "31/03", FIGHTER)
+    await d.set_rule("cut_off", "01/06", FIGHTER)
     await d.set_rule("publication", "2", FIGHTER)
     late = await d.propose(UNITS[0], FIGHTER, "merit", year=2025)
     await d.do("nomination.waive_lateness", late, by="chu-tich")

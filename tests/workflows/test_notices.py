@@ -22,6 +22,7 @@ from suyton.adapters.persistence.member_notices import build_council_member_noti
 from suyton.adapters.persistence.movements import build_movement_invitations
 from suyton.adapters.persistence.parent_notices import build_parent_change_notices, make_parent_acted_notice
 from suyton.adapters.persistence.record_conflicts import make_conflict_notice
+from suyton.adapters.persistence.scheduled_jobs import SERVICE_SUBJECT, Job
 from suyton.adapters.persistence.signer_notices import build_signer_notices
 from suyton.adapters.persistence.stalled_drafts import make_clerk_print_request_notice, make_signer_unable_notice
 from suyton.adapters.persistence.substitute_notices import build_absence_notices, make_substitute_acted_notice
@@ -259,6 +260,12 @@ def parent_notices():
     yield make_parent_acted_notice(units, replace(some_entry(), scope_id=UNIT, facts={"inherited_from": OTHER_UNIT}))
 
 
+def service_notices():
+    of_audit_log = ("book_broken", "book_unverified", "invariants_violated", "columns_stale", "files_undestroyed")
+    for code in (*(f"{job}_failed" for job in Job), "backup_old", *of_audit_log):
+        yield Notice("k", Role.ADMINISTRATOR, "bac-kan", SERVICE_SUBJECT, code, NOW)
+
+
 def test_every_notice_says_a_whole_sentence(sent):
     async def all_of_them() -> None:
         every = (nomination_notices, decision_notices, round_notices, sitting_notices)
@@ -277,6 +284,7 @@ def test_every_notice_says_a_whole_sentence(sent):
         *substitute_notices(),
         *home_unit_notices(),
         *parent_notices(),
+        *service_notices(),
         make_conflict_notice(Step(build_nomination_subject(CASE), some_entry()), 2),
         *build_casework_notices(CASE, replace(some_entry(), facts={"officer": "lan", "officer_before": "mai"})),
         make_undo_notice(some_entry(), some_entry(), decision().title),

@@ -130,7 +130,7 @@ def test_a_database_that_cannot_be_dumped_is_replaced_only_on_request(stores, tm
         restore_backup(stores, taken)
     assert "invalid page" in capsys.readouterr().out
     assert describe_act_count_and_last_time(url) == after
-    assert restore_backup(stores, taken, RestoreOptions(skip_saving=True)) == 0
+    assert restore_backup(stores, taken, RestoreOptions(skip_saving=True, is_confirmed=True)) == 0
     assert describe_act_count_and_last_time(url) == before
 
 
