@@ -21,7 +21,11 @@ from suyton.domain.rules.terms import CommendationKind, Condition, CutOff, Measu
 FIRST_MONTH_OF_LAST_DAYS = 6
 """No year can be judged before June, when the school year ends. An earlier last day must mean the next year."""
 
-_BALLOT_BY_SCOPE = {AllowanceScope.BLOC: "bloc_ballot", AllowanceScope.SITTING: "council_ballot"}
+_BALLOTS_BY_SCOPE = {
+    AllowanceScope.BLOC: ("bloc_ballot", "council_ballot"),
+    AllowanceScope.SITTING: ("council_ballot",),
+}
+"""The ballots that all cases of one bloc or sitting pass together."""
 _STATIONS_BY_SCOPE = {
     AllowanceScope.BLOC: {Station.BLOC},
     AllowanceScope.SITTING: {Station.COUNCIL, Station.STANDING_COMMITTEE},
@@ -73,16 +77,21 @@ def _list_blocs(path: str, value: object) -> tuple[str, ...]:
 def _check_allowance(pack: Pack, award: AwardRule, allowance: Allowance) -> Iterator[Facts]:
     if not award.is_retired and not _counts_some_case(award, allowance):
         yield {"variant": "counts_nothing", "per": allowance.per}
-    elif ballot_name := _BALLOT_BY_SCOPE.get(allowance.per):
-        ballot: BallotRule = getattr(award, ballot_name)
-        quota = find_award_provision(pack, award.id, f"{ballot_name}.quota")
-        facts: Facts = {"ballot": ballot_name, "number": allowance.share or allowance.number or 0}
-        # A share grows with the bloc. A quota that the province has set itself is meant to cap it.
-        has_foreign_cap = bool(allowance.share) and quota is not None and quota.origin is Origin.STATE
-        if ballot.quota is not None and (has_foreign_cap or (allowance.number or 0) > ballot.quota):
-            yield facts | {"variant": "above_quota", "quota": ballot.quota}
-        elif ballot.choose_at_most and not ballot.can_carry(allowance.number or 0):
-            yield facts | {"variant": "too_few_marks", "marks": ballot.choose_at_most}
+        return
+    for name in _BALLOTS_BY_SCOPE.get(allowance.per, ()):
+        yield from _check_ballot_reaches_allowance(pack, award, allowance, name)
+
+
+def _check_ballot_reaches_allowance(pack: Pack, award: AwardRule, allowance: Allowance, name: str) -> Iterator[Facts]:
+    ballot: BallotRule = getattr(award, name)
+    quota = find_award_provision(pack, award.id, f"{name}.quota")
+    facts: Facts = {"ballot": name, "number": allowance.share or allowance.number or 0}
+    # A share grows with the bloc. A quota that the province has set itself is meant to cap it.
+    is_capped_by_pack = bool(allowance.share) and quota is not None and quota.origin is Origin.STATE
+    if ballot.quota is not None and (is_capped_by_pack or (allowance.number or 0) > ballot.quota):
+        yield facts | {"variant": "above_quota", "quota": ballot.quota}
+    elif ballot.choose_at_most and not ballot.can_carry(allowance.number or 0):
+        yield facts | {"variant": "too_few_marks", "marks": ballot.choose_at_most}
 
 
 def _counts_some_case(award: AwardRule, allowance: Allowance) -> bool:

@@ -33,6 +33,8 @@ QUOTA = "bloc_ballot.quota = { value = 3}"
     [
         (FLAG, [allow('per = "bloc", number = 2')], ["above_quota"]),
         (FLAG, [allow('per = "bloc", number = 3'), QUOTA], []),
+        (FLAG, [allow('per = "bloc", number = 3'), QUOTA, "council_ballot.quota = { value = 2}"], ["above_quota"]),
+        (FLAG, [allow('per = "bloc", number = 3'), QUOTA, "council_ballot.quota = { value = 3}"], []),
         (FLAG, [allow('per = "bloc", share = "20%", share_of = "bloc_members"')], ["above_quota"]),
         (FLAG, [allow('per = "bloc", share = "20%", share_of = "bloc_members"'), QUOTA], []),
         (FLAG, [allow('per = "sitting", number = 3'), "council_ballot.quota = { value = 2}"], ["above_quota"]),
