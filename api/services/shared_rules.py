@@ -18,9 +18,9 @@ def list_case_rules(rulebooks: Rulebooks, cases: Iterable[Nomination]) -> list[C
 
 def list_agenda_rules(records: RegisterQueries, rulebooks: Rulebooks, sitting: Sitting) -> list[CaseRules]:
     """List the rules of one item for each award."""
-    ids = {one.award_id: one.nomination_id for one in reversed(sitting.all_items)}
-    cases = records.find_nominations_by_id(ids.values())
-    return list_case_rules(rulebooks, (cases[one] for one in reversed(ids.values())))
+    ids = _list_first_id_of_each_group((one.award_id, one.nomination_id) for one in sitting.all_items)
+    cases = records.find_nominations_by_id(ids)
+    return list_case_rules(rulebooks, (cases[one] for one in ids))
 
 
 def load_sitting_rulebook(records: RegisterQueries, rulebooks: Rulebooks, sitting: Sitting) -> Rulebook:
@@ -51,5 +51,11 @@ def _build_decision_rulebook(rulebooks: Rulebooks, decision: Decision, cases: It
 
 
 def _list_first_recipient_of_each_kind(decision: Decision) -> list[str]:
-    ids = {one.subject_kind: one.nomination_id for one in reversed(decision.recipients)}
-    return [one.nomination_id for one in decision.recipients if ids[one.subject_kind] == one.nomination_id]
+    return _list_first_id_of_each_group((one.subject_kind, one.nomination_id) for one in decision.recipients)
+
+
+def _list_first_id_of_each_group(groups_and_ids: Iterable[tuple[str, str]]) -> list[str]:
+    first_ids: dict[str, str] = {}
+    for group, id_ in groups_and_ids:
+        first_ids.setdefault(group, id_)
+    return list(first_ids.values())

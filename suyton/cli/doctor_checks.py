@@ -43,7 +43,7 @@ API_TIMEOUT_SECONDS = 10
 NO_WORKER_ANSWERS = frozenset({"engine_away", "worker_away", "version_not_current", "worker_keys"})
 """With one of these troubles, every query of a workflow would wait for its timeout."""
 CHECKED_AFRESH = frozenset({"invariants_violated", "columns_stale"})
-"""What the nightly check found of these may have been mended since."""
+"""The nightly check's findings that doctor checks again, since they may have been fixed."""
 
 
 class Severity(Enum):
@@ -59,7 +59,7 @@ class Severity(Enum):
 class Diagnosis:
     severity: Severity
     message: str
-    """What was found, and what to do next."""
+    """The finding and the operator's next step."""
     details: Sequence[str] = ()
 
 

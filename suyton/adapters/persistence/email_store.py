@@ -49,7 +49,7 @@ class Letter:
 
     @property
     def is_still_owed(self) -> bool:
-        """Whether it did not arrive although the mailbox may exist, so that a later e-mail must cover its news."""
+        """True if the server deferred it or refused to relay, so that a later e-mail must repeat its content."""
         return self.is_deferred or is_relay_refusal(self.refusal)
 
 

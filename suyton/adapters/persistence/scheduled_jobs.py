@@ -30,7 +30,7 @@ class Job(StrEnum):
 
 @dataclass(frozen=True)
 class JobFailure:
-    """Since when a job has failed every time, and the latest cause."""
+    """The time of a job's first failure since its last success, and the latest cause."""
 
     since: datetime
     reason: str

@@ -18,7 +18,7 @@ from suyton.domain.rules.own import BLOC_SCALE_PREFIX
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, Rulebook
 from suyton.domain.rules.terms import CommendationKind, Condition, CutOff, Measure, Station, SubjectKind
 
-FIRST_MONTH_OF_LAST_DAYS = 6
+EARLIEST_DEADLINE_MONTH = 6
 """No year can be judged before June, when the school year ends. An earlier last day must mean the next year."""
 
 _BALLOTS_BY_SCOPE = {
@@ -65,7 +65,7 @@ def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | N
 def _is_too_early(rulebook: Rulebook, award_id: str, last_day: CutOff) -> bool:
     """Return whether the year cannot be judged by that day. A province's own award outside the blocs may have any day."""
     has_own_season = any(one.is_own and not one.begins_in_bloc for one in rulebook.only([award_id]).awards)
-    return not last_day.years_later and last_day.month < FIRST_MONTH_OF_LAST_DAYS and not has_own_season
+    return not last_day.years_later and last_day.month < EARLIEST_DEADLINE_MONTH and not has_own_season
 
 
 def _list_blocs(path: str, value: object) -> tuple[str, ...]:
@@ -90,7 +90,7 @@ def _check_ballot_reaches_allowance(pack: Pack, award: AwardRule, allowance: All
     is_capped_by_pack = bool(allowance.share) and quota is not None and quota.origin is Origin.STATE
     if ballot.quota is not None and (is_capped_by_pack or (allowance.number or 0) > ballot.quota):
         yield facts | {"variant": "above_quota", "quota": ballot.quota}
-    elif ballot.choose_at_most and not ballot.can_carry(allowance.number or 0):
+    elif ballot.choose_at_most and not ballot.has_marks_to_elect(allowance.number or 0):
         yield facts | {"variant": "too_few_marks", "marks": ballot.choose_at_most}
 
 
@@ -111,7 +111,7 @@ def _counts_some_case(award: AwardRule, allowance: Allowance) -> bool:
 
 
 def _check_condition(rulebook: Rulebook, condition: Condition) -> Iterator[Facts]:
-    """Report missing content, and values that no fact can have. An imported award keeps its name, so only ids of awards are checked."""
+    """Report missing content, and values that no fact can have."""
     awards, ratings = [one.id for one in rulebook.awards], [one.value for one in RatingLevel]
     known = {
         Measure.RATING: ratings,
@@ -125,6 +125,7 @@ def _check_condition(rulebook: Rulebook, condition: Condition) -> Iterator[Facts
         yield {"variant": "no_content", "known": ", ".join(known)}
     if condition.measure is Measure.SHARE and condition.at_least is None:
         yield {"variant": "no_least_share"}
+    # An imported award keeps its name, so only what looks like an id must be a known award.
     takes_names = condition.measure in {Measure.HONOUR, Measure.RATING_OR_HONOUR}
     for one in condition.any_of:
         if one not in known and not (takes_names and not re.fullmatch("[a-z0-9_]+", one)):

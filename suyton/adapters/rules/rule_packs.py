@@ -125,7 +125,7 @@ class RulePacks:
         for one, error in self.list_rejected_rules(on).items():
             if one not in rejected_before:
                 raise error
-        # A change that only lessens a conflict is accepted, so that several can be resolved in turn.
+        # A rule that was in conflict already may stay so, or it would block every other change.
         known_paths = {one.path for one in previous_packs._find_conflicts(on)}
         for conflict in self._find_conflicts(on):
             if conflict.path not in known_paths:

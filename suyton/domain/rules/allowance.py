@@ -224,7 +224,7 @@ def check_allowance(allowance: Allowance) -> None:
 
 
 def select_allowances_for_bloc(allowances: Collection[Allowance], bloc_id: str) -> tuple[Allowance, ...]:
-    """Keep the allowances per bloc that name this bloc or, if there are none, those that name no bloc; keep all others."""
+    """Drop the allowances for other blocs, and the general ones per bloc if this bloc has its own."""
     is_named = any(bloc_id in one.bloc_ids for one in allowances)
     return tuple(
         one

@@ -64,7 +64,7 @@ class Stated:
 
     @property
     def limits_awards_of_bloc(self) -> bool:
-        """Whether it says how many of an award a bloc has."""
+        """True for a bloc ballot's quota and for an allowance per bloc."""
         return self.path_without_prefix == "bloc_ballot.quota" or ("per", "bloc") in self.facts
 
     @property

@@ -80,7 +80,7 @@ class BallotRule:
             return self.choose_at_most
         return self.quota if self.caps_yes or self.form is PaperForm.CHOOSE else None
 
-    def can_carry(self, candidates: int) -> bool:
+    def has_marks_to_elect(self, candidates: int) -> bool:
         """Return whether the marks that the papers allow are enough for so many candidates to reach the threshold."""
         if self.marks is None:
             return True
@@ -173,7 +173,7 @@ class AwardRule:
         return self.bloc_ballot.limit_quota(min((one.compute_size(members) for one in limits), default=None))
 
     def count_leading_places(self, bloc_id: str, members: int) -> int:
-        """Count the first places that lead a bloc: as many as it has of this award, or one if that is not limited."""
+        """Count the first places that lead a bloc: one for each award that it may have, or one if there is no limit."""
         quota = self.build_bloc_ballot_rule(bloc_id, members).quota
         sizes = [one.compute_size(members) for one in self._list_bloc_allowances(bloc_id)]
         return max(min(sizes, default=1) if quota is None else quota, 1)

@@ -178,7 +178,7 @@ class Measure(StrEnum):
     ATTESTED = "attested"
     """The fact ``any_of[0]`` was attested for the year, with evidence."""
     LEADS_BLOC = "leads_bloc"
-    """Leads its bloc by the adopted scores: it has one of as many first places as the bloc has awards."""
+    """Leads its bloc by the adopted scores: if the bloc has N of the award, the first N places lead."""
     MOVEMENT_YEARS = "movement_years"
     """The movement under review lasted at least ``count`` years."""
     NEVER_HELD = "never_held"

@@ -12,7 +12,7 @@ _NOT_RULES = {"pack_id", "pack_sha256", "chosen_because", "awards"}
 
 @dataclass(frozen=True)
 class CaseEffect:
-    """How new cases will differ from the open cases of one award. Those keep their rules."""
+    """The differences between the rules that an award's open cases keep and those that new cases get."""
 
     changed: tuple[str, ...]
     """The parts of the rules that differ, if only in a citation; empty if none does."""

@@ -47,7 +47,7 @@ class SignatureEvidence:
     weak_digest: str = ""
     """The name of the hash function with which the document was signed, if it is a broken one."""
     malformation: str = ""
-    """Why the signature could not be verified at all."""
+    """The parser's error, if the signature could not be verified at all."""
 
 
 def read_log_proof_and_hashes(pdf: bytes) -> tuple[str, set[str]]:

@@ -68,7 +68,7 @@ def is_unrevoked(
 class _Revocation:
     signer: x509.Certificate
     issued_at: datetime
-    """When the list or OCSP response that has it was issued."""
+    """The issue time of the list or OCSP response that reports the revocation."""
     revoked_at: datetime
     reason: str
 
