@@ -59,7 +59,7 @@ lock: .venv/test ## Upgrade the lock files from pyproject.toml
 
 LOCK := --universal --python-version 3.11 --generate-hashes --no-header --no-annotate --no-emit-index-url
 
-provide: ## Install PostgreSQL and Chromium for the tests (needs root on Debian)
+provide: .venv/python ## Install PostgreSQL and Chromium for the tests (needs root on Debian)
 	@sh tests/support/provide.sh
 
 .venv/python:
