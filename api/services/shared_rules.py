@@ -51,7 +51,9 @@ def _build_decision_rulebook(rulebooks: Rulebooks, decision: Decision, cases: It
 
 
 def _list_first_recipient_of_each_kind(decision: Decision) -> list[str]:
-    return _list_first_id_of_each_group((one.subject_kind, one.nomination_id) for one in decision.recipients)
+    # A case that was struck out may have been proposed again since, under other rules.
+    recipients = decision.standing or decision.recipients
+    return _list_first_id_of_each_group((one.subject_kind, one.nomination_id) for one in recipients)
 
 
 def _list_first_id_of_each_group(groups_and_ids: Iterable[tuple[str, str]]) -> list[str]:

@@ -68,3 +68,19 @@ async def test_a_cancellation_reopens_each_nomination_with_its_own_rules(provinc
     await settled(await province.sign_in("van-thu"), f"{cancellation}/issue", {"secret": SECRET})
     earlier, later = [(await province.wait_until_past(one, "awarded"))["due_at"] for one in cases]
     assert earlier < in_days(30) < in_days(150) < later
+
+
+async def test_a_draft_keeps_its_prize_when_a_struck_case_is_proposed_again_under_another(province):
+    cases = leaves, _ = [await bring_to_council(province, name) for name in ("Hà Văn An", "Lê Thị Yến")]
+    await province.count_votes(await province.convene(*cases), dict.fromkeys(cases, 15))
+    body = {"title": "Khen thưởng", "award_id": FIGHTER, "signer_id": "chu-tich"}
+    draft = "/decisions/" + await province.office.open_case(
+        "/decisions", body | {"nomination_ids": [*map(get_id, cases)]}
+    )
+    await province.wait_until_past(leaves, "awaiting_decision")
+    await settled(await province.sign_in("so-y-te"), f"{leaves}/withdrawal", {"reason": "Bổ sung hồ sơ"})
+    await settled(await province.sign_in("chu-tich"), f"{draft}/preparation", {})
+    total = (await province.office.read(draft))["total_vnd"]
+    await set_rule(province, "prize.individual", "9", FIGHTER)
+    assert await bring_to_council(province, "Hà Văn An") == leaves
+    assert f"{total:,}".replace(",", ".") in (await open_as(province.client, "chu-tich", draft)).words

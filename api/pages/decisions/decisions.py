@@ -55,6 +55,7 @@ from api.services.papers.of_decisions import (
     DecisionPaper,
     add_expected_prizes,
     apply_later_amendments,
+    get_decision_rulebook,
     list_decision_word_drafts,
     list_papers_for_reader,
     render_decision_pdf,
@@ -374,7 +375,9 @@ def show_draft_form(
         nominations=nominations,
         unmet=_map_unmet_conditions(ctx, nominations),
         titles=ctx.container.records.label_nominees({one.id: one.title for one in nominations}),
-        signers=_list_ready_and_barred_signers(ctx, provinces, nominations[0].id) if nominations else None,
+        signers=_list_ready_and_barred_signers(ctx, provinces, _get_award_rule(ctx, nominations[0].id))
+        if nominations
+        else None,
     )
 
 
@@ -428,9 +431,9 @@ class SignerChoices:
 
 
 def _list_ready_and_barred_signers(
-    ctx: PageContext, provinces: tuple[Province, ...], nomination_id: str
+    ctx: PageContext, provinces: tuple[Province, ...], award: AwardRule
 ) -> SignerChoices:
-    offices, award = (Role.CHAIRMAN, Role.VICE_CHAIRMAN), _get_award_rule(ctx, nomination_id)
+    offices = Role.CHAIRMAN, Role.VICE_CHAIRMAN
     database, ready, barred = ctx.container.database, [], []
     for province in provinces:
         holders = database.accounts.list_role_holders(offices, province.id, ctx.now)
@@ -642,9 +645,13 @@ def _build_act_forms(ctx: PageContext, decision: Decision, acts: list[DecisionAc
     return build_fillable_act_forms(ctx, offered, offers)
 
 
+def _get_decision_award(ctx: PageContext, decision: Decision) -> AwardRule:
+    return get_decision_rulebook(ctx.container.papers, decision).award(decision.award_id)
+
+
 def _list_decision_signers(ctx: PageContext, decision: Decision) -> SignerChoices:
     return _list_ready_and_barred_signers(
-        ctx, (_get_province_or_successor(ctx, decision),), decision.recipients[0].nomination_id
+        ctx, (_get_province_or_successor(ctx, decision),), _get_decision_award(ctx, decision)
     )
 
 
@@ -659,7 +666,7 @@ def _format_next_number_hint(ctx: PageContext, decision: Decision) -> str:
 
 
 def _build_cancellation_title(ctx: PageContext, decision: Decision) -> str:
-    return format_cancellation_title(decision, _get_award_rule(ctx, decision.recipients[0].nomination_id))
+    return format_cancellation_title(decision, _get_decision_award(ctx, decision))
 
 
 def _can_correct_or_cancel(ctx: PageContext, decision: Decision) -> bool:
