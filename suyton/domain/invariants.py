@@ -29,6 +29,7 @@ class Invariant(StrEnum):
     OUTCOME_ANNOUNCED = "outcome_announced"
     VISIBILITY = "visibility"
     WITHIN_ALLOWANCE = "within_allowance"
+    SAME_RULES = "same_rules"
 
     @property
     def description(self) -> str:
@@ -63,6 +64,7 @@ _STATEMENTS = {
     Invariant.OUTCOME_ANNOUNCED: "Every outcome and every cancelled sitting has its notice.",
     Invariant.VISIBILITY: "No view shows what its reader may not read at the source.",
     Invariant.WITHIN_ALLOWANCE: "No award goes over a binding allowance without a recorded reason.",
+    Invariant.SAME_RULES: "Cases share a sitting or a decision only if the rules that it applies to them are equal.",
 }
 
 

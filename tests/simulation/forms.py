@@ -216,7 +216,7 @@ def _propose(form: Form) -> dict[str, Any]:
 def _convene(form: Form) -> dict[str, Any]:
     first = form.nomination("awaiting_council")
     return {
-        "nomination_ids": form.alike(first, "review_body", "pack_id"),
+        "nomination_ids": form.alike(first, "review_body"),
         "body": (first.review_body or "council") + "",
         "vote_by": form.pick((None, "item_by_item", "item_by_item")),
     }
@@ -224,7 +224,7 @@ def _convene(form: Form) -> dict[str, Any]:
 
 def _draft(form: Form) -> dict[str, Any]:
     first = form.nomination("awaiting_decision")
-    named = form.alike(first, "award_id", "pack_id")
+    named = form.alike(first, "award_id")
     return {"award_id": first.award_id, "nomination_ids": named, "effective_on": LEFT_OUT}
 
 

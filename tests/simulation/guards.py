@@ -100,6 +100,14 @@ async def once_in_a_life_twice(d: Director) -> None:
             await d.issue(case)
 
 
+async def quota_changes_between_two_cases(d: Director) -> None:
+    first = await d.appraise(UNIT, FIGHTER, "merit")
+    await d.set_rule("bloc_ballot.tie", "casting")
+    sitting = await d.convene(first, await d.appraise(UNITS[1], FIGHTER, "merit"))
+    await d.set_rule("council_ballot.quota", "1", FIGHTER)
+    await d.attempt("sitting.add_items", sitting, nomination_ids=[id_of(await d.appraise(UNITS[2], FIGHTER, "merit"))])
+
+
 def _find_nothing(*_, **__) -> set:
     return set()
 
@@ -149,6 +157,7 @@ GUARDS = {
     Invariant.WITHIN_ALLOWANCE: Guard(
         "suyton.domain.nomination.allowance_use.AllowanceUse.lacks_place_for", two_awards_for_one_place
     ),
+    Invariant.SAME_RULES: Guard("suyton.domain.rules.sharing.SharedRules.add", quota_changes_between_two_cases),
     Invariant.VISIBILITY: Guard(
         "api.services.visibility.may_read_unit_data", outsider_reads_a_refusal, lambda *_: True
     ),

@@ -19,6 +19,7 @@ from tests.simulation.own_rules import OwnRules
 from tests.simulation.pairs import Pair, list_pairs_met
 from tests.simulation.persons import Persons
 from tests.simulation.record_checks import RecordChecks
+from tests.simulation.sharing_checks import SharingChecks
 from tests.simulation.view import View
 from tests.simulation.world import LOSE_KEYS, Step, World, new_world
 
@@ -58,6 +59,7 @@ class Run:
         self._actor_checks = ActorChecks(self.view, self._offices)
         self._input_checks = InputChecks(self.view, self._rules)
         self._exception_checks = ExceptionChecks(world, self.view, self._offices)
+        self._sharing_checks = SharingChecks(world, self.view)
         self.must_stop: Callable[[], bool] = lambda: False
 
     @property
@@ -102,6 +104,7 @@ class Run:
                 self.note([Finding("idempotency", f"{step.move} differs when repeated", again.text)])
         await self._settle()
         self.note(checks.check_answer(turn))
+        self.note(self._sharing_checks.check_answer(turn))
         for repair in self._world.repairs.buffer:
             kind = "an open case has lost its workflow"
             self.note([Finding("no_stuck_workflow", kind, getattr(repair, "chain", ""))])

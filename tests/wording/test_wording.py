@@ -14,6 +14,7 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, Choice, LineResult
 from suyton.domain.calendar import HANOI
 from suyton.domain.event import EVENT_TYPES
+from suyton.domain.invariants import Invariant
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import Condition, Measure
 from suyton.wording import LANGUAGES, Language, Wording
@@ -74,6 +75,7 @@ def test_every_stage_has_a_name_for_the_office_and_one_for_the_unit(language):
 @both_languages
 def test_every_act_role_choice_and_result_has_a_name(language):
     required = {f"act.{act.value}" for acts in ACTS for act in acts} | {"act.cast"}
+    required |= {f"invariant.{one.value}" for one in Invariant}
     required |= {f"role.{role.value}" for role in Role}
     required |= {f"choice.{choice.value}" for choice in Choice}
     required |= {f"result.{result.value}" for result in LineResult}
