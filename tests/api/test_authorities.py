@@ -1,10 +1,12 @@
 """Uploaded authorities and revocation lists: how each is filed, what it replaces, and what is remembered."""
 
+from codecs import BOM_UTF8
 from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 from io import BytesIO
 
 import pytest
+from asn1crypto import pem
 from cryptography import x509
 from sqlalchemy.orm import Session
 
@@ -152,3 +154,40 @@ async def test_an_authority_may_renew_with_another_kind_of_key(admin, authority,
     await enter(admin, old.own.der, new.own.der, old.crl(FIRST), new.crl(SECOND))
     assert (await link(admin, old.issue("A")), await link(admin, new.issue("B"))) == ("good", "good")
     assert len(places("crls/")) == 2
+
+
+async def test_the_list_of_another_key_neither_clears_nor_revokes_a_certificate(admin, authority):
+    old, new = authority.below("CA"), authority.below("CA")
+    same_serial = old.issue("A")
+    new.revoke(same_serial, VALID_FROM)
+    await enter(admin, old.own.der, new.own.der, new.crl(FIRST))
+    assert await link(admin, old.issue("B")) == "list_invalid"
+    await enter(admin, old.crl(FIRST, SECOND))
+    assert await link(admin, old.issue("C")) == "list_expired"
+    await enter(admin, old.crl(THIRD))
+    assert await link(admin, same_serial) == "good"
+
+
+@pytest.mark.parametrize("arrives", ["with its successor", "after its successor"])
+async def test_a_list_that_never_comes_into_use_still_revokes(admin, arrives):
+    root = Authority.root("Gốc")
+    issued, bundle = root.issue("A"), root.own.pem + pem.armor("X509 CRL", root.crl(SECOND))
+    root.revoke(issued, VALID_FROM)
+    if arrives == "with its successor":
+        await enter(admin, bundle + pem.armor("X509 CRL", root.crl(FIRST)))
+    else:
+        await enter(admin, bundle)
+        assert code(await upload(admin, root.crl(FIRST))) == (409, "revocations_older")
+    assert await link(admin, issued) == REVOKED
+
+
+async def test_a_bundle_that_was_cut_short_is_refused_whole(admin, places):
+    root = Authority.root("Gốc")
+    assert code(await upload(admin, root.own.pem + root.below("CA").own.pem[:-99])) == (422, "authority_unreadable")
+    assert places("") == []
+
+
+async def test_a_file_may_begin_with_a_byte_order_mark(admin):
+    root = Authority.root("Gốc")
+    await enter(admin, BOM_UTF8 + root.own.pem, root.crl())
+    assert await link(admin, root.issue("A")) == "good"

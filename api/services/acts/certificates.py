@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from io import BytesIO
 
@@ -12,9 +12,11 @@ from api.services.acts.callers import DoAct, find_administered_province, get_act
 from api.services.visibility import check_administers_account
 from suyton.adapters.documents.signing.authority_files import split_authority_file
 from suyton.adapters.documents.signing.binding import CertificateBinder
+from suyton.adapters.documents.signing.bundles import split_der_objects
 from suyton.adapters.documents.signing.certificates import parse_first_certificate
+from suyton.adapters.documents.signing.revocation_lists import parse_crl_cached
 from suyton.adapters.documents.signing.revocation_memory import list_possible_signers, remember_revocations
-from suyton.adapters.documents.signing.trust import CRLS, TrustFolder, TrustSnapshot
+from suyton.adapters.documents.signing.trust import CRLS, TrustFolder, TrustSnapshot, parse_certificate
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
@@ -51,8 +53,17 @@ class CertificateActs:
         request = await run_in_threadpool(self._store_authority_file, actor, content, name, now)
         return await self.dispatch_act(find_administered_province(actor, now), key, request)
 
-    def remember_revocations(self) -> None:
-        remember_revocations(self._load_trust(), self.database.revocations, self.database.certificates.list_files())
+    def remember_revocations(self, uploaded: Sequence[AuthorityPart]) -> None:
+        """Remember the entries of the lists in use, and of uploaded ones, which may be too old to come into use."""
+        trusted = self._load_trust()
+        for part in uploaded:
+            with self.store.open(part.file.sha256) as content:
+                (der,) = split_der_objects(content.read())
+            if part.place.startswith(f"{CRLS}/"):
+                trusted = replace(trusted, crls=(*trusted.crls, parse_crl_cached(der)))
+            else:
+                trusted = replace(trusted, intermediates=(*trusted.intermediates, parse_certificate(der)))
+        remember_revocations(trusted, self.database.revocations, self.database.certificates.list_files())
 
     def _load_trust(self) -> TrustSnapshot:
         try:

@@ -27,6 +27,7 @@ from suyton.domain.errors import KeyFirst, StaleRevision, Unknown
 from suyton.domain.rules.edition import Edition, find_edition_in_force
 from suyton.domain.rules.own import BLOC_SCALE_PREFIX
 from suyton.domain.units.province_settings import (
+    AuthorityPart,
     Centre,
     CentreStage,
     ChooseSigningMode,
@@ -55,7 +56,7 @@ class ProvinceActs:
     papers: PaperSources
     sender: ActSender
     wake_revocation_refresher: Callable[[], None]
-    remember_revocations: Callable[[], None]
+    remember_revocations: Callable[[tuple[AuthorityPart, ...]], None]
 
     async def create_province(self, actor: Actor, key: str, request: FoundProvince) -> Receipt:
         """Create a province in a new database, for the holder of the first invitation link."""
@@ -101,8 +102,10 @@ class ProvinceActs:
                 today = now.astimezone(HANOI).date()
                 dossiers = list_awaiting_handover(self.database, self.rulebooks, province_id, request.year, today)
                 request = replace(request, awaiting=tuple(dossier.chain for dossier in dossiers))
-            case EnterAuthority() | DropFile():
-                self.remember_revocations()
+            case EnterAuthority():
+                self.remember_revocations(request.parts)
+            case DropFile():
+                self.remember_revocations(())
             case _:
                 self._validate_document_setting(province_id, request, now)
         receipt = self._record_act(case, key, request)

@@ -7,7 +7,7 @@ from hashlib import sha256
 
 from asn1crypto import x509
 
-from suyton.adapters.documents.signing.bundles import decode_pem_blocks, split_der_objects
+from suyton.adapters.documents.signing.bundles import decode_pem_blocks, has_unfinished_pem_block, split_der_objects
 from suyton.adapters.documents.signing.revocation_lists import RevocationList, parse_crl_cached
 from suyton.adapters.documents.signing.trust import (
     CRLS,
@@ -51,7 +51,7 @@ def split_authority_file(content: bytes, file: str, known: Sequence[x509.Certifi
         ]
     except (ValueError, TypeError, LookupError) as error:
         raise AuthorityUnreadable(file=file) from error
-    if not parts:
+    if not parts or has_unfinished_pem_block(content):
         raise AuthorityUnreadable(file=file)
     is_whole_file = decode_pem_blocks(content) == [parts[0].content]
     return [replace(parts[0], content=content)] if is_whole_file else parts

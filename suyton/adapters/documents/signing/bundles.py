@@ -1,5 +1,6 @@
 """Splits PEM, DER and PKCS#7 (``.p7b``, RFC 5652) files into their certificates and revocation lists."""
 
+from codecs import BOM_UTF8
 from collections.abc import Iterator
 
 from asn1crypto import cms, parser, pem
@@ -14,7 +15,13 @@ def split_der_objects(content: bytes) -> list[bytes]:
 
 def decode_pem_blocks(content: bytes) -> list[bytes]:
     """Return the blocks of a PEM file as DER; a DER file is one block."""
+    content = content.removeprefix(BOM_UTF8)
     return [der for _, _, der in pem.unarmor(content, multiple=True)] if pem.detect(content) else [content]
+
+
+def has_unfinished_pem_block(content: bytes) -> bool:
+    """Return whether a PEM file was cut short. The parser drops such a block silently."""
+    return content.count(b"-----BEGIN") > content.count(b"-----END")
 
 
 def _unpack_if_pkcs7(der: bytes) -> Iterator[bytes]:

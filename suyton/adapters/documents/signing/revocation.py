@@ -66,7 +66,6 @@ def is_unrevoked(
 
 @dataclass(frozen=True)
 class _Revocation:
-    signer: x509.Certificate
     issued_at: datetime
     """The issue time of the list or OCSP response that reports the revocation."""
     revoked_at: datetime
@@ -96,9 +95,9 @@ class _CertificateCheck:
     async def is_known_good(self, at: datetime) -> bool:
         """Return whether a current source covers the certificate; raise CertificateRevoked."""
         revocations = [one for one in self._iter_revocations() if one.revoked_at <= at and one.reason != _REMOVED]
-        lists = list(self._iter_updated_lists())
+        lists = list(self._iter_updated_lists(at))
         for one in revocations:
-            if one.reason != _HOLD or not await self._is_lifted(one, lists):
+            if one.reason != _HOLD or not await self._is_lifted(one):
                 raise self._make_revoked_error(one.revoked_at)
         if revocations:  # all are lifted holds, which an earlier list may still have
             lists = [one for one in lists if not one.entry or _read_entry(one.entry)[1] != _HOLD]
@@ -108,48 +107,57 @@ class _CertificateCheck:
         return any(until and at <= until for until in ends)
 
     def explain_unusable_lists(self, at: datetime) -> str:
-        bases = [one for one in self.lists if one.issuer == self.certificate.issuer and not one.is_delta]
-        current = [one for one in bases if one.next_update and at <= one.next_update]
+        named = [one for one in self.lists if one.issuer == self.certificate.issuer and not one.is_delta]
+        bases = [one for one in named if self._is_own(one)]
+        if not bases:
+            return "list_invalid" if named else "list_missing"
+        current = [one for one in bases if one.is_current(at)]
         if not current:
-            return "list_expired" if bases else "list_missing"
-        return "delta_missing" if any(map(self._lacks_delta, current)) else "list_invalid"
+            return "list_expired"
+        return "delta_missing" if any(self._lacks_delta(one, at) for one in current) else "list_invalid"
+
+    def _is_own(self, listed: RevocationList) -> bool:
+        """Return whether the key that issued the certificate signed the list. pyHanko accepts any key of that name."""
+        return find_list_signer(listed, [self.issuer]) is not None
 
     def _iter_revocations(self) -> Iterator[_Revocation]:
-        serial = get_serial_bytes(self.certificate)
-        for signer in self.trusted.list_generations(self.issuer):
-            id_ = identify_signer(signer)
-            for seen in self.trusted.remembered:
-                if seen.signer == id_ and (entry := seen.entries.get(serial)):
-                    yield _Revocation(signer, seen.issued_at, *_read_entry(entry))
-            for listed in self.lists:
-                if (entry := listed.find_entry(self.certificate)) and find_list_signer(listed, [signer]):
-                    yield _Revocation(signer, listed.this_update, *_read_entry(entry))
+        serial, signer = get_serial_bytes(self.certificate), identify_signer(self.issuer)
+        for seen in self.trusted.remembered:
+            if seen.signer == signer and (entry := seen.entries.get(serial)):
+                yield _Revocation(seen.issued_at, *_read_entry(entry))
+        for listed in self.lists:
+            if (entry := listed.find_entry(self.certificate)) and self._is_own(listed):
+                yield _Revocation(listed.this_update, *_read_entry(entry))
         for _, response in self.trusted.list_ocsp_answers(self.certificate):
             answer = read_ocsp_answer(response)
             for entry in to_crl_entries(answer).values():
-                yield _Revocation(self.issuer, answer["this_update"].native, *_read_entry(entry))
+                yield _Revocation(answer["this_update"].native, *_read_entry(entry))
 
-    async def _is_lifted(self, hold: _Revocation, lists: Iterable[_UpdatedList]) -> bool:
-        """Return whether a later OCSP response, or a later list of the same key, no longer has the hold."""
+    async def _is_lifted(self, hold: _Revocation) -> bool:
+        """Return whether a later OCSP response, or a later list, no longer has the hold."""
         for answer, _ in self.trusted.list_ocsp_answers(self.certificate):
             if answer.issued_at and answer.issued_at > hold.issued_at:
                 return True  # if it has a hold too, that one is judged by itself
-        later = [one for one in lists if one.issued_at > hold.issued_at and find_list_signer(one.base, [hold.signer])]
         # Judge as of the hold, so that it stays lifted after the later list has expired.
-        return await self._is_cleared_by_lists(later, max(hold.issued_at, hold.revoked_at) + timedelta(seconds=1))
+        at = max(hold.issued_at, hold.revoked_at) + timedelta(seconds=1)
+        later = (one for one in self._iter_updated_lists(at) if one.issued_at > hold.issued_at)
+        return await self._is_cleared_by_lists([one for one in later if self._is_own(one.base)], at)
 
-    def _iter_updated_lists(self) -> Iterator[_UpdatedList]:
+    def _iter_updated_lists(self, at: datetime) -> Iterator[_UpdatedList]:
         """Apply to each base list its latest delta list (RFC 5280, 5.2.4), wherever that one is named."""
         for base in self.lists:
-            if base.is_delta or self._lacks_delta(base):
+            is_of_namesake = base.issuer == self.certificate.issuer and not self._is_own(base)
+            if base.is_delta or is_of_namesake or self._lacks_delta(base, at):
                 continue
             deltas = (one for one in self._list_deltas(base) if one.can_update(base))
             latest = max(deltas, key=lambda one: (one.this_update, one.number), default=base)
             entry = latest.find_entry(self.certificate) or base.find_entry(self.certificate)
             yield _UpdatedList(base, latest.this_update, entry)
 
-    def _lacks_delta(self, base: RevocationList) -> bool:
-        return base.names_delta and not self._list_deltas(base)
+    def _lacks_delta(self, base: RevocationList, at: datetime) -> bool:
+        if not (base.names_delta or self.certificate.freshest_crl_value):
+            return False
+        return not any(one.is_current(at) and (one.base_number or 0) <= base.number for one in self._list_deltas(base))
 
     def _list_deltas(self, base: RevocationList) -> list[RevocationList]:
         deltas = [one for one in self.lists if one.is_delta and (one.issuer, one.scope) == (base.issuer, base.scope)]

@@ -41,6 +41,9 @@ class RevocationList:
     def is_delta(self) -> bool:
         return self.base_number is not None
 
+    def is_current(self, at: datetime) -> bool:
+        return self.next_update is not None and at <= self.next_update
+
     def can_update(self, base: "RevocationList") -> bool:
         """Return whether this delta list continues a base list of the same key and scope."""
         is_understood = self.build_excerpt().critical_extensions <= KNOWN_CRL_EXTENSIONS

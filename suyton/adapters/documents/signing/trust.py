@@ -171,21 +171,6 @@ class TrustSnapshot:
     def authorities(self) -> tuple[x509.Certificate, ...]:
         return (*self.roots, *self.intermediates)
 
-    def list_generations(self, authority: x509.Certificate) -> list[x509.Certificate]:
-        """List the authority, then its renewals under the same superior: each may sign lists for the others."""
-
-        def lineage(one: x509.Certificate) -> object:
-            return one.subject, one.issuer, one.authority_key_identifier
-
-        return [
-            authority,
-            *(
-                one
-                for one in self.intermediates
-                if lineage(one) == lineage(authority) and one.sha256 != authority.sha256
-            ),
-        ]
-
     def build_path_context(self, at: datetime, others: Iterable[x509.Certificate] = ()) -> ValidationContext:
         """Build the context for path validation at ``at`` (RFC 5280, 6). It does not check revocation."""
         return self._build_validation_context(at, others)
@@ -233,10 +218,8 @@ class TrustSnapshot:
         return [(one, response) for one, response in answers if one.fingerprint == certificate.sha256.hex()]
 
     def _find_latest_base_list(self, authority: x509.Certificate) -> RevocationList | None:
-        """Prefer a list of the authority's own key to one of a renewal."""
-        by_age = sorted((one for one in self.crls if not one.is_delta), key=lambda one: one.this_update, reverse=True)
-        signers = self.list_generations(authority)
-        return next((one for signer in signers for one in by_age if find_list_signer(one, [signer])), None)
+        own = (one for one in self.crls if not one.is_delta and find_list_signer(one, [authority]))
+        return max(own, key=lambda one: one.this_update, default=None)
 
     def iter_authorities(self) -> Iterator["Authority"]:
         for one in self.authorities:

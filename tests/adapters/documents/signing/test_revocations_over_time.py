@@ -72,6 +72,20 @@ def test_the_missing_half_of_a_base_and_delta_list_is_named(online, authority, s
     assert service.judge(issued) == "delta_missing"
 
 
+@pytest.mark.parametrize("named_in", ["certificate", "base list"])
+def test_a_named_delta_list_must_be_current_and_fit_the_base_list(online, authority, service, named_in):
+    freshest = [x509.FreshestCRL(name_points(f"{online.url}/delta"))]
+    in_certificate, in_list = (freshest, []) if named_in == "certificate" else ([], freshest)
+    issued = authority.issue("A", extensions=in_certificate)
+    install(service, base=authority.crl(FIRST, VALID_TO, *in_list))
+    assert service.judge(issued) == "delta_missing"
+    for unusable in authority.crl(SECOND, THIRD, x509.DeltaCRLIndicator(1)), authority.delta_crl(SECOND, 9):
+        install(service, delta=unusable)
+        assert service.judge(issued) == "delta_missing"
+    install(service, delta=authority.delta_crl(SECOND))
+    assert service.judge(issued) == "good"
+
+
 def test_a_hold_yields_to_a_later_list_but_not_to_an_earlier_one(authority, service):
     issued, earlier, later = authority.issue("A"), authority.crl(FIRST), authority.crl(THIRD)
     authority.revoke(issued, AT, HOLD)
