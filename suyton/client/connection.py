@@ -1,12 +1,13 @@
 """The HTTP connection to the service, with retries."""
 
+import math
 import time
 from typing import Any, Self
 
 import httpx
 
 PATIENCE_SECONDS = 30
-"""How long a request is retried while the service is unavailable or the connection breaks."""
+"""How long a request is retried after its first failure, while the service is unavailable or the connection breaks."""
 READING = frozenset({"GET", "HEAD"})
 KEY = "Idempotency-Key"
 API = "/api/v1"
@@ -65,7 +66,7 @@ class ServiceConnection:
             NoAnswer: no response came in time.
         """
         key = content.get("headers", {}).get(KEY, "")
-        give_up_at, has_reached = time.monotonic() + PATIENCE_SECONDS, False
+        give_up_at, has_reached = math.inf, False
         while True:
             try:
                 answer = self._http.request(method, path, **content)
@@ -74,13 +75,14 @@ class ServiceConnection:
                 may_repeat = has_reached and (key or method in READING)
                 if not may_repeat or time.monotonic() > give_up_at:
                     raise NoAnswer(self.address, error, key) from error
-                time.sleep(1)
-                continue
-            is_unavailable = answer.status_code == httpx.codes.SERVICE_UNAVAILABLE
-            if not is_unavailable or time.monotonic() > give_up_at:
-                return answer
-            has_reached = True
-            time.sleep(float(answer.headers.get("retry-after", "1")))
+                pause = 1.0
+            else:
+                is_unavailable = answer.status_code == httpx.codes.SERVICE_UNAVAILABLE
+                if not is_unavailable or time.monotonic() > give_up_at:
+                    return answer
+                has_reached, pause = True, float(answer.headers.get("retry-after", "1"))
+            give_up_at = min(give_up_at, time.monotonic() + PATIENCE_SECONDS)
+            time.sleep(pause)
 
 
 def content_of(path: str, answer: httpx.Response) -> Any:

@@ -28,6 +28,8 @@ from suyton.domain.nomination.procedure import CLOSED_STAGES
 from suyton.wording import Language, Wording
 
 CONCURRENT_ACTS = 8
+CONCURRENT_SIGNATURES = 2
+"""Signing and sealing keep a processor busy, so more at once only bring each nearer to its timeout."""
 STALL_TIMEOUT_SECONDS = 120
 """Give up on a phase after this long without progress. Under load one act can take 30 s."""
 PARTIAL_STALL_TIMEOUT_SECONDS = 3
@@ -131,11 +133,12 @@ class Season:
         staff = self._staff
         so_far = list(Phase)[: list(Phase).index(phase) + 1]
         timeout = PARTIAL_STALL_TIMEOUT_SECONDS if skip_half else STALL_TIMEOUT_SECONDS
+        threads = CONCURRENT_SIGNATURES if Phase.SIGNING in so_far else CONCURRENT_ACTS
         progressed_at = time.monotonic()
         while True:
             done = staff.player.done
             lists = {str(name): partial(UNPROMPTED_ACTS[name], staff) for name in so_far if name in UNPROMPTED_ACTS}
-            self._perform_acts_concurrently(dict(self._list_task_handlers(so_far, skip_half=skip_half)))
+            self._perform_acts_concurrently(dict(self._list_task_handlers(so_far, skip_half=skip_half)), threads)
             self._perform_acts_concurrently(lists)
             if staff.player.done > done:
                 progressed_at = time.monotonic()
@@ -157,7 +160,9 @@ class Season:
             self._seen[act] += 1
         return self._left[task_key]
 
-    def _perform_acts_concurrently(self, acts: Mapping[str, Callable[[], None]]) -> None:
+    def _perform_acts_concurrently(
+        self, acts: Mapping[str, Callable[[], None]], threads: int = CONCURRENT_ACTS
+    ) -> None:
         """Perform the acts in threads and record refusals; a refused act is retried on the next pass if still due."""
 
         def try_act(name: str) -> None:
@@ -168,7 +173,7 @@ class Season:
                 if refusal.code != EnteredUntold.code:  # the act is in the audit log nevertheless
                     self.refusals[name] = refusal
 
-        with ThreadPoolExecutor(CONCURRENT_ACTS) as pool:
+        with ThreadPoolExecutor(threads) as pool:
             list(pool.map(try_act, acts))
 
     def _has_unfinished_phase_cases(self) -> bool:

@@ -1,6 +1,7 @@
 """How the client handles responses and their absence: it retries with the same key or fails at once."""
 
 import json
+from types import SimpleNamespace
 
 import httpx
 import pytest
@@ -120,3 +121,12 @@ def test_a_list_is_gone_through_to_its_end():
     with answers.suyton() as suyton:
         assert list(suyton.nominations.list(year=2024)) == [1, 2, 3]
     assert [dict(one.url.params) for one in answers.asked] == [{"year": "2024"}, {"year": "2024", "cursor": "b"}]
+
+
+def test_a_slow_first_attempt_does_not_use_up_the_time_for_retries(monkeypatch):
+    answers = Answers(later(), httpx.Response(200, json={}))
+    clock = SimpleNamespace(monotonic=lambda: 40 * len(answers.asked), sleep=lambda seconds: None)
+    monkeypatch.setattr("suyton.client.connection.time", clock)
+    with answers.suyton() as suyton:
+        suyton.nominations.withdraw("a", reason="Nhầm")
+    assert len(answers.asked) == 2
