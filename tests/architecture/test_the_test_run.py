@@ -30,8 +30,9 @@ def run_of(folder: Path, body: str, *arguments: str, **environment: str) -> "sub
     (folder / "without_postgresql.py").write_text(WITHOUT_POSTGRESQL)
     inherited = {name: value for name, value in os.environ.items() if not name.startswith(("SUYTON_", "PYTEST_"))}
     own = {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", "PYTHONPATH": f"{HOME}{os.pathsep}{folder}"}
+    # Without a temporary folder of its own, the session would end by deleting the gigabytes of earlier test runs.
     return subprocess.run(
-        [sys.executable, "-m", "pytest", "-q", *arguments, str(test)],
+        [sys.executable, "-m", "pytest", "-q", f"--basetemp={folder / 'temp'}", *arguments, str(test)],
         cwd=folder,
         env=inherited | own | environment,
         capture_output=True,

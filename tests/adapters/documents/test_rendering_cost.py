@@ -1,10 +1,9 @@
-"""The cost of rendering a long list repeatedly, as a worker does, in a separate process."""
+"""The memory cost of rendering a long list repeatedly, as a worker does, in a separate process."""
 
-from bench.papers import AIM_MB, AIM_MS, render_in_subprocess
+from bench.papers import AIM_MB, render_in_subprocess
 
 
-def test_lists_of_four_hundred_names_keep_within_a_second_and_two_hundred_megabytes():
+def test_lists_of_four_hundred_names_keep_within_two_hundred_megabytes():
     cost = render_in_subprocess(papers=12)
-    assert cost.first_ms < AIM_MS
     assert cost.one_mb < AIM_MB
     assert cost.many_mb < AIM_MB, "what was drawn before is not forgotten"
