@@ -24,8 +24,9 @@ from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.operator_errors import describe_operator_error
 from suyton.adapters.persistence import backup as copying
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.page_check import DatabaseDamaged
 from suyton.adapters.persistence.scheduled_jobs import Job
-from suyton.cli.backup_folder import DOCUMENTS, MAIN_DATABASE, BackupFolder
+from suyton.cli.backup_folder import DOCUMENTS, MAIN_DATABASE, NAME_FORMAT, BackupFolder
 from suyton.cli.base import command, format_console_message, get_console_language, var_option
 from suyton.process import CannotStart, build_sqlite_url
 from suyton.settings import Settings
@@ -114,18 +115,25 @@ def create_backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
     With ``keep_days``, older backups are then removed, as are documents that the service destroyed
     before that time.
     """
-    backup_dir, damaged = write_backup_folder(stores, folder)
+    backup_dir, damaged = write_backup_folder(stores, folder, must_be_sound=True)
+    may_lack_documents = False
     with Database.connect(stores.databases[MAIN_DATABASE]) as database:
         if database.records.is_database_ready():  # a database of another version is backed up too
             database.note_backup(datetime.now(UTC))
+            may_lack_documents = any(one.broken for one in database.verifications.list_latest_results())
     if keep_days:
-        _prune_backups(folder, timedelta(days=keep_days))
-    return print_copied_stores(f"In {backup_dir}", stores, damaged)
+        _prune_backups(folder, timedelta(days=keep_days), keep_documents=may_lack_documents)
+    status = print_copied_stores(f"In {backup_dir}", stores, damaged)
+    advice = "after_damage" if may_lack_documents else "unchecked"
+    click.echo(format_console_message(f"console.backup.{advice}", folder=folder))
+    return status
 
 
-def write_backup_folder(stores: Stores, folder: Path, suffix: str = "") -> tuple[Path, tuple[str, ...]]:
+def write_backup_folder(
+    stores: Stores, folder: Path, suffix: str = "", *, must_be_sound: bool = False
+) -> tuple[Path, tuple[str, ...]]:
     """Copy the databases and documents; return the new folder and the hashes of damaged documents."""
-    while (backup_dir := folder / f"{datetime.now(UTC):%Y-%m-%dT%H-%M-%S}{suffix}").exists():
+    while (backup_dir := folder / f"{datetime.now(UTC):{NAME_FORMAT}}{suffix}").exists():
         time.sleep(0.1)
     unfinished = backup_dir.with_suffix(UNFINISHED)
     unfinished.mkdir(mode=0o700, parents=True)
@@ -133,6 +141,8 @@ def write_backup_folder(stores: Stores, folder: Path, suffix: str = "") -> tuple
         description = describe_main_database(stores)
         for name, url in stores.databases.items():
             copying.back_up_database(url, unfinished / name)
+            if must_be_sound:
+                _check_copy_sound(unfinished / name)
         damaged: tuple[str, ...] = ()
         if stores.documents is not None:
             damaged = FolderStore(stores.documents).copy_documents_to(FolderStore(folder / DOCUMENTS))
@@ -144,6 +154,15 @@ def write_backup_folder(stores: Stores, folder: Path, suffix: str = "") -> tuple
     return backup_dir, damaged
 
 
+def _check_copy_sound(file: Path) -> None:
+    """Raise DatabaseDamaged for a corrupt page, which stops pg_dump but which SQLite copies silently."""
+    try:
+        if not copying.is_postgres_dump(file):
+            copying.check_backup_readable(file)
+    except copying.BackupDamaged as error:
+        raise DatabaseDamaged(f"{file.name}: {error.fault}") from error
+
+
 def describe_main_database(stores: Stores) -> str:
     url = stores.databases.get(MAIN_DATABASE)
     state = copying.find_database_state(url) if url else copying.DatabaseState.MISSING
@@ -152,8 +171,11 @@ def describe_main_database(stores: Stores) -> str:
     return "an empty database" if state is copying.DatabaseState.EMPTY else "a missing database"
 
 
-def _prune_backups(folder: Path, age: timedelta) -> None:
-    """Remove backups and documents older than ``age``, and interrupted backups."""
+def _prune_backups(folder: Path, age: timedelta, *, keep_documents: bool) -> None:
+    """Remove backups and documents older than ``age``, and interrupted backups.
+
+    A lost document looks like a destroyed one, so ``keep_documents`` saves what may be its only copy.
+    """
     now = datetime.now(UTC).timestamp()
 
     def is_older(path: Path, age: timedelta) -> bool:
@@ -163,7 +185,7 @@ def _prune_backups(folder: Path, age: timedelta) -> None:
         if is_older(backup_dir, ABANDONED if backup_dir.suffix == UNFINISHED else age):
             rmtree(backup_dir)
     for document in (folder / DOCUMENTS).glob("??/*"):
-        if is_older(document, age):
+        if not keep_documents and is_older(document, age):
             document.unlink()
 
 

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Self
 
@@ -13,6 +14,7 @@ from suyton.process import CannotStart
 DOCUMENTS = "documents"
 """The folder of documents that all backups share, since a file stored by hash never changes."""
 MAIN_DATABASE = "register"
+NAME_FORMAT = "%Y-%m-%dT%H-%M-%S"
 PART_NAME = re.compile(rf"{MAIN_DATABASE}|engine-\d+")
 ABOUT = "about.txt"
 """Also holds the hashes, because release 1.0.0 refuses to restore a backup with any other file."""
@@ -35,6 +37,14 @@ class BackupFolder:
     @property
     def documents(self) -> FolderStore:
         return FolderStore(self.path.parent / DOCUMENTS)
+
+    @property
+    def taken_at(self) -> datetime | None:
+        """The time in its name; None for a renamed backup, or the copy that a restore saved."""
+        try:
+            return datetime.strptime(self.path.name, NAME_FORMAT).replace(tzinfo=UTC)
+        except ValueError:
+            return None
 
     def list_parts(self) -> set[str]:
         """List the databases that it holds or once held."""

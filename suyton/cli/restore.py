@@ -18,6 +18,7 @@ from suyton.adapters.persistence.backup import DatabaseState
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import grant_service_role
 from suyton.adapters.persistence.page_check import DatabaseDamaged, check_pages_readable
+from suyton.adapters.persistence.scheduled_jobs import Job
 from suyton.adapters.persistence.schema_revision import is_schema_current
 from suyton.cli.backup import Stores, describe_main_database, print_copied_stores, write_backup_folder
 from suyton.cli.backup_folder import MAIN_DATABASE, BackupFolder
@@ -180,6 +181,9 @@ def _replace_databases(
                 return
             database.migrate()
             database.order.skip_positions_after_restore(last_event)
+            if source.taken_at:  # a backup cannot contain the record of its own success
+                database.note_backup(source.taken_at)
+                database.jobs.clear_failure(Job.BACKUP)
     except Exception:
         for name in replaced:
             if saved and (saved / name).exists():

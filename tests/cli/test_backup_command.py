@@ -5,6 +5,7 @@ import os
 import sqlite3
 from contextlib import closing
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from sqlalchemy import text
@@ -12,8 +13,10 @@ from sqlalchemy import text
 from api.services.temporal.repairs import CaseGap, Gap
 from suyton.__main__ import run
 from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.scheduled_jobs import Job
 from suyton.cli.repair import format_workflow_mismatch_report
-from suyton.process import StateFolder
+from suyton.process import StateFolder, build_sqlite_url
 
 DATABASES = ("temporal.db", "suyton.db")
 
@@ -147,3 +150,34 @@ def test_a_folder_of_backups_stands_for_the_newest_that_was_taken(home, tmp_path
     note(home / DATABASES[1], "after")
     assert run(["restore", str(folder), "--var", str(home)]) == 0
     assert said(home / DATABASES[1]) == ["before"]
+
+
+def test_no_copy_of_a_document_is_removed_while_the_nightly_check_reports_damage(home, tmp_path, monkeypatch, capsys):
+    with Database.connect(build_sqlite_url(home)) as database:
+        database.migrate()
+        monkeypatch.setattr(type(database.verifications), "list_latest_results", lambda _: [Mock(broken=1)])
+    copies = FolderStore(tmp_path / "documents")
+    lost = copies.put(io.BytesIO(b"paper"), "", "paper", "").sha256
+    os.utime(tmp_path / "documents" / lost[:2] / lost, (0, 0))
+    assert run(["backup", str(tmp_path), "--var", str(home), "--keep-days", "30"]) == 0
+    assert copies.has(lost)
+    assert "suyton doctor" in capsys.readouterr().out
+
+
+def test_a_corrupt_database_gives_no_backup(home, tmp_path, capsys):
+    with (home / "suyton.db").open("r+b") as file:
+        file.seek(4096)
+        file.write(b"\xff" * 64)
+    assert run(["backup", str(tmp_path / "backups"), "--var", str(home)]) == 2
+    assert "The database is damaged" in capsys.readouterr().err
+    assert not list((tmp_path / "backups").glob("2*"))
+
+
+def test_a_restore_does_not_bring_back_the_failure_that_its_backup_ended(home, tmp_path):
+    with Database.connect(build_sqlite_url(home)) as database:
+        database.migrate()
+        database.jobs.record_failure(Job.BACKUP, "disk full")
+    assert run(["restore", str(back_up(home, tmp_path / "backups")), "--var", str(home)]) == 0
+    with Database.connect(build_sqlite_url(home)) as database:
+        assert database.jobs.find_failure(Job.BACKUP) is None
+        assert database.jobs.find_last_backup_time() is not None

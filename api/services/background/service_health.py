@@ -191,13 +191,13 @@ class ServiceHealth:
             for bound in self._database.certificates.all_bound(province.id)
             if bound.is_bound_at(now)
         }
-        problems = {one: self.find_certificate_problem(one) for one in certificates.values()}
-        # Expiry has its own trouble below.
-        if unknown := [
-            one for one, problem in problems.items() if problem and not isinstance(problem, CertificateExpired)
-        ]:
-            issuers = tuple(dict.fromkeys(one.issuer for one in unknown))
-            yield Trouble("authority_unknown", {"count": len(unknown)}, issuers)
+        problems = {name: self.find_certificate_problem(one) for name, one in certificates.items()}
+        if refused := tuple(
+            f"{name} ({certificates[name].issuer})"
+            for name, problem in problems.items()
+            if problem and not isinstance(problem, CertificateExpired)  # expiry has its own trouble below
+        ):
+            yield Trouble("authority_unknown", {"count": len(refused)}, refused)
         ends = trusted.list_revocation_expiries()
         ended = {name: at for name, at in ends.items() if at <= now}
         if ended:

@@ -38,6 +38,7 @@ class DatabaseState(Enum):
 class BackupDamaged(CannotStart):
     def __init__(self, file: Path, fault: str) -> None:
         super().__init__(cause="backup_damaged", file=file, fault=fault)
+        self.fault = fault
 
 
 def find_database_state(database_url: str) -> DatabaseState:
