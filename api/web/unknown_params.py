@@ -27,7 +27,7 @@ def reject_misleading_params(unknown: Iterable[str], known: Collection[str]) -> 
     known_by_spelling = {_normalize(name): name for name in known}
     for name in (one[:MAX_ECHOED_LENGTH] for one in unknown if not one.startswith(IGNORED_PREFIX)):
         close = get_close_matches(_normalize(name), known_by_spelling, n=1, cutoff=MIN_SIMILARITY)
-        if close or name.lower() in FILTERS:
+        if close or _normalize(name) in map(_normalize, FILTERS):
             nearest = known_by_spelling[close[0]] if close else ""
             raise ApiFault("parameter_unknown", given=name, nearest=nearest, known=", ".join(sorted(known)))
 

@@ -21,6 +21,7 @@ IGNORED = "X-Ignored-Parameters"
         ("/history?q=flag", "chain"),
         ("/sittings?Year=2023", "“Year”"),
         ("/nominations?type=x", "“type”"),
+        ("/decisions?unit=so-y-te", "“unit”"),
         ("/me?year=2023", "Leave out “year”"),
     ],
 )
