@@ -95,3 +95,7 @@ async def test_a_unit_is_not_told_that_somebody_has_denounced_it(without_tempora
         reader = await sign_in_client(without_temporal, login)
         for path in (record, case):
             assert ("complaint" in (await reader.ask(path)).text) is is_disclosed, path
+
+
+def test_a_word_inside_an_id_is_not_translated():
+    assert "so-van-hoa" in translate_fact_used_by_rule(Wording.load(), "en", "honour 2023: so-van-hoa")

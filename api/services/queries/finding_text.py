@@ -127,7 +127,7 @@ _FACT_VOCABULARIES = (
 )
 """Vocabularies for the codes in a fact. Only its first word can be a ``fact_kind``."""
 
-_WORD = re.compile("|".join(rf"\b{phrase}\b" for phrase in _PHRASES) + r"|(?<![\w-])[a-z_][a-z0-9_]*(?![\w-])")
+_WORD = re.compile(rf"(?<![\w-])(?:{'|'.join(_PHRASES)}|[a-z_][a-z0-9_]*)(?![\w-])")
 
 
 def translate_fact_used_by_rule(wording: Wording, language: Language, used: str) -> str:
