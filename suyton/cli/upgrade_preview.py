@@ -14,7 +14,12 @@ from suyton.cli.rules import list_rule_faults
 from suyton.domain.rules.edition import extract_pack_name
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.sharing import CaseRules
-from suyton.domain.rules.upgrade_effects import CaseEffect, compare_case_rules, map_counted_attestations
+from suyton.domain.rules.upgrade_effects import (
+    CaseEffect,
+    compare_case_rules,
+    map_counted_attestations,
+    map_several_leading_places,
+)
 
 
 def describe_upgrade(engine: Engine, overlay: str, today: date) -> Iterator[str]:
@@ -33,6 +38,7 @@ def describe_upgrade(engine: Engine, overlay: str, today: date) -> Iterator[str]
     by_province = {province_id: packs.apply_province_rules(own) for province_id, own in stored.own_rules.items()}
     sections = {
         "Open nominations": _describe_cases(stored, packs, by_province),
+        "Rounds": _describe_rounds(stored) if revision < latest else (),
         "Facts on record": _describe_facts(stored, packs, by_province),
         "The province's own rules": _describe_own_rules(packs, by_province, today),
     }
@@ -58,6 +64,18 @@ def _describe_cases(stored: StoredRuleUse, packs: RulePacks, by_province: Mappin
             yield from (f"    {one}" for one in ids)
     if equal := sum(len(ids) for (*_, effect), ids in groups.items() if not effect.changed):
         yield f"· {equal} keep an earlier edition with equal rules for their award, and can share a list with new ones."
+
+
+def _describe_rounds(stored: StoredRuleUse) -> Iterator[str]:
+    for round_ in stored.rounds:
+        if rulebook := stored.rulebooks.get((round_.pack_id, round_.pack_sha256)):
+            for award_id, places in map_several_leading_places(round_, rulebook).items():
+                yield (
+                    f"! {round_.id}: the first {places} places lead the bloc for {award_id}. "
+                    "Before 1.2.0 only the first did, so more nominations can be eligible."
+                )
+                cases = (one for one in stored.open_cases if (one.round_id, one.award_id) == (round_.id, award_id))
+                yield from (f"    {one.id}" for one in cases)
 
 
 def _describe_sharing(noun: str, differing_rule: str) -> str:

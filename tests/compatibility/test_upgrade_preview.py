@@ -48,3 +48,17 @@ def test_a_dry_run_names_the_facts_and_overlay_entries_of_a_renamed_condition(da
     monkeypatch.setenv("SUYTON_PROVINCE_OVERLAY", str(tmp_path / "own.toml"))
     assert run(["migrate", "--dry-run"]) == 0
     assert f"is now called award.{COMMUNE}.requirement.{NEW_NAME}" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("archive_name", ["var-2"])
+def test_a_dry_run_names_the_rounds_in_which_several_places_will_lead(database, capsys):
+    assert run(["migrate", "--dry-run"]) == 0
+    assert "Rounds: none is affected." in capsys.readouterr().out
+    with closing(sqlite3.connect(database)) as connection, connection:
+        for row, content in connection.execute("SELECT rowid, content FROM rulebooks").fetchall():
+            rules = json.loads(content)
+            for award in rules["awards"]:
+                award["bloc_ballot"]["quota"] = 2
+            connection.execute("UPDATE rulebooks SET content = ? WHERE rowid = ?", [json.dumps(rules), row])
+    assert run(["migrate", "--dry-run"]) == 0
+    assert "the first 2 places lead the bloc for provincial_emulation_flag" in capsys.readouterr().out

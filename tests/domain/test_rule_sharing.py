@@ -77,3 +77,9 @@ def test_a_case_that_is_refused_fixes_no_rule_for_later_ones():
     odd = CaseRules(replace(stricter, stand_ins=StandIns.ALLOWED), MERIT)
     refusals = sharing.list_sitting_refusals([CaseRules(OLD, FLAG), odd, CaseRules(OLD, MERIT)])
     assert [bool(one) for one in refusals] == [False, True, False]
+
+
+def test_equal_shares_part_no_cases_however_they_are_written():
+    shares = Ratio(9, 10), Ratio(18, 20), Ratio(9, 10, more_than=True)
+    cases = [CaseRules(correct_pack(council_ballot=ballot_rule(one)), MERIT) for one in shares]
+    assert [one is None for one in sharing.list_sitting_refusals(cases)] == [True, True, False]

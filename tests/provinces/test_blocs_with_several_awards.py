@@ -30,9 +30,11 @@ async def play_round(province, bloc_id, flags, certificates):
     for score in scores:
         await settled(await province.sign_in(score["unit_id"]), f"{round_}/self-scores", score)
     await settled(leader, f"{round_}/adoption", {"finals": scores})
-    page = await open_as(province.client, "so-noi-vu", f"{round_}/scores")
-    assert f"dành cho {flags} vị trí đầu" in page.words
-    assert "tập thể dẫn đầu phong trào thi đua của cụm, khối thi đua" in page.words
+    second = cases[FLAG][1]
+    for url in round_, f"{round_}/scores", f"{second}/scores", f"{second}/eligibility":
+        page = await open_as(province.client, "so-noi-vu", url)
+        assert f"dành cho {flags} vị trí đầu" in page.words
+        assert "tập thể dẫn đầu phong trào thi đua của cụm, khối thi đua" in page.words
 
     await settled(leader, f"{round_}/ballot", {"closes_at": in_days(1)})
     opened = await leader.read(round_)

@@ -24,6 +24,7 @@ from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form, FormError
 from api.pages.base.grouping import group_by
 from api.pages.nominations.proposal_facts import describe_fact, load_nominee_facts, load_unconfirmed_facts
+from api.pages.rounds.leading_places import list_awards_of_leaders
 from api.pages.rounds.scores import build_score_grid
 from api.services.acts.openings import derive_part_act_id
 from api.services.annulled_votes import mark_annulled_results
@@ -640,7 +641,14 @@ def show_eligibility(nomination_id: str, ctx: SignedIn) -> Response:
     check_visible(case.reads_record, "nomination", nomination_id)
     grounds = {ground.id: ctx.get_localized_name(ground) for ground in case.award_rule.grounds}
     format_fact = partial(translate_fact_used_by_rule, ctx.container.wording, ctx.language)
-    return _render_nomination_tab(ctx, case, "eligibility", grounds=grounds, used_said=format_fact)
+    return _render_nomination_tab(
+        ctx,
+        case,
+        "eligibility",
+        grounds=grounds,
+        used_said=format_fact,
+        awards_of_leaders=list_awards_of_leaders(ctx, case.bloc_round),
+    )
 
 
 @router.post("/facts")
@@ -667,7 +675,9 @@ def show_nomination_scores(nomination_id: str, ctx: SignedIn) -> Response:
     if round_ is None or line is None:
         raise Unknown(noun="nomination", id=nomination_id)
     cells = build_score_grid(ctx, round_).list_unit_cells(line) if round_.table else ()
-    return _render_nomination_tab(ctx, case, "scores", criteria=cells)
+    return _render_nomination_tab(
+        ctx, case, "scores", criteria=cells, awards_of_leaders=list_awards_of_leaders(ctx, round_)
+    )
 
 
 @router.get("/votes")

@@ -28,6 +28,7 @@ from api.pages.rounds.ballots import (
     build_tie_break_form_options,
     may_break_tie,
 )
+from api.pages.rounds.leading_places import list_awards_of_leaders
 from api.services.papers.of_meetings import RoundPaper, list_round_paper_kinds
 from api.services.queries.explanations import find_rulebook
 from api.services.queries.open_awards import can_unit_still_propose
@@ -101,7 +102,7 @@ def show_round(round_id: str, ctx: SignedInAsOfDay) -> Response:
     round_ = ctx.get_visible_round(round_id)
     if round_.stage is RoundStage.LAUNCHED:
         return _render_plan_tab(ctx, round_)
-    return render_round_tab(ctx, round_, "round/slate.html")
+    return render_round_tab(ctx, round_, "round/slate.html", awards_of_leaders=list_awards_of_leaders(ctx, round_))
 
 
 @router.get("/{round_id}/plan")

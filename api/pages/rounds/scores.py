@@ -13,9 +13,10 @@ from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form, RedisplayedForm, parse_criterion_points
 from api.pages.rounds import rounds
+from api.pages.rounds.leading_places import list_awards_of_leaders
 from api.web.middleware.body_limit import MOST_FIELDS
 from api.web.routing import create_page_router
-from suyton.domain.round.bloc_round import BlocRound, RoundAct, count_leading_places
+from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.requests import AdoptScores, AssignChecks, suggest_cross_checkers
 from suyton.domain.round.score_table import (
     Check,
@@ -29,8 +30,6 @@ from suyton.domain.round.score_table import (
 )
 from suyton.domain.round.scores import TOTAL_CRITERION_CODE
 from suyton.domain.round.sheets import AdoptSheets
-from suyton.domain.rules.edition import Stated, extract_pack_name, get_edition
-from suyton.domain.rules.rulebook import AwardRule, CandidateRule, Rulebook
 
 router = create_page_router("/rounds/{round_id}")
 
@@ -162,28 +161,10 @@ def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
         **head,
         grid=grid,
         rulebook=rulebook,
-        awards_of_leaders=list(_list_awards_of_leaders(ctx, round_, rulebook)) if rulebook else (),
+        awards_of_leaders=list_awards_of_leaders(ctx, round_),
         may_adopt=may_adopt,
         places=_list_differing_and_added_cells(grid, ctx.submitted_form) if may_adopt else grid.differing_cells,
     )
-
-
-@dataclass(frozen=True)
-class AwardOfLeaders:
-    """An award that only the first places of a bloc can get."""
-
-    award: AwardRule
-    places: int
-    condition: Stated | None
-    """The Law's condition on leading the bloc."""
-
-
-def _list_awards_of_leaders(ctx: PageContext, round_: BlocRound, rulebook: Rulebook) -> Iterator[AwardOfLeaders]:
-    edition = get_edition(ctx.rules_in_force.list_editions(), extract_pack_name(round_.pack_id))
-    for award in (one for one in rulebook.awards if one.begins_in_bloc):
-        condition = edition.find_leading_condition(award.id)
-        if condition or award.candidates is CandidateRule.TOP_SCORER:
-            yield AwardOfLeaders(award, count_leading_places(round_, award), condition)
 
 
 def _list_differing_and_added_cells(grid: ScoreGrid, form: Form) -> list[ScoreCell]:

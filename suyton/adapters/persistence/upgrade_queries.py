@@ -13,6 +13,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.record import FactKind
+from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 
@@ -20,6 +21,8 @@ from suyton.domain.rules.rulebook import Rulebook
 @dataclass(frozen=True)
 class StoredRuleUse:
     open_cases: list[Nomination]
+    rounds: list[BlocRound]
+    """The rounds that are open, or have an open nomination."""
     editions_in_use: set[tuple[str, str]]
     """The id and hash of each edition that a nomination or round has."""
     rulebooks: dict[tuple[str, str], Rulebook]
@@ -35,6 +38,8 @@ def read_stored_rule_use(engine: Engine) -> StoredRuleUse:
         has_own_rules = inspect(session.connection()).has_table(OwnRulesRow.__tablename__)
         own = select(OwnRulesRow.province_id, OwnRulesRow.content).order_by(OwnRulesRow.edition)
         cases = select(NominationRow.state).where(NominationRow.stage.not_in(CLOSED_STAGES)).order_by(NominationRow.id)
+        with_open_case = select(NominationRow.round_id).where(NominationRow.stage.not_in(CLOSED_STAGES))
+        rounds = select(RoundRow.state).where(~RoundRow.is_closed | RoundRow.id.in_(with_open_case))
         used = (select(row.pack_id, row.pack_sha256).distinct() for row in (NominationRow, RoundRow))
         rulebooks = session.scalars(select(RulebookRow.content).order_by(RulebookRow.kept_at))
         attested = select(FactRow.content["what"].as_string()).where(
@@ -43,6 +48,7 @@ def read_stored_rule_use(engine: Engine) -> StoredRuleUse:
         return StoredRuleUse(
             rulebooks={(one.pack_id, one.pack_sha256): one for one in rulebooks},
             open_cases=list(session.scalars(cases)),
+            rounds=list(session.scalars(rounds.order_by(RoundRow.id))),
             editions_in_use={(id_, sha256) for query in used for id_, sha256 in session.execute(query)},
             own_rules=dict(session.execute(own).all()) if has_own_rules else {},
             attestations=Counter(session.scalars(attested)),

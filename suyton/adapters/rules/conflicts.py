@@ -10,12 +10,13 @@ from dataclasses import dataclass
 
 from suyton.adapters.rules.assembling import find_award_provision
 from suyton.adapters.rules.pack import Pack
+from suyton.adapters.rules.tables import LAST_YEAR_UNTIL
 from suyton.domain.errors import RuleConflict
 from suyton.domain.record.record import DISCIPLINE_LEVELS, INITIATIVE_SCOPES, RatingLevel
-from suyton.domain.rules.allowance import Allowance, AllowanceScope
+from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded
 from suyton.domain.rules.edition import Origin, extract_award_id
 from suyton.domain.rules.own import BLOC_SCALE_PREFIX
-from suyton.domain.rules.rulebook import AwardRule, BallotRule, Rulebook
+from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
 from suyton.domain.rules.terms import CommendationKind, Condition, CutOff, Measure, Station, SubjectKind
 
 EARLIEST_DEADLINE_MONTH = 6
@@ -53,7 +54,9 @@ def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | N
             found += _check_allowance(pack, rulebook.award(value.award_id), value)
         elif isinstance(value, Condition):
             found += _check_condition(rulebook, value)
-        elif isinstance(value, CutOff) and _is_too_early(rulebook, extract_award_id(path), value):
+        elif value is CandidateRule.ANY_MEMBER and any(map(_must_lead, rulebook.only([extract_award_id(path)]).awards)):
+            found.append({"variant": "must_lead"})
+        elif isinstance(value, CutOff) and _is_too_early(rulebook, path, value):
             found.append({"variant": "early_last_day", "day": f"{value.day:02}/{value.month:02}"})
         if bloc_ids is not None:
             found += (
@@ -62,10 +65,21 @@ def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | N
         yield from (Conflict(path, tuple(facts.items())) for facts in found)
 
 
-def _is_too_early(rulebook: Rulebook, award_id: str, last_day: CutOff) -> bool:
+def _is_too_early(rulebook: Rulebook, path: str, last_day: CutOff) -> bool:
     """Return whether the year cannot be judged by that day. A province's own award outside the blocs may have any day."""
-    has_own_season = any(one.is_own and not one.begins_in_bloc for one in rulebook.only([award_id]).awards)
+    if path == LAST_YEAR_UNTIL:
+        return not last_day.years_later and (last_day.month, last_day.day) != (12, 31)
+    awards = rulebook.only([extract_award_id(path)]).awards
+    has_own_season = any(one.is_own and not one.begins_in_bloc for one in awards)
     return not last_day.years_later and last_day.month < EARLIEST_DEADLINE_MONTH and not has_own_season
+
+
+def _must_lead(award: AwardRule) -> bool:
+    """Return whether appraisal would refuse every winner of a bloc's ballot who does not lead the bloc."""
+    grounds = [one.conditions for one in award.grounds if CommendationKind.MERIT in one.kinds] or [()]
+    return award.begins_in_bloc and all(
+        any(one.measure is Measure.LEADS_BLOC for one in (*award.requirements, *conditions)) for conditions in grounds
+    )
 
 
 def _list_blocs(path: str, value: object) -> tuple[str, ...]:
@@ -80,6 +94,18 @@ def _check_allowance(pack: Pack, award: AwardRule, allowance: Allowance) -> Iter
         return
     for name in _BALLOTS_BY_SCOPE.get(allowance.per, ()):
         yield from _check_ballot_reaches_allowance(pack, award, allowance, name)
+    for other in award.allowances:
+        if _is_yearly_cap_on(other, allowance) and other.number is not None and other.number < (allowance.number or 0):
+            yield {"variant": "above_year", "number": allowance.number or 0, "quota": other.number}
+
+
+def _is_yearly_cap_on(cap: Allowance, allowance: Allowance) -> bool:
+    """Return whether ``cap`` is a refusing allowance per year that counts every case of one per bloc."""
+    return (
+        (cap.per, cap.if_exceeded, allowance.per) == (AllowanceScope.YEAR, IfExceeded.REFUSE, AllowanceScope.BLOC)
+        and cap.counts(CommendationKind.MERIT, SubjectKind.COLLECTIVE, "")
+        and not cap.except_ground
+    )
 
 
 def _check_ballot_reaches_allowance(pack: Pack, award: AwardRule, allowance: Allowance, name: str) -> Iterator[Facts]:

@@ -174,9 +174,8 @@ class AwardRule:
 
     def count_leading_places(self, bloc_id: str, members: int) -> int:
         """Count the first places that lead a bloc: one for each award that it may have, or one if there is no limit."""
-        quota = self.build_bloc_ballot_rule(bloc_id, members).quota
         sizes = [one.compute_size(members) for one in self._list_bloc_allowances(bloc_id)]
-        return max(min(sizes, default=1) if quota is None else quota, 1)
+        return self.bloc_ballot.limit_quota(min(sizes, default=None)).quota or 1
 
     def _list_bloc_allowances(self, bloc_id: str) -> list[Allowance]:
         """List the allowances that limit all of a bloc's candidates, and whose size follows from the bloc alone."""

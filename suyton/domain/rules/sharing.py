@@ -34,7 +34,10 @@ class CaseRules:
         return [cls(rulebook, one) for one in dict.fromkeys(award_ids)]
 
     def map_sitting_rules(self) -> AppliedRules:
-        ballot = self.award.council_ballot
+        written = self.award.council_ballot
+        ballot = replace(
+            written, threshold=written.threshold.to_lowest_terms(), quorum=written.quorum.to_lowest_terms()
+        )
         names = (one.name for one in fields(ballot) if one.name != "citation")
         policies = ("voting_form", "stand_ins", "unreturned_opinions")
         return {

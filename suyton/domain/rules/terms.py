@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
 from enum import StrEnum
+from math import gcd
 
 
 @dataclass(frozen=True)
@@ -37,6 +38,10 @@ class Ratio:
         if self.more_than:
             return self.numerator * total // self.denominator + 1
         return -(-self.numerator * total // self.denominator)
+
+    def to_lowest_terms(self) -> "Ratio":
+        divisor = gcd(self.numerator, self.denominator)
+        return Ratio(self.numerator // divisor, self.denominator // divisor, self.more_than)
 
     @classmethod
     def parse(cls, text: str) -> "Ratio":

@@ -3,7 +3,8 @@
 from collections.abc import Iterable
 from dataclasses import dataclass, fields
 
-from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.round.bloc_round import BlocRound, count_leading_places
+from suyton.domain.rules.rulebook import AwardRule, CandidateRule, Rulebook
 from suyton.domain.rules.sharing import CaseRules, list_decision_refusals, list_sitting_refusals
 from suyton.domain.rules.terms import Condition, Measure
 
@@ -38,13 +39,28 @@ def _list_changed_fields(old: AwardRule | Rulebook, new: AwardRule | Rulebook) -
     return [name for name in names if getattr(old, name) != getattr(new, name)]
 
 
+def map_several_leading_places(round_: BlocRound, rulebook: Rulebook) -> dict[str, int]:
+    """Count the leading places for each award that has several. Before 1.2.0 only the first place led."""
+    awards = (
+        one
+        for one in rulebook.awards
+        if one.candidates is CandidateRule.TOP_SCORER
+        or any(condition.measure is Measure.LEADS_BLOC for condition in _list_conditions(one))
+    )
+    return {one.id: places for one in awards if (places := count_leading_places(round_, one)) > 1}
+
+
+def _list_conditions(award: AwardRule) -> list[Condition]:
+    return [*award.requirements, *(one for ground in award.grounds for one in ground.conditions)]
+
+
 def map_counted_attestations(rulebooks: Iterable[Rulebook]) -> dict[str, str]:
     """Map the name of each attested fact that these rules count to the name under which they ask for it."""
     conditions: list[Condition] = [
         condition
         for rulebook in rulebooks
         for award in rulebook.awards
-        for condition in (*award.requirements, *(one for ground in award.grounds for one in ground.conditions))
+        for condition in _list_conditions(award)
         if condition.measure is Measure.ATTESTED and condition.any_of
     ]
     former = {name: one.any_of[0] for one in conditions for name in one.formerly}

@@ -20,8 +20,8 @@ def load_rules(tmp_path, award_id, *rules):
     return load_file(tmp_path, "\n".join(('[overlay]\nid = "x"\nprovince_id = "x"', f"[award.{award_id}]", *lines)))
 
 
-def allow(terms):
-    return f'allowance.x = {{ if_exceeded = "refuse", {terms}}}'
+def allow(terms, name="x"):
+    return f'allowance.{name} = {{ if_exceeded = "refuse", {terms}}}'
 
 
 CHOOSE_ONE = ('bloc_ballot.form = { value = "choose"}', "bloc_ballot.choose_at_most = { value = 1}")
@@ -44,6 +44,9 @@ QUOTA = "bloc_ballot.quota = { value = 3}"
         (FLAG, [allow('per = "year", number = 1, recipients = "individuals"')], ["counts_nothing"]),
         (FIGHTER, [allow('per = "bloc", number = 1')], ["counts_nothing"]),
         (FIGHTER, [allow('per = "movement", number = 1')], ["counts_nothing"]),
+        (FLAG, [allow('per = "bloc", number = 3'), QUOTA, allow('per = "year", number = 2', "y")], ["above_year"]),
+        (FLAG, [allow('per = "bloc", number = 3'), QUOTA, allow('per = "year", number = 3', "y")], []),
+        (FLAG, ['candidates = { value = "any_member"}'], ["must_lead"]),
         (FLAG, ["cut_off = { month = 1, day = 31}"], ["early_last_day"]),
         (FLAG, ["unit_cut_off.school = { month = 3, day = 31}"], ["early_last_day"]),
         (
@@ -92,3 +95,16 @@ def test_a_change_by_page_is_refused_for_a_new_conflict_but_not_for_one_that_a_r
     assert len(stored.packs()[-1].award(FLAG).allowances) == 1
     unrelated = packs.apply_province_rules(set_rules(two_flags, ("publication", ("5",))))
     assert len(unrelated.require_no_new_fault(stored, TODAY).list_conflicts(TODAY)) == 1
+
+
+@pytest.mark.parametrize("day", ["30/6", "30/12"])
+def test_the_year_under_review_cannot_close_before_it_ends(day):
+    rules = OwnRules(1, (OwnRule("policy.last_year_until", "", (day, "0"), Citation("Điều 1", False)),))
+    with pytest.raises(RuleConflict):
+        RulePacks.load(overlay="").proposed("", rules, TODAY)
+
+
+@pytest.mark.parametrize("terms", ['if_exceeded = "reason"', 'if_exceeded = "refuse", counted_from = "appraisal"'])
+def test_no_more_places_lead_than_a_blocs_allowance_has_whatever_the_quota(tmp_path, terms):
+    packs = load_rules(tmp_path, FLAG, QUOTA, f'allowance.x = {{ per = "bloc", number = 1, {terms}}}')
+    assert packs.packs()[-1].award(FLAG).count_leading_places("vhxh", 10) == 1

@@ -1,0 +1,31 @@
+"""The places that lead a bloc, for the pages of a round and of its nominations."""
+
+from dataclasses import dataclass
+
+from api.pages.base.context import PageContext
+from api.services.queries.explanations import find_rulebook
+from suyton.domain.round.bloc_round import BlocRound, count_leading_places
+from suyton.domain.rules.edition import Stated, extract_pack_name, get_edition
+from suyton.domain.rules.rulebook import AwardRule, CandidateRule
+
+
+@dataclass(frozen=True)
+class AwardOfLeaders:
+    """An award that only the first places of a bloc can get."""
+
+    award: AwardRule
+    places: int
+    condition: Stated | None
+    """The Law's condition on leading the bloc."""
+
+
+def list_awards_of_leaders(ctx: PageContext, round_: BlocRound | None) -> list[AwardOfLeaders]:
+    if round_ is None or (rulebook := find_rulebook(ctx.container.rulebooks, round_)) is None:
+        return []
+    edition = get_edition(ctx.rules_in_force.list_editions(), extract_pack_name(round_.pack_id))
+    awards = (
+        AwardOfLeaders(award, count_leading_places(round_, award), edition.find_leading_condition(award.id))
+        for award in rulebook.awards
+        if award.begins_in_bloc
+    )
+    return [one for one in awards if one.condition or one.award.candidates is CandidateRule.TOP_SCORER]
