@@ -1,10 +1,6 @@
 """How much of their allowances nominations use."""
 
-from typing import Annotated
-
-from fastapi import Query
-
-from api.routes.query_params import CallerVisibility
+from api.routes.query_params import CallerVisibility, YearOrDefault
 from api.schemas import examples
 from api.schemas.request_bodies import Proposal
 from api.schemas.responses import Listed
@@ -62,7 +58,7 @@ def preview_allowances(wanted: Proposal, caller: SignedIn, container: AppContain
 
 @router.get("/allowances/exceeded", **build_list_route_openapi_args("Nominations over an allowance", _OVER))
 def list_cases_over_allowance(
-    year: Annotated[int, Query(ge=1, le=9000, description="The emulation year.")],
+    year: YearOrDefault,
     visibility: CallerVisibility,
     container: AppContainer,
 ) -> Listed[CaseOverAllowance]:

@@ -6,9 +6,8 @@ from typing import Annotated
 from fastapi import Depends, Request, Response
 
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
-from api.routes.query_params import CallerVisibility, describe_public_operation
+from api.routes.query_params import CallerVisibility, YearOrDefault, describe_public_operation
 from api.schemas.examples import AT, EXEMPLAR
-from api.schemas.fields import Year
 from api.schemas.responses import Listed
 from api.services.visibility import check_visible, may_read_unit_data
 from api.web import exemplars as reading
@@ -69,7 +68,7 @@ def download_exemplar_attachment(exemplar_id: str, sha256: str, request: Request
     "/suggestions", name="suggestions", **build_list_route_openapi_args("Cases that could be models", _SUGGESTED)
 )
 def list_exemplar_suggestions(
-    year: Year, visibility: CallerVisibility, container: AppContainer
+    year: YearOrDefault, visibility: CallerVisibility, container: AppContainer
 ) -> Listed[ExemplarSuggestion]:
     """List those who lead a bloc by score or were praised by several bodies. For the central offices."""
     return Listed(items=container.database.exemplars.suggest_exemplars(year, visibility))

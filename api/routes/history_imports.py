@@ -6,8 +6,8 @@ from fastapi import Query
 from starlette.concurrency import run_in_threadpool
 
 from api.routes.list_imports import PREVIEW_EXAMPLE, Importer
+from api.routes.query_params import YearOrDefault
 from api.schemas.examples import example_receipt
-from api.schemas.fields import Year
 from api.schemas.history_imports import HistoryImportStatus, HistoryListBody, HistoryUndoBody, ImportedAwardCounts
 from api.schemas.responses import Listed
 from api.services.imports.history_import import HistoryList
@@ -117,6 +117,6 @@ async def undo_history_import(import_id: str, body: HistoryUndoBody, ctx: Import
     "/statistics/imported-awards",
     **build_route_openapi_args("Imported awards of a year", ImportedAwardCounts(2023, {"advanced_worker": 4120})),
 )
-def count_imported_awards(year: Year, ctx: Importer) -> ImportedAwardCounts:
+def count_imported_awards(year: YearOrDefault, ctx: Importer) -> ImportedAwardCounts:
     """Count the imported awards that the caller may read. All other statistics leave them out."""
     return ImportedAwardCounts(year, ctx.database.history_imports.count_imported_awards(year, ctx.visibility))

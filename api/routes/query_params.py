@@ -9,6 +9,7 @@ from fastapi import Depends, Query, Request
 from starlette.concurrency import run_in_threadpool
 
 from api.services.visibility import compute_visibility, get_user_province_id
+from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn, get_client_ip
 from api.web.container import AppContainer
 from suyton.adapters.persistence.nomination_queries import Visibility
@@ -74,6 +75,18 @@ def describe_public_operation(
 
 
 CallerProvince = Annotated[str, Depends(get_caller_province_id)]
+
+
+def get_year_or_default(
+    caller: SignedIn,
+    province_id: CallerProvince,
+    container: AppContainer,
+    year: Annotated[int, Query(ge=0, le=9000, description="Left out: the year under review.")] = 0,
+) -> int:
+    return year or get_year_under_review(container.rulebooks.in_force(province_id), caller.today_in_vietnam)
+
+
+YearOrDefault = Annotated[int, Depends(get_year_or_default)]
 RecordsAsOf = Annotated[RegisterQueries, Depends(get_records_as_of)]
 RequestedPage = Annotated[PageParams, Depends()]
 OptionalPage = Annotated[OptionalPageParams, Depends()]

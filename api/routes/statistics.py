@@ -2,9 +2,8 @@
 
 from datetime import UTC, datetime
 
-from api.routes.query_params import AsOf, CallerProvince, CallerVisibility
+from api.routes.query_params import AsOf, CallerProvince, CallerVisibility, YearOrDefault
 from api.schemas import examples
-from api.schemas.fields import Year
 from api.web.container import AppContainer
 from api.web.exemplars import count_exemplars
 from api.web.openapi import build_route_openapi_args
@@ -49,7 +48,7 @@ _TIMED = Timeliness(2026, (KindTime(CommendationKind.SUDDEN, 12, 9, 41, (_APPRAI
 
 
 @router.get("/timeliness", name="timeliness", **build_route_openapi_args("From deed to award", _TIMED))
-def get_timeliness_report(year: Year, visibility: CallerVisibility, container: AppContainer) -> Timeliness:
+def get_timeliness_report(year: YearOrDefault, visibility: CallerVisibility, container: AppContainer) -> Timeliness:
     """Compare the year's latest 100 awards per type with their time limits; list the longest-waiting cases."""
     return container.records.measure_timeliness(year, visibility, container.rulebooks.of)
 
@@ -59,7 +58,7 @@ _COUNTED = ExemplarCounts(2026, 6, 19, 11)
 
 @router.get("/exemplars", name="exemplar_counts", **build_route_openapi_args("Exemplary models of a year", _COUNTED))
 def get_exemplar_counts(
-    year: Year, province_id: CallerProvince, container: AppContainer, on: AsOf = None
+    year: YearOrDefault, province_id: CallerProvince, container: AppContainer, on: AsOf = None
 ) -> ExemplarCounts:
     """Count the exemplars that the caller's province published, and adoptions begun and completed."""
     return count_exemplars(container, province_id, year, on)

@@ -61,3 +61,14 @@ def test_every_json_route_checks_its_parameters():
 def test_every_parameter_is_known_to_be_a_filter_or_not():
     names = {name for route in (*ROUTES, *events.router.routes) for name in route.query_param_names}
     assert names ^ FILTERS == {"limit", "cursor", "page", "wait", "name", "ending", "a", "b"}
+
+
+def test_no_query_must_name_the_year(app):
+    operations = [(path, one) for path, methods in app.openapi()["paths"].items() for one in methods.values()]
+    years = [(path, one) for path, it in operations for one in it.get("parameters", ()) if one["name"] == "year"]
+    assert years
+    assert [path for path, one in years if one["in"] == "query" and one.get("required")] == []
+
+
+async def test_a_report_without_a_year_is_of_the_year_under_review(unit):
+    assert (await unit.read("/statistics/timeliness"))["year"] == (await unit.read("/awards"))["year"]
