@@ -24,7 +24,7 @@ from tests.fixtures.service import settings_for
     [
         (OSError(errno.ENOSPC, "No space left on device"), "Free some space"),
         (OSError(errno.EROFS, "Read-only file system"), "Change its permissions"),
-        (psycopg.errors.DataCorrupted("invalid page in block 1"), "run `suyton restore`"),
+        (psycopg.errors.DataCorrupted("invalid page in block 1"), "run `suyton restore FOLDER`"),
         (psycopg.errors.InsufficientPrivilege("permission denied"), "SUYTON_OWNER_DATABASE_URL"),
         (psycopg.OperationalError('FATAL:  database "suyton" does not exist'), "If it was lost"),
         (sqlite3.OperationalError("no such table: tasks"), "Run `suyton migrate`"),

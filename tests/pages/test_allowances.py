@@ -121,6 +121,12 @@ async def test_a_blocs_own_number_of_flags_is_refused_until_the_quota_allows_it(
     assert "nhiều nhất 3 cho mỗi khối; chỉ cho Khối thi đua Văn hóa - Xã hội" in review.words
     assert (await submit(visitor, review.form("set_allowance"))).status_code == 303
 
+    change = (await open_page(visitor, f"/rules/own/allowance.khoi-lon?award_id={FLAG}")).form("set_allowance")
+    review = read_page((await submit(visitor, change, number="2", review="first")).text)
+    for number in (3, 2):
+        assert f"nhiều nhất {number} cho mỗi khối; chỉ cho Khối thi đua Văn hóa - Xã hội" in review.words
+    assert "không thể vượt" in review.words
+
 
 async def test_the_set_up_list_names_earlier_awards_and_where_they_are_imported(visitor, populated):
     words = (await open_as(visitor, "quan-tri", "/tasks")).words

@@ -11,7 +11,7 @@ from starlette.responses import Response
 
 from api.pages.admin.own_award_form import build_own_award_form
 from api.pages.base.act_forms import FormOptions, build_act_form, get_request_class_or_404, parse_act_request
-from api.pages.base.allowance_forms import build_allowance_form
+from api.pages.base.allowance_forms import build_allowance_form, format_allowance_as_form_values
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.formatting import Options
@@ -146,15 +146,23 @@ def list_settable_rules(ctx: SignedIn) -> Response:
 
 
 @router.get("/own/allowance")
-def show_allowance_form(ctx: SignedIn) -> Response:
+def show_allowance_form(ctx: SignedIn, rule: str = "", award_id: str = "") -> Response:
+    """Show the form, filled in if the rule names one of the award's allowances."""
     _require_may_set_rules(ctx)
     today = _get_current_rule_pack_edition(ctx)
     _, rulebook = ctx.container.rulebooks.read(ctx.province_id, today.id)
     blocs = [(one, ctx.name_lookup.get_bloc_name(one)) for one in _list_bloc_ids(ctx)]
+    values = {}
+    if award_id and (stated := _index_provisions_by_path(ctx, today).get(build_rule_path(rule, award_id))):
+        for one in rulebook.award(award_id).allowances:
+            if one.id == stated.key:
+                values = format_allowance_as_form_values(one, is_checked=stated.confirmed)
     return ctx.render_page(
         "rules/allowance.html",
         allowances=[one for award in rulebook.awards for one in award.list_allowances()],
-        form=build_allowance_form(ctx, SetAllowance, today.award_ids, FormOptions({"bloc_ids": blocs}, is_grave=True)),
+        form=build_allowance_form(
+            ctx, SetAllowance, today.award_ids, FormOptions({"bloc_ids": blocs}, values, is_grave=True)
+        ),
     )
 
 
@@ -163,7 +171,7 @@ def show_rule_form(rule: str, ctx: SignedIn, award_id: str = "") -> Response:
     _require_may_set_rules(ctx)
     settable_rule, today = get_settable_rule(rule), _get_current_rule_pack_edition(ctx)
     if settable_rule.shape is Shape.ALLOWANCE:
-        return show_allowance_form(ctx)
+        return show_allowance_form(ctx, rule, award_id)
     by_path = _index_provisions_by_path(ctx, today)
     awards = (
         list_awards_for_rule(settable_rule, today.award_ids, by_path, today.own_award_ids)

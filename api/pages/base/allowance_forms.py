@@ -7,6 +7,7 @@ from typing import Any
 from api.pages.base.act_forms import ActForm, FormOptions, build_act_form
 from api.pages.base.context import PageContext
 from suyton.domain.request import Request
+from suyton.domain.rules.allowance import Allowance
 
 _FIRST_FIELDS = ("name", "award_id", "per", "recipients", "number", "share", "share_of", "rounding", "bloc_ids")
 
@@ -24,9 +25,24 @@ def build_allowance_form(
         "except_ground": [("", ""), *ctx.map_ground_names().items()],
         "unit_ids": ctx.name_lookup.list_unit_options(ctx.name_lookup.list_active_units(ctx.province_id)),
     }
-    complete = replace(options, options={**choices, **options.options}, defaults={"other_units": "no"})
+    complete = replace(
+        options, options={**choices, **options.options}, defaults={"other_units": "no", **options.defaults}
+    )
     form = build_act_form(ctx, request_class, complete)
     # Only the rules page offers blocs: a movement has no allowance per bloc.
     fields = [one for one in form.fields if one.name != "bloc_ids" or options.options.get("bloc_ids")]
     order = {name: number for number, name in enumerate(_FIRST_FIELDS)}
     return replace(form, fields=tuple(sorted(fields, key=lambda one: order.get(one.name, len(order)))))
+
+
+def format_allowance_as_form_values(allowance: Allowance, *, is_checked: bool) -> dict[str, object]:
+    return {
+        **allowance.format_terms(),
+        "name": allowance.id,
+        "award_id": allowance.award_id,
+        "source": allowance.source,
+        "unit_ids": allowance.unit_ids,
+        "bloc_ids": allowance.bloc_ids,
+        "other_units": "yes" if allowance.other_units else "no",
+        "is_checked": "yes" if is_checked else "no",
+    }

@@ -6,14 +6,14 @@ service from starting, because releases before 1.2.0 accepted such rules.
 
 import re
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from suyton.adapters.rules.assembling import find_award_provision
 from suyton.adapters.rules.pack import Pack
 from suyton.adapters.rules.tables import LAST_YEAR_UNTIL
 from suyton.domain.errors import RuleConflict
 from suyton.domain.record.record import DISCIPLINE_LEVELS, INITIATIVE_SCOPES, RatingLevel
-from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded
+from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone
 from suyton.domain.rules.edition import Origin, extract_award_id
 from suyton.domain.rules.own import BLOC_SCALE_PREFIX
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
@@ -21,6 +21,8 @@ from suyton.domain.rules.terms import CommendationKind, Condition, CutOff, Measu
 
 EARLIEST_DEADLINE_MONTH = 6
 """No year can be judged before June, when the school year ends. An earlier last day must mean the next year."""
+MAX_YEARS_LATER = 100
+"""A larger number is a year that was written where a number of years belongs."""
 
 _BALLOTS_BY_SCOPE = {
     AllowanceScope.BLOC: ("bloc_ballot", "council_ballot"),
@@ -31,6 +33,7 @@ _STATIONS_BY_SCOPE = {
     AllowanceScope.BLOC: {Station.BLOC},
     AllowanceScope.SITTING: {Station.COUNCIL, Station.STANDING_COMMITTEE},
 }
+_ID = re.compile("[a-z0-9_]+")
 Facts = dict[str, str | int]
 
 
@@ -54,8 +57,10 @@ def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | N
             found += _check_allowance(pack, rulebook.award(value.award_id), value)
         elif isinstance(value, Condition):
             found += _check_condition(rulebook, value)
-        elif value is CandidateRule.ANY_MEMBER and any(map(_must_lead, rulebook.only([extract_award_id(path)]).awards)):
-            found.append({"variant": "must_lead"})
+            if provision.origin is not Origin.STATE:
+                found += _check_condition_fits_routes(rulebook.award(extract_award_id(path)), value)
+        elif isinstance(value, CutOff) and value.years_later > MAX_YEARS_LATER:
+            found.append({"variant": "late_last_day", "years": str(value.years_later)})
         elif isinstance(value, CutOff) and _is_too_early(rulebook, path, value):
             found.append({"variant": "early_last_day", "day": f"{value.day:02}/{value.month:02}"})
         if bloc_ids is not None:
@@ -63,6 +68,9 @@ def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | N
                 {"variant": "bloc_unknown", "bloc": one} for one in _list_blocs(path, value) if one not in bloc_ids
             )
         yield from (Conflict(path, tuple(facts.items())) for facts in found)
+    for award in rulebook.awards:
+        if award.candidates is CandidateRule.ANY_MEMBER and _must_lead(award):
+            yield Conflict(f"award.{award.id}.candidates", (("variant", "must_lead"),))
 
 
 def _is_too_early(rulebook: Rulebook, path: str, last_day: CutOff) -> bool:
@@ -95,17 +103,23 @@ def _check_allowance(pack: Pack, award: AwardRule, allowance: Allowance) -> Iter
     for name in _BALLOTS_BY_SCOPE.get(allowance.per, ()):
         yield from _check_ballot_reaches_allowance(pack, award, allowance, name)
     for other in award.allowances:
-        if _is_yearly_cap_on(other, allowance) and other.number is not None and other.number < (allowance.number or 0):
-            yield {"variant": "above_year", "number": allowance.number or 0, "quota": other.number}
+        if _is_cap_on(award, other, allowance) and other.number is not None and other.number < (allowance.number or 0):
+            yield {"variant": "above_other", "other": other.id, "number": allowance.number or 0, "quota": other.number}
 
 
-def _is_yearly_cap_on(cap: Allowance, allowance: Allowance) -> bool:
-    """Return whether ``cap`` is a refusing allowance per year that counts every case of one per bloc."""
-    return (
-        (cap.per, cap.if_exceeded, allowance.per) == (AllowanceScope.YEAR, IfExceeded.REFUSE, AllowanceScope.BLOC)
-        and cap.counts(CommendationKind.MERIT, SubjectKind.COLLECTIVE, "")
-        and not cap.except_ground
-    )
+def _is_cap_on(award: AwardRule, cap: Allowance, allowance: Allowance) -> bool:
+    """Return whether no case can use a place of the allowance without also getting one of ``cap``."""
+    refuses, steps = cap.if_exceeded is IfExceeded.REFUSE, list(Milestone)
+    # Many may be proposed for few awards, so a lower number at a later step is no conflict.
+    refuses_first = refuses and steps.index(cap.milestone) <= steps.index(allowance.milestone)
+    if allowance.per is not AllowanceScope.BLOC:
+        size = {"id", "source", "number", "if_exceeded", "counted_from"}
+        return refuses_first and replace(cap, **{name: getattr(allowance, name) for name in size}) == allowance
+    if cap.except_ground or not cap.counts(CommendationKind.MERIT, SubjectKind.COLLECTIVE, ""):
+        return False
+    if cap.per is AllowanceScope.BLOC and set(cap.bloc_ids or [""]) & set(allowance.bloc_ids or [""]):
+        return refuses_first or award.candidates is CandidateRule.TOP_SCORER
+    return refuses and cap.per is AllowanceScope.YEAR
 
 
 def _check_ballot_reaches_allowance(pack: Pack, award: AwardRule, allowance: Allowance, name: str) -> Iterator[Facts]:
@@ -136,6 +150,17 @@ def _counts_some_case(award: AwardRule, allowance: Allowance) -> bool:
     )
 
 
+def _check_condition_fits_routes(award: AwardRule, condition: Condition) -> Iterator[Facts]:
+    """Report a condition on a bloc's scores or on a movement, if it applies to cases that have none."""
+    grounds = [one for one in award.grounds if condition in one.conditions]
+    kinds = condition.kinds or [kind for one in grounds for kind in one.kinds] or CommendationKind
+    routes = [(kind, route) for kind in kinds for route in award.ways(kind).values()]
+    if condition.measure is Measure.LEADS_BLOC and not any(Station.BLOC in route for _, route in routes):
+        yield {"variant": "no_bloc"}
+    if condition.measure is Measure.MOVEMENT_YEARS and any(kind is not CommendationKind.MOVEMENT for kind, _ in routes):
+        yield {"variant": "no_movement"}
+
+
 def _check_condition(rulebook: Rulebook, condition: Condition) -> Iterator[Facts]:
     """Report missing content, and values that no fact can have."""
     awards, ratings = [one.id for one in rulebook.awards], [one.value for one in RatingLevel]
@@ -151,8 +176,11 @@ def _check_condition(rulebook: Rulebook, condition: Condition) -> Iterator[Facts
         yield {"variant": "no_content", "known": ", ".join(known)}
     if condition.measure is Measure.SHARE and condition.at_least is None:
         yield {"variant": "no_least_share"}
+    for one in (name for held in condition.held for name in (held.award_id, *held.besides)):
+        if one not in (*awards, *ratings) and _ID.fullmatch(one):
+            yield {"variant": "value_unknown", "value": one, "known": ", ".join(awards)}
     # An imported award keeps its name, so only what looks like an id must be a known award.
     takes_names = condition.measure in {Measure.HONOUR, Measure.RATING_OR_HONOUR}
     for one in condition.any_of:
-        if one not in known and not (takes_names and not re.fullmatch("[a-z0-9_]+", one)):
+        if one not in known and not (takes_names and not _ID.fullmatch(one)):
             yield {"variant": "value_unknown", "value": one, "known": ", ".join(known)}

@@ -9,7 +9,7 @@ from suyton.domain.errors import RuleConflict
 from suyton.domain.rules.own import OwnRule, OwnRules
 from suyton.domain.rules.terms import Citation
 from tests.adapters.rules.test_own_awards import load_file
-from tests.factories.blanks import FLAG
+from tests.factories.blanks import FLAG, MERIT
 
 TODAY = date(2026, 12, 1)
 FIGHTER = "provincial_emulation_fighter"
@@ -25,6 +25,8 @@ def allow(terms, name="x"):
 
 
 CHOOSE_ONE = ('bloc_ballot.form = { value = "choose"}', "bloc_ballot.choose_at_most = { value = 1}")
+LEADS = 'requirement.x = { measure = "leads_bloc"}'
+NAMED = 'per = "bloc", bloc_ids = ["vhxh"]'
 QUOTA = "bloc_ballot.quota = { value = 3}"
 
 
@@ -44,9 +46,33 @@ QUOTA = "bloc_ballot.quota = { value = 3}"
         (FLAG, [allow('per = "year", number = 1, recipients = "individuals"')], ["counts_nothing"]),
         (FIGHTER, [allow('per = "bloc", number = 1')], ["counts_nothing"]),
         (FIGHTER, [allow('per = "movement", number = 1')], ["counts_nothing"]),
-        (FLAG, [allow('per = "bloc", number = 3'), QUOTA, allow('per = "year", number = 2', "y")], ["above_year"]),
+        (FLAG, [allow('per = "bloc", number = 3'), QUOTA, allow('per = "year", number = 2', "y")], ["above_other"]),
         (FLAG, [allow('per = "bloc", number = 3'), QUOTA, allow('per = "year", number = 3', "y")], []),
         (FLAG, ['candidates = { value = "any_member"}'], ["must_lead"]),
+        (MERIT, [LEADS], ["must_lead"]),
+        (MERIT, [LEADS, 'candidates = { value = "top_scorer"}'], []),
+        (FIGHTER, [LEADS], ["no_bloc"]),
+        (FIGHTER, ['requirement.x = { measure = "movement_years"}'], ["no_movement"]),
+        (FLAG, ['requirement.x = { measure = "movement_years", kinds = ["movement"]}'], []),
+        (
+            FLAG,
+            ['requirement.x = { measure = "attested", any_of = ["q"], held = [{ award = "flg" }]}'],
+            ["value_unknown"],
+        ),
+        (FLAG, [QUOTA, allow(f"{NAMED}, number = 3"), allow(f"{NAMED}, number = 1", "y")], ["above_other"]),
+        (FLAG, [QUOTA, allow(f"{NAMED}, number = 3"), allow('per = "bloc", number = 1', "y")], []),
+        (MERIT, [allow('per = "year", number = 3'), allow('per = "year", number = 1', "y")], ["above_other"]),
+        (
+            MERIT,
+            [allow('per = "year", number = 3'), allow('per = "year", number = 1, recipients = "individuals"', "y")],
+            [],
+        ),
+        (
+            MERIT,
+            [allow('per = "year", number = 3, counted_from = "proposal"'), allow('per = "year", number = 1', "y")],
+            [],
+        ),
+        (FLAG, ["cut_off = { month = 1, day = 31, years_later = 2027}"], ["late_last_day"]),
         (FLAG, ["cut_off = { month = 1, day = 31}"], ["early_last_day"]),
         (FLAG, ["unit_cut_off.school = { month = 3, day = 31}"], ["early_last_day"]),
         (
