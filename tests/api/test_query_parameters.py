@@ -63,11 +63,12 @@ def test_every_parameter_is_known_to_be_a_filter_or_not():
     assert names ^ FILTERS == {"limit", "cursor", "page", "wait", "name", "ending", "a", "b"}
 
 
-def test_no_query_must_name_the_year(app):
-    operations = [(path, one) for path, methods in app.openapi()["paths"].items() for one in methods.values()]
+async def test_only_a_query_of_the_archive_must_name_the_year(unit):
+    paths = (await unit.read("/openapi.json"))["paths"]
+    operations = [(path, one) for path, methods in paths.items() for one in methods.values()]
     years = [(path, one) for path, it in operations for one in it.get("parameters", ()) if one["name"] == "year"]
-    assert years
-    assert [path for path, one in years if one["in"] == "query" and one.get("required")] == []
+    required = [path for path, one in years if one["in"] == "query" and one.get("required")]
+    assert required == [f"{API}/provinces/{{province_id}}/{one}" for one in ("archive", "archive/package")]
 
 
 async def test_a_report_without_a_year_is_of_the_year_under_review(unit):
