@@ -35,7 +35,8 @@ from suyton.cli.service_settings import read_running_service_settings, read_serv
 from suyton.domain.calendar import HANOI
 from suyton.process import CannotStart
 from suyton.settings import Settings
-from workflows.connection import connect_from_settings
+from suyton.transparency.configured import load_log_key_and_witnesses
+from workflows.connection import WORKER_POLLS_WITHIN, connect_from_settings
 
 T = TypeVar("T")
 
@@ -85,6 +86,7 @@ class ServiceChecks(ExitStack):
         return {
             "database": self._check_database,
             "payload_keys": self._check_payload_keys,
+            **({} if self._is_embedded else {"files": self._check_folders_and_log_key}),  # `serve` creates them
             "temporal": self._check_temporal,
             "disk": lambda: self._describe_troubles(self._build_health().check_disk_space()),
             "rules": self._check_rules,
@@ -154,8 +156,19 @@ class ServiceChecks(ExitStack):
         elif keys and len(keys.keys) > 1:
             yield _build_diagnosis(Severity.OK, "older_keys")
 
-    def _check_temporal(self) -> Iterator[Diagnosis]:
-        return self._describe_troubles(self._get_temporal_troubles())
+    def _check_folders_and_log_key(self) -> Iterator[Diagnosis]:
+        settings = self._read_settings()
+        for name in ("store_dir", "trust_dir", "ballot_keys_dir"):
+            if (folder := getattr(settings, name)) and not folder.is_dir():
+                yield _build_diagnosis(
+                    Severity.WARNING, "folder_missing", setting=f"SUYTON_{name.upper()}", folder=folder
+                )
+        load_log_key_and_witnesses(settings)
+
+    def _check_temporal(self) -> Iterable[Diagnosis]:
+        if troubles := self._get_temporal_troubles():
+            return self._describe_troubles(troubles)
+        return [_build_diagnosis(Severity.OK, "worker_seen", seconds=WORKER_POLLS_WITHIN.seconds)]
 
     def _check_rules(self) -> Iterator[Diagnosis]:
         try:

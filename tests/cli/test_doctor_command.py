@@ -94,7 +94,7 @@ def test_damage_outranks_what_could_not_be_checked_in_both_languages(home, docto
 def test_a_corrupt_page_is_damage_and_stops_no_other_check(home, doctor):
     corrupt_page(f"sqlite:///{home}/suyton.db", "notices")
     status, printed = doctor()
-    assert (status, "`suyton restore`" in find_line(printed, "✗ Database files")) == (1, True)
+    assert (status, "`suyton restore FOLDER`" in find_line(printed, "✗ Database files")) == (1, True)
     assert "✓ Audit log and documents" in printed
 
 
@@ -165,3 +165,13 @@ def test_a_named_folder_of_backups_is_test_restored_and_nothing_is_recorded(home
     before = dump(home)
     status, printed = doctor("--backups", tmp_path)
     assert (status, "engine-1 is damaged" in printed, dump(home)) == (1, True, before)
+
+
+@pytest.mark.parametrize("setting", ["LOG_KEY_FILE", "TRUST_DIR", "BALLOT_KEYS_DIR", "STORE_DIR"])
+def test_a_lost_key_or_folder_is_named(doctor, production, tmp_path, setting):
+    _, printed = doctor(**production | {f"SUYTON_{setting}": str(tmp_path / "lost")})
+    assert any(str(tmp_path / "lost") in line for line in printed.splitlines() if "Folders and log key" in line)
+
+
+def test_a_worker_is_reported_as_recently_seen_and_not_as_running(doctor, production, workflow_gaps):
+    assert "within the last 90 seconds" in find_line(doctor(**production)[1], "✓ Temporal")
