@@ -23,7 +23,7 @@ from api.web.openapi import (
     build_route_openapi_args,
 )
 from api.web.routing import create_json_router
-from suyton.adapters.documents.signing.trust import Authority
+from suyton.adapters.documents.signing.authorities import Authority
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate
@@ -152,6 +152,7 @@ _AUTHORITY = {
     "certified_by": "",
     "ocsp_to": None,
     "fetched_at": None,
+    "problem": "",
 }
 _FETCHING = {
     "is_fetching": True,

@@ -14,7 +14,8 @@ from suyton.adapters.persistence.tables.bodies import OwnPapersRow
 from suyton.domain.units.document_settings import OwnPapers
 from tests.api.callers import code, fresh_key
 from tests.api.test_certificates import enter
-from tests.support.pki import VALID_FROM, VALID_TO, Authority, pack
+from tests.pages.signing_in import open_as
+from tests.support.pki import VALID_FROM, VALID_TO, Authority, name_points, pack
 
 FIRST, SECOND, THIRD = (VALID_FROM + timedelta(days=days) for days in (1, 2, 3))
 REVOKED = "certificate_revoked"
@@ -191,3 +192,22 @@ async def test_a_file_may_begin_with_a_byte_order_mark(admin):
     root = Authority.root("Gốc")
     await enter(admin, BOM_UTF8 + root.own.pem, root.crl())
     assert await link(admin, root.issue("A")) == "good"
+
+
+async def test_a_list_that_is_dated_ahead_is_refused(admin, authority, places):
+    answer = await upload(admin, authority.crl(datetime.now(UTC) + timedelta(hours=2)))
+    assert (code(answer), places("crls/")) == ((422, "authority_unreadable"), [])
+    assert "tương lai" in answer.json()["detail"]
+
+
+async def test_an_authority_under_which_nobody_can_sign_is_listed_with_the_cause(admin, authority):
+    revoked, halved = authority.below("A"), authority.below("B")
+    below = revoked.below("C")
+    expired = Authority(authority.issue("D", valid_to=FIRST, is_ca=True))
+    authority.revoke(revoked.own, VALID_FROM)
+    await enter(admin, *(file for one in (authority, revoked, below, expired) for file in (one.own.der, one.crl())))
+    await enter(admin, halved.own.der, halved.crl(FIRST, VALID_TO, x509.FreshestCRL(name_points("ldap:///delta"))))
+    problems = {one["name"]: one["problem"] for one in await admin.read_list("/certificates/authorities")}
+    assert problems == {"Gốc": "", "A": "revoked", "B": "delta_missing", "C": "revoked", "D": "expired"}
+    page = await open_as(admin.client, "quan-tri", "/provinces/bac-kan/authorities")
+    assert page.words.count("đã bị thu hồi hoặc tạm dừng") == 2

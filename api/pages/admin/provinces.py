@@ -160,7 +160,9 @@ def _has_certificate_been_used(ctx: PageContext, bound: BoundCertificate) -> boo
 
 def _build_trusted_ca_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
     trusted = ctx.container.health.list_trusted_authorities()
-    lapsing = ", ".join(dict.fromkeys(one.name for one in trusted if one.needs_issuer_or_fresh_crl(ctx.now)))
+    lapsing = ", ".join(
+        dict.fromkeys(one.name for one in trusted if one.problem or one.needs_issuer_or_fresh_crl(ctx.now))
+    )
     text = ctx.say("page.set_up.authorities", count=len(trusted))
     if lapsing:
         text = ctx.say("page.set_up.lapsing", names=lapsing)

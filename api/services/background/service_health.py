@@ -18,9 +18,10 @@ from temporalio.client import Client
 
 from api.services.periodic_task import PeriodicTask
 from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
+from suyton.adapters.documents.signing.authorities import Authority, iter_authorities
 from suyton.adapters.documents.signing.binding import find_signing_certificate_problem
 from suyton.adapters.documents.signing.certificates import has_trusted_issuer_with_crl
-from suyton.adapters.documents.signing.trust import Authority, TrustFolder
+from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.monitoring.metrics import TROUBLE
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.email_store import is_relay_refusal
@@ -202,10 +203,16 @@ class ServiceHealth:
         ended = {name: at for name, at in ends.items() if at <= now}
         if ended:
             yield Trouble("revocations_ended", {"since": min(ended.values())}, tuple(ended))
+        authorities = self.list_trusted_authorities()
+        if unusable := tuple(one.name for one in authorities if one.problem or one.certified_by):
+            yield Trouble("authorities_unusable", named=unusable)
         lapsing = {
             one.name: one.revocations_to
-            for one in self.list_trusted_authorities()
-            if one.revocations_to and one.revocations_to > now and one.needs_issuer_or_fresh_crl(now)
+            for one in authorities
+            if one.revocations_to
+            and one.revocations_to > now
+            and not one.certified_by
+            and one.needs_issuer_or_fresh_crl(now)
         }
         if lapsing:
             yield Trouble("revocations_end", {"first": min(lapsing.values())}, tuple(lapsing))
@@ -218,7 +225,7 @@ class ServiceHealth:
     def list_trusted_authorities(self) -> tuple[Authority, ...]:
         """List the trusted certificate authorities; empty if their files are unreadable."""
         try:
-            return self._trust.list_authorities()
+            return tuple(iter_authorities(self._trust))
         except (ValueError, OSError):
             return ()
 

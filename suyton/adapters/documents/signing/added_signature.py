@@ -61,7 +61,7 @@ def require_one_added_signature(
     _check_signature_field_and_locks(signature, field_name)
     _check_earlier_signature_survives(old, signature)
     if len(signatures) > 1:
-        raise DocumentAltered(cause="several_signatures")
+        raise DocumentAltered(cause="several_signatures", variant="several_signatures")
     if not _adds_only_signatures(old, new, signature):
         known = _list_object_numbers(old)
         if (first := min(_list_object_numbers(new) - known, default=max(known))) < max(known):

@@ -8,7 +8,7 @@ from hashlib import sha256
 from asn1crypto import x509
 
 from suyton.adapters.documents.signing.bundles import decode_pem_blocks, has_unfinished_pem_block, split_der_objects
-from suyton.adapters.documents.signing.revocation_lists import RevocationList, parse_crl_cached
+from suyton.adapters.documents.signing.revocation_lists import RevocationList, is_dated_ahead, parse_crl_cached
 from suyton.adapters.documents.signing.trust import (
     CRLS,
     INTERMEDIATES,
@@ -53,6 +53,8 @@ def split_authority_file(content: bytes, file: str, known: Sequence[x509.Certifi
         raise AuthorityUnreadable(file=file) from error
     if not parts or has_unfinished_pem_block(content):
         raise AuthorityUnreadable(file=file)
+    if any(is_dated_ahead(one.this_update) for one in lists):
+        raise AuthorityUnreadable(file=file, variant="dated_ahead")
     is_whole_file = decode_pem_blocks(content) == [parts[0].content]
     return [replace(parts[0], content=content)] if is_whole_file else parts
 

@@ -104,10 +104,10 @@ def require_valid_certificate(
     usage = certificate.key_usage_value
     if usage is not None and not usage.native & set(SIGNING_KEY_USAGES):
         raise make_untrusted_error(certificate, "key_usage", certificate.issuer)
-    asyncio.run(_require_unrevoked_path(certificate, trusted, at, tuple(others), tuple(crls)))
+    asyncio.run(require_unrevoked_path(certificate, trusted, at, tuple(others), tuple(crls)))
 
 
-async def _require_unrevoked_path(
+async def require_unrevoked_path(
     certificate: x509.Certificate,
     trusted: TrustSnapshot,
     at: datetime,

@@ -27,7 +27,7 @@ from suyton.adapters.documents.signing.certificates import (
     compute_fingerprint,
     parse_x509_certificates,
 )
-from suyton.adapters.documents.signing.revocation_lists import parse_crl_cached
+from suyton.adapters.documents.signing.revocation_lists import is_dated_ahead, parse_crl_cached
 from suyton.adapters.documents.signing.revocation_memory import remember_revocations
 from suyton.adapters.documents.signing.trust import (
     TrustFolder,
@@ -237,6 +237,6 @@ async def _verify_ocsp_answer(target: _FetchTarget, content: bytes, trusted: Tru
 
 def _require_unexpired_valid_to(this_update: datetime, next_update: datetime | None) -> datetime:
     valid_to = next_update or this_update + FRESHNESS_FALLBACK_VALIDITY_DEFAULT
-    if valid_to < datetime.now(UTC):
+    if valid_to < datetime.now(UTC) or is_dated_ahead(this_update):
         raise _FetchFailed(FetchFailure.OUTDATED)
     return valid_to

@@ -15,6 +15,7 @@ from pyhanko_certvalidator.util import get_declared_revinfo
 from suyton.adapters.documents.signing.revocation_lists import (
     RevocationList,
     get_serial_bytes,
+    is_dated_ahead,
     parse_crl_cached,
     read_ocsp_answer,
     to_crl_entries,
@@ -39,7 +40,8 @@ async def require_unrevoked(
     only a hold yields to a later one.
     """
     chain = list(path.iter_certs(include_root=True))
-    lists, known = (*trusted.crls, *_parse_embedded_crls(crls)), (*chain, *others)
+    lists = [one for one in (*trusted.crls, *_parse_embedded_crls(crls)) if not is_dated_ahead(one.this_update)]
+    known = (*chain, *others)
     for issuer, certificate in pairwise(chain):
         check = _CertificateCheck(certificate, issuer, path, trusted, lists, known)
         if await check.is_known_good(at):
@@ -157,7 +159,7 @@ class _CertificateCheck:
     def _lacks_delta(self, base: RevocationList, at: datetime) -> bool:
         if not (base.names_delta or self.certificate.freshest_crl_value):
             return False
-        return not any(one.is_current(at) and (one.base_number or 0) <= base.number for one in self._list_deltas(base))
+        return not any(one.completes(base, at) for one in self._list_deltas(base))
 
     def _list_deltas(self, base: RevocationList) -> list[RevocationList]:
         deltas = [one for one in self.lists if one.is_delta and (one.issuer, one.scope) == (base.issuer, base.scope)]

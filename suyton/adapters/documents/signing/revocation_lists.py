@@ -6,7 +6,7 @@ own header and signature, with only the entry of the certificate in question.
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from datetime import datetime
+from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 from weakref import WeakValueDictionary
 
@@ -16,6 +16,7 @@ from pyhanko_certvalidator.revinfo.constants import KNOWN_CRL_EXTENSIONS
 _SEQUENCE = 0, 1, 16
 """The ASN.1 class, method and tag of a SEQUENCE."""
 _MAX_ENTRY_BYTES = 4096
+CLOCK_TOLERANCE = timedelta(minutes=10)
 
 
 @dataclass(frozen=True)
@@ -43,6 +44,15 @@ class RevocationList:
 
     def is_current(self, at: datetime) -> bool:
         return self.next_update is not None and at <= self.next_update
+
+    def completes(self, base: "RevocationList", at: datetime) -> bool:
+        """Return whether this is a current delta list for a base list of the same key."""
+        return (
+            self.base_number is not None
+            and self.base_number <= base.number
+            and self.scope == base.scope
+            and self.is_current(at)
+        )
 
     def can_update(self, base: "RevocationList") -> bool:
         """Return whether this delta list continues a base list of the same key and scope."""
@@ -87,6 +97,11 @@ class SignedEntries:
     signer: str
     issued_at: datetime
     entries: Mapping[bytes, bytes]
+
+
+def is_dated_ahead(issued_at: datetime) -> bool:
+    """Return whether a list or answer has a future date, by which it would outrank the correct ones that follow."""
+    return issued_at > datetime.now(UTC) + CLOCK_TOLERANCE
 
 
 def get_serial_bytes(certificate: x509.Certificate) -> bytes:

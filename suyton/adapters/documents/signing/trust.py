@@ -5,8 +5,8 @@ stored by ``fetching``, take effect at the next check.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
-from datetime import UTC, datetime, timedelta
+from dataclasses import dataclass
+from datetime import UTC, datetime
 from hashlib import sha256
 from itertools import chain
 from pathlib import Path
@@ -36,12 +36,10 @@ from suyton.adapters.documents.signing.revocation_lists import (
     index_crl_entries,
     parse_crl_cached,
 )
-from suyton.domain.decision.revocation import CRL_REFRESH_INTERVAL, RevocationSource, SourceKind
+from suyton.domain.decision.revocation import RevocationSource, SourceKind
 from suyton.ports.documents import RevocationStore
 
 Kind = TypeVar("Kind")
-
-CRL_EXPIRY_WARNING = timedelta(days=7)
 
 ROOTS, INTERMEDIATES, CRLS = "roots", "intermediates", "crls"
 
@@ -122,40 +120,6 @@ def identify_signer(authority: x509.Certificate) -> str:
 
 
 @dataclass(frozen=True)
-class Authority:
-    """A trusted certificate authority and the state of its revocation data."""
-
-    name: str
-    valid_to: datetime
-    revocations_from: datetime | None
-    """When its latest revocation list was issued; None if it has no list."""
-    revocations_to: datetime | None
-    certified_by: str = ""
-    """The name of a missing authority above it; empty if the chain reaches a root."""
-    ocsp_to: datetime | None = None
-    """When the first of its current OCSP responses expires. With any, it needs no list."""
-    fetched_at: datetime | None = None
-    """When its list was last fetched. While that works, nobody has to upload the next one."""
-
-    def needs_issuer_or_fresh_crl(self, at: datetime) -> bool:
-        """Return whether its chain or list is missing, or the list expires soon after ``at``.
-
-        A short-lived list counts as expiring from the middle of its validity. A list that is being
-        fetched automatically counts only once it has expired.
-        """
-        if self.ocsp_to and self.ocsp_to > at and not self.certified_by:
-            return False
-        if self.certified_by or self.revocations_from is None:
-            return True
-        if self.revocations_to is None:
-            return False
-        if self.fetched_at and at - self.fetched_at < 2 * CRL_REFRESH_INTERVAL:
-            return self.revocations_to <= at
-        notice = min(CRL_EXPIRY_WARNING, (self.revocations_to - self.revocations_from) / 2)
-        return self.revocations_to - notice <= at
-
-
-@dataclass(frozen=True)
 class TrustSnapshot:
     roots: tuple[x509.Certificate, ...] = ()
     intermediates: tuple[x509.Certificate, ...] = ()
@@ -217,18 +181,7 @@ class TrustSnapshot:
         answers = zip(self.answers, self.responses, strict=True)
         return [(one, response) for one, response in answers if one.fingerprint == certificate.sha256.hex()]
 
-    def _find_latest_base_list(self, authority: x509.Certificate) -> RevocationList | None:
-        own = (one for one in self.crls if not one.is_delta and find_list_signer(one, [authority]))
-        return max(own, key=lambda one: one.this_update, default=None)
-
-    def iter_authorities(self) -> Iterator["Authority"]:
-        for one in self.authorities:
-            listed = self._find_latest_base_list(one)
-            since, until = (listed.this_update, listed.next_update) if listed else (None, None)
-            missing_issuer, ocsp_to = self.find_missing_issuer(one), self._find_next_ocsp_expiry(one.subject)
-            yield Authority(get_common_name(one.subject), one.not_valid_after, since, until, missing_issuer, ocsp_to)
-
-    def _find_next_ocsp_expiry(self, authority: x509.Name) -> datetime | None:
+    def find_next_ocsp_expiry(self, authority: x509.Name) -> datetime | None:
         now, name = datetime.now(UTC), get_common_name(authority)
         ends = (one.valid_to for one in self.answers if one.authority == name)
         return min((end for end in ends if end and end > now), default=None)
@@ -249,7 +202,7 @@ class TrustSnapshot:
         ends: dict[str, datetime] = {}
         for one in self.crls:
             name = one.issuer.human_friendly
-            for until in filter(None, (one.next_update, self._find_next_ocsp_expiry(one.issuer))):
+            for until in filter(None, (one.next_update, self.find_next_ocsp_expiry(one.issuer))):
                 ends[name] = max(until, ends.get(name, until))
         return ends
 
@@ -294,7 +247,7 @@ class TrustFolder:
     def load_snapshot(self) -> TrustSnapshot:
         """Return the snapshot, reloaded if a file or source changed; raise ValueError for an invalid file."""
         folders = self.list_folders()
-        sources = [one for one in self._fetched.list_sources() if one.sha256] if self._fetched else []
+        sources = [one for one in self.list_fetched_sources() if one.sha256]
         seen_count = self._fetched.count_seen_revocations() if self._fetched else 0
         state = tuple(_list_file_mtimes_and_sizes(folders)), tuple(one.sha256 for one in sources), seen_count
         known, trusted = self._last
@@ -313,14 +266,8 @@ class TrustFolder:
             self._last = state, trusted
         return trusted
 
-    def list_authorities(self) -> tuple[Authority, ...]:
-        """List the authorities, each with the last successful fetch of its list."""
-        sources = self._fetched.list_sources() if self._fetched else ()
-        fetches = sorted(
-            (one.succeeded_at, one.authority) for one in sources if one.kind is SourceKind.CRL and one.succeeded_at
-        )
-        last = {name: at for at, name in fetches}
-        return tuple(replace(one, fetched_at=last.get(one.name)) for one in self.load_snapshot().iter_authorities())
+    def list_fetched_sources(self) -> Sequence[RevocationSource]:
+        return self._fetched.list_sources() if self._fetched else ()
 
     def _load_fetched_revocation_data(self, sources: Iterable[RevocationSource]) -> tuple[bytes, ...]:
         return tuple(self._fetched.read_source_content(one.id) for one in sources) if self._fetched else ()

@@ -10,6 +10,7 @@ from asn1crypto import x509
 from pyhanko.pdf_utils.reader import PdfFileReader
 
 from suyton.adapters.documents.signing import fetching
+from suyton.adapters.documents.signing.authorities import iter_authorities
 from suyton.adapters.documents.signing.certificates import require_valid_certificate
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.fetching import RevocationFetcher
@@ -74,9 +75,7 @@ def test_one_working_source_is_enough(online, database, tmp_path, issued, broken
     assert service.judge(issued) == "list_missing"
     assert service.fetch(issued) == {broken: "http_status", working: None}
     assert service.judge(issued) == "good"
-    assert not any(
-        one.needs_issuer_or_fresh_crl(datetime.now(UTC)) for one in service.trust.load_snapshot().iter_authorities()
-    )
+    assert not any(one.needs_issuer_or_fresh_crl(datetime.now(UTC)) for one in iter_authorities(service.trust))
 
     online.authority.revoke(issued, AT)
     service.fetch(issued)
@@ -201,7 +200,7 @@ def test_nobody_is_asked_to_upload_a_list_that_is_being_fetched(online, service,
     daily = online.authority.crl(now - 20 * HOUR, now + 4 * HOUR)
     online.replies |= {"/crl": (200, daily), "/ocsp": (404, b"")}
     service.fetch(issued)
-    (authority,) = service.trust.list_authorities()
+    (authority,) = iter_authorities(service.trust)
     assert (authority.needs_issuer_or_fresh_crl(now), authority.needs_issuer_or_fresh_crl(now + 3 * HOUR)) == (
         False,
         True,

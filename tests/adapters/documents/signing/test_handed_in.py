@@ -5,6 +5,7 @@ from io import BytesIO
 from suyton.adapters.documents.decision_papers import DecisionRenderer
 from suyton.adapters.documents.mirrored_files import MirroredFiles
 from suyton.adapters.documents.offices import IssuingOffices
+from suyton.adapters.documents.signing.authorities import iter_authorities
 from suyton.adapters.documents.signing.authority_files import split_authority_file
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.signer import PadesSigner
@@ -26,7 +27,7 @@ def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
 
     own = kit.authority.own.der, kit.authority.crl()
     for number, content in enumerate((*own, kit.root.own.der)):
-        lacking = {one.name: one.certified_by for one in trust.load_snapshot().iter_authorities()}
+        lacking = {one.name: one.certified_by for one in iter_authorities(trust)}
         assert lacking == ({"CA thử nghiệm": "CA gốc thử nghiệm"} if number else {})
         place = split_authority_file(content, "x")[0].place
         named[place] = store.put(BytesIO(content), "application/octet-stream", "x", "authority")

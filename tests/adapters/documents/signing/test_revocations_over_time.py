@@ -189,3 +189,14 @@ def test_a_bundle_in_the_folder_of_roots_makes_no_root_of_an_intermediate(author
     authority.revoke(below.own, AT)
     install(service, root=authority.crl(), below=below.crl())
     assert service.judge(below.issue("A")) == REVOKED
+
+
+def test_a_list_that_is_dated_ahead_clears_nothing_and_is_not_fetched(online, authority, service):
+    issued, ahead = online.issue("A"), authority.crl(datetime.now(UTC) + 2 * HOUR)
+    online.replies |= {"/crl": (200, ahead), "/ocsp": (404, b"")}
+    assert service.fetch(issued)["crl"] == "outdated"
+    install(service, ahead=ahead)
+    assert service.judge(issued) == "list_missing"
+    authority.revoke(issued, AT, HOLD)
+    install(service, holding=authority.crl(FIRST))
+    assert service.judge(issued) == REVOKED
