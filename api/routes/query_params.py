@@ -28,10 +28,10 @@ class PageParams:
 
 @dataclass(frozen=True)
 class OptionalPageParams:
-    """For a list that was released without paging, and so comes whole unless the caller sets a limit."""
+    """For a list that was released without paging, and so comes whole even to a caller that sends ``limit``."""
 
     cursor: Annotated[str, Query(description="`next_cursor` of the page before.")] = ""
-    limit: Annotated[int, Query(ge=0, description="The most items on a page; 0 for the whole list.")] = 0
+    page_size: Annotated[int, Query(ge=0, description="The most items on a page; 0 for the whole list.")] = 0
 
 
 async def get_caller_visibility(caller: SignedIn, container: AppContainer) -> Visibility:

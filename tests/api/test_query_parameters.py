@@ -60,7 +60,7 @@ def test_every_json_route_checks_its_parameters():
 
 def test_every_parameter_is_known_to_be_a_filter_or_not():
     names = {name for route in (*ROUTES, *events.router.routes) for name in route.query_param_names}
-    assert names ^ FILTERS == {"limit", "cursor", "page", "wait", "name", "ending", "a", "b"}
+    assert names ^ FILTERS == {"limit", "cursor", "page", "page_size", "wait", "name", "ending", "a", "b"}
 
 
 async def test_only_a_query_of_the_archive_must_name_the_year(unit):

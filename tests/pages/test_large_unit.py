@@ -56,8 +56,8 @@ async def read_pages(office, path, **params):
 
 
 @pytest.mark.parametrize("path", ["/prospects", "/honours"])
-async def test_the_pages_add_up_to_the_whole_list_that_comes_without_a_limit(office, path):
-    (whole,), pages = await read_pages(office, path), await read_pages(office, path, limit=25)
+async def test_the_pages_add_up_to_the_whole_list_that_released_clients_get(office, path):
+    (whole,), pages = await read_pages(office, path, limit=5), await read_pages(office, path, page_size=25)
     assert len(whole) > 100
     assert {len(page) for page in pages[:-1]} == {25}
     assert [item for page in pages for item in page] == whole
@@ -66,7 +66,7 @@ async def test_the_pages_add_up_to_the_whole_list_that_comes_without_a_limit(off
 async def test_a_page_of_suggestions_ends_early_rather_than_judge_a_whole_unit(office, monkeypatch):
     monkeypatch.setattr(prospects, "RECORDS_PER_QUERY", 25)
     monkeypatch.setattr(prospects, "MAX_RECORDS_PER_PAGE", 50)
-    (whole,), pages = await read_pages(office, "/prospects"), await read_pages(office, "/prospects", limit=1000)
+    (whole,), pages = await read_pages(office, "/prospects"), await read_pages(office, "/prospects", page_size=1000)
     assert len(pages) == 4
     assert [item for page in pages for item in page] == whole
 
