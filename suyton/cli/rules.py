@@ -115,8 +115,8 @@ def check_packs(path: Path | None, overlay: str, province_id: str) -> None:
         click.echo(line)
     if faults:
         click.get_current_context().exit(1)
-    if overlay:
-        click.echo(f"✓ {overlay}: its rules are valid, and agree with each other")
+    for name in filter(None, (overlay, province_id)):
+        click.echo(f"✓ {name}: its rules are valid, and agree with each other")
 
 
 def list_rule_faults(packs: RulePacks, today: date, bloc_ids: Collection[str] | None = None) -> Iterator[str]:
@@ -253,6 +253,11 @@ def _load_packs(overlay: str, province_id: str, directory: Path | None = None) -
     if not province_id:
         return packs
     with Database.connect(DatabaseSettings.read(click.get_current_context().obj).database_url) as database:
+        known = [one.id for one in database.records.list_provinces()]
+        if province_id not in known:
+            raise NotInPacksError(
+                f"The database has no province “{province_id}”. It has: {', '.join(known) or 'none'}."
+            )
         return packs.apply_province_rules(database.rulebooks.get_province_rules(province_id))
 
 

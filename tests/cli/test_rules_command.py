@@ -155,3 +155,8 @@ def test_check_takes_a_provinces_file_and_fails_if_its_rules_conflict(capsys, tm
 def test_the_page_of_rule_keys_is_what_the_command_prints(capsys):
     page = (ROOT / "docs" / "rule-keys.md").read_text("utf-8")
     assert page == _told(capsys, "keys"), "Run: suyton rules keys > docs/rule-keys.md"
+
+
+def test_an_unknown_province_is_refused(sqlite_database, sqlite_url, capsys):
+    assert run(["rules", "check", "--province", "sonha"], {"SUYTON_DATABASE_URL": sqlite_url}) == 1
+    assert "no province “sonha”" in capsys.readouterr().err

@@ -7,6 +7,7 @@ service from starting, because releases before 1.2.0 accepted such rules.
 import re
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
+from operator import attrgetter
 
 from suyton.adapters.rules.assembling import find_award_provision
 from suyton.adapters.rules.pack import Pack
@@ -59,10 +60,8 @@ def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | N
             found += _check_condition(rulebook, value)
             if provision.origin is not Origin.STATE:
                 found += _check_condition_fits_routes(rulebook.award(extract_award_id(path)), value)
-        elif isinstance(value, CutOff) and value.years_later > MAX_YEARS_LATER:
-            found.append({"variant": "late_last_day", "years": str(value.years_later)})
-        elif isinstance(value, CutOff) and _is_too_early(rulebook, path, value):
-            found.append({"variant": "early_last_day", "day": f"{value.day:02}/{value.month:02}"})
+        elif isinstance(value, CutOff) and provision.origin is not Origin.STATE:
+            found += _check_last_day(pack, rulebook, path, value)
         if bloc_ids is not None:
             found += (
                 {"variant": "bloc_unknown", "bloc": one} for one in _list_blocs(path, value) if one not in bloc_ids
@@ -71,6 +70,20 @@ def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | N
     for award in rulebook.awards:
         if award.candidates is CandidateRule.ANY_MEMBER and _must_lead(award):
             yield Conflict(f"award.{award.id}.candidates", (("variant", "must_lead"),))
+
+
+def _check_last_day(pack: Pack, rulebook: Rulebook, path: str, last_day: CutOff) -> Iterator[Facts]:
+    def format_day(one: CutOff) -> str:
+        return f"{one.day:02}/{one.month:02}"
+
+    order = attrgetter("years_later", "month", "day")
+    closing = pack.provisions[LAST_YEAR_UNTIL].value if LAST_YEAR_UNTIL in pack.provisions else None
+    if last_day.years_later > MAX_YEARS_LATER:
+        yield {"variant": "late_last_day", "years": str(last_day.years_later)}
+    elif _is_too_early(rulebook, path, last_day):
+        yield {"variant": "early_last_day", "day": format_day(last_day)}
+    elif isinstance(closing, CutOff) and last_day.years_later and order(last_day) > order(closing):
+        yield {"variant": "after_closing", "day": format_day(last_day), "closing": format_day(closing)}
 
 
 def _is_too_early(rulebook: Rulebook, path: str, last_day: CutOff) -> bool:

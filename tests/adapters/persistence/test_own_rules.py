@@ -93,6 +93,7 @@ def test_two_administrators_at_once_lose_nothing(database):
 
 
 def test_the_command_prints_the_rules_from_the_database(database, database_url, monkeypatch, capsys):
+    database.organisation.save_province(PROVINCE)
     set_by(database, QUORUM, "k1")
     monkeypatch.setenv("SUYTON_DATABASE_URL", database_url)
     assert run(["rules", "diff", "2026-10", "2026-10", "--province", PROVINCE.id]) == 0

@@ -73,6 +73,8 @@ QUOTA = "bloc_ballot.quota = { value = 3}"
             [],
         ),
         (FLAG, ["cut_off = { month = 1, day = 31, years_later = 2027}"], ["late_last_day"]),
+        (FIGHTER, ["cut_off = { month = 6, day = 30, years_later = 1}"], ["after_closing"]),
+        (FIGHTER, ["cut_off = { month = 3, day = 31, years_later = 1}"], []),
         (FLAG, ["cut_off = { month = 1, day = 31}"], ["early_last_day"]),
         (FLAG, ["unit_cut_off.school = { month = 3, day = 31}"], ["early_last_day"]),
         (
