@@ -3,7 +3,7 @@
 import httpx
 import pytest
 
-from api.services.queries.finding_text import format_refusal_facts, translate_fact_used_by_rule
+from api.services.queries.finding_text import format_lacking_fact, format_refusal_facts, translate_fact_used_by_rule
 from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.wording import LANGUAGES, Wording
@@ -99,3 +99,8 @@ async def test_a_unit_is_not_told_that_somebody_has_denounced_it(without_tempora
 
 def test_a_word_inside_an_id_is_not_translated():
     assert "so-van-hoa" in translate_fact_used_by_rule(Wording.load(), "en", "honour 2023: so-van-hoa")
+
+
+def test_a_suggestion_calls_a_missing_award_absent_and_asks_for_no_document():
+    said = format_lacking_fact(Wording.load(), "en", "attestation:holds_provincial_certificate:2026")
+    assert said.startswith("not on record: holds a provincial certificate")

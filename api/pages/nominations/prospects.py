@@ -9,7 +9,11 @@ from starlette.responses import Response
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.formatting import sort_options_by_name
 from api.pages.nominations.proposals import OpenAwards, list_proposable_awards
-from api.services.queries.finding_text import format_what_would_change_finding, translate_fact_used_by_rule
+from api.services.queries.finding_text import (
+    format_lacking_fact,
+    format_what_would_change_finding,
+    translate_fact_used_by_rule,
+)
 from api.services.queries.prospects import list_nominable_subjects, list_prospects
 from api.services.visibility import select_units_to_search
 from api.web.routing import create_page_router
@@ -83,7 +87,7 @@ def _list_attainable_award_rows(
                 translate_fact_used_by_rule(wording, language, fact.partition(" ")[2])
                 for fact in mark_each_import_once(one.used)
             ),
-            format_gap(one.lacking),
+            " / ".join(format_lacking_fact(wording, language, name) for name in one.lacking),
             tuple(map(format_gap, one.to_come)),
             _build_what_if_url(year, record, one),
             _find_open_proposal_form_url(open_now, year, record, rulebook.award(one.award_id)),

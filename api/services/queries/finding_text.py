@@ -66,6 +66,14 @@ def format_what_would_change_finding(wording: Wording, language: Language, chang
     return wording.format_message(language, key, **facts) if wording.has_message(language, key) else change
 
 
+def format_lacking_fact(wording: Wording, language: Language, change: str) -> str:
+    """Format a fact that a suggestion's past years lack. An earlier award may be missing itself, not just its proof."""
+    head, facts = parse_needed_fact_code(change)
+    if head == "attestation":
+        return wording.format_message(language, "lacking.attestation", **facts)
+    return format_what_would_change_finding(wording, language, change)
+
+
 def format_entry_actor(wording: Wording, language: Language, audit_entry: SealedEntry, *details: str) -> str:
     """Format who is responsible for an audit entry, or "" if that is simply its actor."""
     signature, cause = audit_entry.signature, audit_entry.caused_by
