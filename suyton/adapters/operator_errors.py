@@ -1,6 +1,7 @@
 """Recognise the errors that an operator can cause or mend, and describe their cause and remedy."""
 
 import errno
+import re
 import sqlite3
 from collections.abc import Iterator
 
@@ -20,7 +21,9 @@ from suyton.process import CannotStart
 from suyton.settings import SettingsFault
 from suyton.wording import Language, Wording
 
-OUTAGES = frozenset({"database_unavailable", "database_missing", "database_full", "temporal_unavailable"})
+OUTAGES = frozenset(
+    {"database_unavailable", "database_sign_in", "database_missing", "database_full", "temporal_unavailable"}
+)
 """The causes that pass without a restart of the process, which therefore waits."""
 
 TEMPORAL_SDK_MESSAGES = ("client connect", "Worker validation failed", "Poll failure")
@@ -124,5 +127,7 @@ def _classify_postgres_error(error: psycopg.Error) -> str | None:
     if not isinstance(error, psycopg.OperationalError | psycopg.InterfaceError):
         return None
     # A failed connection has no SQLSTATE.
+    if re.search(r'authentication failed|no password supplied|role ".*" does not exist', str(error)):
+        return "database_sign_in"
     is_missing = 'database "' in str(error) and "does not exist" in str(error)
     return "database_missing" if is_missing else "database_unavailable"

@@ -55,6 +55,8 @@ from suyton.ports import DocumentStore
 CHAINS_PER_BATCH = 200
 """Reading each chain by itself would take three times as long."""
 
+MAX_NAMED_DOCUMENTS = 20
+"""For each chain, so that the findings stay small even if all documents are lost."""
 DOCUMENT_CACHE_SIZE = 100_000
 """How many documents' results are cached, for when another chain refers to them too."""
 
@@ -302,10 +304,11 @@ def _make_document_checker(documents: DocumentStore) -> Callable[[str], str]:
 def _verify_chain_documents(
     session: Session, chain: ChainData, check_document: Callable[[str], str]
 ) -> BrokenLink | None:
-    for document in _list_chain_documents(session, chain):
-        if problem := check_document(document.sha256):
-            return _build_broken_link_at_end(chain.entries, f"its document {document.sha256} is {problem}")
-    return None
+    hashes = dict.fromkeys(one.sha256 for one in _list_chain_documents(session, chain))
+    faults = [f"its document {sha256} is {problem}" for sha256 in hashes if (problem := check_document(sha256))]
+    if unnamed := faults[MAX_NAMED_DOCUMENTS:]:
+        faults[MAX_NAMED_DOCUMENTS:] = [f"{len(unnamed)} more are missing or altered"]
+    return _build_broken_link_at_end(chain.entries, "; ".join(faults)) if faults else None
 
 
 def _list_chain_documents(session: Session, chain: ChainData) -> Iterator[DocumentReference]:

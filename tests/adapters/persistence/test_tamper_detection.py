@@ -188,7 +188,8 @@ def test_a_check_does_not_vouch_for_a_chain_that_does_not_hold(populated):
 def test_a_document_that_is_gone_or_altered_is_found(database, tmp_path):
     store = FolderStore(tmp_path, limit_mb=1)
     paper = store.put(BytesIO(b"%PDF"), "application/pdf", "to-trinh.pdf", "submission_letter")
-    proposing = Act("k1", officer(UNIT), NOW, attachments=(paper,))
+    other = store.put(BytesIO(b"%PDF-2"), "application/pdf", "bao-cao.pdf", "achievement_report")
+    proposing = Act("k1", officer(UNIT), NOW, attachments=(paper, other))
     new = samples.new_nomination()
     database.register.record_nomination(nomination.apply_nomination_act(new, NominationAct.PROPOSE, proposing))
     file = tmp_path / paper.sha256[:2] / paper.sha256
@@ -201,6 +202,8 @@ def test_a_document_that_is_gone_or_altered_is_found(database, tmp_path):
     assert faults() == [f"its document {paper.sha256} is altered"]
     file.unlink()
     assert faults() == [f"its document {paper.sha256} is missing"]
+    store.remove(other.sha256)
+    assert faults() == [f"its document {paper.sha256} is missing; its document {other.sha256} is missing"]
 
 
 def test_entries_from_before_there_were_hashes_still_verify(populated, monkeypatch):
