@@ -63,7 +63,7 @@ def test_binding_names_why_a_certificate_cannot_sign(file, tmp_path, monkeypatch
     assert "“CA mới” issued it and has not been added" in said
     monkeypatch.setenv("SUYTON_TRUST_DIR", str(write_trust(tmp_path / "new", authority)))
     status, said = bind(revoked)
-    assert (status, "was revoked on" in said) == (2, True)
+    assert (status, "was revoked or suspended on" in said) == (2, True)
     status, said = bind(good)
     assert (status, len(said.splitlines())) == (0, 1)
 

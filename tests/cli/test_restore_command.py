@@ -130,7 +130,7 @@ def test_files_that_an_earlier_version_left_in_a_backup_are_no_parts(home, taken
 def test_a_damaged_database_is_replaced_after_a_second_question(home, taken, monkeypatch, capsys):
     (home / "suyton.db").write_bytes(b"damaged" * 1000)
     assert run(["verify", "--var", str(home)], {}) == 1
-    assert "run `suyton restore`" in capsys.readouterr().err
+    assert "run `suyton restore FOLDER`" in capsys.readouterr().err
     assert restore(home, taken, "--yes") == 2
     assert "--no-save" in capsys.readouterr().err
     type_answers(monkeypatch, "y", "n", "y", "y")

@@ -73,7 +73,7 @@ async def enters(visitor: httpx.AsyncClient, name: str, content: bytes) -> None:
     """Hand in an authority's file; anything else is refused."""
     form = (await open_page(visitor, AUTHORITIES)).form("enter_authority")
     refused = await visitor.post(form.action, data=form.fields, files={"file": (name, b"x")})
-    assert f"Tệp {name} không phải chứng thư của nơi cấp" in refused.text
+    assert f"Tệp {name} bị thiếu một phần, hoặc không phải chứng thư của nơi cấp" in refused.text
     done = await visitor.post(form.action, data=form.fields, files={"file": (name, content)})
     assert done.status_code == 303, done.text
 
