@@ -53,7 +53,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.errors import DomainError, StoreAway
 from suyton.domain.person import RenewAccess
 from suyton.ports import DocumentStore
-from suyton.process import CannotStart, build_sqlite_url
+from suyton.process import KEEP_ALIVE_SECONDS, CannotStart, build_sqlite_url
 from suyton.settings import DatabaseSettings, Settings, SettingsFault, StoreSettings
 from suyton.transparency.configured import load_log_key_and_witnesses
 from suyton.transparency.notes import Checkpoint
@@ -331,6 +331,7 @@ async def _serve_api(settings: Settings, keys: PayloadKeys | None) -> None:
             settings.api_port,
             log_config=None,
             access_log=False,  # the application logs each request itself
+            timeout_keep_alive=KEEP_ALIVE_SECONDS,
             forwarded_allow_ips=settings.trusted_proxies,
         )
         await asyncio.gather(ProductionServer(config, app.state.container.close_streams).serve(), warm_up(app))

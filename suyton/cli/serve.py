@@ -43,7 +43,7 @@ from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
 from suyton.demo.tour import FEATURED_LOGINS, DemoTour, Stopped, format_page_urls
 from suyton.domain.calendar import HANOI
-from suyton.process import CannotStart, StateFolder, check_port_free
+from suyton.process import KEEP_ALIVE_SECONDS, CannotStart, StateFolder, check_port_free
 from suyton.settings import Settings, SettingsFault
 from suyton.transparency.configured import create_log_key_file, read_log_signing_key
 from suyton.transparency.witnesses import LogKeys
@@ -139,7 +139,10 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
             client=client,
             demonstration=describe_demonstration(demonstration),
         )
-        server = ApiServer(uvicorn.Config(app, options.host, options.port, log_config=None, access_log=False))
+        config = uvicorn.Config(
+            app, options.host, options.port, log_config=None, access_log=False, timeout_keep_alive=KEEP_ALIVE_SECONDS
+        )
+        server = ApiServer(config)
         await server.start()
         stack.push_async_callback(server.stop)
         warming = asyncio.create_task(warm_up(app))
