@@ -1,6 +1,10 @@
 """How much of their allowances nominations use."""
 
-from api.routes.query_params import CallerVisibility, YearOrDefault
+from typing import Annotated
+
+from fastapi import Query
+
+from api.routes.query_params import CallerProvince, CallerVisibility, get_year_or_default
 from api.schemas import examples
 from api.schemas.request_bodies import Proposal
 from api.schemas.responses import Listed
@@ -58,9 +62,12 @@ def preview_allowances(wanted: Proposal, caller: SignedIn, container: AppContain
 
 @router.get("/allowances/exceeded", **build_list_route_openapi_args("Nominations over an allowance", _OVER))
 def list_cases_over_allowance(
-    year: YearOrDefault,
+    caller: SignedIn,
+    province_id: CallerProvince,
     visibility: CallerVisibility,
     container: AppContainer,
+    year: Annotated[int | None, Query(ge=1, le=9000, description="Left out: the year under review.")] = None,
 ) -> Listed[CaseOverAllowance]:
     """List the nominations that are over an allowance, with the reason if one was given. A unit sees its own."""
+    year = get_year_or_default(caller, province_id, container, year)  # its released range of years is wider
     return Listed(items=allowances.list_cases_over_allowance(container.database, visibility, year))

@@ -8,6 +8,7 @@ from typing import Annotated, Any
 from fastapi import Depends, Query, Request
 from starlette.concurrency import run_in_threadpool
 
+from api.schemas.fields import Year
 from api.services.visibility import compute_visibility, get_user_province_id
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn, get_client_ip
@@ -81,7 +82,7 @@ def get_year_or_default(
     caller: SignedIn,
     province_id: CallerProvince,
     container: AppContainer,
-    year: Annotated[int, Query(ge=0, le=9000, description="Left out: the year under review.")] = 0,
+    year: Annotated[Year | None, Query(description="Left out: the year under review.")] = None,
 ) -> int:
     return year or get_year_under_review(container.rulebooks.in_force(province_id), caller.today_in_vietnam)
 

@@ -34,7 +34,7 @@ from suyton.cli.serve import choose_demo_overlay, find_demo_province_id
 from suyton.cli.service_settings import read_running_service_settings, read_service_settings
 from suyton.domain.calendar import HANOI
 from suyton.process import CannotStart
-from suyton.settings import Settings
+from suyton.settings import Settings, to_env_var_name
 from suyton.transparency.configured import load_log_key_and_witnesses
 from workflows.connection import WORKER_POLLS_WITHIN, connect_from_settings
 
@@ -160,9 +160,7 @@ class ServiceChecks(ExitStack):
         settings = self._read_settings()
         for name in ("store_dir", "trust_dir", "ballot_keys_dir"):
             if (folder := getattr(settings, name)) and not folder.is_dir():
-                yield _build_diagnosis(
-                    Severity.WARNING, "folder_missing", setting=f"SUYTON_{name.upper()}", folder=folder
-                )
+                yield _build_diagnosis(Severity.WARNING, "folder_missing", setting=to_env_var_name(name), folder=folder)
         load_log_key_and_witnesses(settings)
 
     def _check_temporal(self) -> Iterable[Diagnosis]:

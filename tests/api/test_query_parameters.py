@@ -73,3 +73,7 @@ async def test_only_a_query_of_the_archive_must_name_the_year(unit):
 
 async def test_a_report_without_a_year_is_of_the_year_under_review(unit):
     assert (await unit.read("/statistics/timeliness"))["year"] == (await unit.read("/awards"))["year"]
+
+
+async def test_a_report_refuses_a_year_of_two_digits(unit):
+    assert (await unit.ask("/statistics/timeliness", year=26)).status_code == 422

@@ -60,7 +60,7 @@ def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | N
             found += _check_condition(rulebook, value)
             if provision.origin is not Origin.STATE:
                 found += _check_condition_fits_routes(rulebook.award(extract_award_id(path)), value)
-        elif isinstance(value, CutOff) and provision.origin is not Origin.STATE:
+        elif isinstance(value, CutOff):
             found += _check_last_day(pack, rulebook, path, value)
         if bloc_ids is not None:
             found += (
@@ -76,13 +76,14 @@ def _check_last_day(pack: Pack, rulebook: Rulebook, path: str, last_day: CutOff)
     def format_day(one: CutOff) -> str:
         return f"{one.day:02}/{one.month:02}"
 
+    is_own = pack.provisions[path].origin is not Origin.STATE
     order = attrgetter("years_later", "month", "day")
     closing = pack.provisions[LAST_YEAR_UNTIL].value if LAST_YEAR_UNTIL in pack.provisions else None
     if last_day.years_later > MAX_YEARS_LATER:
         yield {"variant": "late_last_day", "years": str(last_day.years_later)}
     elif _is_too_early(rulebook, path, last_day):
         yield {"variant": "early_last_day", "day": format_day(last_day)}
-    elif isinstance(closing, CutOff) and last_day.years_later and order(last_day) > order(closing):
+    elif is_own and isinstance(closing, CutOff) and last_day.years_later and order(last_day) > order(closing):
         yield {"variant": "after_closing", "day": format_day(last_day), "closing": format_day(closing)}
 
 
@@ -126,8 +127,8 @@ def _is_cap_on(award: AwardRule, cap: Allowance, allowance: Allowance) -> bool:
     # Many may be proposed for few awards, so a lower number at a later step is no conflict.
     refuses_first = refuses and steps.index(cap.milestone) <= steps.index(allowance.milestone)
     if allowance.per is not AllowanceScope.BLOC:
-        size = {"id", "source", "number", "if_exceeded", "counted_from"}
-        return refuses_first and replace(cap, **{name: getattr(allowance, name) for name in size}) == allowance
+        ignored = {"id", "source", "number", "if_exceeded", "counted_from"}
+        return refuses_first and replace(cap, **{name: getattr(allowance, name) for name in ignored}) == allowance
     if cap.except_ground or not cap.counts(CommendationKind.MERIT, SubjectKind.COLLECTIVE, ""):
         return False
     if cap.per is AllowanceScope.BLOC and set(cap.bloc_ids or [""]) & set(allowance.bloc_ids or [""]):

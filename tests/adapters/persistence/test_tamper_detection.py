@@ -185,7 +185,7 @@ def test_a_check_does_not_vouch_for_a_chain_that_does_not_hold(populated):
     assert "bloc:vhxh" in marked
 
 
-def test_a_document_that_is_gone_or_altered_is_found(database, tmp_path):
+def test_a_document_that_is_gone_or_altered_is_found(database, tmp_path, monkeypatch):
     store = FolderStore(tmp_path, limit_mb=1)
     paper = store.put(BytesIO(b"%PDF"), "application/pdf", "to-trinh.pdf", "submission_letter")
     other = store.put(BytesIO(b"%PDF-2"), "application/pdf", "bao-cao.pdf", "achievement_report")
@@ -204,6 +204,8 @@ def test_a_document_that_is_gone_or_altered_is_found(database, tmp_path):
     assert faults() == [f"its document {paper.sha256} is missing"]
     store.remove(other.sha256)
     assert faults() == [f"its document {paper.sha256} is missing; its document {other.sha256} is missing"]
+    monkeypatch.setattr("suyton.adapters.persistence.audit_verification.MAX_NAMED_DOCUMENTS", 1)
+    assert faults() == [f"its document {paper.sha256} is missing; 1 more are missing or altered"]
 
 
 def test_entries_from_before_there_were_hashes_still_verify(populated, monkeypatch):

@@ -24,16 +24,16 @@ class Authority:
     name: str
     valid_to: datetime
     revocations_from: datetime | None
-    """When its latest revocation list was issued; None if it has no list."""
+    """The issue time of its latest revocation list; None if it has no list."""
     revocations_to: datetime | None
     certified_by: str = ""
     """The name of a missing authority above it; empty if the chain reaches a root."""
     ocsp_to: datetime | None = None
-    """When the first of its current OCSP responses expires. With any, it needs no list."""
+    """The earliest expiry of its current OCSP responses. An authority that has one needs no list."""
     fetched_at: datetime | None = None
-    """When its list was last fetched. While that works, nobody has to upload the next one."""
+    """The time of the last successful fetch of its list. While fetching works, nobody has to upload the next one."""
     problem: str = ""
-    """Why nobody can sign under it in spite of a list: `revoked`, `expired`, `delta_missing`; else empty."""
+    """The cause that blocks signing although it has a list: `revoked`, `expired` or `delta_missing`; else empty."""
 
     def needs_issuer_or_fresh_crl(self, at: datetime) -> bool:
         """Return whether its chain or list is missing, or the list expires soon after ``at``.
