@@ -102,6 +102,21 @@ def test_who_is_held_when_the_bloc_reports_is_notified():
     check_named(apply_only_signal(nomination(S.IN_BLOC), words), Outcome.NOT_ACCLAIMED, S.NOT_ACCLAIMED)
 
 
+@pytest.mark.parametrize(
+    "winner", [nomination(S.IN_BLOC), replace(nomination(S.RETURNED), returned_from=S.IN_APPRAISAL)]
+)
+def test_a_report_never_ends_a_nomination_that_won_the_ballot(winner):
+    """It may have missed the count's signals, or be in appraisal while the bloc reports a fresh ballot."""
+    ((_, sent),) = round_outcomes.list_acts_on_report(replace(ROUND, tally=of_one(LineResult.CARRIED)), [winner])
+    assert sent.act == "report"
+
+
+def test_a_loser_that_missed_the_count_ends_with_its_result():
+    counted, loser = replace(ROUND, tally=of_one(LineResult.OVER_QUOTA)), nomination(S.IN_BLOC)
+    signals = round_outcomes.list_acts_on_report(counted, [loser])
+    check_named(apply_only_signal(loser, signals), Outcome.BLOC_OVER_QUOTA, S.NOT_ACCLAIMED)
+
+
 @pytest.mark.parametrize("reason", ["", "Trùng lịch"])
 def test_a_sitting_put_off_is_signalled_each_time(reason):
     once = replace(sitting(SittingStage.CONVENED), agenda=(ITEM,), times_postponed=1)

@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 from sqlalchemy.orm import Session
+from temporalio import workflow
 from temporalio.client import Client
 from temporalio.service import RPCError
 from temporalio.testing import WorkflowEnvironment
@@ -41,6 +42,7 @@ from tests.support.office import Office
 from tests.support.processes import copy_in_use, processes, put_back, temporal_server
 from tests.workflows.test_lists_and_withdrawal import withdraw
 from tests.workflows.test_time import count_notices
+from workflows.bloc_round import BlocRoundWorkflow
 from workflows.connection import connect
 
 
@@ -127,6 +129,26 @@ async def test_a_nomination_that_was_lost_while_its_bloc_voted_receives_the_resu
     await office.repairs.restart_workflows(found)
     await office.reaches(lost, "in_appraisal")
     assert await differing(office) == []
+
+
+async def test_a_winner_goes_on_although_the_report_overtakes_its_repair(office, monkeypatch):
+    load = BlocRoundWorkflow._load_nominations
+
+    async def load_after_report(self):
+        if workflow.current_update_info() is None:  # the round is resending its signals
+            await workflow.wait_condition(lambda: self._state.is_closed)
+            await workflow.sleep(1)
+        return await load(self)
+
+    monkeypatch.setattr(BlocRoundWorkflow, "_load_nominations", load_after_report)
+    lost, other = names = await office.bring(2, "in_bloc")
+    await lose(office, f"nomination:{lost}")
+    await office.put_to_vote(other)
+    await office.vote(office.officers, names)
+    await office.reaches(other, "acclaimed")
+    await office.repairs.restart_workflows(await differing(office))
+    await office.send_up(other)
+    await office.reaches(lost, "in_appraisal")
 
 
 async def test_repair_frees_an_item_that_the_office_had_set_aside_as_withdrawn(office, monkeypatch):
