@@ -12,7 +12,8 @@ from bench.measuring import PYTHON
 from suyton.adapters.documents.offices import read_office_file
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.rules import RulePacks
-from suyton.domain.decision.decision import Decision, DecisionStage, Recipient
+from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.papers.decision import build_decision_content
 from tests.factories.blanks import MERIT, blank_decision
 

@@ -18,11 +18,13 @@ from suyton.domain.errors import DomainError, NoCandidates, NotAuthorised, Wrong
 from suyton.domain.round import paper_vote as bloc_vote
 from suyton.domain.round import requests as of_round
 from suyton.domain.round.ballot import build_bloc_ballot
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting import paper_vote as council_vote
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting.ballot import build_council_ballot
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Sitting
 
 router = create_page_router("")
 

@@ -24,7 +24,8 @@ from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published import CAST_TAG, list_own_ballot_receipts
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
-from suyton.domain.decision.decision import Decision, DecisionStage
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.signing import SigningBatch
 from suyton.domain.errors import DomainError, SubjectElsewhere, Unknown, Unsettled
 from suyton.domain.nomination.nomination import Nomination
@@ -33,10 +34,12 @@ from suyton.domain.person import Person
 from suyton.domain.record.fact_acts import RecordedFact
 from suyton.domain.record.linked_records import SubjectFile
 from suyton.domain.record.record import FactKind, RecordedHold, SubjectRecord
-from suyton.domain.round.bloc_round import BlocRound, RoundStage, build_round_id
+from suyton.domain.round.bloc_round import BlocRound, build_round_id
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting.items import find_open_item_vote
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Sitting
 from suyton.domain.subscription import Subscription
 from suyton.domain.units.organisation import Province, UnitHistories
 from suyton.ports import Certificates, SubjectRecords

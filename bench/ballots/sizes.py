@@ -10,7 +10,8 @@ from bench.ballots.slates import AWARD, new_ballot, paper
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Ballot, tally_ballot
-from suyton.domain.sitting.state import Opinion, Sitting, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Opinion, Sitting
 from suyton.domain.units.organisation import Council, Seat
 from tests.factories.blanks import blank_sitting
 from workflows.messages import SittingCase

@@ -12,15 +12,17 @@ from typing import Annotated, Any, ClassVar, Literal
 
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import CorrectedDetails, Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.decision import CorrectedDetails, Decision, DecisionKind
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Draft
 from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, HasEndpoint, example_file
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.request import Files, LookedUp, Reason, Request, Text, Year
 from suyton.domain.round.requests import LaunchYear, OpenRound
 from suyton.domain.rules.terms import Station, VoteBy
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import Convene
-from suyton.domain.sitting.state import Guest, Sitting, SittingStage
+from suyton.domain.sitting.state import Guest, Sitting
 from suyton.domain.units.organisation import Council, Province
 
 

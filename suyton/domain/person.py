@@ -43,8 +43,6 @@ class PersonAct(StrEnum):
     READMIT = "readmit_person"
 
 
-_S = PersonStage
-_A = PersonAct
 _ADMINISTRATOR = (Role.ADMINISTRATOR,)
 _APPOINTING_ROLES = (Role.ADMINISTRATOR, Role.PROCESS)
 """PROCESS assigns an identity provider's roles, and resets passwords for ``suyton access``."""
@@ -66,15 +64,42 @@ SINGLE_HOLDER_ROLES = frozenset({Role.CHAIRMAN})
 PROCEDURE: Procedure[PersonAct, PersonStage] = Procedure(
     "account",
     (
-        define_transition(_A.ADMIT, {_S.NEW}, _S.AT_WORK, _ADMINISTRATOR, "administrator:account:admitted", departure=USUAL),
-        define_transition(_A.RENAME, {_S.AT_WORK}, None, _ADMINISTRATOR, "administrator:account:renamed", departure=USUAL),
-        define_transition(_A.APPOINT, {_S.AT_WORK}, None, _APPOINTING_ROLES, APPOINTED_TAG, departure=USUAL),
-        define_transition(_A.RELIEVE, {_S.AT_WORK}, None, _APPOINTING_ROLES, "administrator:office:ended", True, departure=USUAL),
-        define_transition(_A.RENEW_ACCESS, {_S.AT_WORK}, None, _APPOINTING_ROLES, "administrator:access:renewed", True, departure=USUAL),
-        define_transition(_A.LEAVE, {_S.AT_WORK}, None, _ABSENCE_ENTERING_ROLES, ABSENCE_TAG, True, departure=USUAL),
-        define_transition(_A.COME_BACK, {_S.AT_WORK}, None, _ABSENCE_ENTERING_ROLES, "account:absence:ended", departure=USUAL),
-        define_transition(_A.DISMISS, {_S.AT_WORK}, _S.GONE, _ADMINISTRATOR, DISMISSED_TAG, True, departure=USUAL),
-        define_transition(_A.READMIT, {_S.GONE, _S.AT_WORK}, _S.AT_WORK, _ADMINISTRATOR, "administrator:account:reopened", True, departure=USUAL),
+        define_transition(
+            PersonAct.ADMIT, at={PersonStage.NEW}, to=PersonStage.AT_WORK, by=_ADMINISTRATOR,
+            tag="administrator:account:admitted", departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.RENAME, at={PersonStage.AT_WORK}, by=_ADMINISTRATOR,
+            tag="administrator:account:renamed", departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.APPOINT, at={PersonStage.AT_WORK}, by=_APPOINTING_ROLES,
+            tag=APPOINTED_TAG, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.RELIEVE, at={PersonStage.AT_WORK}, by=_APPOINTING_ROLES,
+            tag="administrator:office:ended", needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.RENEW_ACCESS, at={PersonStage.AT_WORK}, by=_APPOINTING_ROLES,
+            tag="administrator:access:renewed", needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.LEAVE, at={PersonStage.AT_WORK}, by=_ABSENCE_ENTERING_ROLES,
+            tag=ABSENCE_TAG, needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.COME_BACK, at={PersonStage.AT_WORK}, by=_ABSENCE_ENTERING_ROLES,
+            tag="account:absence:ended", departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.DISMISS, at={PersonStage.AT_WORK}, to=PersonStage.GONE, by=_ADMINISTRATOR,
+            tag=DISMISSED_TAG, needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.READMIT, at={PersonStage.GONE, PersonStage.AT_WORK}, to=PersonStage.AT_WORK, by=_ADMINISTRATOR,
+            tag="administrator:account:reopened", needs_reason=True, departure=USUAL,
+        ),
     ),
     binds=True,
 )

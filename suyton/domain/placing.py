@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from suyton.domain.request import Request
-from suyton.domain.round.bloc_round import RoundStage
+from suyton.domain.round.procedure import RoundStage
 
 MAX_SYNCHRONOUS_LIST_SIZE = 25
 """An act on a list of at most this many nominations returns only after signalling them all."""

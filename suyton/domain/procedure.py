@@ -1,7 +1,7 @@
 """State machines: tables of which role may do which act at which stage, and the next stage.
 
 Each transition carries its own permissions. The API and the workflow's update validator both call
-:meth:`Procedure.require_permission`; pages call :meth:`Procedure.open_acts` to choose their buttons.
+:meth:`Procedure.permit`; pages call :meth:`Procedure.open_acts` to choose their buttons.
 """
 
 from collections.abc import Callable, Mapping
@@ -119,22 +119,43 @@ class Transition(Generic[ActT, StageT]):
     """The act that reverses this one if it was a mistake."""
     departures: tuple[Departure, ...] = field(kw_only=True)
     """The kinds of exception under which the auditor finds the act."""
+    signal: str = ""
+    """The name of the Temporal signal by which a round, sitting or decision sends this act to a nomination."""
+    caused_by: tuple[StrEnum, ...] = ()
+    """The acts of that round, sitting or decision that lead to this one. The history names the last one's author."""
+    bloc_may_read: bool = False
+    """Whether the bloc's other units and consulted agencies may read the reason, facts and files of its audit entry."""
 
 
 def define_transition(
     act: ActT,
+    *,
     at: AbstractSet[StageT],
-    to: StageT | None,
-    roles: tuple[Role, ...],
+    to: StageT | None = None,
+    by: tuple[Role, ...],
     tag: str,
     needs_reason: bool = False,
-    back: ActT | None = None,
-    *,
+    undone_by: ActT | None = None,
     departure: Departure | tuple[Departure, ...],
+    signal: str = "",
+    caused_by: tuple[StrEnum, ...] = (),
+    bloc_may_read: bool = False,
 ) -> Transition[ActT, StageT]:
     """Define a row of a procedure. ``departure`` has no default, so that no act escapes the exceptions unnoticed."""
     departures = departure if isinstance(departure, tuple) else (departure,)
-    return Transition(act, frozenset(at), to, roles, tag, needs_reason, back, departures=departures)
+    return Transition(
+        act,
+        frozenset(at),
+        to,
+        by,
+        tag,
+        needs_reason,
+        undone_by,
+        signal,
+        caused_by,
+        bloc_may_read,
+        departures=departures,
+    )
 
 
 @dataclass(frozen=True)

@@ -38,22 +38,38 @@ class SubscriptionAct(StrEnum):
     LEAVE = "leave_subscription"
 
 
-_S = SubscriptionStage
-_A = SubscriptionAct
 _ADMINISTRATOR = (Role.ADMINISTRATOR,)
 _BY_PROCESS = (Role.PROCESS,)
-_ACTIVE_STAGES = {_S.UNPROVED, _S.LIVE}
+_ACTIVE_STAGES = {SubscriptionStage.UNPROVED, SubscriptionStage.LIVE}
 
 # fmt: off
 PROCEDURE: Procedure[SubscriptionAct, SubscriptionStage] = Procedure(
     "subscription",
     (
-        define_transition(_A.SUBSCRIBE, {_S.NEW}, _S.UNPROVED, _ADMINISTRATOR, "administrator:subscription:begun", departure=USUAL),
-        define_transition(_A.PROVE, {_S.UNPROVED}, _S.LIVE, _BY_PROCESS, "receiver:subscription:proved", departure=USUAL),
-        define_transition(_A.CHANGE_KEY, _ACTIVE_STAGES, None, _ADMINISTRATOR, "administrator:subscription:key_changed", departure=USUAL),
-        define_transition(_A.SEND_AGAIN, _ACTIVE_STAGES, None, _ADMINISTRATOR, "administrator:subscription:sent_again", departure=USUAL),
-        define_transition(_A.END, _ACTIVE_STAGES, _S.ENDED, _ADMINISTRATOR, "administrator:subscription:ended", True, departure=USUAL),
-        define_transition(_A.LEAVE, _ACTIVE_STAGES, _S.ENDED, _BY_PROCESS, "receiver:subscription:left", departure=USUAL),
+        define_transition(
+            SubscriptionAct.SUBSCRIBE, at={SubscriptionStage.NEW}, to=SubscriptionStage.UNPROVED, by=_ADMINISTRATOR,
+            tag="administrator:subscription:begun", departure=USUAL,
+        ),
+        define_transition(
+            SubscriptionAct.PROVE, at={SubscriptionStage.UNPROVED}, to=SubscriptionStage.LIVE, by=_BY_PROCESS,
+            tag="receiver:subscription:proved", departure=USUAL,
+        ),
+        define_transition(
+            SubscriptionAct.CHANGE_KEY, at=_ACTIVE_STAGES, by=_ADMINISTRATOR,
+            tag="administrator:subscription:key_changed", departure=USUAL,
+        ),
+        define_transition(
+            SubscriptionAct.SEND_AGAIN, at=_ACTIVE_STAGES, by=_ADMINISTRATOR,
+            tag="administrator:subscription:sent_again", departure=USUAL,
+        ),
+        define_transition(
+            SubscriptionAct.END, at=_ACTIVE_STAGES, to=SubscriptionStage.ENDED, by=_ADMINISTRATOR,
+            tag="administrator:subscription:ended", needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            SubscriptionAct.LEAVE, at=_ACTIVE_STAGES, to=SubscriptionStage.ENDED, by=_BY_PROCESS,
+            tag="receiver:subscription:left", departure=USUAL,
+        ),
     ),
     binds=True,
 )

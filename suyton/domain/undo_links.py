@@ -7,7 +7,7 @@ from datetime import datetime
 
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role
-from suyton.domain.decision.decision import (
+from suyton.domain.decision.procedure import (
     ENTRY_ANNULLED,
     ENTRY_CORRECTED,
     ISSUED_ON_PAPER,

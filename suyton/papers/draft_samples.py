@@ -5,7 +5,8 @@ from datetime import UTC, date, datetime, time
 
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import Decision, DecisionStage, Recipient
+from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.documents import DocumentKind, DocumentReference
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage

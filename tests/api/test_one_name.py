@@ -6,7 +6,7 @@ from api.services.nominees import NomineeFinder, TypedNominee
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import build_already_proposed_error
-from suyton.domain.round.bloc_round import RoundStage
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.terms import SubjectKind
 from suyton.wording import Wording
 from tests.adapters.persistence import samples

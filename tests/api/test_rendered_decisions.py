@@ -26,7 +26,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
-from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import NotAuthorised, NotDrawn, Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage

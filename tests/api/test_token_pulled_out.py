@@ -13,7 +13,8 @@ from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
-from suyton.domain.decision.decision import Decision, DecisionStage
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreFull
 from tests.api.callers import ApiClient, Json, code, fresh_key, sign_in_client

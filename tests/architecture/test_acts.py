@@ -88,7 +88,7 @@ def check_procedure(kind: Kind) -> Iterator[str]:
         yield f'{path_of(acts)}: a member "{act}" of `{acts.__name__}`, and its row in `PROCEDURE`'
     is_undoable = noun in UNDOABLE_NOUNS and act not in FINAL_ACTS
     if is_undoable and any(row.back is None for row in list_rows(kind)):
-        yield f"{path_of(acts)}: `back=` in its row, or else {SAMPLES_FILE}: `FINAL_ACTS`"
+        yield f"{path_of(acts)}: `undone_by=` in its row, or else {SAMPLES_FILE}: `FINAL_ACTS`"
     if act not in TABLES[noun]:
         yield f"tests/domain/authority_table.py: `{act} | stages | roles | next stage | reason`"
     if noun in WORKFLOW_NOUNS and full_name(kind) not in MUST_BE_GIVEN:

@@ -6,9 +6,10 @@ from typing import Any, NamedTuple
 from suyton.domain import subscription
 from suyton.domain.authority import Role
 from suyton.domain.decision import assignment, certificates, decision
+from suyton.domain.decision import procedure as decision_procedure
 from suyton.domain.decision.assignment import AssignmentAct, AssignmentStage
 from suyton.domain.decision.certificates import CertificateAct, CertificateStage
-from suyton.domain.decision.decision import DecisionAct, DecisionStage
+from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.exemplar import exemplar
 from suyton.domain.exemplar.exemplar import ExemplarAct, ExemplarStage
 from suyton.domain.movement import movement
@@ -25,8 +26,10 @@ from suyton.domain.record.fact_acts import FactAct, FactStanding, YearAct, YearS
 from suyton.domain.record.history_import import ImportAct, ImportStage
 from suyton.domain.record.linking import RecordAct, RecordStanding
 from suyton.domain.round import bloc_round
-from suyton.domain.round.bloc_round import RoundAct, RoundStage
-from suyton.domain.sitting.state import PROCEDURE, SittingAct, SittingStage, build_role_scopes
+from suyton.domain.round import procedure as round_procedure
+from suyton.domain.round.procedure import RoundAct, RoundStage
+from suyton.domain.sitting.procedure import PROCEDURE, SittingAct, SittingStage
+from suyton.domain.sitting.state import build_role_scopes
 from suyton.domain.subscription import SubscriptionAct, SubscriptionStage
 from suyton.domain.units import blocs, province_settings
 from suyton.domain.units import changes as unit_changes
@@ -56,9 +59,9 @@ BODY_AND_UNIT = {Role.STANDING_OFFICER: cases.BODY, Role.UNIT_OFFICER: UNIT}
 
 CASE_TYPES = {
     "nomination": CaseType(nomination_procedure.PROCEDURE, NominationAct, NominationStage, AT_NOMINATION),
-    "round": CaseType(bloc_round.PROCEDURE, RoundAct, RoundStage, AT_ROUND),
+    "round": CaseType(round_procedure.PROCEDURE, RoundAct, RoundStage, AT_ROUND),
     "sitting": CaseType(PROCEDURE, SittingAct, SittingStage, build_role_scopes(cases.sitting())),
-    "decision": CaseType(decision.PROCEDURE, DecisionAct, DecisionStage, AT_DECISION),
+    "decision": CaseType(decision_procedure.PROCEDURE, DecisionAct, DecisionStage, AT_DECISION),
     "assignment": CaseType(assignment.PROCEDURE, AssignmentAct, AssignmentStage, AT_ASSIGNMENT),
     "certificate": CaseType(certificates.PROCEDURE, CertificateAct, CertificateStage, AT_CERTIFICATE),
     "subscription": CaseType(subscription.PROCEDURE, SubscriptionAct, SubscriptionStage, ADMINISTRATION),

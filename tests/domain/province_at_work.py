@@ -15,14 +15,8 @@ from suyton.domain.decision import citing, issue, prints
 from suyton.domain.decision import decision as drafting
 from suyton.domain.decision import outcomes as of_decision
 from suyton.domain.decision.annulment import check_entry_annullable
-from suyton.domain.decision.decision import (
-    SIGNED_STAGES,
-    CorrectedDetails,
-    Decision,
-    DecisionKind,
-    DecisionStage,
-    build_recipients,
-)
+from suyton.domain.decision.decision import CorrectedDetails, Decision, DecisionKind, build_recipients
+from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.decision.requests import (
     AnnulEntry,
     CorrectEntry,
@@ -64,15 +58,16 @@ from suyton.domain.request import Request
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round
 from suyton.domain.round import outcomes as of_round
-from suyton.domain.round.bloc_round import RoundStage
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting import ballot as sitting_ballot
 from suyton.domain.sitting import outcomes as of_sitting
 from suyton.domain.sitting import sitting as council
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import Cancel, Convene, Postpone, RecordPresence, SetAsideItem
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
 from tests.domain import cases as samples
 from tests.domain.cases import AGENCY, DAY, HOUR, NOW, paper, rulebook, someone

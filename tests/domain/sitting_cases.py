@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.sitting.state import SittingStage
+from suyton.domain.sitting.procedure import SittingStage
 from tests.domain.cases import member, sitting, someone
 
 

@@ -7,7 +7,8 @@ import pytest
 
 from suyton.domain.authority import Role
 from suyton.domain.decision.changes import apply_later_decisions
-from suyton.domain.decision.decision import DecisionKind, DecisionStage
+from suyton.domain.decision.decision import DecisionKind
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination import requests as on_case
 from suyton.domain.nomination.disclosure import Past, map_field_disclosures

@@ -5,8 +5,9 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.ballot.ballot import Choice
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.sitting import hide_uncounted_opinions
-from suyton.domain.sitting.state import Opinion, SittingStage
+from suyton.domain.sitting.state import Opinion
 from tests.adapters.persistence.samples import NOW, new_nomination, new_sitting, tally
 
 OPINION = Opinion("uv-4", "Ủy viên 4", {new_nomination().id: Choice.YES}, NOW, "Nhất trí")

@@ -14,7 +14,8 @@ from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round as year
 from suyton.domain.round import requests as of_round
 from suyton.domain.round.ballot import SlateExclusion
-from suyton.domain.round.bloc_round import BlocRound, RoundStage, check_may_propose
+from suyton.domain.round.bloc_round import BlocRound, check_may_propose
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import Check, FinalScore
 from tests.domain.cases import (
     DAY,

@@ -10,12 +10,12 @@ from suyton.domain.decision import decision
 from suyton.domain.errors import NoSeats, NotForThisBody, ReasonMissing
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round import bloc_round as year
-from suyton.domain.round.bloc_round import RoundAct, RoundStage
+from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound
 from suyton.domain.rules.rulebook import CandidateRule
 from suyton.domain.rules.terms import Ratio, Station
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import Convene
-from suyton.domain.sitting.state import SittingStage
 from suyton.domain.units.organisation import Council, Seat
 from tests.domain.cases import (
     DAY,

@@ -9,7 +9,7 @@ from suyton.domain import errors
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import ReturnForSupplement
-from suyton.domain.round.bloc_round import RoundStage
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import AdoptScores, OpenRound
 from suyton.domain.units.blocs import (
     BlocYearStage,

@@ -1,11 +1,11 @@
 """An automatic entry on a nomination names the acts that may have caused it."""
 
 from suyton.domain.authority import Role
-from suyton.domain.decision import decision
+from suyton.domain.decision import procedure as decision_procedure
 from suyton.domain.nomination import procedure as nomination_procedure
 from suyton.domain.nomination.causes import BODY_TAGS_TO_LOAD, CAUSING_TAGS
-from suyton.domain.round import bloc_round
-from suyton.domain.sitting import state
+from suyton.domain.round import procedure as round_procedure
+from suyton.domain.sitting import procedure as sitting_procedure
 
 NOBODY_S_ACT = {"agency:consultation:silent", "bloc:nomination:unslated"}
 """A time that is over, and a ballot that came to nothing."""
@@ -17,5 +17,5 @@ def test_somebody_can_be_named_for_all_that_another_body_does():
 
 
 def test_what_is_read_of_the_bodies_is_what_they_enter():
-    bodies = (bloc_round.PROCEDURE, state.PROCEDURE, decision.PROCEDURE)
+    bodies = (round_procedure.PROCEDURE, sitting_procedure.PROCEDURE, decision_procedure.PROCEDURE)
     assert {row.tag for body in bodies for row in body.transitions} >= BODY_TAGS_TO_LOAD

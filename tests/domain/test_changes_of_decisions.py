@@ -3,7 +3,8 @@
 from dataclasses import replace
 
 from suyton.domain.decision.changes import apply_later_decisions
-from suyton.domain.decision.decision import CorrectedDetails, DecisionKind, DecisionStage
+from suyton.domain.decision.decision import CorrectedDetails, DecisionKind
+from suyton.domain.decision.procedure import DecisionStage
 from tests.domain.test_paper_standing import FIRST, ISSUED, SECOND, change
 
 DUTY = "Hoàn thành tốt nhiệm vụ"

@@ -12,7 +12,8 @@ from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR, Assignment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import requests as of_decision
-from suyton.domain.decision.decision import DecisionKind, DecisionStage, list_open_tasks, strike_nomination
+from suyton.domain.decision.decision import DecisionKind, list_open_tasks, strike_nomination
+from suyton.domain.decision.procedure import DecisionStage
 from tests.domain.cases import DAY, NOW, PROVINCE, act, assignment, decision, done, someone
 from tests.domain.papers import NUMBERED_FILE, PREPARED_FILE, SEALED_FILE, SIGNED_FILE, numbered, prepared, signed
 

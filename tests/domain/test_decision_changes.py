@@ -7,7 +7,8 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.authority import Role
 from suyton.domain.decision import decision as drafting
-from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Reassign, StrikeRecipient, WordMerit
 from suyton.domain.decision.signing import hash_decision_content
 from suyton.domain.nomination.incidents import CancellationGround, Recovery

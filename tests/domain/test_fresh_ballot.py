@@ -17,7 +17,8 @@ from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round as year
 from suyton.domain.round import outcomes
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound
 from suyton.domain.sitting.minutes import build_round_minutes
 from tests.domain.cases import (

@@ -3,7 +3,7 @@
 import pytest
 
 from suyton.domain.ballot.ballot import Meeting, build_meeting_audit_facts, build_meeting_place_and_tellers
-from suyton.domain.round.bloc_round import RoundStage
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import OpenBallot
 from suyton.domain.sitting.requests import RecordPresence
 from tests.domain.cases import DAY, NOW, bloc_round, done, proposed

@@ -10,12 +10,13 @@ from hypothesis import strategies as st
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import Choice, LineResult, Tally, TallyLine, tally_ballot
 from suyton.domain.ballot.ties import SecondBallot
-from suyton.domain.round.bloc_round import RoundStage
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.terms import Recusal, Unreturned
 from suyton.domain.sitting import sitting as council
 from suyton.domain.sitting.minutes import build_round_minutes, build_sitting_minutes, compute_basis_points
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import BreakTie
-from suyton.domain.sitting.state import Guest, ItemVote, Opinion, Sitting, SittingStage
+from suyton.domain.sitting.state import Guest, ItemVote, Opinion, Sitting
 from suyton.domain.sitting.vote_entitlement import count_electorate
 from suyton.domain.units.organisation import Seat
 from tests.domain.cases import (

@@ -8,13 +8,14 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.decision.decision import DecisionKind, DecisionStage, Recipient
+from suyton.domain.decision.decision import DecisionKind, Recipient
 from suyton.domain.decision.issue import (
     calculate_prize,
     check_prizes_match_wage,
     deduct_prize_already_paid,
     with_calculated_prizes,
 )
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import DocumentNotPrepared, PrizeUncertain, WageChanged
 from suyton.domain.rules.terms import AwardCategory, BaseWage, Prize, SubjectKind
 from tests.domain.cases import FLAG, SOURCE, award_rule, decision, rulebook

@@ -8,8 +8,9 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, pr
 
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.decision.decision import DecisionKind, DecisionStage
+from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.prints import extract_print_content
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination import requests as on_case
 from suyton.domain.nomination.incidents import HoldConclusion
@@ -17,8 +18,9 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import MERIT_ROUTE, CommendationKind, CutOff, Route, Silence, Station
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import SetAsideItem
-from suyton.domain.sitting.state import Aside, SittingStage
+from suyton.domain.sitting.state import Aside
 from tests.domain.cases import MERIT, OTHER_UNIT, SOURCE, UNIT, award_rule, nomination, rulebook, someone
 from tests.domain.province_at_work import DOSSIER, SECRETARY, ProvinceAtWork, request_for
 

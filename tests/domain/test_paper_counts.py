@@ -15,8 +15,8 @@ from suyton.domain.nomination.requests import AnnulPaperVote
 from suyton.domain.rules.terms import PaperForm, Recusal
 from suyton.domain.sitting import paper_vote
 from suyton.domain.sitting.minutes import build_sitting_minutes
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import ConfirmPaperCount, EnterPaperCount
-from suyton.domain.sitting.state import SittingStage
 from tests.domain.cases import NOW, done, nomination, paper, rulebook, sitting, someone
 
 SECRETARY, OFFICE = someone(Role.COUNCIL_SECRETARY), someone(Role.STANDING_OFFICER)

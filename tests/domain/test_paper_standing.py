@@ -4,8 +4,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
 
-from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.issue import PaperStanding, build_public_decision_status
+from suyton.domain.decision.procedure import DecisionStage
 from tests.domain.cases import decision, paper
 
 ISSUED = replace(

@@ -8,7 +8,7 @@ import pytest
 
 from suyton.domain.decision.assignment import AssignmentStage
 from suyton.domain.decision.certificates import CertificateStage
-from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.exemplar.exemplar import ExemplarStage
 from suyton.domain.movement.movement import MovementStage
 from suyton.domain.nomination.procedure import CLOSED_STAGES, HIGHER_ANSWER_STAGES, NominationAct, NominationStage
@@ -16,8 +16,8 @@ from suyton.domain.person import PersonStage
 from suyton.domain.procedure import Transition
 from suyton.domain.record.fact_acts import FactStanding, YearStanding
 from suyton.domain.record.linking import RecordStanding
-from suyton.domain.round.bloc_round import RoundStage
-from suyton.domain.sitting.state import SittingStage
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.subscription import SubscriptionStage
 from tests.domain.case_types import CASE_TYPES
 

@@ -8,7 +8,8 @@ import pytest
 
 from suyton.domain import errors
 from suyton.domain.authority import Role
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import AdoptScores, CrossCheckScore, SubmitSelfScore
 from suyton.domain.round.score_table import FinalScore, FinalSheet, SheetKind
 from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, OnSheets, ScoredStep, SubmitSelfSheet

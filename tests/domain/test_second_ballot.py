@@ -14,7 +14,8 @@ from suyton.domain.nomination import incidents
 from suyton.domain.procedure import Step
 from suyton.domain.round import bloc_round as year
 from suyton.domain.round import outcomes
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import BreakTie, HoldSecondBallot, ReportRound
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import PaperForm, TieRule

@@ -10,7 +10,8 @@ from suyton.domain.ballot.ballot import Choice, tally_ballot
 from suyton.domain.sitting import outcomes
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting as council
-from suyton.domain.sitting.state import Aside, Sitting, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Aside, Sitting
 from tests.domain.cases import DAY, MERIT, NOW, act, award_rule, ballot, done, member, rulebook
 from tests.domain.sitting_cases import SECRETARY, VOTING
 from tests.domain.tied_cases import ELECTORATE, SLATE, A, B, C, first, results, rule_of, second_count

@@ -14,7 +14,8 @@ from suyton.domain.rules.terms import Ratio, Station
 from suyton.domain.sitting import ballot as sitting_ballot
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting as council
-from suyton.domain.sitting.state import Aside, Sitting, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Aside, Sitting
 from tests.domain.cases import (
     COUNCIL,
     DAY,

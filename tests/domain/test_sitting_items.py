@@ -11,8 +11,9 @@ from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.rules.terms import VoteBy, VotingForms
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting.items import merge_item_tallies
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import CloseItem, OpenItem, RecordPresence, SetAsideItem
-from suyton.domain.sitting.state import Aside, Sitting, SittingStage
+from suyton.domain.sitting.state import Aside, Sitting
 from suyton.wording import Wording
 from tests.domain.cases import DAY, MERIT, NOW, act, ballot_rule, done, rulebook
 from tests.domain.sitting_cases import SECRETARY, VOTING

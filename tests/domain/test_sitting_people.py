@@ -10,7 +10,8 @@ from suyton.domain.authority import Role
 from suyton.domain.rules.terms import StandIns
 from suyton.domain.sitting import people as sitting_people
 from suyton.domain.sitting import requests as of_sitting
-from suyton.domain.sitting.state import Guest, Sitting, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Guest, Sitting
 from suyton.domain.units.organisation import Seat
 from tests.domain.cases import COUNCIL, DAY, NOW, done, member, paper, rulebook, someone
 from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, members

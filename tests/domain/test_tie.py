@@ -13,11 +13,12 @@ from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.errors import NotInTheChair, TieBreakWrong
 from suyton.domain.round import bloc_round as year
 from suyton.domain.round import requests as round_requests
-from suyton.domain.round.bloc_round import RoundStage
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.terms import Ratio, TieRule
 from suyton.domain.sitting import requests as sitting_requests
 from suyton.domain.sitting import sitting as council
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import Seat
 from tests.domain.cases import (
     MERIT,

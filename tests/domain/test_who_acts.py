@@ -8,7 +8,7 @@ from suyton.domain.authority import Actor, Appointment, PaperAssignment, Role
 from suyton.domain.ballot.paper_count import list_confirmation_tasks
 from suyton.domain.decision.assignment import record_paper_assignment
 from suyton.domain.errors import DomainError
-from suyton.domain.round.bloc_round import RoundStage
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import CrossCheckScore
 from suyton.domain.sitting.requests import ConfirmPaperCount, RecordStandIn
 from suyton.domain.sitting.state import build_role_scopes

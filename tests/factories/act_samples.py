@@ -34,11 +34,12 @@ from suyton.domain.nomination.procedure import STAGES_AFTER_VOTE, NominationAct
 from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round
 from suyton.domain.round import sheets
-from suyton.domain.round.bloc_round import BlocRound, RoundAct
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.score_table import Criterion, ScoreLine, ScoreTable
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting import requests as on_sitting
-from suyton.domain.sitting.state import SittingAct
+from suyton.domain.sitting.procedure import SittingAct
 
 
 def _find_subclasses(base: type[Any]) -> Iterator[type[Request[Any]]]:

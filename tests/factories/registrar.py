@@ -17,12 +17,12 @@ from suyton.domain.ballot.published import PublishedCount
 from suyton.domain.decision.decision import (
     Decision,
     DecisionKind,
-    DecisionStage,
     build_ballot_candidate,
     build_change_recipients,
     build_recipients,
 )
 from suyton.domain.decision.issue import record_numbered_paper, with_signing_capacity
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Draft, DrawnPaper, Issue, Number, Prepare, Sign
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from api.services.temporal.sender import SentAct
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
-from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Number, Prepare
 from suyton.domain.errors import AwardAlreadyHeld, AwardRepeated
 from suyton.domain.openings import Granting

@@ -10,7 +10,7 @@ from suyton.domain.audit import Entry
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
-from suyton.domain.sitting.state import SittingStage
+from suyton.domain.sitting.procedure import SittingStage
 from tests.factories.blanks import FLAG
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in

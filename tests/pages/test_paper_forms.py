@@ -11,7 +11,7 @@ from suyton.domain.round import requests as of_round
 from suyton.domain.rules.terms import PaperForm
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting
-from suyton.domain.sitting.state import SittingStage
+from suyton.domain.sitting.procedure import SittingStage
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import Registrar
 from tests.pages.form_requests import SOON, SOON_UTC

@@ -3,7 +3,7 @@
 import pytest
 
 from suyton.demo.council_story import KEY_PASSWORD
-from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.procedure import DecisionStage
 from tests.api.test_signing_batches import drafted
 from tests.pages.hands import Hand, hand
 from tests.support.not_run import needs_chromium

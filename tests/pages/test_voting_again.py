@@ -11,7 +11,8 @@ from suyton.domain.nomination.requests import AnswerComplaint, Complain
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round
 from suyton.domain.round import requests as of_round
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import Registrar
 from tests.pages.form_requests import SOON, SOON_UTC

@@ -17,20 +17,11 @@ from suyton.domain.record.record import (
     Share,
     SubjectRecord,
 )
-from suyton.domain.round.bloc_round import RoundStage
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import Criterion, CriterionKind, KeptSheet, ScoreLine, ScoreTable
 from suyton.domain.rules.terms import Ratio, SubjectKind
-from suyton.domain.sitting.state import (
-    Aside,
-    DifferingOpinion,
-    Guest,
-    Opinion,
-    SetAside,
-    Sitting,
-    SittingStage,
-    StandIn,
-    TieBreak,
-)
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Aside, DifferingOpinion, Guest, Opinion, SetAside, Sitting, StandIn, TieBreak
 from suyton.domain.units.organisation import BlocYear, Seat, Unit
 from tests.factories.blanks import FLAG, MERIT, blank_nomination, blank_round
 

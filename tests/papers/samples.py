@@ -6,7 +6,8 @@ from datetime import UTC, date, datetime
 from suyton.adapters.documents.offices import read_office_file
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
-from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, Recipient
+from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import SubjectKind

@@ -4,7 +4,7 @@ import pytest
 
 from api.services.temporal.lost_updates import SETTLED_AFTER, LostUpdateRecovery
 from suyton.domain.decision.certificates import seal_holder_id
-from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import (
     AnnulEntry,
     CorrectEntry,

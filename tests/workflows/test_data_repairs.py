@@ -10,7 +10,8 @@ from suyton.domain.decision.requests import IssueOnPaper
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.requests import RecordRecovery
 from suyton.domain.procedure import Act
-from suyton.domain.sitting.state import Aside, SetAside, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Aside, SetAside
 from tests.adapters.persistence.wrong_data import Awards
 from tests.paths.decision import granted
 from tests.support.invariants import assert_invariants_hold, list_violations

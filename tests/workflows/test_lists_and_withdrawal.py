@@ -6,7 +6,7 @@ from datetime import timedelta
 import pytest
 from temporalio.service import RPCError
 
-from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import AlreadySigned, DocumentNotPrepared, DomainError, NominationNotReady, WrongStage
 from suyton.domain.round.requests import ReportRound
 from tests.fixtures.offices import office_on

@@ -30,7 +30,8 @@ from suyton.adapters.persistence.undo_notices import make_undo_notice
 from suyton.domain.authority import SYSTEM_ACTOR, PaperAssignment, Role
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, Voter
 from suyton.domain.decision.assignment import ENDED, ENTERED, revoke_assignment
-from suyton.domain.decision.decision import PROCEDURE, DecisionStage, strike_nomination
+from suyton.domain.decision.decision import strike_nomination
+from suyton.domain.decision.procedure import PROCEDURE, DecisionStage
 from suyton.domain.decision.requests import REQUESTS as ON_DECISIONS
 from suyton.domain.decision.requests import StrikeRecipient
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, TooManyVotes
@@ -48,9 +49,10 @@ from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round
 from suyton.domain.round.score_table import FinalScore, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import REQUESTS as ON_SITTINGS
 from suyton.domain.sitting.requests import AddItems, Cancel
-from suyton.domain.sitting.state import Opinion, SittingStage
+from suyton.domain.sitting.state import Opinion
 from suyton.domain.units.organisation import UnitHistories, UnitHistory
 from suyton.ports import Notice
 from suyton.wording import LANGUAGES, Wording

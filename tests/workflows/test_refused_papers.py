@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.decision.certificates import seal_holder_id
-from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Issue, Sign, StrikeRecipient
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import (

@@ -13,7 +13,7 @@ from temporalio.client import WorkflowExecutionStatus
 from activities.documents import DocumentActivities
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.documents.store import FolderStore
-from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import BallotKeyMissing, DocumentDamaged, StoreFull
 from tests.fixtures.offices import office_on
 from tests.support.waiting import until

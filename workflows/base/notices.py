@@ -31,10 +31,12 @@ from suyton.domain.procedure import CaseT
 from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round
 from suyton.domain.round import sheets
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting import requests as on_sitting
-from suyton.domain.sitting.state import Sitting, SittingAct, SittingStage
+from suyton.domain.sitting.procedure import SittingAct, SittingStage
+from suyton.domain.sitting.state import Sitting
 from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from suyton.ports import Notice
 from workflows.base import patches

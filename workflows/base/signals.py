@@ -16,39 +16,14 @@ from activities.register import RegisterActivities
 from suyton.domain.nomination import incidents
 from suyton.domain.nomination.bodies import AddressedAct, BodyAct
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from workflows.base import ids, options, patches
 from workflows.base.activity_calls import call_activity
 from workflows.base.search_attributes import build_child_search_attributes
 from workflows.messages import NominationCase, NominationWithdrawn, Unheard
 
-LIST_SIGNALS = {
-    NominationAct.PLACE_ON_SLATE: "placed_on_ballot",
-    NominationAct.PLACE_ON_FRESH_BALLOT: "placed_on_fresh_ballot",
-    NominationAct.TAKE_OFF_SLATE: "taken_off_ballot",
-    NominationAct.NOTE_TIE: "vote_tied",
-    NominationAct.ACCLAIM: "bloc_endorsed",
-    NominationAct.NOT_ACCLAIM: "bloc_declined",
-    NominationAct.REPORT: "bloc_reported",
-    NominationAct.PLACE_ON_AGENDA: "placed_on_agenda",
-    NominationAct.TAKE_OFF_AGENDA: "taken_off_agenda",
-    NominationAct.NOTE_PUT_OFF: "sitting_postponed",
-    NominationAct.HOLD_AT_COUNCIL: "council_put_on_hold",
-    NominationAct.SEND_TO_APPRAISAL: "council_sent_back",
-    NominationAct.RECOMMEND: "council_recommended",
-    NominationAct.NOT_RECOMMEND: "council_declined",
-    NominationAct.PLACE_ON_DECISION: "placed_in_draft",
-    NominationAct.SEND_BACK: "taken_out_of_draft",
-    NominationAct.AWARD: "awarded",
-    NominationAct.FORWARD: "forwarded",
-    NominationAct.NOTE_NUMBER: "decision_renumbered",
-    NominationAct.CORRECT: "award_corrected",
-    NominationAct.CANCEL: "award_cancelled",
-    NominationAct.UNDO_DECISION: "decision_annulled",
-    NominationAct.UNDO_CORRECTION: "correction_annulled",
-    NominationAct.UNDO_CANCELLATION: "cancellation_annulled",
-}
+LIST_SIGNALS = {row.act: row.signal for row in PROCEDURE.transitions if row.signal}
 """The name of the signal that carries each act of a list to a nomination."""
 
 C = TypeVar("C", bound=type)

@@ -9,10 +9,10 @@ from datetime import datetime
 
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Actor, Role
-from suyton.domain.decision.decision import PROCEDURE as OF_DECISIONS
+from suyton.domain.decision.procedure import PROCEDURE as OF_DECISIONS
 from suyton.domain.nomination.procedure import PROCEDURE as OF_NOMINATIONS
-from suyton.domain.round.bloc_round import PROCEDURE as OF_ROUNDS
-from suyton.domain.sitting.state import PROCEDURE as OF_SITTINGS
+from suyton.domain.round.procedure import PROCEDURE as OF_ROUNDS
+from suyton.domain.sitting.procedure import PROCEDURE as OF_SITTINGS
 
 _ACT_TAGS_BY_CASE_TYPE: Mapping[str, frozenset[tuple[str, str]]] = {
     procedure.noun: frozenset((row.act.value, row.tag) for row in procedure.transitions)

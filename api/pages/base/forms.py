@@ -28,7 +28,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentReference
 from suyton.domain.event import UNDO_ACT_BY_TAG
 from suyton.domain.names import fix_all_caps, has_visible_text, normalize_typed_text
-from suyton.domain.sitting.state import SittingAct
+from suyton.domain.sitting.procedure import SittingAct
 from suyton.wording import Language
 
 EnumT = TypeVar("EnumT", bound=StrEnum)

@@ -27,16 +27,21 @@ from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.yearly_table import MovementCategory, TableLine, YearlyTable, get_reporting_period
 
-_S = NominationStage
-
 STAGES_BY_STATION: Mapping[str, tuple[NominationStage, ...]] = {
-    "bloc": (_S.IN_BLOC, _S.IN_BALLOT, _S.AWAITING_FRESH_BALLOT, _S.ACCLAIMED, _S.AWAITING_UNIT_DECISION, _S.RETURNED),
-    "appraisal": (_S.IN_APPRAISAL,),
-    "to_council": (_S.AWAITING_COUNCIL,),
-    "council": (_S.IN_COUNCIL,),
-    "signing": (_S.AWAITING_OPINIONS, _S.AWAITING_DECISION, _S.IN_SIGNING),
-    "forwarded": (_S.FORWARDED,),
-    "honoured": (_S.AWARDED,),
+    "bloc": (
+        NominationStage.IN_BLOC,
+        NominationStage.IN_BALLOT,
+        NominationStage.AWAITING_FRESH_BALLOT,
+        NominationStage.ACCLAIMED,
+        NominationStage.AWAITING_UNIT_DECISION,
+        NominationStage.RETURNED,
+    ),
+    "appraisal": (NominationStage.IN_APPRAISAL,),
+    "to_council": (NominationStage.AWAITING_COUNCIL,),
+    "council": (NominationStage.IN_COUNCIL,),
+    "signing": (NominationStage.AWAITING_OPINIONS, NominationStage.AWAITING_DECISION, NominationStage.IN_SIGNING),
+    "forwarded": (NominationStage.FORWARDED,),
+    "honoured": (NominationStage.AWARDED,),
 }
 """The stages, grouped as users know them, in the order of the procedure."""
 

@@ -13,7 +13,8 @@ from api.pages.base.reviews import require_review_confirmed
 from api.pages.decisions.recipient_labels import build_recipient_labels
 from api.services.queries.history_search import matches_search_query
 from api.web.routing import create_page_router
-from suyton.domain.decision.decision import PROCEDURE, Decision, DecisionAct, build_role_scopes
+from suyton.domain.decision.decision import Decision, build_role_scopes
+from suyton.domain.decision.procedure import PROCEDURE, DecisionAct
 from suyton.domain.decision.requests import WordMerit
 
 router = create_page_router("/decisions")

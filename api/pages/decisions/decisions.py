@@ -80,17 +80,9 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import requests as of_decision
 from suyton.domain.decision.briefing import Briefing
-from suyton.domain.decision.decision import (
-    NO_CORRECTIONS,
-    PROCEDURE,
-    CorrectedDetails,
-    Decision,
-    DecisionAct,
-    DecisionKind,
-    DecisionStage,
-    build_role_scopes,
-)
+from suyton.domain.decision.decision import NO_CORRECTIONS, CorrectedDetails, Decision, DecisionKind, build_role_scopes
 from suyton.domain.decision.issue import PaperStage, map_files_by_stage
+from suyton.domain.decision.procedure import PROCEDURE, DecisionAct, DecisionStage
 from suyton.domain.errors import DomainError, NotAScan
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.openings import Cancellation, Correction, Granting

@@ -16,8 +16,9 @@ from api.services.papers.previews import PdfPreview
 from api.web.templating import build_case_url
 from suyton.domain.audit import hash_user_input
 from suyton.domain.authority import Role
-from suyton.domain.decision.decision import Decision, DecisionAct, DecisionKind
+from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.prints import Print, PrintContent, extract_print_content
+from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.decision.requests import (
     PAPER_ORIGINAL_KIND,
     AnnulEntry,

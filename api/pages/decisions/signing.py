@@ -34,7 +34,8 @@ from suyton.adapters.persistence.todos import Todo
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision.briefing import Briefing
 from suyton.domain.decision.certificates import seal_holder_id
-from suyton.domain.decision.decision import Decision, DecisionStage
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import SendBack
 from suyton.domain.decision.signing import (
     RUNNING_BATCH_STATUSES,

@@ -42,20 +42,15 @@ from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import BLOC_ROLES, Role, build_bloc_year_scope, extract_bloc_id
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import (
-    SIGN_ON_PAPER,
-    SIGNER_TASKS,
-    Decision,
-    DecisionAct,
-    DecisionKind,
-    DecisionStage,
-)
+from suyton.domain.decision.decision import SIGN_ON_PAPER, SIGNER_TASKS, Decision, DecisionKind
+from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.nomination.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.record import Answer
 from suyton.domain.round.bloc_round import BlocRound, build_round_id
 from suyton.domain.round.scores import count_scores_awaited
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
 from suyton.domain.units.organisation import Bloc
 

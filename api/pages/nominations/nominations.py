@@ -84,7 +84,8 @@ from suyton.domain.record.identity import describe_record
 from suyton.domain.record.record import Answer, FactKind, RatingLevel, build_fact_code
 from suyton.domain.request import Request
 from suyton.domain.round.ballot import has_missed_ballot
-from suyton.domain.round.bloc_round import BlocRound, RoundAct, RoundStage
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.score_table import ScoreLine, compute_unit_ranks
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import Station, SubjectKind, Unproven
@@ -94,8 +95,9 @@ from suyton.domain.sitting.minutes import (
     build_round_minutes,
     build_sitting_minutes,
 )
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.sitting import COUNTED_STAGES
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
 from suyton.papers.merits import format_merit_citation
 

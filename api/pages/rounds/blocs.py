@@ -14,7 +14,7 @@ from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
 from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.openings import YearWithPlan, YearWithScores
-from suyton.domain.round.bloc_round import PROCEDURE, RoundAct, RoundStage
+from suyton.domain.round.procedure import PROCEDURE, RoundAct, RoundStage
 from suyton.domain.units.blocs import PROCEDURE as ROTATION
 from suyton.domain.units.blocs import BlocYearStage, get_or_derive_bloc_year, list_members_leader_first
 from suyton.domain.units.changes import build_role_scopes, build_unit_manager_scopes

@@ -11,8 +11,9 @@ from api.pages.rounds import rounds, score_tables
 from api.web.routing import create_page_router
 from suyton.adapters.spreadsheets.criteria_lists import TypedCriterion
 from suyton.domain.round import bloc_round
-from suyton.domain.round.bloc_round import BlocRound, RoundAct
+from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.criteria_review import CriterionAdvice, analyse_score_criteria
+from suyton.domain.round.procedure import RoundAct
 
 router = create_page_router("/rounds/{round_id}/criteria")
 

@@ -52,17 +52,10 @@ from suyton.domain.procedure import may_undo_last_act
 from suyton.domain.round import requests as of_round
 from suyton.domain.round import score_table
 from suyton.domain.round.ballot import SlateExclusion, find_ballot_exclusion_reason, preview_bloc_ballot
-from suyton.domain.round.bloc_round import (
-    PROCEDURE,
-    BlocRound,
-    RoundAct,
-    RoundStage,
-    build_award_ballot_rule,
-    build_role_scopes,
-    count_leading_places,
-)
+from suyton.domain.round.bloc_round import BlocRound, build_award_ballot_rule, build_role_scopes, count_leading_places
 from suyton.domain.round.parents import limit_actor_to_round
 from suyton.domain.round.plan import list_yearly_unit_merit_awards
+from suyton.domain.round.procedure import PROCEDURE, RoundAct, RoundStage
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import count_scores_awaited, may_cross_check
 from suyton.domain.rules.rulebook import AwardRule, Rulebook

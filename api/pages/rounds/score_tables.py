@@ -35,7 +35,8 @@ from suyton.adapters.spreadsheets.criteria_lists import (
     parse_pasted_criteria,
     read_criteria,
 )
-from suyton.domain.round.bloc_round import BlocRound, RoundAct
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.wording import LANGUAGES

@@ -16,7 +16,8 @@ from api.pages.rounds import rounds
 from api.pages.rounds.leading_places import list_awards_of_leaders
 from api.web.middleware.body_limit import MOST_FIELDS
 from api.web.routing import create_page_router
-from suyton.domain.round.bloc_round import BlocRound, RoundAct
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.requests import AdoptScores, AssignChecks, suggest_cross_checkers
 from suyton.domain.round.score_table import (
     Check,

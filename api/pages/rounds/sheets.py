@@ -22,7 +22,8 @@ from suyton.adapters.spreadsheets import sheet_reading
 from suyton.domain import errors
 from suyton.domain.documents import DocumentReference
 from suyton.domain.round import score_table
-from suyton.domain.round.bloc_round import BlocRound, RoundAct
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.score_table import ZERO, ScoreLine, ScoreTable, SheetLine
 from suyton.domain.round.scores import get_score_table, may_cross_check
 from suyton.domain.round.sheets import CrossCheckSheet, SubmitSelfSheet

@@ -64,9 +64,10 @@ from suyton.domain.procedure import Act
 from suyton.domain.record.identity import check_personal_details
 from suyton.domain.record.record import Fact
 from suyton.domain.round import bloc_round
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.parents import check_parent_may_propose
 from suyton.domain.round.plan import narrow_rulebook_for_round
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.rules import sharing
 from suyton.domain.rules.rulebook import AwardRule, Rulebook

@@ -17,7 +17,8 @@ from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
-from suyton.domain.decision.decision import Decision, DecisionStage, check_actor_is_signer
+from suyton.domain.decision.decision import Decision, check_actor_is_signer
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare, Sign
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.documents import DocumentReference

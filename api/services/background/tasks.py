@@ -31,7 +31,7 @@ from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
 from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.decision import signing as signing_batch
-from suyton.domain.decision.decision import PROCEDURE as DECISIONS
+from suyton.domain.decision.procedure import PROCEDURE as DECISIONS
 from suyton.domain.decision.signing import BatchAct, SigningBatch
 from suyton.domain.errors import DomainError, EngineAway, Unsettled
 from workflows.base.ids import TASK_QUEUE, build_update_id

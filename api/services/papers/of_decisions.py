@@ -16,7 +16,7 @@ from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.citing import sync_change_with_grant
-from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.issue import (
     check_may_print_certificates,
     deduct_other_title_prizes,
@@ -27,6 +27,7 @@ from suyton.domain.decision.issue import (
     with_calculated_prizes,
     with_recipients,
 )
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.documents import DocumentKind, DraftPaper
 from suyton.domain.errors import NotDrawn, PrizeUncertain

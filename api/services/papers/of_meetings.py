@@ -11,8 +11,10 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, LineResult
 from suyton.domain.ballot.paper_count import list_confirmed_counts
 from suyton.domain.documents import DocumentKind
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Sitting
 from suyton.domain.sitting.timeline import read_sitting_timeline
 from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.council_minutes import build_council_minutes

@@ -16,7 +16,8 @@ from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.audit import Entry
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.changes import correct_recipient
-from suyton.domain.decision.decision import SIGNED_STAGES, Decision, DecisionKind, DecisionStage, Recipient
+from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
+from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage

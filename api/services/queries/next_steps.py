@@ -17,18 +17,23 @@ from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
-from suyton.domain.decision.decision import Decision, DecisionAct
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import list_available_requests
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.record.fact_acts import FactAct
 from suyton.domain.round import bloc_round
-from suyton.domain.round.bloc_round import BlocRound, RoundAct, RoundStage
+from suyton.domain.round import procedure as round_procedure
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.scores import NO_SCORE
 from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting import items, state
-from suyton.domain.sitting.state import Sitting, SittingAct, SittingStage
+from suyton.domain.sitting import procedure as sitting_procedure
+from suyton.domain.sitting.procedure import SittingAct, SittingStage
+from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
 from suyton.domain.units.blocs import BlocAct
 
@@ -95,9 +100,11 @@ def _may_do_task(case: StoredCase, task: Task, actor: Actor, at: datetime) -> bo
     if actor.holds(task.role, task.scope_id, at):
         return True
     if isinstance(case, BlocRound) and task.role is Role.BLOC_LEADER:
-        return task.act in bloc_round.PROCEDURE.open_acts(case.stage, actor, bloc_round.build_role_scopes(case), at)
+        return task.act in round_procedure.PROCEDURE.open_acts(
+            case.stage, actor, bloc_round.build_role_scopes(case), at
+        )
     if isinstance(case, Sitting):
-        return task.act in state.PROCEDURE.open_acts(case.stage, actor, state.build_role_scopes(case), at)
+        return task.act in sitting_procedure.PROCEDURE.open_acts(case.stage, actor, state.build_role_scopes(case), at)
     return False
 
 

@@ -11,8 +11,9 @@ from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.adapters.rules.retention import GRANTED_STAGES, load_retention_periods
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import Decision, DecisionStage
+from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import get_decision_date
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.units.province_settings import Handover
 from suyton.ports import Rulebooks

@@ -18,7 +18,7 @@ from suyton.domain.authority import Appointment, Role
 from suyton.domain.consistency import actors, remedies
 from suyton.domain.consistency.actors import Appointments, OfficerAct, ParentAct, UnitChange
 from suyton.domain.decision import assignment
-from suyton.domain.decision.decision import SIGNED_STAGES
+from suyton.domain.decision.procedure import SIGNED_STAGES
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.person import ABSENCE_TAG, APPOINTED_TAG, account_chain_id
 from suyton.domain.units.changes import MERGED, PARENT_NAME_FACT, PARENT_SET, RESPELLED

@@ -19,7 +19,7 @@ from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.adapters.persistence.unit_histories import read_unit_histories
 from suyton.domain.authority import Role
-from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import AllowanceBelowUse
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import allowance_use

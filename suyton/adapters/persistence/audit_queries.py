@@ -54,7 +54,7 @@ from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page
 from suyton.domain.audit import BrokenLink, Entry, Receipt, SealedEntry
 from suyton.domain.calendar import HANOI, end_of_day
-from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.redaction import redact_decision_entry
 from suyton.domain.decision.signatures import SIGNATURE_TAGS, read_recorded_signature
 from suyton.domain.nomination.causes import (

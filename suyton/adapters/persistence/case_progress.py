@@ -18,9 +18,11 @@ from suyton.adapters.persistence.tables.cases import (
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.nomination.bodies import LISTING_STAGES
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting import items, vote_entitlement
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Sitting
 
 _ROWS: Mapping[str, type[CaseRow]] = {
     "nomination": NominationRow,

@@ -46,8 +46,9 @@ from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.consistency import decisions, nominations, records, remedies, votes
 from suyton.domain.consistency.decisions import DuplicateNumberFinder, LoggedAct
 from suyton.domain.consistency.nominations import SentNotice
-from suyton.domain.decision.decision import SIGNED_STAGES, Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.issue import get_decision_date
+from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.invariants import VIOLATION_ACCEPTED, Invariant, Violation
 from suyton.domain.nomination.appraisal import build_honour_id
 from suyton.domain.nomination.nomination import Nomination
@@ -57,7 +58,8 @@ from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.terms import BaseWage
 from suyton.domain.sitting import sitting as sittings
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
 
 T = TypeVar("T")

@@ -43,8 +43,8 @@ from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.calendar import end_of_day
 from suyton.domain.consistency import records
 from suyton.domain.consistency.decisions import list_number_repair_acts
-from suyton.domain.decision import decision as drafting
 from suyton.domain.decision.issue import deduct_other_title_prizes, get_decision_date, with_calculated_prizes
+from suyton.domain.decision.procedure import ENTRY_CORRECTED, ISSUED_ON_PAPER
 from suyton.domain.errors import Unknown
 from suyton.domain.invariants import DECISION_REPAIRED, RECORD_REPAIRED, VIOLATION_ACCEPTED, Invariant, Violation
 from suyton.domain.nomination import appraisal
@@ -169,7 +169,7 @@ def _repair_subject_name(session: Session, head: ChainRow, subject_id: str, at: 
 def _recalculate_prizes(session: Session, head: ChainRow, row: DecisionRow, at: datetime) -> None:
     """Recalculate the prizes for the decision's date, from the wages known when that date was entered."""
     before, tables = row.state, read_wage_tables(session)
-    dating = {drafting.ISSUED_ON_PAPER, drafting.ENTRY_CORRECTED}
+    dating = {ISSUED_ON_PAPER, ENTRY_CORRECTED}
     entered = max(one.entry.at for one in read_chain_entries(session, before.chain) if one.entry.tag in dating)
     table = [tables[0], *(one for one in tables if one.known_since <= entered)][-1]
     case = session.get_one(NominationRow, before.standing[0].nomination_id).state

@@ -7,7 +7,8 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.domain.decision import citing
-from suyton.domain.decision.decision import SIGNED_STAGES, Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.errors import AlreadyCancelled, DocumentNotPrepared, DossierDestroyed, GrantChanged
 from suyton.domain.nomination.nomination import Nomination
 

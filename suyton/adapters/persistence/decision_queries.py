@@ -17,8 +17,9 @@ from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionRo
 from suyton.adapters.persistence.title_prizes import map_prize_deductions
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page, require_found
 from suyton.domain.calendar import HANOI, end_of_day
-from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, format_decision_number
+from suyton.domain.decision.decision import Decision, DecisionKind, format_decision_number
 from suyton.domain.decision.issue import PaperStage, map_files_by_stage
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.redaction import redact_decision
 
 

@@ -7,18 +7,14 @@ from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Author
-from suyton.domain.decision.decision import (
-    ENTRY_CORRECTED,
-    PROCEDURE,
-    Decision,
-    DecisionAct,
-    check_not_drafted_by_signer,
-)
+from suyton.domain.decision.decision import Decision, check_not_drafted_by_signer
+from suyton.domain.decision.procedure import ENTRY_CORRECTED, PROCEDURE, DecisionAct
 from suyton.domain.procedure import Step
 
-_A = DecisionAct
 _SIGNER_TAGS = {
-    row.tag for row in PROCEDURE.transitions if row.act in {_A.REASSIGN, _A.SIGN, _A.HAND_IN, _A.ISSUE_ON_PAPER}
+    row.tag
+    for row in PROCEDURE.transitions
+    if row.act in {DecisionAct.REASSIGN, DecisionAct.SIGN, DecisionAct.HAND_IN, DecisionAct.ISSUE_ON_PAPER}
 }
 
 

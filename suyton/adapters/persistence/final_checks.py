@@ -27,7 +27,8 @@ from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import UNMET_CONDITIONS_FACT
 from suyton.domain.authority import Role
 from suyton.domain.consistency.nominations import find_decision_date
-from suyton.domain.decision.decision import SIGNED_STAGES, Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances

@@ -21,9 +21,9 @@ from suyton.adapters.persistence.tables.cases import (
 )
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.departures import ExceptionKind
-from suyton.domain.round.bloc_round import RoundStage
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.task import Task
 
 

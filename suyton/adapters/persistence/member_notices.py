@@ -4,7 +4,8 @@ from collections.abc import Iterator
 
 from suyton.domain.authority import Role
 from suyton.domain.procedure import Step
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Sitting
 from suyton.ports import Notice
 
 

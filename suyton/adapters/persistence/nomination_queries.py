@@ -28,7 +28,7 @@ from suyton.adapters.persistence.tasks import build_recipient_filter
 from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import Unknown
 from suyton.domain.names import fold_for_search
 from suyton.domain.nomination.casework import OfficerFilter

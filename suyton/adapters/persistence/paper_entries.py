@@ -20,15 +20,10 @@ from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision import prints
 from suyton.domain.decision.annulment import check_entry_annullable
-from suyton.domain.decision.decision import (
-    ANNULMENT_REQUESTED,
-    ENTRY_ANNULLED,
-    ENTRY_CORRECTED,
-    ISSUED_ON_PAPER,
-    Decision,
-)
+from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import PaperStage, deduct_other_title_prizes, get_decision_date, map_files_by_stage
 from suyton.domain.decision.prints import Print
+from suyton.domain.decision.procedure import ANNULMENT_REQUESTED, ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER
 from suyton.domain.errors import DrafterCannotIssue, ScanIsDraft, ScanTaken
 from suyton.domain.nomination.final_check import Progress
 from suyton.domain.nomination.nomination import Nomination

@@ -12,8 +12,9 @@ from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.adapters.persistence.title_prizes import list_titles_in_force, map_nominees
 from suyton.domain.consistency import people
-from suyton.domain.decision.decision import Decision, DecisionStage
+from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import get_decision_date
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.final_check import list_repeated_honours
 from suyton.domain.nomination.nomination import Nomination

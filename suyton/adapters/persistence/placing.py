@@ -8,13 +8,16 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, ReservationRow, RoundRow, SittingRow
 from suyton.domain.decision import outcomes as decision_outcomes
-from suyton.domain.decision.decision import Decision, DecisionStage
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.bodies import LISTING_STAGES, AddressedAct
 from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
 from suyton.domain.placing import STAGES_BEFORE_PLACING, PlacingProgress
-from suyton.domain.round.bloc_round import BlocRound, RoundStage, list_unwithdrawn_candidates
+from suyton.domain.round.bloc_round import BlocRound, list_unwithdrawn_candidates
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting import outcomes as sitting_outcomes
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Sitting
 
 ListCase = BlocRound | Sitting | Decision
 

@@ -22,7 +22,7 @@ from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, Nomin
 from suyton.adapters.persistence.transactions import Queries
 from suyton.adapters.persistence.unit_histories import read_unit_histories
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import RENUMBERED
+from suyton.domain.decision.procedure import RENUMBERED
 from suyton.domain.decision.signatures import PAPER_ENTRY_TAGS
 from suyton.domain.names import fold_for_search
 from suyton.domain.units.organisation import UnitHistories

@@ -3,14 +3,14 @@
 from collections.abc import Iterator
 
 from suyton.domain.authority import Role
-from suyton.domain.decision.decision import (
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import (
     ANNULMENT_DECLINED,
     ANNULMENT_REQUESTED,
     ENTRY_ANNULLED,
     ENTRY_CORRECTED,
     ISSUED_ON_PAPER,
     SIGNED_FILE_HANDED_IN,
-    Decision,
 )
 from suyton.domain.procedure import Step
 from suyton.ports import Notice

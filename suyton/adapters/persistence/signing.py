@@ -38,16 +38,9 @@ from suyton.domain.authority import Actor, Assignment
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import certificates
 from suyton.domain.decision.certificates import BoundCertificate, Certificate
-from suyton.domain.decision.decision import (
-    ENTRY_CORRECTED,
-    NUMBER_RELEASED,
-    RENUMBERED,
-    Decision,
-    DecisionStage,
-    Recipient,
-    format_decision_number,
-)
+from suyton.domain.decision.decision import Decision, Recipient, format_decision_number
 from suyton.domain.decision.issue import deduct_prize_already_paid, get_decision_date, is_signer_assigned_on
+from suyton.domain.decision.procedure import ENTRY_CORRECTED, NUMBER_RELEASED, RENUMBERED, DecisionStage
 from suyton.domain.decision.signing import BatchItem, OpenedPaper, SigningBatch, hash_decision_content
 from suyton.domain.errors import (
     CertificateTaken,

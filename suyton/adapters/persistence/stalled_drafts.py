@@ -20,13 +20,12 @@ from suyton.domain.authority import Role
 from suyton.domain.decision.decision import (
     SIGNER_TASKS,
     Decision,
-    DecisionAct,
-    DecisionStage,
     SignerAuthority,
     list_obsolete_draft_tasks,
     list_open_tasks,
     list_signing_task_names,
 )
+from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.task import Task
 from suyton.ports import Notice

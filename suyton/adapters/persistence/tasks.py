@@ -14,9 +14,9 @@ from suyton.adapters.persistence.tables.bodies import AppointmentRow, BlocMember
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page
 from suyton.domain.authority import BLOC_ROLES, Actor, Role, extract_bloc_id
-from suyton.domain.round.bloc_round import RoundAct
+from suyton.domain.round.procedure import RoundAct
+from suyton.domain.sitting.procedure import SittingAct
 from suyton.domain.sitting.requests import compute_first_time_too_early_to_open
-from suyton.domain.sitting.state import SittingAct
 from suyton.domain.task import SETTLED_TOGETHER, Task
 from suyton.ports import Notice
 

@@ -12,8 +12,9 @@ from suyton.adapters.persistence.record_links import map_person_ids, split_for_q
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.changes import apply_later_decisions
-from suyton.domain.decision.decision import SIGNED_STAGES, Decision, DecisionKind, DecisionStage, Recipient
+from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import get_decision_date
+from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.nomination.final_check import SameDayPrizes
 
 

@@ -31,15 +31,22 @@ TIMEOUT_SECONDS = 20
 SOURCE = "dichvucong.gov.vn"
 """The inbox source of dossiers filed at the portal. Their event id is the portal's number."""
 
-_S = NominationStage
 NEW, NOT_RECEIVED, UNDER_WAY = "1", "3", "4"
 STATUSES: Mapping[NominationStage, str] = {
-    **dict.fromkeys((_S.IN_BLOC, _S.AWAITING_UNIT_DECISION), "2"),
-    _S.RETURNED: "5",
-    _S.WITHDRAWN: "7",
-    **dict.fromkeys((_S.NOT_ACCLAIMED, _S.REFUSED, _S.NOT_RECOMMENDED, _S.NOT_GRANTED), "8"),
-    _S.FORWARDED: "9",
-    **dict.fromkeys((_S.AWARDED, _S.CANCELLED), "10"),
+    **dict.fromkeys((NominationStage.IN_BLOC, NominationStage.AWAITING_UNIT_DECISION), "2"),
+    NominationStage.RETURNED: "5",
+    NominationStage.WITHDRAWN: "7",
+    **dict.fromkeys(
+        (
+            NominationStage.NOT_ACCLAIMED,
+            NominationStage.REFUSED,
+            NominationStage.NOT_RECOMMENDED,
+            NominationStage.NOT_GRANTED,
+        ),
+        "8",
+    ),
+    NominationStage.FORWARDED: "9",
+    **dict.fromkeys((NominationStage.AWARDED, NominationStage.CANCELLED), "10"),
 }
 """The portal's status by stage: 2 received, 4 under way, 5 to be supplemented, 7 withdrawn, 8
 stopped, 9 done, 10 result given. The mapping is guessed; all other stages are under way.

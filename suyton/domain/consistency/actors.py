@@ -10,7 +10,7 @@ from datetime import datetime
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Actor, Appointment, Author, Role
 from suyton.domain.consistency import remedies
-from suyton.domain.decision.decision import ISSUED_ON_PAPER
+from suyton.domain.decision.procedure import ISSUED_ON_PAPER
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.units.changes import MERGED, format_unit_chain_name
 from suyton.domain.units.organisation import UnitHistories, UnitHistory

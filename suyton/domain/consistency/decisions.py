@@ -9,15 +9,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.changes import apply_later_decisions
-from suyton.domain.decision.decision import (
-    ISSUED_ON_PAPER,
-    SIGNER_TASKS,
-    Decision,
-    DecisionKind,
-    DecisionStage,
-    Recipient,
-    list_open_tasks,
-)
+from suyton.domain.decision.decision import SIGNER_TASKS, Decision, DecisionKind, Recipient, list_open_tasks
 from suyton.domain.decision.issue import find_base_wage, get_decision_date
 from suyton.domain.decision.outcomes import list_acts_on_renumbering
 from suyton.domain.decision.prints import (
@@ -27,14 +19,13 @@ from suyton.domain.decision.prints import (
     extract_print_content,
     list_changes_since_print,
 )
+from suyton.domain.decision.procedure import ISSUED_ON_PAPER, DecisionStage
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.bodies import BodyAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.rules.terms import BaseWage
 from suyton.domain.task import Task
-
-_S = NominationStage
 
 
 @dataclass(frozen=True)
@@ -161,7 +152,7 @@ def verify_cases_match_decision(
 ) -> Iterator[Violation]:
     if decision.stage is not DecisionStage.ISSUED:
         for case in cases:
-            if case.decision_id == decision.id and case.stage in {_S.AWARDED, _S.FORWARDED}:
+            if case.decision_id == decision.id and case.stage in {NominationStage.AWARDED, NominationStage.FORWARDED}:
                 detail = f"it is {case.stage}, but {decision.chain} is {decision.stage}"
                 yield _build_mismatch_violation(case, detail, remedies.RESEND, decision.chain)
     elif decision.kind is DecisionKind.GRANT:
@@ -197,7 +188,7 @@ def _map_cancellations_by_nomination(changes: Iterable[Decision]) -> dict[str, D
 
 
 def _verify_awarded_case(case: Nomination, grant: Decision, recipient: Recipient) -> Iterator[Violation]:
-    if case.stage is not _S.AWARDED or case.decision_id != grant.id:
+    if case.stage is not NominationStage.AWARDED or case.decision_id != grant.id:
         detail = f"it is {case.stage}, but {grant.number} grants it"
         yield _build_mismatch_violation(case, detail, remedies.RESEND, grant.chain)
         return

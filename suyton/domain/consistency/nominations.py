@@ -28,8 +28,6 @@ from suyton.domain.rules.edition import extract_own_suffix
 from suyton.domain.rules.terms import CommendationKind, Station
 from suyton.domain.task import Task
 
-_S = NominationStage
-
 
 @dataclass(frozen=True)
 class SentNotice:
@@ -47,11 +45,11 @@ def find_decision_date(case: Nomination) -> date | None:
 def find_awaited_chain_id(case: Nomination) -> str:
     """Return the audit chain of the round, sitting or decision that a case waits for."""
     match case.stage:
-        case _S.IN_BLOC | _S.IN_BALLOT | _S.ACCLAIMED:
+        case NominationStage.IN_BLOC | NominationStage.IN_BALLOT | NominationStage.ACCLAIMED:
             return f"round:{case.round_id}"
-        case _S.IN_COUNCIL:
+        case NominationStage.IN_COUNCIL:
             return f"sitting:{case.sitting_id}"
-        case _S.IN_SIGNING:
+        case NominationStage.IN_SIGNING:
             return f"decision:{case.decision_id}"
     return ""
 
@@ -110,8 +108,8 @@ def verify_outcome_notified(case: Nomination, notices: Collection[SentNotice]) -
 def verify_award_not_dated_too_early(case: Nomination) -> Iterator[Violation]:
     """Check that a decision predates neither the achievement nor, if entered by hand, the case's year."""
     day = find_decision_date(case)
-    is_typed = case.stage is not _S.FORWARDED and (case.is_decided_above or not case.decision_id)
-    if day is None or not (is_typed or case.stage is _S.AWARDED):
+    is_typed = case.stage is not NominationStage.FORWARDED and (case.is_decided_above or not case.decision_id)
+    if day is None or not (is_typed or case.stage is NominationStage.AWARDED):
         return
     first = max(date(case.year, 1, 1) if is_typed else date.min, case.achieved_from or date.min)
     if day < first:
@@ -122,7 +120,13 @@ def verify_award_not_dated_too_early(case: Nomination) -> Iterator[Violation]:
 
 # --- the inputs of the final check ---------------------------------------------------------------
 
-_STAGES_AFTER_COUNCIL = {_S.AWAITING_OPINIONS, _S.AWAITING_DECISION, _S.IN_SIGNING, _S.AWARDED, _S.FORWARDED}
+_STAGES_AFTER_COUNCIL = {
+    NominationStage.AWAITING_OPINIONS,
+    NominationStage.AWAITING_DECISION,
+    NominationStage.IN_SIGNING,
+    NominationStage.AWARDED,
+    NominationStage.FORWARDED,
+}
 _RECOMMENDATION_TAGS = list_audit_tags(NominationAct.RECOMMEND)
 INPUT_HISTORY_TAGS = vote_order.VOTE_ORDER_TAGS | _RECOMMENDATION_TAGS
 """The audit entries that `verify_day_of_receipt` and `verify_council_voted_last` read."""
@@ -165,7 +169,7 @@ def verify_day_of_receipt(case: Nomination, entries: Sequence[Entry]) -> Iterato
     if extract_own_suffix(case.pack_id) != extract_own_suffix(beginning.pack_id):
         detail = f"its day of receipt moved it from {beginning.pack_id} to {case.pack_id}, whose own rules may differ"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, _choose_remedy(case, remedies.REENTER_RECEIPT))
-    elif case.stage is _S.IN_APPRAISAL and limit_from != case.stage_since.astimezone(HANOI).date():
+    elif case.stage is NominationStage.IN_APPRAISAL and limit_from != case.stage_since.astimezone(HANOI).date():
         detail = f"its deadline is not counted from its receipt on {limit_from}"
         yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedies.REENTER_RECEIPT)
 

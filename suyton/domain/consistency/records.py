@@ -7,7 +7,8 @@ from datetime import datetime
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import find_decision_date
-from suyton.domain.decision.decision import Decision, DecisionStage
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.appraisal import build_honour_from_nomination, build_honour_id
 from suyton.domain.nomination.nomination import Nomination

@@ -8,7 +8,8 @@ from suyton.domain.ballot.paper_count import PaperCounts
 from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import SentNotice
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Sitting
 
 _CANCELLATION_NOTICES = {"sitting_cancelled", "sitting_act_taken_back"}
 

@@ -9,8 +9,9 @@ from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain import errors
-from suyton.domain.decision.decision import AnnulledEntry, Decision, DecisionKind, DecisionStage, check_all_at_stage
+from suyton.domain.decision.decision import AnnulledEntry, Decision, DecisionKind, check_all_at_stage
 from suyton.domain.decision.issue import with_signer
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.limits import signing_deadline
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage

@@ -30,8 +30,6 @@ class AssignmentAct(StrEnum):
     END = "end_entered_assignment"
 
 
-_S = AssignmentStage
-_A = AssignmentAct
 _CHAIRMAN = (Role.CHAIRMAN,)
 GIVEN, REVOKED = "chairman:assignment:given", "chairman:assignment:revoked"
 """Audit tags of the Chairman's own acts."""
@@ -44,10 +42,22 @@ ASSIGNMENT_SCAN_KIND = "assignment_scan"
 PROCEDURE: Procedure[AssignmentAct, AssignmentStage] = Procedure(
     "assignment",
     (
-        define_transition(_A.GIVE, {_S.NEW}, _S.GIVEN, _CHAIRMAN, GIVEN, departure=USUAL),
-        define_transition(_A.REVOKE, {_S.GIVEN}, _S.REVOKED, _CHAIRMAN, REVOKED, True, departure=USUAL),
-        define_transition(_A.ENTER, {_S.NEW}, _S.GIVEN, _OFFICE, ENTERED, back=_A.END, departure=ON_PAPER),
-        define_transition(_A.END, {_S.GIVEN}, _S.REVOKED, _OFFICE, ENDED, True, departure=USUAL),
+        define_transition(
+            AssignmentAct.GIVE, at={AssignmentStage.NEW}, to=AssignmentStage.GIVEN, by=_CHAIRMAN,
+            tag=GIVEN, departure=USUAL,
+        ),
+        define_transition(
+            AssignmentAct.REVOKE, at={AssignmentStage.GIVEN}, to=AssignmentStage.REVOKED, by=_CHAIRMAN,
+            tag=REVOKED, needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            AssignmentAct.ENTER, at={AssignmentStage.NEW}, to=AssignmentStage.GIVEN, by=_OFFICE,
+            tag=ENTERED, undone_by=AssignmentAct.END, departure=ON_PAPER,
+        ),
+        define_transition(
+            AssignmentAct.END, at={AssignmentStage.GIVEN}, to=AssignmentStage.REVOKED, by=_OFFICE,
+            tag=ENDED, needs_reason=True, departure=USUAL,
+        ),
     ),
     binds=True,
 )
@@ -81,7 +91,9 @@ def grant_signing_authority(assignment: Assignment, act: Act) -> Step[Assignment
         NotAuthorised: the actor is not the Chairman of the province.
         DeadlineInPast: it would end before it begins, or has ended already.
     """
-    permission = PROCEDURE.permit(_A.GIVE, _S.NEW, act.actor, build_role_scopes(assignment), act.at)
+    permission = PROCEDURE.permit(
+        AssignmentAct.GIVE, AssignmentStage.NEW, act.actor, build_role_scopes(assignment), act.at
+    )
     if assignment.valid_to is not None:
         check_deadline_in_future(assignment.valid_to, max(act.at, assignment.valid_from))
     own = replace(assignment, chairman_id=act.actor.account_id)
@@ -113,9 +125,9 @@ def record_paper_assignment(
         AssignmentRevoked: it would restore what the Chairman has revoked.
     """
     role_scopes = build_role_scopes(assignment, standing_body_id)
-    permission = PROCEDURE.permit(_A.ENTER, _S.NEW, act.actor, role_scopes, act.at)
+    permission = PROCEDURE.permit(AssignmentAct.ENTER, AssignmentStage.NEW, act.actor, role_scopes, act.at)
     if not paper.number.strip():
-        raise errors.ReasonMissing(act=_A.ENTER.value)
+        raise errors.ReasonMissing(act=AssignmentAct.ENTER.value)
     if paper.decided_on > act.at.astimezone(HANOI).date():
         raise errors.DayAhead(day=f"{paper.decided_on:%d/%m/%Y}")
     if paper.scan is None:
@@ -134,7 +146,7 @@ def record_paper_assignment(
         if _restores_revoked_authority(entered, paper, revocation):
             day = revocation.revoked_on.isoformat()
             raise errors.AssignmentRevoked(signer=signer.name, day=day)
-    return _build_assignment_step(entered, permission, act, _S.NEW)
+    return _build_assignment_step(entered, permission, act, AssignmentStage.NEW)
 
 
 def _restores_revoked_authority(entered: Assignment, paper: PaperAssignment, revocation: RevokedAssignment) -> bool:
@@ -174,7 +186,7 @@ def revoke_assignment(
     ends_at = min(assignment.valid_from, act.at) if from_start else act.at
     ended = assignment.valid_to is not None and assignment.valid_to <= ends_at
     stage = AssignmentStage.REVOKED if ended else AssignmentStage.GIVEN
-    assignment_act = _A.END if is_office_ending_paper_authority(assignment, act) else _A.REVOKE
+    assignment_act = AssignmentAct.END if is_office_ending_paper_authority(assignment, act) else AssignmentAct.REVOKE
     role_scopes = build_role_scopes(assignment, standing_body_id)
     permission = PROCEDURE.permit(assignment_act, stage, act.actor, role_scopes, act.at, act.reason)
     if from_start and assignment.paper is None:

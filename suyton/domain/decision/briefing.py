@@ -43,7 +43,6 @@ class UnusualKind(StrEnum):
     COUNCIL_VOTE_ON_PAPER = "council_vote_on_paper"
 
 
-_K = UnusualKind
 _RANKS = {kind: rank for rank, kind in enumerate(UnusualKind)}
 
 
@@ -126,23 +125,25 @@ def list_unusual_facts(
     """List what departed from the usual course of a case, gravest first. ``entries`` are in their order."""
     found = [*_list_opinion_facts(case), *_list_dispute_facts(case), *_list_undone_objections(case, entries)]
     found += [
-        UnusualFact(_K.DIFFERING_OPINION, one.name, one.text) for one in differing if one.nomination_id in {"", case.id}
+        UnusualFact(UnusualKind.DIFFERING_OPINION, one.name, one.text)
+        for one in differing
+        if one.nomination_id in {"", case.id}
     ]
-    judged = (_K.CONDITIONS_UNMET, unmet), (_K.NAMESAKE, of_namesakes)
+    judged = (UnusualKind.CONDITIONS_UNMET, unmet), (UnusualKind.NAMESAKE, of_namesakes)
     found += [UnusualFact(kind, findings=findings) for kind, findings in judged if findings]
     if is_prize_reduced:
-        found.append(UnusualFact(_K.PRIZE_REDUCED))
+        found.append(UnusualFact(UnusualKind.PRIZE_REDUCED))
     if unclear := summary.unclear:
-        found.append(UnusualFact(_K.CHECK_OVERRIDDEN, unclear.passed_by, unclear.reason, unclear=unclear))
+        found.append(UnusualFact(UnusualKind.CHECK_OVERRIDDEN, unclear.passed_by, unclear.reason, unclear=unclear))
     if receipt := next((one for one in reversed(entries) if one.tag in _RECEIPT_TAGS), None):
-        found.append(UnusualFact(_K.RECEIPT_CHANGED, receipt.account_name, receipt.reason))
+        found.append(UnusualFact(UnusualKind.RECEIPT_CHANGED, receipt.account_name, receipt.reason))
     if case.lateness and case.lateness.waived_by:
-        found.append(UnusualFact(_K.LATENESS_WAIVED, case.lateness.waived_by, case.lateness.reason))
+        found.append(UnusualFact(UnusualKind.LATENESS_WAIVED, case.lateness.waived_by, case.lateness.reason))
     if is_over_allowance:
         reason = case.allowance_reason
-        found.append(UnusualFact(_K.OVER_ALLOWANCE, *((reason.given_by, reason.text) if reason else ())))
+        found.append(UnusualFact(UnusualKind.OVER_ALLOWANCE, *((reason.given_by, reason.text) if reason else ())))
     found += [
-        UnusualFact(_K.BLOC_VOTE_ON_PAPER if one.body is Station.BLOC else _K.COUNCIL_VOTE_ON_PAPER)
+        UnusualFact(UnusualKind.BLOC_VOTE_ON_PAPER if one.body is Station.BLOC else UnusualKind.COUNCIL_VOTE_ON_PAPER)
         for one in summary.votes
         if one.is_from_paper
     ]
@@ -152,10 +153,10 @@ def list_unusual_facts(
 def _list_opinion_facts(case: Nomination) -> Iterator[UnusualFact]:
     for one in case.consultations:
         if one.answer is AgencyAnswer.NEGATIVE:
-            kind = _K.NEGATIVE_AFTER_COUNCIL if one.is_required else _K.NEGATIVE_OPINION
+            kind = UnusualKind.NEGATIVE_AFTER_COUNCIL if one.is_required else UnusualKind.NEGATIVE_OPINION
             yield UnusualFact(kind, one.agency_name, one.remark)
         elif one.answer in {AgencyAnswer.DISPENSED, AgencyAnswer.CONSENT_BY_SILENCE}:
-            yield UnusualFact(_K.OPINION_MISSING, one.agency_name, answer=one.remark)
+            yield UnusualFact(UnusualKind.OPINION_MISSING, one.agency_name, answer=one.remark)
 
 
 def _list_undone_objections(case: Nomination, entries: Iterable[Entry]) -> Iterator[UnusualFact]:
@@ -165,13 +166,13 @@ def _list_undone_objections(case: Nomination, entries: Iterable[Entry]) -> Itera
     for entry in entries:
         is_negative = entry.tag in ANSWER_TAGS and entry.facts.get("answer") == AgencyAnswer.NEGATIVE
         if (is_negative or entry.tag in _OBJECTION_TAGS) and entry.at not in kept:
-            yield UnusualFact(_K.OBJECTION_UNDONE, entry.facts.get("agency", ""), entry.reason)
+            yield UnusualFact(UnusualKind.OBJECTION_UNDONE, entry.facts.get("agency", ""), entry.reason)
 
 
 def _list_dispute_facts(case: Nomination) -> Iterator[UnusualFact]:
     for objection in case.publication.objections if case.publication else ():
-        yield UnusualFact(_K.OBJECTION, text=objection.text, answer=objection.answer)
+        yield UnusualFact(UnusualKind.OBJECTION, text=objection.text, answer=objection.answer)
     for complaint in case.complaints:
-        yield UnusualFact(_K.COMPLAINT, text=complaint.text, answer=complaint.answer)
+        yield UnusualFact(UnusualKind.COMPLAINT, text=complaint.text, answer=complaint.answer)
     for hold in case.holds:
-        yield UnusualFact(_K.HOLD, text=hold.reason, answer=hold.closing_reason)
+        yield UnusualFact(UnusualKind.HOLD, text=hold.reason, answer=hold.closing_reason)

@@ -67,8 +67,6 @@ class CertificateAct(StrEnum):
     TRY = "try_certificate"
 
 
-_S = CertificateStage
-_A = CertificateAct
 _ADMINISTRATOR = (Role.ADMINISTRATOR,)
 _HOLDERS = (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.RECORDS_CLERK)
 BOUND, UNBOUND, TRIED = (
@@ -82,9 +80,18 @@ BOUND, UNBOUND, TRIED = (
 PROCEDURE: Procedure[CertificateAct, CertificateStage] = Procedure(
     "certificate",
     (
-        define_transition(_A.BIND, {_S.NEW}, _S.BOUND, _ADMINISTRATOR, BOUND, departure=USUAL),
-        define_transition(_A.UNBIND, {_S.BOUND}, _S.UNBOUND, _ADMINISTRATOR, UNBOUND, True, departure=USUAL),
-        define_transition(_A.TRY, {_S.BOUND}, None, _HOLDERS, TRIED, departure=USUAL),
+        define_transition(
+            CertificateAct.BIND, at={CertificateStage.NEW}, to=CertificateStage.BOUND, by=_ADMINISTRATOR,
+            tag=BOUND, departure=USUAL,
+        ),
+        define_transition(
+            CertificateAct.UNBIND, at={CertificateStage.BOUND}, to=CertificateStage.UNBOUND, by=_ADMINISTRATOR,
+            tag=UNBOUND, needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            CertificateAct.TRY, at={CertificateStage.BOUND}, by=_HOLDERS,
+            tag=TRIED, departure=USUAL,
+        ),
     ),
     binds=True,
 )
@@ -116,8 +123,12 @@ def check_certificate_bindable(binding: BoundCertificate, error: DomainError | N
 
 
 def bind_certificate_to_holder(binding: BoundCertificate, act: Act) -> Step[BoundCertificate]:
-    permission = PROCEDURE.permit(_A.BIND, _S.NEW, act.actor, build_role_scopes(binding), act.at)
-    return _build_certificate_step(replace(binding, bound_at=act.at, unbound_at=None), permission, act, _S.NEW)
+    permission = PROCEDURE.permit(
+        CertificateAct.BIND, CertificateStage.NEW, act.actor, build_role_scopes(binding), act.at
+    )
+    return _build_certificate_step(
+        replace(binding, bound_at=act.at, unbound_at=None), permission, act, CertificateStage.NEW
+    )
 
 
 def unbind_signing_certificate(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
@@ -128,8 +139,8 @@ def unbind_signing_certificate(bound: BoundCertificate, act: Act) -> Step[BoundC
         WrongStage: it is already unbound.
         ReasonMissing: no reason is given.
     """
-    stage = _S.BOUND if bound.unbound_at is None else _S.UNBOUND
-    permission = PROCEDURE.permit(_A.UNBIND, stage, act.actor, build_role_scopes(bound), act.at, act.reason)
+    stage = CertificateStage.BOUND if bound.unbound_at is None else CertificateStage.UNBOUND
+    permission = PROCEDURE.permit(CertificateAct.UNBIND, stage, act.actor, build_role_scopes(bound), act.at, act.reason)
     return _build_certificate_step(replace(bound, unbound_at=act.at), permission, act, stage)
 
 
@@ -140,11 +151,11 @@ def record_test_signature(bound: BoundCertificate, act: Act) -> Step[BoundCertif
         NotAuthorised: the actor is not its holder or, for a seal, the records clerk.
         WrongStage: it is unbound.
     """
-    stage = _S.BOUND if bound.unbound_at is None else _S.UNBOUND
-    permission = PROCEDURE.permit(_A.TRY, stage, act.actor, build_role_scopes(bound), act.at)
+    stage = CertificateStage.BOUND if bound.unbound_at is None else CertificateStage.UNBOUND
+    permission = PROCEDURE.permit(CertificateAct.TRY, stage, act.actor, build_role_scopes(bound), act.at)
     is_clerk = act.actor.holds(Role.RECORDS_CLERK, bound.province_id, act.at)
     if not (is_clerk if bound.is_seal else act.actor.account_id == bound.holder):
-        raise NotAuthorised(act=_A.TRY.value, roles="")
+        raise NotAuthorised(act=CertificateAct.TRY.value, roles="")
     return _build_certificate_step(replace(bound, tried_at=bound.tried_at or act.at), permission, act, stage)
 
 

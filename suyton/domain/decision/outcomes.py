@@ -4,8 +4,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from suyton.domain.decision.changes import correct_recipient
-from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, Recipient
+from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import get_decision_date
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.bodies import AddressedAct, BodyAct
 from suyton.domain.nomination.incidents import DRAFT_TAKEN_BACK, Outcome
 from suyton.domain.nomination.procedure import NominationAct

@@ -15,13 +15,14 @@ from unicodedata import normalize
 from suyton.domain import errors
 from suyton.domain.authority import Assignment
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import PROCEDURE, Decision, DecisionAct, Recipient
+from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.issue import (
     LOOKUP_CODE_LENGTH,
     deduct_prize_already_paid,
     format_lookup_code,
     with_recipients,
 )
+from suyton.domain.decision.procedure import PROCEDURE, DecisionAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 

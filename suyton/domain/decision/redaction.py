@@ -7,7 +7,8 @@ or annulled, are internal.
 from dataclasses import replace
 
 from suyton.domain.audit import SealedEntry
-from suyton.domain.decision.decision import RENUMBERED, Decision
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import RENUMBERED
 from suyton.domain.decision.signatures import SIGNATURE_TAGS
 
 _TAGS_WITH_PUBLIC_FACTS = frozenset({*SIGNATURE_TAGS, RENUMBERED, "clerk:decision:numbered", "clerk:decision:issued"})

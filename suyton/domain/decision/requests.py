@@ -17,10 +17,8 @@ from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision import decision as drafting
 from suyton.domain.decision.annulment import revert_entry_to_draft
 from suyton.domain.decision.decision import (
-    PROCEDURE,
     AnnulmentRequest,
     Decision,
-    DecisionAct,
     DecisionKind,
     Recipient,
     Signer,
@@ -38,6 +36,7 @@ from suyton.domain.decision.issue import (
     with_recipients,
     with_signing_capacity,
 )
+from suyton.domain.decision.procedure import PROCEDURE, DecisionAct
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, example_file
 from suyton.domain.merit import check_merit_length, normalize_merit

@@ -9,7 +9,7 @@ from dataclasses import replace
 from datetime import date
 
 from suyton.domain.audit import Entry, RecordedSignature, SignatureStatus
-from suyton.domain.decision.decision import ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER, SIGNED_FILE_HANDED_IN
+from suyton.domain.decision.procedure import ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER, SIGNED_FILE_HANDED_IN
 
 SIGNED_TAG = "signer:decision:signed"
 PAPER_ENTRY_TAGS = (ISSUED_ON_PAPER, ENTRY_CORRECTED)

@@ -50,33 +50,86 @@ class ExemplarAct(StrEnum):
     LOSE_AWARD = "lose_award"
 
 
-_S = ExemplarStage
-_A = ExemplarAct
 _STANDING, _UNIT, _PROCESS = (Role.STANDING_OFFICER,), (Role.UNIT_OFFICER,), (Role.PROCESS,)
-_DRAFT = {_S.TO_WRITE, _S.TO_PUBLISH}
-STAGES_WITH_VALID_AWARD = frozenset({*_DRAFT, _S.ON_SHOW, _S.RETIRED})
+_DRAFT = {ExemplarStage.TO_WRITE, ExemplarStage.TO_PUBLISH}
+STAGES_WITH_VALID_AWARD = frozenset({*_DRAFT, ExemplarStage.ON_SHOW, ExemplarStage.RETIRED})
 
 # fmt: off
 PROCEDURE: Procedure[ExemplarAct, ExemplarStage] = Procedure(
     "exemplar",
     (
-        define_transition(_A.OPEN, {_S.NEW, _S.AWARD_LOST}, _S.TO_WRITE, _STANDING + _PROCESS, "standing:exemplar:opened", back=_A.RETIRE, departure=USUAL),
-        define_transition(_A.WRITE, _DRAFT, _S.TO_PUBLISH, _UNIT + _STANDING, "unit:exemplar:written", back=_A.WRITE, departure=USUAL),
-        define_transition(_A.RECORD_CONSENT, _DRAFT, None, _UNIT + _STANDING, "unit:consent:recorded", back=_A.WITHDRAW_CONSENT, departure=USUAL),
-        define_transition(_A.WITHDRAW_CONSENT, {*_DRAFT, _S.ON_SHOW}, _S.TO_WRITE, _UNIT + _STANDING, "unit:consent:withdrawn", back=_A.RECORD_CONSENT, departure=USUAL),
-        define_transition(_A.WITHDRAW_CONSENT, {_S.RETIRED, _S.AWARD_LOST}, None, _UNIT + _STANDING, "unit:consent:withdrawn", back=_A.RECORD_CONSENT, departure=USUAL),
-        define_transition(_A.PUBLISH, {_S.TO_PUBLISH}, _S.ON_SHOW, _STANDING, "standing:exemplar:published", back=_A.RETURN, departure=USUAL),
-        define_transition(_A.CORRECT, {_S.ON_SHOW}, None, _STANDING, "standing:exemplar:corrected", True, _A.CORRECT, departure=CORRECTION),
-        define_transition(_A.RETURN, {_S.TO_PUBLISH, _S.ON_SHOW, _S.RETIRED}, _S.TO_WRITE, _STANDING, "standing:exemplar:returned", True, _A.WRITE, departure=USUAL),
-        define_transition(_A.RETIRE, {*_DRAFT, _S.ON_SHOW}, _S.RETIRED, _STANDING, "standing:exemplar:retired", True, _A.RETURN, departure=USUAL),
-        define_transition(_A.FORGET, {_S.RETIRED, _S.AWARD_LOST}, _S.FORGOTTEN, _STANDING + _PROCESS, EXEMPLAR_FORGOTTEN_TAG, departure=USUAL),
-        define_transition(_A.FORGET, {*_DRAFT, _S.ON_SHOW}, _S.FORGOTTEN, _PROCESS, EXEMPLAR_FORGOTTEN_TAG, departure=USUAL),
-        define_transition(_A.TAKE_UP, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:begun", back=_A.GIVE_UP, departure=USUAL),
-        define_transition(_A.GIVE_UP, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:given_up", True, _A.TAKE_UP, departure=USUAL),
-        define_transition(_A.REPORT_UPTAKE, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:reported", back=_A.REPORT_UPTAKE, departure=USUAL),
-        define_transition(_A.CONFIRM_UPTAKE, {_S.ON_SHOW}, None, _STANDING, "standing:uptake:judged", back=_A.CONFIRM_UPTAKE, departure=USUAL),
-        define_transition(_A.FOLLOW_AWARD, STAGES_WITH_VALID_AWARD, None, _PROCESS, "decision:exemplar:corrected", departure=USUAL),
-        define_transition(_A.LOSE_AWARD, STAGES_WITH_VALID_AWARD, _S.AWARD_LOST, _PROCESS, "decision:exemplar:withdrawn", departure=USUAL),
+        define_transition(
+            ExemplarAct.OPEN, at={ExemplarStage.NEW, ExemplarStage.AWARD_LOST}, to=ExemplarStage.TO_WRITE,
+            by=_STANDING + _PROCESS,
+            tag="standing:exemplar:opened", undone_by=ExemplarAct.RETIRE, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.WRITE, at=_DRAFT, to=ExemplarStage.TO_PUBLISH, by=_UNIT + _STANDING,
+            tag="unit:exemplar:written", undone_by=ExemplarAct.WRITE, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.RECORD_CONSENT, at=_DRAFT, by=_UNIT + _STANDING,
+            tag="unit:consent:recorded", undone_by=ExemplarAct.WITHDRAW_CONSENT, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.WITHDRAW_CONSENT, at={*_DRAFT, ExemplarStage.ON_SHOW}, to=ExemplarStage.TO_WRITE,
+            by=_UNIT + _STANDING,
+            tag="unit:consent:withdrawn", undone_by=ExemplarAct.RECORD_CONSENT, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.WITHDRAW_CONSENT, at={ExemplarStage.RETIRED, ExemplarStage.AWARD_LOST}, by=_UNIT + _STANDING,
+            tag="unit:consent:withdrawn", undone_by=ExemplarAct.RECORD_CONSENT, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.PUBLISH, at={ExemplarStage.TO_PUBLISH}, to=ExemplarStage.ON_SHOW, by=_STANDING,
+            tag="standing:exemplar:published", undone_by=ExemplarAct.RETURN, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.CORRECT, at={ExemplarStage.ON_SHOW}, by=_STANDING,
+            tag="standing:exemplar:corrected", needs_reason=True, undone_by=ExemplarAct.CORRECT, departure=CORRECTION,
+        ),
+        define_transition(
+            ExemplarAct.RETURN, at={ExemplarStage.TO_PUBLISH, ExemplarStage.ON_SHOW, ExemplarStage.RETIRED},
+            to=ExemplarStage.TO_WRITE, by=_STANDING,
+            tag="standing:exemplar:returned", needs_reason=True, undone_by=ExemplarAct.WRITE, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.RETIRE, at={*_DRAFT, ExemplarStage.ON_SHOW}, to=ExemplarStage.RETIRED, by=_STANDING,
+            tag="standing:exemplar:retired", needs_reason=True, undone_by=ExemplarAct.RETURN, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.FORGET, at={ExemplarStage.RETIRED, ExemplarStage.AWARD_LOST}, to=ExemplarStage.FORGOTTEN,
+            by=_STANDING + _PROCESS,
+            tag=EXEMPLAR_FORGOTTEN_TAG, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.FORGET, at={*_DRAFT, ExemplarStage.ON_SHOW}, to=ExemplarStage.FORGOTTEN, by=_PROCESS,
+            tag=EXEMPLAR_FORGOTTEN_TAG, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.TAKE_UP, at={ExemplarStage.ON_SHOW}, by=_UNIT,
+            tag="unit:uptake:begun", undone_by=ExemplarAct.GIVE_UP, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.GIVE_UP, at={ExemplarStage.ON_SHOW}, by=_UNIT,
+            tag="unit:uptake:given_up", needs_reason=True, undone_by=ExemplarAct.TAKE_UP, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.REPORT_UPTAKE, at={ExemplarStage.ON_SHOW}, by=_UNIT,
+            tag="unit:uptake:reported", undone_by=ExemplarAct.REPORT_UPTAKE, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.CONFIRM_UPTAKE, at={ExemplarStage.ON_SHOW}, by=_STANDING,
+            tag="standing:uptake:judged", undone_by=ExemplarAct.CONFIRM_UPTAKE, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.FOLLOW_AWARD, at=STAGES_WITH_VALID_AWARD, by=_PROCESS,
+            tag="decision:exemplar:corrected", departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.LOSE_AWARD, at=STAGES_WITH_VALID_AWARD, to=ExemplarStage.AWARD_LOST, by=_PROCESS,
+            tag="decision:exemplar:withdrawn", departure=USUAL,
+        ),
     ),
 )
 # fmt: on
@@ -237,15 +290,19 @@ def list_open_tasks(case: Exemplar, at: datetime) -> Iterator[Task]:
     def make_task(act: ExemplarAct, assignee: tuple[Role, str], until: date | None = None) -> Task:
         return Task(case.chain, act.value, *assignee, at, end_of_day(until) if until else None, title=case.title)
 
-    if case.stage is _S.TO_WRITE:
-        yield make_task(_A.WRITE, unit)
-    elif case.stage is _S.TO_PUBLISH:
-        yield make_task(_A.RECORD_CONSENT, unit) if case.names_without_consent else make_task(_A.PUBLISH, body)
+    if case.stage is ExemplarStage.TO_WRITE:
+        yield make_task(ExemplarAct.WRITE, unit)
+    elif case.stage is ExemplarStage.TO_PUBLISH:
+        yield (
+            make_task(ExemplarAct.RECORD_CONSENT, unit)
+            if case.names_without_consent
+            else make_task(ExemplarAct.PUBLISH, body)
+        )
     elif case.is_public:
         for unit_id in case.list_units_with_status(UptakeStanding.APPLYING):
-            yield make_task(_A.REPORT_UPTAKE, (Role.UNIT_OFFICER, unit_id), case.uptakes[unit_id].until)
+            yield make_task(ExemplarAct.REPORT_UPTAKE, (Role.UNIT_OFFICER, unit_id), case.uptakes[unit_id].until)
         if case.list_units_with_status(UptakeStanding.REPORTED):
-            yield make_task(_A.CONFIRM_UPTAKE, body)
+            yield make_task(ExemplarAct.CONFIRM_UPTAKE, body)
 
 
 @dataclass(frozen=True)
@@ -260,7 +317,7 @@ class ExemplarCounts:
 
 def count_exemplars_in_year(exemplars: Iterable[Exemplar], year: int, on: date | None = None) -> ExemplarCounts:
     """Count a year's exemplars and uptakes up to the day ``on``, except those whose award was cancelled."""
-    models = [one for one in exemplars if one.stage is not _S.AWARD_LOST]
+    models = [one for one in exemplars if one.stage is not ExemplarStage.AWARD_LOST]
     uptakes = [uptake for one in models for uptake in one.uptakes.values()]
 
     def count_dates_in_year(days: Iterable[date | None]) -> int:

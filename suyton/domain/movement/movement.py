@@ -52,21 +52,42 @@ class MovementAct(StrEnum):
     REMOVE_ALLOWANCE = "remove_movement_allowance"
 
 
-_S = MovementStage
-_A = MovementAct
 _STANDING = (Role.STANDING_OFFICER,)
 
 # fmt: off
 PROCEDURE: Procedure[MovementAct, MovementStage] = Procedure(
     "movement",
     (
-        define_transition(_A.LAUNCH, {_S.NEW}, _S.LAUNCHED, _STANDING, "standing:movement:launched", departure=USUAL),
-        define_transition(_A.SET_LAST_DAY, {_S.LAUNCHED, _S.REVIEWED}, None, _STANDING, "standing:movement:last_day_set", back=_A.SET_LAST_DAY, departure=USUAL),
-        define_transition(_A.JOIN, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:joined", departure=USUAL),
-        define_transition(_A.REPORT, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:reported", back=_A.REPORT, departure=USUAL),
-        define_transition(_A.REVIEW, {_S.LAUNCHED, _S.REVIEWED}, _S.REVIEWED, _STANDING, "standing:movement:reviewed", back=_A.REVIEW, departure=USUAL),
-        define_transition(_A.SET_ALLOWANCE, {_S.LAUNCHED, _S.REVIEWED}, None, _STANDING, "standing:movement:allowance_set", back=_A.REMOVE_ALLOWANCE, departure=USUAL),
-        define_transition(_A.REMOVE_ALLOWANCE, {_S.LAUNCHED, _S.REVIEWED}, None, _STANDING, "standing:movement:allowance_removed", True, _A.SET_ALLOWANCE, departure=USUAL),
+        define_transition(
+            MovementAct.LAUNCH, at={MovementStage.NEW}, to=MovementStage.LAUNCHED, by=_STANDING,
+            tag="standing:movement:launched", departure=USUAL,
+        ),
+        define_transition(
+            MovementAct.SET_LAST_DAY, at={MovementStage.LAUNCHED, MovementStage.REVIEWED}, by=_STANDING,
+            tag="standing:movement:last_day_set", undone_by=MovementAct.SET_LAST_DAY, departure=USUAL,
+        ),
+        define_transition(
+            MovementAct.JOIN, at={MovementStage.LAUNCHED}, by=(Role.UNIT_OFFICER,),
+            tag="unit:movement:joined", departure=USUAL,
+        ),
+        define_transition(
+            MovementAct.REPORT, at={MovementStage.LAUNCHED}, by=(Role.UNIT_OFFICER,),
+            tag="unit:movement:reported", undone_by=MovementAct.REPORT, departure=USUAL,
+        ),
+        define_transition(
+            MovementAct.REVIEW, at={MovementStage.LAUNCHED, MovementStage.REVIEWED}, to=MovementStage.REVIEWED,
+            by=_STANDING,
+            tag="standing:movement:reviewed", undone_by=MovementAct.REVIEW, departure=USUAL,
+        ),
+        define_transition(
+            MovementAct.SET_ALLOWANCE, at={MovementStage.LAUNCHED, MovementStage.REVIEWED}, by=_STANDING,
+            tag="standing:movement:allowance_set", undone_by=MovementAct.REMOVE_ALLOWANCE, departure=USUAL,
+        ),
+        define_transition(
+            MovementAct.REMOVE_ALLOWANCE, at={MovementStage.LAUNCHED, MovementStage.REVIEWED}, by=_STANDING,
+            tag="standing:movement:allowance_removed", needs_reason=True, undone_by=MovementAct.SET_ALLOWANCE,
+            departure=USUAL,
+        ),
     ),
 )
 # fmt: on
@@ -369,9 +390,9 @@ def list_open_tasks(movement: Movement, nominated: Container[str]) -> Iterator[T
     task = partial(Task, movement.chain, since=movement.stage_since, title=movement.name)
     if movement.stage is MovementStage.LAUNCHED:
         until = datetime.combine(movement.ends_on, CLOSE_OF_BUSINESS, HANOI)
-        yield task(_A.REVIEW.value, Role.STANDING_OFFICER, movement.standing_body_id, until=until)
+        yield task(MovementAct.REVIEW.value, Role.STANDING_OFFICER, movement.standing_body_id, until=until)
         for unit_id in movement.group_units_by_result()["unreported"]:
-            yield task(_A.REPORT.value, Role.UNIT_OFFICER, unit_id, until=until)
+            yield task(MovementAct.REPORT.value, Role.UNIT_OFFICER, unit_id, until=until)
     due = datetime.combine(movement.dossiers_due_on, CLOSE_OF_BUSINESS, HANOI) if movement.dossiers_due_on else None
     for one in movement.honours:
         if one.unit_id not in nominated:

@@ -15,14 +15,19 @@ from suyton.domain.procedure import Step
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 
-_S = NominationStage
-
-DECIDED_STAGES = frozenset({_S.IN_SIGNING, _S.AWARDED, _S.FORWARDED, _S.NOT_GRANTED})
+DECIDED_STAGES = frozenset(
+    {NominationStage.IN_SIGNING, NominationStage.AWARDED, NominationStage.FORWARDED, NominationStage.NOT_GRANTED}
+)
 """Stages after the last check. A nomination that the province has forwarded keeps its place, whatever the answer."""
-_RECOMMENDED = DECIDED_STAGES | {_S.AWAITING_OPINIONS, _S.AWAITING_DECISION}
-_APPRAISED = _RECOMMENDED | {_S.AWAITING_COUNCIL, _S.IN_COUNCIL}
-_ENDORSED = _APPRAISED | {_S.ACCLAIMED, _S.IN_APPRAISAL, _S.RETURNED}
-LIVE_STAGES = _ENDORSED | {_S.IN_BLOC, _S.IN_BALLOT, _S.AWAITING_FRESH_BALLOT, _S.AWAITING_UNIT_DECISION}
+_RECOMMENDED = DECIDED_STAGES | {NominationStage.AWAITING_OPINIONS, NominationStage.AWAITING_DECISION}
+_APPRAISED = _RECOMMENDED | {NominationStage.AWAITING_COUNCIL, NominationStage.IN_COUNCIL}
+_ENDORSED = _APPRAISED | {NominationStage.ACCLAIMED, NominationStage.IN_APPRAISAL, NominationStage.RETURNED}
+LIVE_STAGES = _ENDORSED | {
+    NominationStage.IN_BLOC,
+    NominationStage.IN_BALLOT,
+    NominationStage.AWAITING_FRESH_BALLOT,
+    NominationStage.AWAITING_UNIT_DECISION,
+}
 HOLDING_STAGES = {
     Milestone.PROPOSAL: LIVE_STAGES,
     Milestone.ENDORSEMENT: _ENDORSED,
@@ -67,7 +72,7 @@ class PlaceClaim:
         return self.subject_id or self.unit_id
 
     def has_reached(self, milestone: Milestone) -> bool:
-        stage = self.returned_from if self.stage is _S.RETURNED and self.returned_from else self.stage
+        stage = self.returned_from if self.stage is NominationStage.RETURNED and self.returned_from else self.stage
         return stage in HOLDING_STAGES[milestone]
 
 
@@ -161,7 +166,7 @@ class AllowanceUse:
 
 def is_excess_refused(allowance: Allowance, case: Nomination) -> bool:
     """Return whether no reason can excuse the case. One can after a complaint about its bloc's vote was upheld."""
-    has_fresh_ballot = any(one.upheld and one.about == _S.NOT_ACCLAIMED for one in case.complaints)
+    has_fresh_ballot = any(one.upheld and one.about == NominationStage.NOT_ACCLAIMED for one in case.complaints)
     return allowance.if_exceeded is IfExceeded.REFUSE and not (
         allowance.per is AllowanceScope.BLOC and has_fresh_ballot
     )

@@ -9,12 +9,13 @@ from suyton.domain.ballot.paper_count import PaperCounts, find_paper_count
 from suyton.domain.ballot.ties import OPEN_TIE_RESULTS
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 
-_A = NominationAct
 _RESULT_TAGS = {
-    tag for act in (_A.ACCLAIM, _A.NOT_ACCLAIM, _A.RECOMMEND, _A.NOT_RECOMMEND) for tag in list_audit_tags(act)
+    tag
+    for act in (NominationAct.ACCLAIM, NominationAct.NOT_ACCLAIM, NominationAct.RECOMMEND, NominationAct.NOT_RECOMMEND)
+    for tag in list_audit_tags(act)
 }
-_ANNULMENT_TAGS = list_audit_tags(_A.ANNUL_PAPER_VOTE)
-ANNULMENT_HISTORY_TAGS = frozenset({*_RESULT_TAGS, *_ANNULMENT_TAGS, *list_audit_tags(_A.TAKE_BACK)})
+_ANNULMENT_TAGS = list_audit_tags(NominationAct.ANNUL_PAPER_VOTE)
+ANNULMENT_HISTORY_TAGS = frozenset({*_RESULT_TAGS, *_ANNULMENT_TAGS, *list_audit_tags(NominationAct.TAKE_BACK)})
 """The audit entries of a nomination that `mark_annulled_lines` reads."""
 
 

@@ -301,15 +301,19 @@ def _get_decision_date(case: Nomination) -> date:
     return (case.decided_at or case.stage_since).astimezone(HANOI).date()
 
 
-_S = NominationStage
-
 RESERVING_STAGES = frozenset(
-    {_S.AWAITING_COUNCIL, _S.IN_COUNCIL, _S.AWAITING_OPINIONS, _S.AWAITING_DECISION, _S.IN_SIGNING}
-    | {_S.AWARDED, _S.FORWARDED}
+    {
+        NominationStage.AWAITING_COUNCIL,
+        NominationStage.IN_COUNCIL,
+        NominationStage.AWAITING_OPINIONS,
+        NominationStage.AWAITING_DECISION,
+        NominationStage.IN_SIGNING,
+    }
+    | {NominationStage.AWARDED, NominationStage.FORWARDED}
 )
 """Stages in which a case reserves its achievement, year and initiatives; a forwarded one is undecided."""
 
-RELEASING_STAGES = (CLOSED_STAGES - RESERVING_STAGES) | {_S.IN_RECOVERY}
+RELEASING_STAGES = (CLOSED_STAGES - RESERVING_STAGES) | {NominationStage.IN_RECOVERY}
 """Stages in which a case releases its achievement, year and initiatives."""
 
 

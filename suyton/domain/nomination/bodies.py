@@ -9,6 +9,7 @@ from datetime import date, datetime
 
 from suyton.domain.ballot.paper_count import PAPER_COUNT_FACT
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, end_of_day
+from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import NominationNotReady, Unknown
 from suyton.domain.nomination.incidents import (
@@ -23,13 +24,11 @@ from suyton.domain.nomination.incidents import (
 from suyton.domain.nomination.limits import compute_clock_after_act
 from suyton.domain.nomination.nomination import Nomination, apply_nomination_act, check_not_on_hold
 from suyton.domain.nomination.opinions import advance_opinions, list_awaited_opinions
-from suyton.domain.nomination.procedure import ACTS_LEAVING_AGENDA, NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_acts_caused_by
 from suyton.domain.procedure import Act, Change, Step
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import Silence, Station
-
-_A = NominationAct
-_S = NominationStage
+from suyton.domain.sitting.procedure import SittingAct
 
 
 @dataclass(frozen=True)
@@ -57,21 +56,30 @@ AddressedAct = tuple[str, BodyAct]
 """A nomination id, and the act that a body applies to it."""
 
 
-PLACING_ACTS = frozenset({_A.PLACE_ON_SLATE, _A.PLACE_ON_FRESH_BALLOT, _A.PLACE_ON_AGENDA, _A.PLACE_ON_DECISION})
+PLACING_ACTS = frozenset(
+    {
+        NominationAct.PLACE_ON_SLATE,
+        NominationAct.PLACE_ON_FRESH_BALLOT,
+        NominationAct.PLACE_ON_AGENDA,
+        NominationAct.PLACE_ON_DECISION,
+    }
+)
 """Acts that put a nomination on a list. The list must be notified if the nomination has moved on.
 """
 LISTING_STAGES = {
-    "sitting": (_S.AWAITING_COUNCIL, _S.IN_COUNCIL, _A.PLACE_ON_AGENDA),
-    "decision": (_S.AWAITING_DECISION, _S.IN_SIGNING, _A.PLACE_ON_DECISION),
+    "sitting": (NominationStage.AWAITING_COUNCIL, NominationStage.IN_COUNCIL, NominationAct.PLACE_ON_AGENDA),
+    "decision": (NominationStage.AWAITING_DECISION, NominationStage.IN_SIGNING, NominationAct.PLACE_ON_DECISION),
 }
 """For each kind of list: the stage required, the stage reached, and the act in between."""
-AWARD_CHANGING_ACTS = frozenset({_A.CORRECT, _A.CANCEL})
-ENTRY_ANNULMENT_ACTS = frozenset({_A.UNDO_DECISION, _A.UNDO_CORRECTION, _A.UNDO_CANCELLATION})
-_SITTING_ACTS = frozenset({*ACTS_LEAVING_AGENDA, _A.RECOMMEND, _A.NOT_RECOMMEND, _A.NOTE_PUT_OFF})
-_DECISION_ACTS = frozenset({_A.SEND_BACK, _A.AWARD, _A.FORWARD, _A.UNDO_DECISION})
+AWARD_CHANGING_ACTS = frozenset({NominationAct.CORRECT, NominationAct.CANCEL})
+ENTRY_ANNULMENT_ACTS = frozenset(
+    {NominationAct.UNDO_DECISION, NominationAct.UNDO_CORRECTION, NominationAct.UNDO_CANCELLATION}
+)
+_SITTING_ACTS = list_acts_caused_by(SittingAct) - {NominationAct.NOTE_TIE}
+_DECISION_ACTS = list_acts_caused_by(DecisionAct)
 _ACTS_FROM_ANY_SOURCE = AWARD_CHANGING_ACTS | {
-    *(_A.PLACE_ON_AGENDA, _A.PLACE_ON_DECISION, _A.NOTE_NUMBER),
-    *(_A.UNDO_CORRECTION, _A.UNDO_CANCELLATION),
+    *(NominationAct.PLACE_ON_AGENDA, NominationAct.PLACE_ON_DECISION, NominationAct.NOTE_NUMBER),
+    *(NominationAct.UNDO_CORRECTION, NominationAct.UNDO_CANCELLATION),
 }
 
 
@@ -96,24 +104,26 @@ def record_act_from_other_case(
 
 def _find_next_stage_override(case: Nomination, body_act: BodyAct) -> NominationStage | None:
     """Return the next stage if it is not the one that the procedure or the route gives."""
-    if body_act.act is _A.TAKE_OFF_SLATE and (case.has_complained_rightly or case.paper_vote is Station.BLOC):
-        return _S.AWAITING_FRESH_BALLOT
-    if body_act.act is _A.NOTE_NUMBER and case.recovery and case.recovery.is_whole:
+    if body_act.act is NominationAct.TAKE_OFF_SLATE and (
+        case.has_complained_rightly or case.paper_vote is Station.BLOC
+    ):
+        return NominationStage.AWAITING_FRESH_BALLOT
+    if body_act.act is NominationAct.NOTE_NUMBER and case.recovery and case.recovery.is_whole:
         corrected = _recovery_with_corrected_amount(case, body_act)
         if corrected and not corrected.is_whole:  # the corrected prize exceeds the refund
-            return _S.IN_RECOVERY
+            return NominationStage.IN_RECOVERY
     return None
 
 
 def _get_expected_source_chain(nomination: Nomination, body_act: BodyAct) -> str:
     """Return the audit chain of the body that may apply this act to the nomination now."""
+    if body_act.act in _ACTS_FROM_ANY_SOURCE:
+        return body_act.source
     in_council = nomination.stage is NominationStage.IN_COUNCIL
-    if body_act.act in _SITTING_ACTS or (body_act.act is _A.NOTE_TIE and in_council):
+    if body_act.act in _SITTING_ACTS or (body_act.act is NominationAct.NOTE_TIE and in_council):
         return f"sitting:{nomination.sitting_id}"
     if body_act.act in _DECISION_ACTS:
         return f"decision:{nomination.decision_id}"
-    if body_act.act in _ACTS_FROM_ANY_SOURCE:
-        return body_act.source
     return f"round:{nomination.round_id}"
 
 
@@ -122,30 +132,35 @@ def _set_fields_from_other_case_act(
 ) -> Change[Nomination]:
     facts = {"source": body_act.source, **body_act.facts}
     match body_act.act:
-        case _A.CORRECT:
+        case NominationAct.CORRECT:
             return _correct_awardee_name_unit_post(case, body_act)
-        case _A.CANCEL:
+        case NominationAct.CANCEL:
             return _open_recovery_on_cancellation(case, body_act)
-        case _A.UNDO_DECISION | _A.UNDO_CORRECTION | _A.UNDO_CANCELLATION:
+        case NominationAct.UNDO_DECISION | NominationAct.UNDO_CORRECTION | NominationAct.UNDO_CANCELLATION:
             return _undo_annulled_decision(case, body_act)
-        case _A.PLACE_ON_AGENDA:
+        case NominationAct.PLACE_ON_AGENDA:
             sitting_id = body_act.source.removeprefix("sitting:")
             case = replace(case, sitting_id=sitting_id, council_id=body_act.council_id)
-        case _A.PLACE_ON_DECISION:
+        case NominationAct.PLACE_ON_DECISION:
             case = replace(case, decision_id=body_act.source.removeprefix("decision:"))
-        case _A.AWARD | _A.FORWARD:
+        case NominationAct.AWARD | NominationAct.FORWARD:
             return _adopt_name_from_decision(_set_decision_number_and_date(case, body_act, act), facts)
-        case _A.NOTE_NUMBER:
+        case NominationAct.NOTE_NUMBER:
             return _apply_corrected_decision_entry(case, body_act, act)
-        case _A.HOLD_AT_COUNCIL:
+        case NominationAct.HOLD_AT_COUNCIL:
             case = case.held(HoldCause(body_act.facts["cause"]), act)
-        case _A.REPORT:
+        case NominationAct.REPORT:
             case = record_dossier_arrival(case, rulebook, act.at)
     return Change(_note_paper_vote(case, body_act), facts)
 
 
 def _note_paper_vote(case: Nomination, body_act: BodyAct) -> Nomination:
-    if body_act.act not in {_A.ACCLAIM, _A.NOT_ACCLAIM, _A.RECOMMEND, _A.NOT_RECOMMEND}:
+    if body_act.act not in {
+        NominationAct.ACCLAIM,
+        NominationAct.NOT_ACCLAIM,
+        NominationAct.RECOMMEND,
+        NominationAct.NOT_RECOMMEND,
+    }:
         return case
     body = Station.COUNCIL if body_act.act in _SITTING_ACTS else Station.BLOC
     return replace(case, paper_vote=body if PAPER_COUNT_FACT in body_act.facts else None)
@@ -172,7 +187,7 @@ def _apply_corrected_decision_entry(case: Nomination, body_act: BodyAct, act: Ac
     """Apply a decision's corrected number, date and prize, but keep a higher level's answer entered since."""
     facts = {"number": body_act.decision_number}
     if body_act.source == f"decision:{case.decision_id}":
-        if case.is_decided_above and case.stage is not _S.FORWARDED:
+        if case.is_decided_above and case.stage is not NominationStage.FORWARDED:
             return Change(case)
         after = replace(
             _set_decision_number_and_date(case, body_act, act), recovery=_recovery_with_corrected_amount(case, body_act)
@@ -223,7 +238,7 @@ def _open_recovery_on_cancellation(case: Nomination, body_act: BodyAct) -> Chang
 
 
 def _undo_annulled_decision(case: Nomination, body_act: BodyAct) -> Change[Nomination]:
-    if body_act.act is _A.UNDO_DECISION:  # the contested result is gone
+    if body_act.act is NominationAct.UNDO_DECISION:  # the contested result is gone
         case = case.settle_complaints()
     after = _with_printed_name_unit_post(case, body_act.facts).with_complaints(
         replace(one, is_settled=False, settled_by="") if one.settled_by == body_act.source else one
@@ -266,7 +281,7 @@ def record_agency_silence(
     outcome = Outcome.AGENCY_SILENCE_CONSENTS if consents else Outcome.AGENCY_SILENT
     return apply_nomination_act(
         nomination,
-        _A.NOTE_SILENCE,
+        NominationAct.NOTE_SILENCE,
         act,
         outcome=outcome,
         clock=nomination.clock,

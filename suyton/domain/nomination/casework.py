@@ -34,15 +34,29 @@ class OfficerFilter(StrEnum):
     UNASSIGNED = "unassigned"
 
 
-_S, _A, _STANDING = CaseworkStage, CaseworkAct, (Role.STANDING_OFFICER,)
+_STANDING = (Role.STANDING_OFFICER,)
 ASSIGNED_TAG, RELEASED_TAG = "standing:casework:assigned", "standing:casework:released"
 
 PROCEDURE: Procedure[CaseworkAct, CaseworkStage] = Procedure(
     "casework",
     (
-        define_transition(_A.ASSIGN, set(_S), _S.ASSIGNED, _STANDING, ASSIGNED_TAG, back=_A.RELEASE, departure=USUAL),
         define_transition(
-            _A.RELEASE, {_S.ASSIGNED}, _S.UNASSIGNED, _STANDING, RELEASED_TAG, back=_A.ASSIGN, departure=USUAL
+            CaseworkAct.ASSIGN,
+            at=set(CaseworkStage),
+            to=CaseworkStage.ASSIGNED,
+            by=_STANDING,
+            tag=ASSIGNED_TAG,
+            undone_by=CaseworkAct.RELEASE,
+            departure=USUAL,
+        ),
+        define_transition(
+            CaseworkAct.RELEASE,
+            at={CaseworkStage.ASSIGNED},
+            to=CaseworkStage.UNASSIGNED,
+            by=_STANDING,
+            tag=RELEASED_TAG,
+            undone_by=CaseworkAct.ASSIGN,
+            departure=USUAL,
         ),
     ),
 )
@@ -79,7 +93,10 @@ def build_casework_entry(
     Taking it away from a colleague requires naming them in ``instead_of``, so that of two officers who take a
     dossier at the same time, the second is told.
     """
-    stage, kind = _S.ASSIGNED if current else _S.UNASSIGNED, _A.ASSIGN if officer else _A.RELEASE
+    stage, kind = (
+        CaseworkStage.ASSIGNED if current else CaseworkStage.UNASSIGNED,
+        CaseworkAct.ASSIGN if officer else CaseworkAct.RELEASE,
+    )
     permit = PROCEDURE.permit(kind, stage, act.actor, {Role.STANDING_OFFICER: case.standing_body_id}, act.at)
     if officer and not needs_officer(case):
         raise errors.NoWorkLeft()
@@ -88,5 +105,5 @@ def build_casework_entry(
     if current and current.account_id not in {act.actor.account_id, instead_of}:
         raise errors.DossierTaken(name=current.name, account=current.account_id)
     facts = {"officer": officer.account_id if officer else "", "officer_before": current.account_id if current else ""}
-    after = _S.ASSIGNED if officer else _S.UNASSIGNED
+    after = CaseworkStage.ASSIGNED if officer else CaseworkStage.UNASSIGNED
     return build_audit_entry(permit, act, build_casework_chain(case.id), stage, after, drop_empty_values(facts))

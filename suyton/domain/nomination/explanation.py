@@ -38,27 +38,27 @@ from suyton.domain.rules.terms import (
 )
 from suyton.domain.task import Task
 
-_S = NominationStage
-
 STATIONS_BY_STAGE: dict[NominationStage, frozenset[Station]] = {
-    _S.IN_BLOC: frozenset({Station.BLOC}),
-    _S.IN_BALLOT: frozenset({Station.BLOC}),
-    _S.AWAITING_FRESH_BALLOT: frozenset({Station.BLOC}),
-    _S.ACCLAIMED: frozenset({Station.BLOC}),
-    _S.NOT_ACCLAIMED: frozenset({Station.BLOC}),
-    _S.AWAITING_UNIT_DECISION: frozenset({Station.UNIT_DECISION}),
-    _S.IN_APPRAISAL: frozenset({Station.APPRAISAL}),
-    _S.AWAITING_COUNCIL: frozenset({Station.COUNCIL, Station.STANDING_COMMITTEE}),
-    _S.IN_COUNCIL: frozenset({Station.COUNCIL, Station.STANDING_COMMITTEE}),
-    _S.NOT_RECOMMENDED: frozenset({Station.COUNCIL, Station.STANDING_COMMITTEE}),
-    _S.NOT_GRANTED: frozenset({Station.FORWARDING}),
-    _S.AWAITING_OPINIONS: frozenset({Station.OPINIONS}),
-    _S.AWAITING_DECISION: frozenset({Station.DECISION, Station.FORWARDING}),
-    _S.IN_SIGNING: frozenset({Station.DECISION, Station.FORWARDING}),
+    NominationStage.IN_BLOC: frozenset({Station.BLOC}),
+    NominationStage.IN_BALLOT: frozenset({Station.BLOC}),
+    NominationStage.AWAITING_FRESH_BALLOT: frozenset({Station.BLOC}),
+    NominationStage.ACCLAIMED: frozenset({Station.BLOC}),
+    NominationStage.NOT_ACCLAIMED: frozenset({Station.BLOC}),
+    NominationStage.AWAITING_UNIT_DECISION: frozenset({Station.UNIT_DECISION}),
+    NominationStage.IN_APPRAISAL: frozenset({Station.APPRAISAL}),
+    NominationStage.AWAITING_COUNCIL: frozenset({Station.COUNCIL, Station.STANDING_COMMITTEE}),
+    NominationStage.IN_COUNCIL: frozenset({Station.COUNCIL, Station.STANDING_COMMITTEE}),
+    NominationStage.NOT_RECOMMENDED: frozenset({Station.COUNCIL, Station.STANDING_COMMITTEE}),
+    NominationStage.NOT_GRANTED: frozenset({Station.FORWARDING}),
+    NominationStage.AWAITING_OPINIONS: frozenset({Station.OPINIONS}),
+    NominationStage.AWAITING_DECISION: frozenset({Station.DECISION, Station.FORWARDING}),
+    NominationStage.IN_SIGNING: frozenset({Station.DECISION, Station.FORWARDING}),
 }
 """The stations to which a stage can belong. A route has at most one of each set."""
 
-ROUTE_COMPLETED_STAGES = frozenset({_S.AWARDED, _S.FORWARDED, _S.IN_RECOVERY, _S.CANCELLED})
+ROUTE_COMPLETED_STAGES = frozenset(
+    {NominationStage.AWARDED, NominationStage.FORWARDED, NominationStage.IN_RECOVERY, NominationStage.CANCELLED}
+)
 """Stages that a case reaches only after its whole route."""
 
 
@@ -149,7 +149,7 @@ def map_station_exit_times(nomination: Nomination, entries: Iterable[Entry]) -> 
     found: dict[Station, datetime] = {}
     here = 0
     for entry in entries:
-        stage = next((one for one in _S if one == entry.stage_to), _S.NEW)
+        stage = next((one for one in NominationStage if one == entry.stage_to), NominationStage.NEW)
         if stage in ROUTE_COMPLETED_STAGES:
             reached = len(nomination.route)
         else:
@@ -179,7 +179,9 @@ def _count_stations_passed(nomination: Nomination, last_station_stage: Nominatio
     if nomination.stage in ROUTE_COMPLETED_STAGES:
         return len(nomination.route)
     stage = nomination.returned_from or nomination.stage
-    stations = STATIONS_BY_STAGE.get(stage) or STATIONS_BY_STAGE.get(last_station_stage or _S.NEW, frozenset())
+    stations = STATIONS_BY_STAGE.get(stage) or STATIONS_BY_STAGE.get(
+        last_station_stage or NominationStage.NEW, frozenset()
+    )
     return next((at for at, one in enumerate(nomination.route) if one in stations), 0)
 
 
@@ -188,7 +190,7 @@ def _get_station_status(nomination: Nomination, index: int, passed_count: int) -
         return StationStanding.DONE
     if nomination.is_closed:
         return StationStanding.ENDED_HERE if index == passed_count else StationStanding.NOT_REACHED
-    is_here = index == passed_count and nomination.stage is not _S.NEW
+    is_here = index == passed_count and nomination.stage is not NominationStage.NEW
     return StationStanding.HERE if is_here else StationStanding.TO_COME
 
 
@@ -211,12 +213,12 @@ def _explain_case_dates(nomination: Nomination) -> tuple[ExplanationLine, ...]:
 
 
 _DEFAULT_AWAITED_BY_STAGE: dict[NominationStage, tuple[str, Role]] = {
-    _S.NEW: ("propose", Role.UNIT_OFFICER),
-    _S.IN_BLOC: ("open_ballot", Role.BLOC_LEADER),
-    _S.IN_BALLOT: ("cast", Role.UNIT_OFFICER),
-    _S.ACCLAIMED: ("report_round", Role.BLOC_LEADER),
-    _S.IN_COUNCIL: ("cast", Role.COUNCIL_MEMBER),
-    _S.IN_SIGNING: ("sign", Role.VICE_CHAIRMAN),
+    NominationStage.NEW: ("propose", Role.UNIT_OFFICER),
+    NominationStage.IN_BLOC: ("open_ballot", Role.BLOC_LEADER),
+    NominationStage.IN_BALLOT: ("cast", Role.UNIT_OFFICER),
+    NominationStage.ACCLAIMED: ("report_round", Role.BLOC_LEADER),
+    NominationStage.IN_COUNCIL: ("cast", Role.COUNCIL_MEMBER),
+    NominationStage.IN_SIGNING: ("sign", Role.VICE_CHAIRMAN),
 }
 """The act and role awaited at a stage when the body has no task of its own for the case."""
 
@@ -254,9 +256,9 @@ def _explain_next_step(
     nomination: Nomination, rulebook: Rulebook, route: tuple[Stop, ...]
 ) -> tuple[ExplanationLine, ...]:
     """Explain what comes next: the next station, a supplement, a recovery or a complaint."""
-    if nomination.stage is _S.RETURNED:
-        return (build_explanation_line("back_to", stage=(nomination.returned_from or _S.IN_BLOC).value),)
-    if nomination.stage is _S.IN_RECOVERY:
+    if nomination.stage is NominationStage.RETURNED:
+        return (build_explanation_line("back_to", stage=(nomination.returned_from or NominationStage.IN_BLOC).value),)
+    if nomination.stage is NominationStage.IN_RECOVERY:
         return (build_explanation_line("recovery", _find_limit_citation(rulebook, "recovery")),)
     if nomination.stage in CONTESTABLE_STAGES and nomination.complaint is None:
         return (build_explanation_line("may_complain", _find_limit_citation(rulebook, "complaint")),)
@@ -274,7 +276,7 @@ def _find_limit_citation(rulebook: Rulebook, matter: str) -> Citation | None:
 
 
 def _explain_outcome(nomination: Nomination) -> ExplanationLine | None:
-    if not nomination.is_closed and nomination.stage is not _S.IN_RECOVERY:
+    if not nomination.is_closed and nomination.stage is not NominationStage.IN_RECOVERY:
         return None
     code = "ended_as" if nomination.outcome else "ended"
     return build_explanation_line(

@@ -24,12 +24,11 @@ from suyton.domain.nomination.procedure import (
     list_audit_tags,
 )
 
-_A = NominationAct
-PROPOSAL_TAGS = list_audit_tags(_A.PROPOSE)
-_SUMMARY_WRITING_TAGS = list_audit_tags(_A.PROPOSE, _A.RESUBMIT)
+PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
+_SUMMARY_WRITING_TAGS = list_audit_tags(NominationAct.PROPOSE, NominationAct.RESUBMIT)
 _PAPER_ADDING_TAGS = list_audit_tags(*ACTS_ADDING_PAPERS)
-_UNDO_TAGS = list_audit_tags(_A.TAKE_BACK)
-_RETENTION_TAGS = list_audit_tags(_A.KEEP)
+_UNDO_TAGS = list_audit_tags(NominationAct.TAKE_BACK)
+_RETENTION_TAGS = list_audit_tags(NominationAct.KEEP)
 _ACTS_BY_TAG = {row.tag: row.act for row in PROCEDURE.transitions}
 
 
@@ -47,7 +46,7 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) 
     earlier_tags = {entry.tag for entry in so_far}
     is_received = case.received_at is not None and case.received_at <= at
     late, published = case.lateness, case.publication
-    if late and not earlier_tags & list_audit_tags(_A.WAIVE_LATENESS):
+    if late and not earlier_tags & list_audit_tags(NominationAct.WAIVE_LATENESS):
         late = replace(late, waived_by="", reason="")
     retention = next((one for one in reversed(so_far) if one.tag in _RETENTION_TAGS), None)
     then = reset_undisclosed_fields(
@@ -117,7 +116,7 @@ def _rewind_consultation(consultation: Consultation, at: datetime) -> Consultati
 
 def _rewind_public_objection_period(publication: Publication, earlier_tags: set[str], at: datetime) -> Publication:
     objections = tuple(_rewind_objection(one, at) for one in publication.objections if one.at <= at)
-    until = publication.until if earlier_tags & list_audit_tags(_A.INVITE_OBJECTIONS) else None
+    until = publication.until if earlier_tags & list_audit_tags(NominationAct.INVITE_OBJECTIONS) else None
     return replace(publication, until=until, objections=objections)
 
 

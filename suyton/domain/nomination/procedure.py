@@ -4,9 +4,12 @@ from enum import StrEnum
 
 from suyton.domain.audit import DOSSIER_DESTROYED_TAG
 from suyton.domain.authority import Role
+from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.departures import AGAINST_RECORD, CORRECTION, EXCESS, LATENESS, ON_PAPER, SKIP, UNDO, USUAL
 from suyton.domain.procedure import Procedure, define_transition
+from suyton.domain.round.procedure import RoundAct
 from suyton.domain.rules.terms import Station
+from suyton.domain.sitting.procedure import SittingAct
 
 
 class NominationStage(StrEnum):
@@ -41,31 +44,29 @@ class NominationStage(StrEnum):
     """The higher level that was asked for the award has not granted it."""
 
 
-_S = NominationStage
-
 CLOSED_STAGES = frozenset(
     {
-        _S.AWARDED,
-        _S.FORWARDED,
-        _S.NOT_ACCLAIMED,
-        _S.REFUSED,
-        _S.NOT_RECOMMENDED,
-        _S.WITHDRAWN,
-        _S.CANCELLED,
-        _S.NOT_GRANTED,
+        NominationStage.AWARDED,
+        NominationStage.FORWARDED,
+        NominationStage.NOT_ACCLAIMED,
+        NominationStage.REFUSED,
+        NominationStage.NOT_RECOMMENDED,
+        NominationStage.WITHDRAWN,
+        NominationStage.CANCELLED,
+        NominationStage.NOT_GRANTED,
     }
 )
 """Stages in which the case has ended. The unit is notified of each, with the reason."""
 
 ENTRY_STAGE_BY_STATION: dict[Station, NominationStage] = {
-    Station.BLOC: _S.IN_BLOC,
-    Station.UNIT_DECISION: _S.AWAITING_UNIT_DECISION,
-    Station.APPRAISAL: _S.IN_APPRAISAL,
-    Station.STANDING_COMMITTEE: _S.AWAITING_COUNCIL,
-    Station.COUNCIL: _S.AWAITING_COUNCIL,
-    Station.OPINIONS: _S.AWAITING_OPINIONS,
-    Station.DECISION: _S.AWAITING_DECISION,
-    Station.FORWARDING: _S.AWAITING_DECISION,
+    Station.BLOC: NominationStage.IN_BLOC,
+    Station.UNIT_DECISION: NominationStage.AWAITING_UNIT_DECISION,
+    Station.APPRAISAL: NominationStage.IN_APPRAISAL,
+    Station.STANDING_COMMITTEE: NominationStage.AWAITING_COUNCIL,
+    Station.COUNCIL: NominationStage.AWAITING_COUNCIL,
+    Station.OPINIONS: NominationStage.AWAITING_OPINIONS,
+    Station.DECISION: NominationStage.AWAITING_DECISION,
+    Station.FORWARDING: NominationStage.AWAITING_DECISION,
 }
 
 
@@ -126,15 +127,14 @@ class NominationAct(StrEnum):
     ANNUL_PAPER_VOTE = "annul_paper_vote"
 
 
-_A = NominationAct
-ACTS_LEAVING_AGENDA = (_A.TAKE_OFF_AGENDA, _A.HOLD_AT_COUNCIL, _A.SEND_TO_APPRAISAL)
+ACTS_LEAVING_AGENDA = (NominationAct.TAKE_OFF_AGENDA, NominationAct.HOLD_AT_COUNCIL, NominationAct.SEND_TO_APPRAISAL)
 """Acts by which a case leaves a sitting without a result."""
-UNDER_WAY_STAGES = frozenset(_S) - CLOSED_STAGES - {_S.NEW, _S.IN_RECOVERY}
+UNDER_WAY_STAGES = frozenset(NominationStage) - CLOSED_STAGES - {NominationStage.NEW, NominationStage.IN_RECOVERY}
 """Stages in which the unit may still withdraw, and a hold can be opened."""
-CONTESTABLE_STAGES = frozenset(CLOSED_STAGES - {_S.WITHDRAWN, _S.NOT_GRANTED})
+CONTESTABLE_STAGES = frozenset(CLOSED_STAGES - {NominationStage.WITHDRAWN, NominationStage.NOT_GRANTED})
 """Stages whose result the unit may complain about to the province."""
-CANCELLED_STAGES = frozenset({_S.IN_RECOVERY, _S.CANCELLED})
-HIGHER_ANSWER_STAGES = frozenset({_S.FORWARDED, _S.AWARDED, _S.NOT_GRANTED})
+CANCELLED_STAGES = frozenset({NominationStage.IN_RECOVERY, NominationStage.CANCELLED})
+HIGHER_ANSWER_STAGES = frozenset({NominationStage.FORWARDED, NominationStage.AWARDED, NominationStage.NOT_GRANTED})
 """Stages in which a higher level's answer can be entered, or entered again to correct it."""
 _OFFICE = (Role.STANDING_OFFICER, Role.RECORDS_CLERK)
 _PROCESS = (Role.PROCESS,)
@@ -144,91 +144,317 @@ _ROLES_THAT_MAY_UNDO = (
     *(*_UNIT, *_STANDING, Role.AGENCY_OFFICER, Role.BLOC_LEADER, Role.BLOC_DEPUTY),
     *(Role.COUNCIL_SECRETARY, Role.CHAIRMAN, Role.VICE_CHAIRMAN),
 )
-STANDING_BODY_STAGES = frozenset({_S.IN_APPRAISAL, _S.AWAITING_COUNCIL, _S.AWAITING_OPINIONS, _S.AWAITING_DECISION})
+STANDING_BODY_STAGES = frozenset(
+    {
+        NominationStage.IN_APPRAISAL,
+        NominationStage.AWAITING_COUNCIL,
+        NominationStage.AWAITING_OPINIONS,
+        NominationStage.AWAITING_DECISION,
+    }
+)
 """Stages in which the standing body has the case, and may return or refuse it."""
-CONSULTING_STAGES = frozenset({_S.IN_APPRAISAL, _S.AWAITING_OPINIONS})
+CONSULTING_STAGES = frozenset({NominationStage.IN_APPRAISAL, NominationStage.AWAITING_OPINIONS})
 """Stages in which the standing body asks for opinions and publishes a name for objections."""
 STAGES_AFTER_VOTE = {
-    Station.BLOC: frozenset({_S.ACCLAIMED, _S.NOT_ACCLAIMED, _S.IN_APPRAISAL}),
-    Station.COUNCIL: frozenset({_S.NOT_RECOMMENDED, _S.AWAITING_OPINIONS, _S.AWAITING_DECISION}),
+    Station.BLOC: frozenset({NominationStage.ACCLAIMED, NominationStage.NOT_ACCLAIMED, NominationStage.IN_APPRAISAL}),
+    Station.COUNCIL: frozenset(
+        {NominationStage.NOT_RECOMMENDED, NominationStage.AWAITING_OPINIONS, NominationStage.AWAITING_DECISION}
+    ),
 }
 """The stages in which a case rests on that body's vote, and no later body has taken it up."""
+_BALLOT_OPENED = (RoundAct.OPEN_BALLOT, RoundAct.HOLD_SECOND_BALLOT, RoundAct.CONFIRM_PAPER_COUNT)
+_COUNCIL_VOTED = (SittingAct.CONCLUDE, SittingAct.RECORD_TIE, SittingAct.BREAK_TIE)
+_SIGNED = (DecisionAct.SIGN, DecisionAct.HAND_IN, DecisionAct.ISSUE_ON_PAPER)
 _BY_ROUTE = None
 """The next stage is that of the route's next station; see ``get_next_route_stage``."""
 
+
+Act = NominationAct
+Stage = NominationStage
 
 # fmt: off
 PROCEDURE: Procedure[NominationAct, NominationStage] = Procedure(
     "nomination",
     (
-        define_transition(_A.PROPOSE, {_S.NEW, _S.WITHDRAWN}, _BY_ROUTE, _UNIT, "unit:nomination:proposed", back=_A.WITHDRAW, departure=USUAL),
-        define_transition(_A.RETURN, {_S.IN_BLOC}, _S.RETURNED, (Role.BLOC_LEADER, Role.BLOC_DEPUTY), "bloc:nomination:returned", True, _A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.RETURN, STANDING_BODY_STAGES, _S.RETURNED, _STANDING, "standing:nomination:returned", True, _A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.RESUBMIT, {_S.RETURNED, _S.REFUSED}, None, _UNIT, "unit:nomination:resubmitted", back=_A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.WITHDRAW, UNDER_WAY_STAGES, _S.WITHDRAWN, _UNIT, "unit:nomination:withdrawn", True, _A.PROPOSE, departure=USUAL),
-        define_transition(_A.PLACE_ON_SLATE, {_S.IN_BLOC}, _S.IN_BALLOT, _PROCESS, "bloc:nomination:slated", departure=USUAL),
-        define_transition(_A.PLACE_ON_FRESH_BALLOT, {_S.AWAITING_FRESH_BALLOT}, _S.IN_BALLOT, _PROCESS, "bloc:nomination:slated_afresh", departure=USUAL),
-        define_transition(_A.TAKE_OFF_SLATE, {_S.IN_BALLOT}, _S.IN_BLOC, _PROCESS, "bloc:nomination:unslated", True, departure=USUAL),
-        define_transition(_A.ACCLAIM, {_S.IN_BALLOT}, _S.ACCLAIMED, _PROCESS, "bloc:nomination:acclaimed", departure=USUAL),
-        define_transition(_A.NOT_ACCLAIM, {_S.IN_BLOC, _S.IN_BALLOT, _S.RETURNED}, _S.NOT_ACCLAIMED, _PROCESS, "bloc:nomination:not_acclaimed", True, departure=USUAL),
-        define_transition(_A.REPORT, {_S.ACCLAIMED}, _BY_ROUTE, _PROCESS, "bloc:nomination:reported", departure=USUAL),
-        define_transition(_A.RECORD_UNIT_DECISION, {_S.AWAITING_UNIT_DECISION}, _S.AWARDED, _UNIT, "unit:decision:recorded", back=_A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.PASS_APPRAISAL, {_S.IN_APPRAISAL}, _BY_ROUTE, _STANDING, "standing:nomination:appraised", back=_A.TAKE_BACK, departure=AGAINST_RECORD.if_fact("verdict", "cannot_tell", "not_eligible")),
-        define_transition(_A.REFUSE, STANDING_BODY_STAGES, _S.REFUSED, _STANDING, "standing:nomination:refused", True, _A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.CONSULT, CONSULTING_STAGES, None, _STANDING, "standing:consultation:asked", True, _A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.ANSWER_CONSULTATION, UNDER_WAY_STAGES, None, (Role.AGENCY_OFFICER,), "agency:consultation:answered", back=_A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.ANSWER_CONSULTATION, UNDER_WAY_STAGES, None, _STANDING, "standing:consultation:answered", back=_A.TAKE_BACK, departure=ON_PAPER),
-        define_transition(_A.NOTE_SILENCE, UNDER_WAY_STAGES, None, _PROCESS, "agency:consultation:silent", True, departure=SKIP),
-        define_transition(_A.CLOSE_CONSULTATION, UNDER_WAY_STAGES, None, _STANDING, "standing:consultation:closed", True, _A.TAKE_BACK, departure=SKIP),
-        define_transition(_A.WAIVE_LATENESS, {_S.IN_APPRAISAL}, None, (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.STANDING_OFFICER), "standing:lateness:waived", True, _A.TAKE_BACK, departure=LATENESS),
-        define_transition(_A.SET_DAY_OF_RECEIPT, {_S.IN_APPRAISAL}, None, _STANDING, "standing:receipt_day:changed", True, _A.SET_DAY_OF_RECEIPT, departure=CORRECTION),
-        define_transition(_A.ANNUL_PAPER_VOTE, STAGES_AFTER_VOTE[Station.BLOC], _S.AWAITING_FRESH_BALLOT, _STANDING, "bloc:paper_count:annulled", True, _A.TAKE_BACK, departure=UNDO),
-        define_transition(_A.ANNUL_PAPER_VOTE, STAGES_AFTER_VOTE[Station.COUNCIL], _S.AWAITING_COUNCIL, _STANDING, "council:paper_count:annulled", True, _A.TAKE_BACK, departure=UNDO),
-        define_transition(_A.JUSTIFY_EXCESS, UNDER_WAY_STAGES | {_S.AWARDED, _S.FORWARDED, _S.IN_RECOVERY}, None, _STANDING, "standing:excess:justified", True, _A.TAKE_BACK, departure=EXCESS),
-        define_transition(_A.JUSTIFY_EXCESS, {_S.AWAITING_UNIT_DECISION}, None, _UNIT, "unit:excess:justified", True, _A.TAKE_BACK, departure=EXCESS),
-        define_transition(_A.INVITE_OBJECTIONS, CONSULTING_STAGES, None, _STANDING, "standing:nomination:published", back=_A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.RECORD_OBJECTION, CONSULTING_STAGES, None, _STANDING, "standing:objection:recorded", back=_A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.ANSWER_OBJECTION, CONSULTING_STAGES, None, _STANDING, "standing:objection:answered", back=_A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.OPEN_HOLD, UNDER_WAY_STAGES, None, _STANDING, "standing:hold:opened", True, _A.CLOSE_HOLD, departure=USUAL),
-        define_transition(_A.CLOSE_HOLD, UNDER_WAY_STAGES, None, _STANDING, "standing:hold:closed", True, _A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.PLACE_ON_AGENDA, {_S.AWAITING_COUNCIL}, _S.IN_COUNCIL, _PROCESS, "council:nomination:listed", departure=USUAL),
-        define_transition(_A.TAKE_OFF_AGENDA, {_S.IN_COUNCIL}, _S.AWAITING_COUNCIL, _PROCESS, "council:nomination:unlisted", True, departure=USUAL),
-        define_transition(_A.RECOMMEND, {_S.IN_COUNCIL}, _BY_ROUTE, _PROCESS, "council:nomination:recommended", departure=USUAL),
-        define_transition(_A.NOT_RECOMMEND, {_S.IN_COUNCIL}, _S.NOT_RECOMMENDED, _PROCESS, "council:nomination:not_recommended", True, departure=USUAL),
-        define_transition(_A.NOTE_TIE, {_S.IN_BALLOT}, None, _PROCESS, "bloc:nomination:tied", True, departure=USUAL),
-        define_transition(_A.NOTE_TIE, {_S.IN_COUNCIL}, None, _PROCESS, "council:nomination:tied", True, departure=USUAL),
-        define_transition(_A.NOTE_PUT_OFF, {_S.IN_COUNCIL}, None, _PROCESS, "council:nomination:put_off", True, departure=USUAL),
-        define_transition(_A.HOLD_AT_COUNCIL, {_S.IN_COUNCIL}, _S.AWAITING_COUNCIL, _PROCESS, "council:nomination:held", True, departure=USUAL),
-        define_transition(_A.SEND_TO_APPRAISAL, {_S.IN_COUNCIL}, _S.IN_APPRAISAL, _PROCESS, "council:nomination:sent_back", True, departure=USUAL),
-        define_transition(_A.CONCLUDE_OPINIONS, {_S.AWAITING_OPINIONS}, _BY_ROUTE, _STANDING, "standing:opinions:concluded", back=_A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.PLACE_ON_DECISION, {_S.AWAITING_DECISION}, _S.IN_SIGNING, _PROCESS, "decision:nomination:listed", departure=USUAL),
-        define_transition(_A.SEND_BACK, {_S.IN_SIGNING}, _S.AWAITING_DECISION, _PROCESS, "decision:nomination:sent_back", True, departure=USUAL),
-        define_transition(_A.AWARD, {_S.IN_SIGNING}, _S.AWARDED, _PROCESS, "decision:nomination:awarded", departure=USUAL),
-        define_transition(_A.FORWARD, {_S.IN_SIGNING}, _S.FORWARDED, _PROCESS, "decision:nomination:forwarded", departure=USUAL),
-        define_transition(_A.RECORD_HIGHER_DECISION, HIGHER_ANSWER_STAGES, _S.AWARDED, _OFFICE, "office:higher_decision:granted", back=_A.RECORD_HIGHER_REFUSAL, departure=(ON_PAPER, CORRECTION.if_at(_S.AWARDED, _S.NOT_GRANTED))),
-        define_transition(_A.RECORD_HIGHER_REFUSAL, HIGHER_ANSWER_STAGES, _S.NOT_GRANTED, _OFFICE, "office:higher_decision:refused", True, _A.RECORD_HIGHER_DECISION, departure=(ON_PAPER, CORRECTION.if_at(_S.AWARDED, _S.NOT_GRANTED))),
-        define_transition(_A.CORRECT, {_S.AWARDED}, None, _PROCESS, "decision:nomination:corrected", True, departure=CORRECTION),
-        define_transition(_A.NOTE_NUMBER, {_S.AWARDED, _S.FORWARDED, _S.IN_RECOVERY, _S.CANCELLED}, None, _PROCESS, "decision:nomination:renumbered", departure=USUAL),
-        define_transition(_A.CANCEL, {_S.AWARDED}, _S.IN_RECOVERY, _PROCESS, "decision:nomination:cancelled", True, departure=CORRECTION),
-        define_transition(_A.UNDO_DECISION, {_S.AWARDED, _S.FORWARDED}, _S.IN_SIGNING, _PROCESS, "decision:nomination:decision_undone", True, departure=USUAL),
-        define_transition(_A.UNDO_CORRECTION, {_S.AWARDED}, None, _PROCESS, "decision:nomination:correction_undone", True, departure=USUAL),
-        define_transition(_A.UNDO_CANCELLATION, {_S.IN_RECOVERY}, _S.AWARDED, _PROCESS, "decision:nomination:cancellation_undone", True, departure=USUAL),
-        define_transition(_A.RECORD_RECOVERY, {_S.IN_RECOVERY}, _S.CANCELLED, _STANDING, "standing:recovery:recorded", True, _A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.RECOVER_PART, {_S.IN_RECOVERY}, None, _STANDING, "standing:recovery:part_recorded", True, _A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.COMPLAIN, CONTESTABLE_STAGES, None, _UNIT, "unit:complaint:made", True, _A.TAKE_BACK, departure=USUAL),
-        define_transition(_A.ANSWER_COMPLAINT, frozenset(_S) - {_S.NEW}, None, (Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY, Role.CHAIRMAN), "standing:complaint:answered", True, _A.TAKE_BACK, departure=CORRECTION.if_fact("outcome", "complaint_upheld")),
-        define_transition(_A.TAKE_BACK, frozenset(_S) - {_S.NEW}, None, _ROLES_THAT_MAY_UNDO, "office:act:taken_back", departure=UNDO),
-        define_transition(_A.KEEP, CLOSED_STAGES, None, (Role.RECORDS_CLERK, Role.STANDING_OFFICER), "clerk:dossier:kept", True, _A.KEEP, departure=USUAL),
-        define_transition(_A.DESTROY, CLOSED_STAGES, None, (Role.RECORDS_CLERK,), DOSSIER_DESTROYED_TAG, True, departure=USUAL),
+        define_transition(
+            Act.PROPOSE, at={Stage.NEW, Stage.WITHDRAWN}, to=_BY_ROUTE, by=_UNIT,
+            tag="unit:nomination:proposed", undone_by=Act.WITHDRAW, departure=USUAL, bloc_may_read=True,
+        ),
+        define_transition(
+            Act.RETURN, at={Stage.IN_BLOC}, to=Stage.RETURNED, by=(Role.BLOC_LEADER, Role.BLOC_DEPUTY),
+            tag="bloc:nomination:returned", needs_reason=True, undone_by=Act.TAKE_BACK, departure=USUAL,
+            bloc_may_read=True,
+        ),
+        define_transition(
+            Act.RETURN, at=STANDING_BODY_STAGES, to=Stage.RETURNED, by=_STANDING,
+            tag="standing:nomination:returned", needs_reason=True, undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.RESUBMIT, at={Stage.RETURNED, Stage.REFUSED}, by=_UNIT,
+            tag="unit:nomination:resubmitted", undone_by=Act.TAKE_BACK, departure=USUAL, bloc_may_read=True,
+        ),
+        define_transition(
+            Act.WITHDRAW, at=UNDER_WAY_STAGES, to=Stage.WITHDRAWN, by=_UNIT,
+            tag="unit:nomination:withdrawn", needs_reason=True, undone_by=Act.PROPOSE, departure=USUAL,
+            bloc_may_read=True,
+        ),
+        define_transition(
+            Act.PLACE_ON_SLATE, at={Stage.IN_BLOC}, to=Stage.IN_BALLOT, by=_PROCESS,
+            tag="bloc:nomination:slated", departure=USUAL, bloc_may_read=True,
+            signal="placed_on_ballot", caused_by=_BALLOT_OPENED,
+        ),
+        define_transition(
+            Act.PLACE_ON_FRESH_BALLOT, at={Stage.AWAITING_FRESH_BALLOT}, to=Stage.IN_BALLOT, by=_PROCESS,
+            tag="bloc:nomination:slated_afresh", departure=USUAL, bloc_may_read=True,
+            signal="placed_on_fresh_ballot", caused_by=_BALLOT_OPENED,
+        ),
+        define_transition(
+            Act.TAKE_OFF_SLATE, at={Stage.IN_BALLOT}, to=Stage.IN_BLOC, by=_PROCESS,
+            tag="bloc:nomination:unslated", needs_reason=True, departure=USUAL, bloc_may_read=True,
+            signal="taken_off_ballot",
+        ),
+        define_transition(
+            Act.ACCLAIM, at={Stage.IN_BALLOT}, to=Stage.ACCLAIMED, by=_PROCESS,
+            tag="bloc:nomination:acclaimed", departure=USUAL, bloc_may_read=True,
+            signal="bloc_endorsed", caused_by=(*_BALLOT_OPENED, RoundAct.BREAK_TIE),
+        ),
+        define_transition(
+            Act.NOT_ACCLAIM, at={Stage.IN_BLOC, Stage.IN_BALLOT, Stage.RETURNED}, to=Stage.NOT_ACCLAIMED, by=_PROCESS,
+            tag="bloc:nomination:not_acclaimed", needs_reason=True, departure=USUAL, bloc_may_read=True,
+            signal="bloc_declined", caused_by=(*_BALLOT_OPENED, RoundAct.BREAK_TIE, RoundAct.REPORT),
+        ),
+        define_transition(
+            Act.REPORT, at={Stage.ACCLAIMED}, to=_BY_ROUTE, by=_PROCESS,
+            tag="bloc:nomination:reported", departure=USUAL, bloc_may_read=True,
+            signal="bloc_reported", caused_by=(RoundAct.REPORT,),
+        ),
+        define_transition(
+            Act.RECORD_UNIT_DECISION, at={Stage.AWAITING_UNIT_DECISION}, to=Stage.AWARDED, by=_UNIT,
+            tag="unit:decision:recorded", undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.PASS_APPRAISAL, at={Stage.IN_APPRAISAL}, to=_BY_ROUTE, by=_STANDING,
+            tag="standing:nomination:appraised", undone_by=Act.TAKE_BACK,
+            departure=AGAINST_RECORD.if_fact("verdict", "cannot_tell", "not_eligible"),
+        ),
+        define_transition(
+            Act.REFUSE, at=STANDING_BODY_STAGES, to=Stage.REFUSED, by=_STANDING,
+            tag="standing:nomination:refused", needs_reason=True, undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.CONSULT, at=CONSULTING_STAGES, by=_STANDING,
+            tag="standing:consultation:asked", needs_reason=True, undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.ANSWER_CONSULTATION, at=UNDER_WAY_STAGES, by=(Role.AGENCY_OFFICER,),
+            tag="agency:consultation:answered", undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.ANSWER_CONSULTATION, at=UNDER_WAY_STAGES, by=_STANDING,
+            tag="standing:consultation:answered", undone_by=Act.TAKE_BACK, departure=ON_PAPER,
+        ),
+        define_transition(
+            Act.NOTE_SILENCE, at=UNDER_WAY_STAGES, by=_PROCESS,
+            tag="agency:consultation:silent", needs_reason=True, departure=SKIP,
+        ),
+        define_transition(
+            Act.CLOSE_CONSULTATION, at=UNDER_WAY_STAGES, by=_STANDING,
+            tag="standing:consultation:closed", needs_reason=True, undone_by=Act.TAKE_BACK, departure=SKIP,
+        ),
+        define_transition(
+            Act.WAIVE_LATENESS, at={Stage.IN_APPRAISAL}, by=(Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.STANDING_OFFICER),
+            tag="standing:lateness:waived", needs_reason=True, undone_by=Act.TAKE_BACK, departure=LATENESS,
+        ),
+        define_transition(
+            Act.SET_DAY_OF_RECEIPT, at={Stage.IN_APPRAISAL}, by=_STANDING,
+            tag="standing:receipt_day:changed", needs_reason=True, undone_by=Act.SET_DAY_OF_RECEIPT,
+            departure=CORRECTION,
+        ),
+        define_transition(
+            Act.ANNUL_PAPER_VOTE, at=STAGES_AFTER_VOTE[Station.BLOC], to=Stage.AWAITING_FRESH_BALLOT, by=_STANDING,
+            tag="bloc:paper_count:annulled", needs_reason=True, undone_by=Act.TAKE_BACK, departure=UNDO,
+        ),
+        define_transition(
+            Act.ANNUL_PAPER_VOTE, at=STAGES_AFTER_VOTE[Station.COUNCIL], to=Stage.AWAITING_COUNCIL, by=_STANDING,
+            tag="council:paper_count:annulled", needs_reason=True, undone_by=Act.TAKE_BACK, departure=UNDO,
+        ),
+        define_transition(
+            Act.JUSTIFY_EXCESS, at=UNDER_WAY_STAGES | {Stage.AWARDED, Stage.FORWARDED, Stage.IN_RECOVERY}, by=_STANDING,
+            tag="standing:excess:justified", needs_reason=True, undone_by=Act.TAKE_BACK, departure=EXCESS,
+        ),
+        define_transition(
+            Act.JUSTIFY_EXCESS, at={Stage.AWAITING_UNIT_DECISION}, by=_UNIT,
+            tag="unit:excess:justified", needs_reason=True, undone_by=Act.TAKE_BACK, departure=EXCESS,
+        ),
+        define_transition(
+            Act.INVITE_OBJECTIONS, at=CONSULTING_STAGES, by=_STANDING,
+            tag="standing:nomination:published", undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.RECORD_OBJECTION, at=CONSULTING_STAGES, by=_STANDING,
+            tag="standing:objection:recorded", undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.ANSWER_OBJECTION, at=CONSULTING_STAGES, by=_STANDING,
+            tag="standing:objection:answered", undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.OPEN_HOLD, at=UNDER_WAY_STAGES, by=_STANDING,
+            tag="standing:hold:opened", needs_reason=True, undone_by=Act.CLOSE_HOLD, departure=USUAL,
+        ),
+        define_transition(
+            Act.CLOSE_HOLD, at=UNDER_WAY_STAGES, by=_STANDING,
+            tag="standing:hold:closed", needs_reason=True, undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.PLACE_ON_AGENDA, at={Stage.AWAITING_COUNCIL}, to=Stage.IN_COUNCIL, by=_PROCESS,
+            tag="council:nomination:listed", departure=USUAL,
+            signal="placed_on_agenda", caused_by=(SittingAct.CONVENE,),
+        ),
+        define_transition(
+            Act.TAKE_OFF_AGENDA, at={Stage.IN_COUNCIL}, to=Stage.AWAITING_COUNCIL, by=_PROCESS,
+            tag="council:nomination:unlisted", needs_reason=True, departure=USUAL,
+            signal="taken_off_agenda", caused_by=(SittingAct.SET_ASIDE, SittingAct.CANCEL),
+        ),
+        define_transition(
+            Act.RECOMMEND, at={Stage.IN_COUNCIL}, to=_BY_ROUTE, by=_PROCESS,
+            tag="council:nomination:recommended", departure=USUAL,
+            signal="council_recommended", caused_by=_COUNCIL_VOTED,
+        ),
+        define_transition(
+            Act.NOT_RECOMMEND, at={Stage.IN_COUNCIL}, to=Stage.NOT_RECOMMENDED, by=_PROCESS,
+            tag="council:nomination:not_recommended", needs_reason=True, departure=USUAL,
+            signal="council_declined", caused_by=_COUNCIL_VOTED,
+        ),
+        define_transition(
+            Act.NOTE_TIE, at={Stage.IN_BALLOT}, by=_PROCESS,
+            tag="bloc:nomination:tied", needs_reason=True, departure=USUAL, bloc_may_read=True,
+            signal="vote_tied", caused_by=_BALLOT_OPENED,
+        ),
+        define_transition(
+            Act.NOTE_TIE, at={Stage.IN_COUNCIL}, by=_PROCESS,
+            tag="council:nomination:tied", needs_reason=True, departure=USUAL,
+            signal="vote_tied", caused_by=(SittingAct.CONCLUDE, SittingAct.RECORD_TIE),
+        ),
+        define_transition(
+            Act.NOTE_PUT_OFF, at={Stage.IN_COUNCIL}, by=_PROCESS,
+            tag="council:nomination:put_off", needs_reason=True, departure=USUAL,
+            signal="sitting_postponed", caused_by=(SittingAct.POSTPONE, SittingAct.MISS_QUORUM, SittingAct.MISS_VOTES),
+        ),
+        define_transition(
+            Act.HOLD_AT_COUNCIL, at={Stage.IN_COUNCIL}, to=Stage.AWAITING_COUNCIL, by=_PROCESS,
+            tag="council:nomination:held", needs_reason=True, departure=USUAL,
+            signal="council_put_on_hold", caused_by=(SittingAct.SET_ASIDE,),
+        ),
+        define_transition(
+            Act.SEND_TO_APPRAISAL, at={Stage.IN_COUNCIL}, to=Stage.IN_APPRAISAL, by=_PROCESS,
+            tag="council:nomination:sent_back", needs_reason=True, departure=USUAL,
+            signal="council_sent_back", caused_by=(SittingAct.SET_ASIDE,),
+        ),
+        define_transition(
+            Act.CONCLUDE_OPINIONS, at={Stage.AWAITING_OPINIONS}, to=_BY_ROUTE, by=_STANDING,
+            tag="standing:opinions:concluded", undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.PLACE_ON_DECISION, at={Stage.AWAITING_DECISION}, to=Stage.IN_SIGNING, by=_PROCESS,
+            tag="decision:nomination:listed", departure=USUAL,
+            signal="placed_in_draft", caused_by=(DecisionAct.DRAFT,),
+        ),
+        define_transition(
+            Act.SEND_BACK, at={Stage.IN_SIGNING}, to=Stage.AWAITING_DECISION, by=_PROCESS,
+            tag="decision:nomination:sent_back", needs_reason=True, departure=USUAL,
+            signal="taken_out_of_draft", caused_by=(DecisionAct.SEND_BACK, DecisionAct.STRIKE_RECIPIENT),
+        ),
+        define_transition(
+            Act.AWARD, at={Stage.IN_SIGNING}, to=Stage.AWARDED, by=_PROCESS,
+            tag="decision:nomination:awarded", departure=USUAL,
+            signal="awarded", caused_by=_SIGNED,
+        ),
+        define_transition(
+            Act.FORWARD, at={Stage.IN_SIGNING}, to=Stage.FORWARDED, by=_PROCESS,
+            tag="decision:nomination:forwarded", departure=USUAL,
+            signal="forwarded", caused_by=_SIGNED,
+        ),
+        define_transition(
+            Act.RECORD_HIGHER_DECISION, at=HIGHER_ANSWER_STAGES, to=Stage.AWARDED, by=_OFFICE,
+            tag="office:higher_decision:granted", undone_by=Act.RECORD_HIGHER_REFUSAL,
+            departure=(ON_PAPER, CORRECTION.if_at(Stage.AWARDED, Stage.NOT_GRANTED)),
+        ),
+        define_transition(
+            Act.RECORD_HIGHER_REFUSAL, at=HIGHER_ANSWER_STAGES, to=Stage.NOT_GRANTED, by=_OFFICE,
+            tag="office:higher_decision:refused", needs_reason=True, undone_by=Act.RECORD_HIGHER_DECISION,
+            departure=(ON_PAPER, CORRECTION.if_at(Stage.AWARDED, Stage.NOT_GRANTED)),
+        ),
+        define_transition(
+            Act.CORRECT, at={Stage.AWARDED}, by=_PROCESS,
+            tag="decision:nomination:corrected", needs_reason=True, departure=CORRECTION,
+            signal="award_corrected", caused_by=_SIGNED,
+        ),
+        define_transition(
+            Act.NOTE_NUMBER, at={Stage.AWARDED, Stage.FORWARDED, Stage.IN_RECOVERY, Stage.CANCELLED}, by=_PROCESS,
+            tag="decision:nomination:renumbered", departure=USUAL,
+            signal="decision_renumbered", caused_by=(DecisionAct.CORRECT_ENTRY,),
+        ),
+        define_transition(
+            Act.CANCEL, at={Stage.AWARDED}, to=Stage.IN_RECOVERY, by=_PROCESS,
+            tag="decision:nomination:cancelled", needs_reason=True, departure=CORRECTION,
+            signal="award_cancelled", caused_by=_SIGNED,
+        ),
+        define_transition(
+            Act.UNDO_DECISION, at={Stage.AWARDED, Stage.FORWARDED}, to=Stage.IN_SIGNING, by=_PROCESS,
+            tag="decision:nomination:decision_undone", needs_reason=True, departure=USUAL,
+            signal="decision_annulled", caused_by=(DecisionAct.ANNUL_ENTRY,),
+        ),
+        define_transition(
+            Act.UNDO_CORRECTION, at={Stage.AWARDED}, by=_PROCESS,
+            tag="decision:nomination:correction_undone", needs_reason=True, departure=USUAL,
+            signal="correction_annulled", caused_by=(DecisionAct.ANNUL_ENTRY,),
+        ),
+        define_transition(
+            Act.UNDO_CANCELLATION, at={Stage.IN_RECOVERY}, to=Stage.AWARDED, by=_PROCESS,
+            tag="decision:nomination:cancellation_undone", needs_reason=True, departure=USUAL,
+            signal="cancellation_annulled", caused_by=(DecisionAct.ANNUL_ENTRY,),
+        ),
+        define_transition(
+            Act.RECORD_RECOVERY, at={Stage.IN_RECOVERY}, to=Stage.CANCELLED, by=_STANDING,
+            tag="standing:recovery:recorded", needs_reason=True, undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.RECOVER_PART, at={Stage.IN_RECOVERY}, by=_STANDING,
+            tag="standing:recovery:part_recorded", needs_reason=True, undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.COMPLAIN, at=CONTESTABLE_STAGES, by=_UNIT,
+            tag="unit:complaint:made", needs_reason=True, undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.ANSWER_COMPLAINT, at=frozenset(Stage) - {Stage.NEW},
+            by=(Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY, Role.CHAIRMAN),
+            tag="standing:complaint:answered", needs_reason=True, undone_by=Act.TAKE_BACK,
+            departure=CORRECTION.if_fact("outcome", "complaint_upheld"),
+        ),
+        define_transition(
+            Act.TAKE_BACK, at=frozenset(Stage) - {Stage.NEW}, by=_ROLES_THAT_MAY_UNDO,
+            tag="office:act:taken_back", departure=UNDO,
+        ),
+        define_transition(
+            Act.KEEP, at=CLOSED_STAGES, by=(Role.RECORDS_CLERK, Role.STANDING_OFFICER),
+            tag="clerk:dossier:kept", needs_reason=True, undone_by=Act.KEEP, departure=USUAL,
+        ),
+        define_transition(
+            Act.DESTROY, at=CLOSED_STAGES, by=(Role.RECORDS_CLERK,),
+            tag=DOSSIER_DESTROYED_TAG, needs_reason=True, departure=USUAL,
+        ),
     ),
 )
 # fmt: on
-"""The state machine of a nomination.
-
-Each row has: act, source stages, target stage, roles, audit tag, whether a reason is required, the
-act that reverses it, and whether it is a departure from the ordinary procedure.
-"""
+"""The state machine of a nomination. `Transition` explains the parts of a row."""
 
 
 def list_audit_tags(*acts: NominationAct) -> frozenset[str]:
     return frozenset(row.tag for row in PROCEDURE.transitions if row.act in acts)
+
+
+def list_acts_caused_by(acts: type[StrEnum]) -> frozenset[NominationAct]:
+    """List the acts that follow from a round's, a sitting's or a decision's acts."""
+    return frozenset(row.act for row in PROCEDURE.transitions for cause in row.caused_by if isinstance(cause, acts))

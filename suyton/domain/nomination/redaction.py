@@ -13,14 +13,18 @@ from suyton.domain.nomination.appraisal import VERDICT_FACTS
 from suyton.domain.nomination.disclosure import ReadBy, reset_undisclosed_fields
 from suyton.domain.nomination.incidents import HoldCause, Outcome
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
 from suyton.domain.record.record import RecordedHold
 
-_S = NominationStage
-_BLOC_STAGES = {_S.IN_BLOC, _S.IN_BALLOT, _S.ACCLAIMED, _S.NOT_ACCLAIMED, _S.WITHDRAWN}
+_BLOC_STAGES = {
+    NominationStage.IN_BLOC,
+    NominationStage.IN_BALLOT,
+    NominationStage.ACCLAIMED,
+    NominationStage.NOT_ACCLAIMED,
+    NominationStage.WITHDRAWN,
+}
 _HOLD_OUTCOMES = {Outcome.HELD, Outcome.HOLD_CLEARED, Outcome.HOLD_CONFIRMED}
-_UNREDACTED_TAG_PREFIXES = ("unit:nomination:", "bloc:nomination:")
-"""Prefixes of the audit tags that the unit and its bloc write."""
+_UNREDACTED_TAGS = {row.tag for row in PROCEDURE.transitions if row.bloc_may_read}
 
 
 def redact_for_other_units(case: Nomination, agency_ids: Collection[str] = ()) -> Nomination:
@@ -56,7 +60,7 @@ def hide_complaint_as_hold_cause(hold: RecordedHold) -> RecordedHold:
 
 def redact_entry_for_other_units(sealed_entry: SealedEntry) -> SealedEntry:
     """Reduce an audit entry to what was done, when and by whom, unless the unit or its bloc wrote it."""
-    if sealed_entry.entry.tag.startswith(_UNREDACTED_TAG_PREFIXES):
+    if sealed_entry.entry.tag in _UNREDACTED_TAGS:
         return _remove_facts_from_entry(sealed_entry, {"allowance_reason"})
     entry = replace(sealed_entry.entry, reason="", facts={}, attachments=(), salt="")
     return replace(sealed_entry, entry=entry, is_outline=True)

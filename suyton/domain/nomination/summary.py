@@ -21,8 +21,13 @@ from suyton.domain.sitting.minutes import LineMinutes
 from suyton.domain.sitting.state import Sitting
 
 APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
-_S = NominationStage
-_BEFORE_THE_PASS = {_S.IN_BLOC, _S.IN_BALLOT, _S.AWAITING_FRESH_BALLOT, _S.ACCLAIMED, _S.IN_APPRAISAL}
+_BEFORE_THE_PASS = {
+    NominationStage.IN_BLOC,
+    NominationStage.IN_BALLOT,
+    NominationStage.AWAITING_FRESH_BALLOT,
+    NominationStage.ACCLAIMED,
+    NominationStage.IN_APPRAISAL,
+}
 
 
 @dataclass(frozen=True)
@@ -101,7 +106,7 @@ class CaseSummary:
     votes: tuple[VoteResult, ...]
     unclear: UnclearPass | None
     grant: AwardGrant | None
-    stage: NominationStage = _S.NEW
+    stage: NominationStage = NominationStage.NEW
     needs_vote: bool = True
     unmet: tuple[Finding, ...] = ()
     """What speaks against the award today although the case has passed its appraisal."""
@@ -154,7 +159,7 @@ def map_vote_results(
 def is_vote_superseded(case: Nomination, vote: VoteResult) -> bool:
     """Return whether the case has gone back to before the council that gave this vote."""
     stage = case.returned_from or case.stage
-    return vote.body is not Station.BLOC and stage in {*_BEFORE_THE_PASS, _S.AWAITING_COUNCIL}
+    return vote.body is not Station.BLOC and stage in {*_BEFORE_THE_PASS, NominationStage.AWAITING_COUNCIL}
 
 
 def find_standing_pass(case: Nomination, entries: Sequence[Entry]) -> Entry | None:

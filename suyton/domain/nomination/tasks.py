@@ -10,21 +10,15 @@ from suyton.domain.nomination.opinions import is_publication_due, list_awaited_o
 from suyton.domain.nomination.procedure import STANDING_BODY_STAGES, NominationAct, NominationStage
 from suyton.domain.task import Task
 
-_S = NominationStage
-
-
-_A = NominationAct
-
-
 _AWAITED_ACT_BY_STAGE: dict[NominationStage, tuple[NominationAct, Role]] = {
-    _S.AWAITING_FRESH_BALLOT: (_A.PLACE_ON_FRESH_BALLOT, Role.BLOC_LEADER),
-    _S.AWAITING_UNIT_DECISION: (_A.RECORD_UNIT_DECISION, Role.UNIT_OFFICER),
-    _S.IN_APPRAISAL: (_A.PASS_APPRAISAL, Role.STANDING_OFFICER),
-    _S.AWAITING_COUNCIL: (_A.PLACE_ON_AGENDA, Role.STANDING_OFFICER),
-    _S.AWAITING_OPINIONS: (_A.CONCLUDE_OPINIONS, Role.STANDING_OFFICER),
-    _S.AWAITING_DECISION: (_A.PLACE_ON_DECISION, Role.STANDING_OFFICER),
-    _S.RETURNED: (_A.RESUBMIT, Role.UNIT_OFFICER),
-    _S.IN_RECOVERY: (_A.RECORD_RECOVERY, Role.STANDING_OFFICER),
+    NominationStage.AWAITING_FRESH_BALLOT: (NominationAct.PLACE_ON_FRESH_BALLOT, Role.BLOC_LEADER),
+    NominationStage.AWAITING_UNIT_DECISION: (NominationAct.RECORD_UNIT_DECISION, Role.UNIT_OFFICER),
+    NominationStage.IN_APPRAISAL: (NominationAct.PASS_APPRAISAL, Role.STANDING_OFFICER),
+    NominationStage.AWAITING_COUNCIL: (NominationAct.PLACE_ON_AGENDA, Role.STANDING_OFFICER),
+    NominationStage.AWAITING_OPINIONS: (NominationAct.CONCLUDE_OPINIONS, Role.STANDING_OFFICER),
+    NominationStage.AWAITING_DECISION: (NominationAct.PLACE_ON_DECISION, Role.STANDING_OFFICER),
+    NominationStage.RETURNED: (NominationAct.RESUBMIT, Role.UNIT_OFFICER),
+    NominationStage.IN_RECOVERY: (NominationAct.RECORD_RECOVERY, Role.STANDING_OFFICER),
 }
 
 
@@ -50,7 +44,7 @@ def _list_next_step_tasks(nomination: Nomination) -> Iterator[Task]:
         act, role = NominationAct.WITHDRAW, Role.UNIT_OFFICER
     elif list_awaited_opinions(nomination):
         act, role = NominationAct.ANSWER_CONSULTATION, Role.STANDING_OFFICER
-    elif nomination.stage is _S.AWAITING_OPINIONS and is_publication_due(nomination):
+    elif nomination.stage is NominationStage.AWAITING_OPINIONS and is_publication_due(nomination):
         act, role = NominationAct.INVITE_OBJECTIONS, Role.STANDING_OFFICER
     elif nomination.stage in _AWAITED_ACT_BY_STAGE:
         act, role = _AWAITED_ACT_BY_STAGE[nomination.stage]
@@ -74,11 +68,11 @@ def list_complaint_tasks(nomination: Nomination) -> Iterator[Task]:
     """Yield the tasks to answer a complaint, and to correct an award after an upheld one."""
     if complaint := nomination.open_complaint:
         role = complaint.answerer
-        yield _make_task(nomination, _A.ANSWER_COMPLAINT, role, complaint.at, complaint.due_at)
-    is_awarded_here = nomination.stage is _S.AWARDED and not nomination.is_decided_above
+        yield _make_task(nomination, NominationAct.ANSWER_COMPLAINT, role, complaint.at, complaint.due_at)
+    is_awarded_here = nomination.stage is NominationStage.AWARDED and not nomination.is_decided_above
     owed = (one.answered_at for one in nomination.complaints if one.upheld and not one.is_settled)
     if is_awarded_here and (since := next(owed, None)):
-        yield _make_task(nomination, _A.CORRECT, Role.STANDING_OFFICER, since)
+        yield _make_task(nomination, NominationAct.CORRECT, Role.STANDING_OFFICER, since)
 
 
 def _make_task(

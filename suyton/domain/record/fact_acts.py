@@ -68,8 +68,6 @@ class YearAct(StrEnum):
     CLOSE = "close_year"
 
 
-_S = FactStanding
-_A = FactAct
 _OFFICERS = (Role.UNIT_OFFICER, Role.STANDING_OFFICER)
 _STANDING = (Role.STANDING_OFFICER,)
 _PROCESS = (Role.PROCESS,)
@@ -78,23 +76,47 @@ _PROCESS = (Role.PROCESS,)
 PROCEDURE: Procedure[FactAct, FactStanding] = Procedure(
     "fact",
     (
-        define_transition(_A.DECLARE, {_S.NEW}, _S.DECLARED, _OFFICERS, "unit:fact:declared", departure=USUAL),
-        define_transition(_A.CONFIRM, {_S.DECLARED}, _S.CONFIRMED, _STANDING, "standing:fact:confirmed", departure=USUAL),
-        define_transition(_A.STRIKE, {_S.DECLARED, _S.CONFIRMED}, _S.STRUCK, _STANDING, "standing:fact:struck", True, departure=CORRECTION),
-        define_transition(_A.GRANT, {_S.NEW}, _S.DECIDED, _PROCESS, "decision:honour:granted", departure=USUAL),
-        define_transition(_A.ANNUL, {_S.DECIDED}, _S.ANNULLED, _PROCESS, "decision:honour:annulled", departure=USUAL),
-        define_transition(_A.AMEND, {_S.DECIDED, _S.ANNULLED}, None, _PROCESS, "decision:honour:amended", departure=USUAL),
-        define_transition(_A.RETRACT, {_S.DECIDED}, _S.STRUCK, _PROCESS, "decision:honour:retracted", departure=USUAL),
+        define_transition(
+            FactAct.DECLARE, at={FactStanding.NEW}, to=FactStanding.DECLARED, by=_OFFICERS,
+            tag="unit:fact:declared", departure=USUAL,
+        ),
+        define_transition(
+            FactAct.CONFIRM, at={FactStanding.DECLARED}, to=FactStanding.CONFIRMED, by=_STANDING,
+            tag="standing:fact:confirmed", departure=USUAL,
+        ),
+        define_transition(
+            FactAct.STRIKE, at={FactStanding.DECLARED, FactStanding.CONFIRMED}, to=FactStanding.STRUCK, by=_STANDING,
+            tag="standing:fact:struck", needs_reason=True, departure=CORRECTION,
+        ),
+        define_transition(
+            FactAct.GRANT, at={FactStanding.NEW}, to=FactStanding.DECIDED, by=_PROCESS,
+            tag="decision:honour:granted", departure=USUAL,
+        ),
+        define_transition(
+            FactAct.ANNUL, at={FactStanding.DECIDED}, to=FactStanding.ANNULLED, by=_PROCESS,
+            tag="decision:honour:annulled", departure=USUAL,
+        ),
+        define_transition(
+            FactAct.AMEND, at={FactStanding.DECIDED, FactStanding.ANNULLED}, by=_PROCESS,
+            tag="decision:honour:amended", departure=USUAL,
+        ),
+        define_transition(
+            FactAct.RETRACT, at={FactStanding.DECIDED}, to=FactStanding.STRUCK, by=_PROCESS,
+            tag="decision:honour:retracted", departure=USUAL,
+        ),
     ),
 )
 YEAR_PROCEDURE: Procedure[YearAct, YearStanding] = Procedure(
     "fact_year",
-    (define_transition(YearAct.CLOSE, {YearStanding.OPEN}, YearStanding.CLOSED, _STANDING, "standing:year:closed", departure=USUAL),),
+    (define_transition(
+            YearAct.CLOSE, at={YearStanding.OPEN}, to=YearStanding.CLOSED, by=_STANDING,
+            tag="standing:year:closed", departure=USUAL,
+        ),),
 )
 # fmt: on
 
-VALID_HONOUR_STATUSES = frozenset({_S.CONFIRMED, _S.DECIDED})
-JUDGED_FACT_STATUSES = VALID_HONOUR_STATUSES | {_S.ANNULLED}
+VALID_HONOUR_STATUSES = frozenset({FactStanding.CONFIRMED, FactStanding.DECIDED})
+JUDGED_FACT_STATUSES = VALID_HONOUR_STATUSES | {FactStanding.ANNULLED}
 """Statuses of the facts that the eligibility rules receive."""
 
 

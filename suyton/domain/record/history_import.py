@@ -31,7 +31,6 @@ class ImportAct(StrEnum):
     REMOVE_FROM_RECORD = "remove_imported_facts"
 
 
-_S, _A = ImportStage, ImportAct
 _STANDING, _PROCESS = (Role.STANDING_OFFICER,), (Role.PROCESS,)
 STARTED, UNDO_STARTED = "standing:history:started", "standing:history:undone"
 ADDED_TO_RECORD, REMOVED_FROM_RECORD = "process:history:added", "process:history:removed"
@@ -41,21 +40,57 @@ PER_RECORD_TAGS = (ADDED_TO_RECORD, REMOVED_FROM_RECORD)
 PROCEDURE: Procedure[ImportAct, ImportStage] = Procedure(
     "history_import",
     (
-        define_transition(_A.START, {_S.NEW}, _S.IMPORTING, _STANDING, STARTED, back=_A.UNDO, departure=ON_PAPER),
-        define_transition(_A.ADD_TO_RECORD, {_S.IMPORTING}, None, _PROCESS, ADDED_TO_RECORD, departure=USUAL),
         define_transition(
-            _A.FINISH, {_S.IMPORTING}, _S.IMPORTED, _PROCESS, "process:history:finished", departure=USUAL
+            ImportAct.START,
+            at={ImportStage.NEW},
+            to=ImportStage.IMPORTING,
+            by=_STANDING,
+            tag=STARTED,
+            undone_by=ImportAct.UNDO,
+            departure=ON_PAPER,
         ),
         define_transition(
-            _A.UNDO, {_S.IMPORTING, _S.IMPORTED}, _S.UNDOING, _STANDING, UNDO_STARTED, True, departure=UNDO
+            ImportAct.ADD_TO_RECORD,
+            at={ImportStage.IMPORTING},
+            by=_PROCESS,
+            tag=ADDED_TO_RECORD,
+            departure=USUAL,
         ),
-        define_transition(_A.REMOVE_FROM_RECORD, {_S.UNDOING}, None, _PROCESS, REMOVED_FROM_RECORD, departure=USUAL),
         define_transition(
-            _A.FINISH_UNDO, {_S.UNDOING}, _S.UNDONE, _PROCESS, "process:history:cleared", departure=USUAL
+            ImportAct.FINISH,
+            at={ImportStage.IMPORTING},
+            to=ImportStage.IMPORTED,
+            by=_PROCESS,
+            tag="process:history:finished",
+            departure=USUAL,
+        ),
+        define_transition(
+            ImportAct.UNDO,
+            at={ImportStage.IMPORTING, ImportStage.IMPORTED},
+            to=ImportStage.UNDOING,
+            by=_STANDING,
+            tag=UNDO_STARTED,
+            needs_reason=True,
+            departure=UNDO,
+        ),
+        define_transition(
+            ImportAct.REMOVE_FROM_RECORD,
+            at={ImportStage.UNDOING},
+            by=_PROCESS,
+            tag=REMOVED_FROM_RECORD,
+            departure=USUAL,
+        ),
+        define_transition(
+            ImportAct.FINISH_UNDO,
+            at={ImportStage.UNDOING},
+            to=ImportStage.UNDONE,
+            by=_PROCESS,
+            tag="process:history:cleared",
+            departure=USUAL,
         ),
     ),
 )
-RUNNING_STAGES = frozenset({_S.IMPORTING, _S.UNDOING})
+RUNNING_STAGES = frozenset({ImportStage.IMPORTING, ImportStage.UNDOING})
 
 
 @dataclass(frozen=True)

@@ -35,7 +35,6 @@ class RecordAct(StrEnum):
     PART = "part_records"
 
 
-_S = RecordStanding
 _STANDING = (Role.STANDING_OFFICER,)
 CARRIED, PARTED = "standing:record:carried", "standing:record:parted"
 JOINED, CORRECTED = "standing:record:joined", "unit:record:corrected"
@@ -44,12 +43,39 @@ JOINED, CORRECTED = "standing:record:joined", "unit:record:corrected"
 PROCEDURE: Procedure[RecordAct, RecordStanding] = Procedure(
     "record",
     (
-        define_transition(RecordAct.CARRY, {_S.ALONE}, _S.JOINED, _STANDING, CARRIED, departure=USUAL),
-        define_transition(RecordAct.JOIN, {_S.ALONE}, _S.JOINED, _STANDING, JOINED, True, departure=CORRECTION),
         define_transition(
-            RecordAct.CORRECT, set(_S), None, (Role.UNIT_OFFICER, *_STANDING), CORRECTED, departure=CORRECTION
+            RecordAct.CARRY,
+            at={RecordStanding.ALONE},
+            to=RecordStanding.JOINED,
+            by=_STANDING,
+            tag=CARRIED,
+            departure=USUAL,
         ),
-        define_transition(RecordAct.PART, {_S.JOINED}, _S.ALONE, _STANDING, PARTED, True, departure=UNDO),
+        define_transition(
+            RecordAct.JOIN,
+            at={RecordStanding.ALONE},
+            to=RecordStanding.JOINED,
+            by=_STANDING,
+            tag=JOINED,
+            needs_reason=True,
+            departure=CORRECTION,
+        ),
+        define_transition(
+            RecordAct.CORRECT,
+            at=set(RecordStanding),
+            by=(Role.UNIT_OFFICER, *_STANDING),
+            tag=CORRECTED,
+            departure=CORRECTION,
+        ),
+        define_transition(
+            RecordAct.PART,
+            at={RecordStanding.JOINED},
+            to=RecordStanding.ALONE,
+            by=_STANDING,
+            tag=PARTED,
+            needs_reason=True,
+            departure=UNDO,
+        ),
     ),
 )
 

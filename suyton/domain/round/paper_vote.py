@@ -10,7 +10,8 @@ from suyton.domain.ballot.paper_count import PaperCount, tally_paper_count
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.ballot import build_bloc_ballot, rank_candidates_by_score, with_open_ballot
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.rulebook import Rulebook
 
 

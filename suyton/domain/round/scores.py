@@ -14,8 +14,9 @@ from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
 from suyton.domain.procedure import Change
 from suyton.domain.round import score_table
-from suyton.domain.round.bloc_round import BlocRound, RoundAct, with_unit_scores
+from suyton.domain.round.bloc_round import BlocRound, with_unit_scores
 from suyton.domain.round.parents import limit_actor_to_round
+from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.score_table import (
     ZERO,
     CriterionKind,

@@ -13,7 +13,8 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Step, build_case_step
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import VoteBy, VotingForms
-from suyton.domain.sitting.state import Aside, ItemVote, SetAside, Sitting, SittingAct, SittingStage, require_permission
+from suyton.domain.sitting.procedure import SittingAct, SittingStage
+from suyton.domain.sitting.state import Aside, ItemVote, SetAside, Sitting, require_permission
 
 
 def choose_voting_form(rulebook: Rulebook, requested: VoteBy | None) -> VoteBy:

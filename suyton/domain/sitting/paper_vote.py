@@ -12,8 +12,9 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Unreturned, VoteBy
 from suyton.domain.sitting.ballot import build_council_ballot, list_council_ballot_rules
 from suyton.domain.sitting.people import record_attendance
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.sitting import compute_attendance_quorum
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.sitting.state import Sitting
 
 
 def with_places_left(sitting: Sitting, places_left: Mapping[str, int] | None) -> Sitting:

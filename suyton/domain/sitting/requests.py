@@ -34,9 +34,9 @@ from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting import paper_vote, vote_entitlement
 from suyton.domain.sitting import people as sitting_people
 from suyton.domain.sitting.ballot import build_council_ballot_rule, list_opinion_items_and_rules
+from suyton.domain.sitting.procedure import PROCEDURE, SittingAct, SittingStage
 from suyton.domain.sitting.sitting import compute_attendance_quorum, require_chair_seat
 from suyton.domain.sitting.state import (
-    PROCEDURE,
     Aside,
     DifferingOpinion,
     Guest,
@@ -44,8 +44,6 @@ from suyton.domain.sitting.state import (
     Opinion,
     SetAside,
     Sitting,
-    SittingAct,
-    SittingStage,
     StandIn,
     TieBreak,
     build_role_scopes,

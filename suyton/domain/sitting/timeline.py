@@ -5,7 +5,8 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 
 from suyton.domain.audit import Entry
-from suyton.domain.sitting.state import PROCEDURE, Sitting, SittingAct
+from suyton.domain.sitting.procedure import PROCEDURE, SittingAct
+from suyton.domain.sitting.state import Sitting
 
 _ACTS_BY_TAG = {row.tag: row.act for row in PROCEDURE.transitions}
 

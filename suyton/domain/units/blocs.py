@@ -31,15 +31,27 @@ class BlocAct(StrEnum):
     ROTATE = "rotate_bloc"
 
 
-_S = BlocYearStage
 FOUNDED, ROTATED = "standing:bloc:founded", "standing:bloc:rotated"
 """The audit tags of the acts."""
 
 PROCEDURE: Procedure[BlocAct, BlocYearStage] = Procedure(
     "bloc",
     (
-        define_transition(BlocAct.FOUND, {_S.NEW}, _S.PLANNED, UNIT_MANAGER_ROLES, FOUNDED, departure=USUAL),
-        define_transition(BlocAct.ROTATE, {_S.PLANNED}, None, UNIT_MANAGER_ROLES, ROTATED, departure=USUAL),
+        define_transition(
+            BlocAct.FOUND,
+            at={BlocYearStage.NEW},
+            to=BlocYearStage.PLANNED,
+            by=UNIT_MANAGER_ROLES,
+            tag=FOUNDED,
+            departure=USUAL,
+        ),
+        define_transition(
+            BlocAct.ROTATE,
+            at={BlocYearStage.PLANNED},
+            by=UNIT_MANAGER_ROLES,
+            tag=ROTATED,
+            departure=USUAL,
+        ),
     ),
 )
 
@@ -51,11 +63,13 @@ def format_bloc_chain_name(bloc_id: str) -> str:
 def create_bloc(bloc: Bloc, blocs: Iterable[Bloc], standing_body_id: str, act: Act) -> Step[Bloc]:
     """Create a bloc, whose members are set with its first year. Raise NotAuthorised or NameTaken."""
     role_scopes = build_role_scopes(standing_body_id, bloc.province_id)
-    permission = PROCEDURE.permit(BlocAct.FOUND, _S.NEW, act.actor, role_scopes, act.at)
+    permission = PROCEDURE.permit(BlocAct.FOUND, BlocYearStage.NEW, act.actor, role_scopes, act.at)
     if any(bloc.id == one.id or is_same_name(bloc.name, one.name) for one in blocs):
         raise NameTaken(name=bloc.name)
     facts = {"new_name": bloc.name}
-    entry = build_audit_entry(permission, act, format_bloc_chain_name(bloc.id), _S.NEW, _S.PLANNED, facts)
+    entry = build_audit_entry(
+        permission, act, format_bloc_chain_name(bloc.id), BlocYearStage.NEW, BlocYearStage.PLANNED, facts
+    )
     return Step(bloc, entry)
 
 

@@ -69,8 +69,6 @@ class CentreAct(StrEnum):
     HAND_OVER = "hand_over"
 
 
-_S = CentreStage
-_A = CentreAct
 _ADMINISTRATOR = (Role.ADMINISTRATOR,)
 _NUMBERING_ROLES = (Role.RECORDS_CLERK, Role.ADMINISTRATOR)
 SIGNING_MODE_CHOSEN = "administrator:signing_mode:chosen"
@@ -79,27 +77,90 @@ SIGNING_MODE_CHOSEN = "administrator:signing_mode:chosen"
 PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
     "province",
     (
-        define_transition(_A.FOUND, {_S.NEW}, _S.STANDING, _ADMINISTRATOR, "administrator:province:founded", departure=USUAL),
-        define_transition(_A.SEAT, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:council:seated", departure=USUAL),
-        define_transition(_A.ENTER_OFFICE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:office:entered", departure=USUAL),
-        define_transition(_A.USE_TEMPLATE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:template:used", departure=USUAL),
-        define_transition(_A.DROP_TEMPLATE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:template:dropped", departure=USUAL),
-        define_transition(_A.CONTINUE_NUMBERS, {_S.STANDING}, None, _NUMBERING_ROLES, "province:numbers:continued", True, departure=USUAL),
-        define_transition(_A.SHARE_REGISTER, {_S.STANDING}, None, _NUMBERING_ROLES, "province:register:shared", departure=USUAL),
-        define_transition(_A.CHOOSE_SIGNING, {_S.STANDING}, None, _ADMINISTRATOR, SIGNING_MODE_CHOSEN, departure=USUAL),
-        define_transition(_A.SET_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:set", departure=USUAL),
-        define_transition(_A.TAKE_BACK_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:taken_back", departure=UNDO),
-        define_transition(_A.SET_AWARD, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:award:set", departure=USUAL),
-        define_transition(_A.SET_ALLOWANCE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:allowance:set", departure=USUAL),
-        define_transition(_A.SET_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:set", departure=USUAL),
-        define_transition(_A.TAKE_BACK_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:taken_back", departure=UNDO),
-        define_transition(_A.DEMAND_KEYS, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:keys:demanded", departure=USUAL),
-        define_transition(_A.ENTER_AUTHORITY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:authority:entered", departure=USUAL),
-        define_transition(_A.FETCH_REVOCATIONS, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:revocations:set", departure=USUAL),
-        define_transition(_A.USE_PICTURE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:picture:used", departure=USUAL),
-        define_transition(_A.DROP_FILE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:file:dropped", True, departure=USUAL),
-        define_transition(_A.SHIFT_PRINT, {_S.STANDING}, None, _NUMBERING_ROLES, "province:print:shifted", departure=USUAL),
-        define_transition(_A.HAND_OVER, {_S.STANDING}, None, (Role.RECORDS_CLERK,), "clerk:archive:received", departure=USUAL),
+        define_transition(
+            CentreAct.FOUND, at={CentreStage.NEW}, to=CentreStage.STANDING, by=_ADMINISTRATOR,
+            tag="administrator:province:founded", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.SEAT, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:council:seated", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.ENTER_OFFICE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:office:entered", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.USE_TEMPLATE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:template:used", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.DROP_TEMPLATE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:template:dropped", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.CONTINUE_NUMBERS, at={CentreStage.STANDING}, by=_NUMBERING_ROLES,
+            tag="province:numbers:continued", needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.SHARE_REGISTER, at={CentreStage.STANDING}, by=_NUMBERING_ROLES,
+            tag="province:register:shared", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.CHOOSE_SIGNING, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag=SIGNING_MODE_CHOSEN, departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.SET_RULE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:rule:set", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.TAKE_BACK_RULE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:rule:taken_back", departure=UNDO,
+        ),
+        define_transition(
+            CentreAct.SET_AWARD, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:award:set", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.SET_ALLOWANCE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:allowance:set", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.SET_DAY, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:day:set", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.TAKE_BACK_DAY, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:day:taken_back", departure=UNDO,
+        ),
+        define_transition(
+            CentreAct.DEMAND_KEYS, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:keys:demanded", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.ENTER_AUTHORITY, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:authority:entered", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.FETCH_REVOCATIONS, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:revocations:set", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.USE_PICTURE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:picture:used", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.DROP_FILE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:file:dropped", needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.SHIFT_PRINT, at={CentreStage.STANDING}, by=_NUMBERING_ROLES,
+            tag="province:print:shifted", departure=USUAL,
+        ),
+        define_transition(
+            CentreAct.HAND_OVER, at={CentreStage.STANDING}, by=(Role.RECORDS_CLERK,),
+            tag="clerk:archive:received", departure=USUAL,
+        ),
     ),
     binds=True,
 )

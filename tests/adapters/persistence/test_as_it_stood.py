@@ -14,7 +14,7 @@ from suyton.adapters.persistence.nomination_queries import CaseOrder, Facet, Nom
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import Unknown
 from suyton.domain.movement.movement import LaunchMovement, ReviewMovement
 from suyton.domain.nomination.nomination import Clock, Nomination

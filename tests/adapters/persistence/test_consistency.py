@@ -15,7 +15,8 @@ from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.consistency import remedies
-from suyton.domain.decision.decision import ISSUED_ON_PAPER, DecisionKind, DecisionStage
+from suyton.domain.decision.decision import DecisionKind
+from suyton.domain.decision.procedure import ISSUED_ON_PAPER, DecisionStage
 from suyton.domain.decision.requests import Draft
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.nomination import without_personal_data
@@ -23,7 +24,8 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.person import ABSENCE_TAG, APPOINTED_TAG
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.rules.terms import CommendationKind
-from suyton.domain.sitting.state import ItemVote, Opinion, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import ItemVote, Opinion
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, STANDING
 from tests.adapters.persistence.wrong_data import PERSON, TODAY, Awards

@@ -6,7 +6,8 @@ from functools import partial
 import pytest
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Draft, ReleaseNumber
 from suyton.domain.errors import AlreadyCancelled, DossierDestroyed, Unknown
 from suyton.domain.nomination.incidents import CancellationGround

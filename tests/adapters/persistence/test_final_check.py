@@ -11,8 +11,8 @@ from suyton.adapters.rules import RulePacks
 from suyton.domain.audit import UNMET_CONDITIONS_FACT
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.decision.issue import deduct_other_title_prizes, record_numbered_paper, with_recipients
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import AnnulEntry, Number
 from suyton.domain.errors import (
     AchievementRewarded,

@@ -10,7 +10,8 @@ from suyton.adapters.persistence import case_repository
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.changes import apply_later_decisions
-from suyton.domain.decision.decision import GOLDEN_BOOK_SERIES, DecisionStage
+from suyton.domain.decision.decision import GOLDEN_BOOK_SERIES
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Number, with_first_golden_number
 from suyton.domain.errors import NumberTaken
 from suyton.domain.nomination.procedure import NominationStage

@@ -9,7 +9,8 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.bodies import OwnPapersRow
 from suyton.domain.ballot.ballot import Choice, Meeting
-from suyton.domain.decision.decision import Decision, DecisionStage
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Number, Renumber, SendBack
 from suyton.domain.errors import NoLiveAssignment, NumberMissing, NumberTaken
 from suyton.domain.nomination.incidents import HoldCause

@@ -9,7 +9,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decision_queries import DecisionFilter, DecisionLine
 from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
 from suyton.adapters.persistence.transactions import Page, iterate_pages
-from suyton.domain.decision.decision import Decision, DecisionStage
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import CursorInvalid, Unknown
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.sitting.state import Sitting

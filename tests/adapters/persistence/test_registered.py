@@ -6,9 +6,11 @@ from itertools import count
 from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.terms import VoteBy
-from suyton.domain.sitting.state import ItemVote, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import ItemVote
 from tests.adapters.persistence.samples import NOW, at_stage, convened, drafted, later, opened_round, store, unit_ballot
 
 

@@ -10,7 +10,7 @@ from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibilit
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.audit import Entry
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER, SIGNED_FILE_HANDED_IN
+from suyton.domain.decision.procedure import ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER, SIGNED_FILE_HANDED_IN
 from suyton.domain.nomination.procedure import NominationStage
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW

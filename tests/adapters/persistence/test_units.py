@@ -9,7 +9,8 @@ import pytest
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Appointment, Role
-from suyton.domain.decision.decision import Decision, DecisionStage
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import (
     ChangeTooEarly,
     DocumentNotPrepared,

@@ -19,9 +19,10 @@ from suyton.adapters.persistence.tables.base import (
 )
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.issue import PaperStage
 from suyton.domain.decision.prints import PrintContent
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.names import fold_for_search
 from suyton.domain.nomination.copies import hash_summary
 from suyton.domain.nomination.nomination import Nomination

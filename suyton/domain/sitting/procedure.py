@@ -1,0 +1,180 @@
+"""The stages and acts of a sitting, and the table of who may do which act when."""
+
+from enum import StrEnum
+
+from suyton.domain.authority import Role
+from suyton.domain.departures import CORRECTION, ON_PAPER, SUBSTITUTION, UNDO, USUAL
+from suyton.domain.procedure import Procedure, define_transition
+
+
+class SittingStage(StrEnum):
+    NEW = "new"
+    CONVENED = "convened"
+    VOTING = "voting"
+    TIED = "tied"
+    """Counted; the chair must settle a tie for the last place."""
+    CONCLUDED = "concluded"
+    CANCELLED = "cancelled"
+
+
+class SittingAct(StrEnum):
+    CONVENE = "convene"
+    ADD_ITEMS = "add_items"
+    TAKE_OFF = "take_off"
+    POSTPONE = "postpone"
+    RECORD_PRESENCE = "record_presence"
+    CORRECT_PRESENCE = "correct_presence"
+    MISS_QUORUM = "miss_quorum"
+    GIVE_OPINION = "give_opinion"
+    RECORD_OPINION = "record_opinion"
+    """The office enters an opinion that came on paper."""
+    REMOVE_OPINION = "remove_opinion"
+    EXTEND = "extend_sitting"
+    CONCLUDE = "conclude"
+    CANCEL = "cancel"
+    RECORD_TIE = "record_tie"
+    BREAK_TIE = "break_tie"
+    HOLD_SECOND_BALLOT = "hold_second_ballot"
+    RECORD_STAND_IN = "record_stand_in"
+    RECORD_DIFFERING = "record_differing"
+    SET_ASIDE = "set_aside_item"
+    OPEN_ITEM = "open_item"
+    CLOSE_ITEM = "close_item"
+    CONCLUDE_EMPTY = "conclude_empty"
+    MISS_COUNT = "miss_count"
+    """The ballot papers could not be decrypted; the vote is void."""
+    MISS_VOTES = "miss_votes"
+    """Too few voted, on paper or in writing; there is no result."""
+    ENTER_PAPER_COUNT = "enter_paper_count"
+    CONFIRM_PAPER_COUNT = "confirm_paper_count"
+    REFUSE_PAPER_COUNT = "refuse_paper_count"
+    TAKE_BACK = "take_back_sitting_act"
+
+
+_OFFICE_ROLES = (Role.COUNCIL_SECRETARY, Role.STANDING_OFFICER)
+_BEFORE_VOTE = {SittingStage.CONVENED, SittingStage.TIED}
+"""Stages in which a vote can be due. A count from paper never replaces a ballot that is open here."""
+
+
+Act = SittingAct
+Stage = SittingStage
+
+# fmt: off
+PROCEDURE: Procedure[SittingAct, SittingStage] = Procedure(
+    "sitting",
+    (
+        define_transition(
+            Act.CONVENE, at={Stage.NEW}, to=Stage.CONVENED, by=_OFFICE_ROLES,
+            tag="council:sitting:convened", undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.ADD_ITEMS, at={Stage.CONVENED, Stage.VOTING}, by=_OFFICE_ROLES,
+            tag="council:item:added", undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.TAKE_OFF, at={Stage.CONVENED, Stage.VOTING}, by=(Role.PROCESS,),
+            tag="council:item:taken_off", needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            Act.POSTPONE, at={Stage.CONVENED}, by=_OFFICE_ROLES,
+            tag="council:sitting:postponed", needs_reason=True, undone_by=Act.POSTPONE, departure=USUAL,
+        ),
+        define_transition(
+            Act.RECORD_PRESENCE, at={Stage.CONVENED}, to=Stage.VOTING, by=_OFFICE_ROLES,
+            tag="council:sitting:opened", undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.CORRECT_PRESENCE, at={Stage.VOTING}, by=_OFFICE_ROLES,
+            tag="council:presence:corrected", undone_by=Act.CORRECT_PRESENCE, departure=CORRECTION,
+        ),
+        define_transition(
+            Act.MISS_QUORUM, at={Stage.CONVENED}, by=_OFFICE_ROLES,
+            tag="council:sitting:quorum_missed", undone_by=Act.POSTPONE, departure=USUAL,
+        ),
+        define_transition(
+            Act.GIVE_OPINION, at={Stage.VOTING}, by=(Role.COUNCIL_MEMBER,),
+            tag="council:opinion:given", departure=USUAL,
+        ),
+        define_transition(
+            Act.RECORD_OPINION, at={Stage.VOTING}, by=_OFFICE_ROLES,
+            tag="council:opinion:recorded", undone_by=Act.TAKE_BACK, departure=ON_PAPER,
+        ),
+        define_transition(
+            Act.REMOVE_OPINION, at={Stage.VOTING}, by=_OFFICE_ROLES,
+            tag="council:opinion:removed", needs_reason=True, undone_by=Act.RECORD_OPINION, departure=UNDO,
+        ),
+        define_transition(
+            Act.EXTEND, at={Stage.VOTING}, by=_OFFICE_ROLES,
+            tag="council:ballot:extended", needs_reason=True, undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.CONCLUDE, at={Stage.VOTING}, to=Stage.CONCLUDED, by=(Role.PROCESS,),
+            tag="council:sitting:concluded", departure=USUAL,
+        ),
+        define_transition(
+            Act.RECORD_TIE, at={Stage.VOTING}, to=Stage.TIED, by=(Role.PROCESS,),
+            tag="council:sitting:tied", departure=USUAL,
+        ),
+        define_transition(
+            Act.BREAK_TIE, at={Stage.TIED}, to=Stage.CONCLUDED, by=(Role.COUNCIL_MEMBER,),
+            tag="council:sitting:tie_broken", needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            Act.HOLD_SECOND_BALLOT, at={Stage.TIED}, to=Stage.VOTING, by=(Role.COUNCIL_MEMBER,),
+            tag="council:sitting:second_opened", departure=USUAL,
+        ),
+        define_transition(
+            Act.RECORD_STAND_IN, at={Stage.CONVENED}, by=_OFFICE_ROLES,
+            tag="council:stand_in:recorded", undone_by=Act.TAKE_BACK, departure=SUBSTITUTION,
+        ),
+        define_transition(
+            Act.RECORD_DIFFERING, at={Stage.VOTING, Stage.TIED}, by=(Role.COUNCIL_MEMBER,),
+            tag="council:differing:recorded", undone_by=Act.RECORD_DIFFERING, departure=USUAL,
+        ),
+        define_transition(
+            Act.SET_ASIDE, at={Stage.CONVENED, Stage.VOTING}, by=(*_OFFICE_ROLES, Role.PROCESS),
+            tag="council:item:set_aside", needs_reason=True, undone_by=Act.ADD_ITEMS, departure=USUAL,
+        ),
+        define_transition(
+            Act.OPEN_ITEM, at={Stage.VOTING}, by=_OFFICE_ROLES,
+            tag="council:item:opened", undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.CLOSE_ITEM, at={Stage.VOTING}, by=(*_OFFICE_ROLES, Role.PROCESS),
+            tag="council:item:closed", departure=USUAL,
+        ),
+        define_transition(
+            Act.CONCLUDE_EMPTY, at={Stage.CONVENED}, to=Stage.CONCLUDED, by=(Role.PROCESS,),
+            tag="council:sitting:concluded_empty", departure=USUAL,
+        ),
+        define_transition(
+            Act.MISS_COUNT, at={Stage.VOTING}, to=Stage.CONVENED, by=(Role.PROCESS,),
+            tag="council:ballot:uncounted", needs_reason=True, departure=CORRECTION,
+        ),
+        define_transition(
+            Act.MISS_VOTES, at={Stage.VOTING}, to=Stage.CONVENED, by=(Role.PROCESS,),
+            tag="council:ballot:quorum_missed", needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            Act.CANCEL, at={Stage.CONVENED, Stage.TIED}, to=Stage.CANCELLED, by=_OFFICE_ROLES,
+            tag="council:sitting:cancelled", needs_reason=True, departure=CORRECTION,
+        ),
+        define_transition(
+            Act.ENTER_PAPER_COUNT, at=_BEFORE_VOTE, by=_OFFICE_ROLES,
+            tag="council:paper_count:entered", undone_by=Act.REFUSE_PAPER_COUNT, departure=ON_PAPER,
+        ),
+        define_transition(
+            Act.CONFIRM_PAPER_COUNT, at=_BEFORE_VOTE, to=Stage.VOTING, by=_OFFICE_ROLES,
+            tag="council:paper_count:confirmed", departure=ON_PAPER,
+        ),
+        define_transition(
+            Act.REFUSE_PAPER_COUNT, at=_BEFORE_VOTE, by=_OFFICE_ROLES,
+            tag="council:paper_count:refused", needs_reason=True, undone_by=Act.ENTER_PAPER_COUNT, departure=UNDO,
+        ),
+        define_transition(
+            Act.TAKE_BACK, at={Stage.CONVENED, Stage.VOTING}, by=_OFFICE_ROLES,
+            tag="council:act:taken_back", departure=UNDO,
+        ),
+    ),
+)
+# fmt: on
