@@ -20,6 +20,7 @@ from suyton.domain.round import outcomes
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound
+from suyton.domain.signals import Occasion
 from suyton.domain.sitting.minutes import build_round_minutes
 from tests.domain.cases import (
     DAY,
@@ -142,8 +143,8 @@ def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more
 
 
 def test_a_word_of_the_first_vote_that_comes_late_does_not_end_it_again(reported):
-    for words in outcomes.replay_round_acts(reported, (BACK,)):
-        assert apply_signals(BACK, words) == BACK
+    for batch in outcomes.derive_signals(reported, Occasion(is_recovery=True, nominations=(BACK,))):
+        assert apply_signals(BACK, batch.acts) == BACK
 
 
 def test_without_such_a_complaint_there_is_nothing_to_vote_on(reported):

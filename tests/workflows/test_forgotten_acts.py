@@ -13,12 +13,14 @@ from suyton.domain.errors import AlreadySigned, WrongStage
 from suyton.domain.nomination.bodies import BodyAct
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import PassAppraisal, Propose, ReturnForSupplement, Withdraw
-from suyton.domain.round.requests import OpenBallot
+from suyton.domain.round.requests import OpenBallot, TakeBackRoundAct
+from suyton.domain.sitting.requests import AddItems, Postpone, TakeBackSittingAct
 from suyton.ports.documents import SIGNATURE
 from tests.fixtures.offices import at_work, close, office_of
 from tests.paths.paper import forget_signature
 from tests.support.case_driver import DOSSIER, UNITS
 from tests.workflows.test_lists_and_withdrawal import withdraw
+from workflows.messages import UnknownAct
 
 
 async def test_a_forgotten_signature_still_reaches_every_recipient(office):
@@ -77,6 +79,45 @@ async def test_a_forgotten_opening_of_the_ballot_is_made_good_by_the_next_act(of
         await office.act(office.round_chain, request)
     await office.reaches(name, "in_ballot")
     await office.acclaim(name)
+
+
+async def catch_up(office, chain):
+    await office.client.get_workflow_handle(chain).signal("look_up", UnknownAct("forgotten"))
+
+
+async def rebuild(office, chain):
+    await office.client.get_workflow_handle(chain).terminate("lost")
+    await office.repairs.restart_if_lost(chain)
+
+
+@pytest.mark.parametrize("recover", [catch_up, rebuild])
+async def test_a_forgotten_undo_of_a_ballot_releases_its_candidates(office, recover):
+    name = await office.bring_one("in_bloc")
+    before = office.round
+    await office.put_to_vote(name)
+    await office.forget(office.round, TakeBackRoundAct(office.leader, before=before))
+    await recover(office, office.round_chain)
+    await office.reaches(name, "in_bloc")
+
+
+@pytest.mark.parametrize("recover", [catch_up, rebuild])
+async def test_a_forgotten_undo_of_an_added_item_releases_it(office, recover):
+    first, added = await office.bring(2, "awaiting_council")
+    before = office.sitting(await office.put_on_agenda(first))
+    await office.act(before.chain, AddItems(office.standing, (added,)))
+    await office.reaches(added, "in_council")
+    await office.forget(office.sitting(before.id), TakeBackSittingAct(office.standing, before=before))
+    await recover(office, before.chain)
+    await office.reaches(added, "awaiting_council")
+    assert office.stage(first) == "in_council"
+
+
+async def test_a_forgotten_postponement_reaches_the_items(office):
+    name = await office.bring_one("awaiting_council")
+    sitting = office.sitting(await office.put_on_agenda(name))
+    await office.forget(sitting, Postpone(office.standing, meets_at=await office.soon(days=20), reason="Trùng lịch"))
+    await catch_up(office, sitting.chain)
+    await office.becomes(name, "sitting_put_off")
 
 
 async def test_a_nomination_that_has_forgotten_its_appraisal_stays_on_the_agenda(office):

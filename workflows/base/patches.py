@@ -34,6 +34,7 @@ GUARDS_OPINIONS = "guard-opinions-until-they-are-written"
 
 # Checked only where the old code would act differently, so that most old runs get the new behaviour.
 LOADS_RULES_OF_EACH_CASE = "load-the-rules-of-each-case"
+DERIVES_SIGNALS = "derive-lost-signals-from-the-state"
 RESENDS_AFTER_NEW_ACT = "resend-again-after-a-new-act"
 FIRST_PLACES_LEAD = "let-the-first-places-lead"
 

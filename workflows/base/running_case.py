@@ -43,6 +43,7 @@ class ClosableCase(Case, Protocol):
 
 T = TypeVar("T", bound=ClosableCase)
 
+IfEnded = Callable[[NominationWithdrawn], Awaitable[None]]
 Transition = Callable[[Act], Step[T]]
 """Computes an act's step from the current state; raises DomainError if the act is refused."""
 
@@ -203,9 +204,7 @@ class RunningCase(Generic[T]):
         async with self._act_lock:
             return await action()
 
-    async def signal_nominations(
-        self, acts: Iterable[AddressedAct], if_ended: Callable[[NominationWithdrawn], Awaitable[None]] | None = None
-    ) -> None:
+    async def signal_nominations(self, acts: Iterable[AddressedAct], if_ended: IfEnded | None = None) -> None:
         """Signal acts to nominations in order, and call `if_ended` for each that has ended.
 
         Out of order, an award could reach a nomination before the signal that places it in the
@@ -306,6 +305,10 @@ class CaseWorkflow(ABC, Generic[T]):
             self._case.check_state_size(after)
 
         self._case.validate_act(check, build_user_act(request))
+
+    async def _handle_act(self, request: Request[T]) -> Receipt:
+        """Handle an act that has no update method of its own."""
+        return await self._record_act(request)
 
     async def _record_act(self, request: Request[T], before_write: Callback = do_nothing) -> Receipt:
         """Check the request against the current state, and write the act to the database."""
@@ -521,7 +524,7 @@ def add_update_handlers(*request_classes: type[Request[Any]]) -> Callable[[type[
 
 def _add_update_handler_and_validator(cls: type[CaseWorkflow[Any]], request_class: type[Request[Any]]) -> None:
     async def record(self: Any, request: Any) -> Any:
-        return await self._record_act(request)
+        return await self._handle_act(request)
 
     def validate(self: Any, request: Any) -> None:
         self.validate_request(request)

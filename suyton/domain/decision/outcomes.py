@@ -1,15 +1,16 @@
 """The acts that a decision signals to its nominations, as pairs of nomination id and act."""
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from suyton.domain.decision.changes import correct_recipient
 from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import get_decision_date
-from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.nomination.bodies import AddressedAct, BodyAct
 from suyton.domain.nomination.incidents import DRAFT_TAKEN_BACK, Outcome
 from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.signals import Occasion, Signals
 
 ACT_ON_ISSUE = {
     DecisionKind.GRANT: NominationAct.AWARD,
@@ -23,6 +24,25 @@ ACT_ON_ANNULMENT = {
     DecisionKind.CORRECT: NominationAct.UNDO_CORRECTION,
     DecisionKind.CANCEL: NominationAct.UNDO_CANCELLATION,
 }
+
+
+def derive_signals(decision: Decision, occasion: Occasion) -> Iterator[Signals]:
+    """Yield what the decision signals on this occasion, in order."""
+    follows, is_issued = occasion.follows, decision.stage is DecisionStage.ISSUED
+    if follows(DecisionAct.ANNUL_ENTRY, resend_if=True) and (annulled := tuple(list_acts_on_annulment(decision))):
+        yield Signals(annulled, reopens=True)
+    if follows(DecisionAct.DRAFT, resend_if=True):
+        struck = list_acts_on_strike(decision) if occasion.is_recovery else ()
+        placing = _build_nomination_act(decision, NominationAct.PLACE_ON_DECISION)
+        yield Signals((*list_acts_on_drafting(decision), *((one, placing) for one, _ in struck)))
+    if follows(DecisionAct.STRIKE_RECIPIENT, resend_if=True):
+        yield Signals(list_acts_on_strike(decision))
+    if follows(DecisionAct.SEND_BACK, DecisionAct.TAKE_BACK, resend_if=decision.stage is DecisionStage.SENT_BACK):
+        yield Signals(list_acts_on_send_back(decision))
+    if follows(DecisionAct.ISSUE, DecisionAct.ISSUE_ON_PAPER, DecisionAct.CORRECT_ENTRY, resend_if=is_issued):
+        yield Signals(list_acts_on_issue(decision), reopens=not decision.kind.takes_from_lists)
+        if decision.numbers_before:
+            yield Signals(list_acts_on_renumbering(decision), reopens=True)
 
 
 def list_acts_on_drafting(decision: Decision) -> Iterator[AddressedAct]:
@@ -83,19 +103,6 @@ def list_acts_on_renumbering(decision: Decision) -> Iterator[AddressedAct]:
     act = replace(act, key=f"{act.key}:{len(decision.numbers_before)}")
     for one in decision.standing:
         yield one.nomination_id, replace(act, facts=facts | {"money": str(one.prize_vnd)})
-
-
-def replay_acts_before_issue(decision: Decision) -> Iterator[Iterable[AddressedAct]]:
-    """Yield again, in ordered batches, the acts that follow from the decision before its issue.
-
-    This is for nominations that may have missed a signal. A nomination ignores duplicates.
-    """
-    struck = tuple(list_acts_on_strike(decision))
-    place_act = _build_nomination_act(decision, NominationAct.PLACE_ON_DECISION)
-    yield (*list_acts_on_drafting(decision), *((nomination_id, place_act) for nomination_id, _ in struck))
-    yield struck
-    if decision.stage is DecisionStage.SENT_BACK:
-        yield list_acts_on_send_back(decision)
 
 
 def list_acts_on_strike(decision: Decision) -> Iterator[AddressedAct]:

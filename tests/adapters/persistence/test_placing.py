@@ -10,7 +10,9 @@ from suyton.domain.nomination.bodies import record_act_from_other_case
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.procedure import Act
 from suyton.domain.round.requests import ReportRound
+from suyton.domain.signals import Occasion
 from suyton.domain.sitting import outcomes as sitting_outcomes
+from suyton.domain.sitting.procedure import SittingAct
 from suyton.domain.sitting.requests import AddItems, Postpone, TakeBackSittingAct
 from tests.factories.blanks import MERIT
 from tests.factories.registrar import MINUTES, Registrar
@@ -72,7 +74,8 @@ def test_each_kind_of_list_counts_who_has_recorded_its_last_act(there):
     ids = tuple(one.id for one in cases[1:])
     added = there.done(before, AddItems(secretary, ids, tuple(cases[1:])))
     assert progress(there, added) == (1, 3)
-    record_acts(there, sitting_outcomes.list_acts_on_added_items(added, ids))
+    (placed,) = sitting_outcomes.derive_signals(added, Occasion(SittingAct.ADD_ITEMS, nomination_ids=ids))
+    record_acts(there, placed.acts)
     assert progress(there, added) == (3, 3)  # the added ones never hear of the postponement
     undone = there.done(added, TakeBackSittingAct(secretary, before=before))
     assert progress(there, undone) == (1, 3)
