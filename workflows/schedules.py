@@ -22,9 +22,9 @@ from temporalio.client import (
 
 from workflows.base.ids import LETTERS, LETTERS_AT_ONCE, PORTAL, REMINDERS, TASK_QUEUE, VERIFICATION
 from workflows.base.search_attributes import ALL as SEARCH_ATTRIBUTES
-from workflows.letters import LettersWorkflow
-from workflows.portal import PortalWorkflow
-from workflows.reminders import RemindersWorkflow
+from workflows.features.email import LettersWorkflow
+from workflows.features.exemplars import RemindersWorkflow
+from workflows.features.portal import PortalWorkflow
 from workflows.verification import VerificationWorkflow
 
 

@@ -1,34 +1,34 @@
 """All page routers. Their order decides which route matches."""
 
-from api.pages import paper_counts, sittings
-from api.pages.accounts import accounts, invitations, passkeys, sign_in, single_sign_on
-from api.pages.admin import (
-    certificates,
-    history_imports,
-    province_papers,
-    province_signing,
-    provinces,
-    rules,
-    service_health,
-    spreadsheet_import,
-    subscriptions,
-    units,
-)
+from api.features.archive import pages as archive
+from api.features.exemplars import pages as exemplar_work
+from api.features.exemplars import public_pages as exemplars
+from api.features.history_import import pages as history_imports
+from api.features.list_import import pages as spreadsheet_import
+from api.features.list_import import proposal_pages as proposal_upload
+from api.features.reports import exceptions_pages as audit_exceptions
+from api.features.reports import honours_pages as honours
+from api.features.reports import pages as statistics
+from api.features.reports import prospects_pages as prospects
+from api.features.reports import yearly_pages as yearly_tables
+from api.features.single_sign_on import pages as single_sign_on
+from api.features.webhooks import pages as subscriptions
+from api.pages import movements, paper_counts, sittings
+from api.pages.accounts import accounts, invitations, passkeys, sign_in
+from api.pages.admin import certificates, province_papers, province_signing, provinces, rules, service_health, units
 from api.pages.base import bulk_acts
 from api.pages.decisions import citations, decisions, papers, signing, signing_trials
+from api.pages.history import history, recent, search
 from api.pages.home import api_docs, demo, home, live_events, personal
-from api.pages.movements import exemplar_work, exemplars, movements
 from api.pages.nominations import (
+    allowances,
     casework,
     conditions,
     nomination_list,
     nominations,
-    proposal_upload,
     proposals,
-    prospects,
     subject_records,
 )
-from api.pages.reports import allowances, audit_exceptions, history, honours, recent, search, statistics, yearly_tables
 from api.pages.rounds import ballots, blocs, criteria_review, rounds, score_tables, scores, sheets
 
 ROUTERS = (
@@ -52,6 +52,7 @@ ROUTERS = (
     provinces.router,
     province_signing.router,
     province_papers.router,
+    archive.router,
     spreadsheet_import.router,
     history_imports.router,
     movements.router,

@@ -42,6 +42,7 @@ from api.web.field_descriptions import SOURCE_CLASSES
 from api.web.openapi import build_workflow_act_openapi_args
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Role
+from suyton.domain.case_types import CASE_TYPES
 from suyton.domain.decision.decision import CorrectedDetails
 from suyton.domain.documents import DocumentReference
 from suyton.domain.openings import Convening, Correction, Opening
@@ -155,7 +156,8 @@ def _build_openapi_arguments(act_class: ActClass, *error_codes: str, status: int
     if {"files", "file"} & {*map_field_markers(request).values()}:
         codes.add("document_missing")
     stage = act_class.endpoint.stage or rows[0].to or min(rows[0].at)
-    receipt = examples.example_receipt(examples.CHAIN_IDS[request.procedure.noun], rows[0].tag, stage)
+    noun = request.procedure.noun
+    receipt = examples.example_receipt(f"{noun}:{CASE_TYPES[noun].example_id}", rows[0].tag, stage)
     return build_workflow_act_openapi_args(act_class.endpoint.summary, receipt, *codes, *error_codes, status=status)
 
 

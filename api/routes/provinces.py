@@ -2,8 +2,6 @@
 
 from collections.abc import Mapping
 
-from starlette.responses import StreamingResponse
-
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
 from api.routes.query_params import CallerProvince, CallerVisibility
 from api.schemas import examples
@@ -17,10 +15,9 @@ from api.services.queries.retention import (
 )
 from api.services.visibility import check_is_province_staff, check_visible
 from api.services.years import get_year_under_review
-from api.web.archive_package import stream_archive_package
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import build_file_route_openapi_args, build_list_route_openapi_args, build_route_openapi_args
+from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.units.organisation import Bloc, Council, Province
@@ -103,23 +100,6 @@ def list_dossiers_to_archive(
         for one in found
     ]
     return Listed(items=items)
-
-
-@provinces_router.get(
-    "/{province_id}/archive/package",
-    name="archive_package",
-    **build_file_route_openapi_args(
-        "The package for the historical archive", "unknown", "log_unsigned", "nothing_to_hand_over", "exports_busy"
-    ),
-)
-def download_archive_package(
-    province_id: str, year: Year, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
-) -> StreamingResponse:
-    """Stream the dossiers to hand over as one BagIt bag in a ZIP file."""
-    check_visible(
-        visibility.can_read_whole_province(province_id), "province", container.records.get_province(province_id).id
-    )
-    return stream_archive_package(container, province_id, year, caller.at)
 
 
 @provinces_router.get(

@@ -21,7 +21,6 @@ from api.schemas.fields import (
 from api.services.queries.explanations import DeadlineSources
 from suyton.adapters.persistence.register_queries import BallotView
 from suyton.adapters.persistence.transactions import Page
-from suyton.adapters.webhooks import list_webhook_public_keys
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, BallotStage, Candidate, Tally, Turnout
 from suyton.domain.ballot.published import Arithmetic, Revealing, assess_ballot_secrecy, explain_tally_arithmetic
@@ -32,7 +31,6 @@ from suyton.domain.errors import PrizeUncertain
 from suyton.domain.rules.edition import Edition, Stated
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import SubjectKind, UnitKind
-from suyton.domain.subscription import Subscription, SubscriptionStage
 from suyton.domain.task import Task
 from suyton.domain.units.document_settings import OwnOffice
 from suyton.domain.units.organisation import Bloc, BlocYear, UnitEnding, UnitHistories, UnitName
@@ -425,23 +423,3 @@ class UnitShown:
         return build_from_attributes(
             cls, units.get_history(unit_id), **current, carried_on_by=units.resolve_active_unit_id(unit_id, today)
         )
-
-
-@dataclass(frozen=True)
-class SubscriptionShown:
-    """A webhook subscription, without its private keys."""
-
-    id: str
-    """The receiver's endpoint id, for Standard Webhooks."""
-    name: str
-    address: str
-    stage: SubscriptionStage
-    stage_since: datetime
-    keys: tuple[str, ...]
-    """The public keys that verify messages now, newest first."""
-    types: tuple[str, ...]
-    """The subscribed event types; empty means all."""
-
-    @classmethod
-    def from_subscription(cls, subscription: Subscription, at: datetime) -> "SubscriptionShown":
-        return build_from_attributes(cls, subscription, keys=list_webhook_public_keys(subscription, at))

@@ -40,7 +40,6 @@ from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting.items import find_open_item_vote
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
-from suyton.domain.subscription import Subscription
 from suyton.domain.units.organisation import Province, UnitHistories
 from suyton.ports import Certificates, SubjectRecords
 
@@ -321,13 +320,6 @@ def check_visible(allowed: bool, case_type: str, case_id: str) -> None:
     """Raise Unknown unless allowed, so that a hidden case looks like a missing one."""
     if not allowed:
         raise Unknown(noun=case_type, id=case_id)
-
-
-def get_administered_subscription(database: Database, actor: Actor, subscription_id: str, at: datetime) -> Subscription:
-    found = database.subscriptions.get_subscription(subscription_id)
-    is_administrator = actor.holds(Role.ADMINISTRATOR, found.province_id, at)
-    check_visible(is_administrator, "subscription", subscription_id)
-    return found
 
 
 def get_own_signing_batch(batches: SigningBatches, actor: Actor, batch_id: str) -> SigningBatch:

@@ -18,7 +18,6 @@ from api.web.routing import API_PREFIX
 from suyton.domain.authority import Role
 from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.errors import Unknown
-from suyton.domain.exemplar.exemplar import UptakeStanding
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.request import get_request_name
@@ -151,7 +150,7 @@ class ActLinks:
             case "unit_id" if step.role is Role.UNIT_OFFICER:
                 return [step.scope_id]
             case "unit_id":
-                return list(case.list_units_with_status(UptakeStanding.REPORTED))
+                return list(case.units_awaiting_confirmation)
             case "subject_id":
                 return [case.honoured_id]
         return [getattr(case, name)]

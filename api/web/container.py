@@ -12,24 +12,18 @@ from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import UploadFile
 from temporalio.client import Client
 
+from api.features.history_import.running_checks import RunningChecks
+from api.features.list_import.context import ImportContext
+from api.features.portal.service import PortalIntake
+from api.features.single_sign_on.service import OpenIdProvider, load_sign_in_providers
+from api.features.webhooks.starter import SubscriptionStarter
 from api.services.acts.dispatcher import Acts
 from api.services.award_labels import AwardLabelRefresher, collect_award_labels
 from api.services.background.live_updates import AuditLogWatcher, ChangeWatcher
-from api.services.background.portal_intake import PortalIntake
 from api.services.background.revocations import RevocationRefresher
 from api.services.background.service_health import AdministratorNotifier, ServiceHealth
-from api.services.background.tasks import (
-    BatchSigner,
-    BulkActRunner,
-    DepartureWatch,
-    DraftTaskRefresher,
-    SubscriptionStarter,
-    TurnoutRelay,
-)
+from api.services.background.tasks import BatchSigner, BulkActRunner, DepartureWatch, DraftTaskRefresher, TurnoutRelay
 from api.services.files import FileAccess, PublicFileVerifier, store_upload
-from api.services.imports.context import ImportContext
-from api.services.imports.running_checks import RunningChecks
-from api.services.openid_providers import OpenIdProvider, load_sign_in_providers
 from api.services.papers.sources import PaperSources
 from api.services.periodic_task import PeriodicTask
 from api.services.rate_limits import ExportSlots, PublicLimits, SignInLimits
@@ -47,11 +41,11 @@ from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExamine
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.documents.uploads.previews import PagePreviews
+from suyton.adapters.features.portal.interface import PortalConfig
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.register_queries import RegisterQueries
-from suyton.adapters.portal.interface import PortalConfig
 from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
 from suyton.ports import DocumentStore, Paperwork, Rulebooks

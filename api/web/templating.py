@@ -17,6 +17,7 @@ from jinja2.bccache import Bucket, FileSystemBytecodeCache
 from api.services.queries.display_names import DisplayNames
 from api.services.queries.explanations import DeadlineSources
 from suyton.domain.calendar import HANOI
+from suyton.domain.case_types import CASE_TYPES
 from suyton.domain.documents import DocumentReference
 from suyton.domain.rules.terms import Citation
 from suyton.domain.task import Task
@@ -71,23 +72,6 @@ def format_datetime_input(at: datetime | None) -> str:
     return "" if at is None else at.astimezone(HANOI).strftime("%Y-%m-%dT%H:%M")
 
 
-_URL_PREFIX_BY_CASE_TYPE = {
-    "nomination": "/nominations",
-    "round": "/rounds",
-    "ballot": "/ballots",
-    "sitting": "/sittings",
-    "decision": "/decisions",
-    "subject": "/subjects",
-    "unit": "/units",
-    "bloc": "/blocs",
-    "movement": "/movements",
-    "exemplar": "/exemplars",
-    "account": "/people",
-    "province": "/provinces",
-    "subscription": "/subscriptions",
-    "history_import": "/history-imports",
-}
-
 _ACT_URL_PATTERNS = {
     "submit_self_score": "/rounds/{id}/mine/submit_self_score",
     "cross_check_score": "/rounds/{id}/mine/cross_check_score",
@@ -113,19 +97,13 @@ _ACT_URL_PATTERNS = {
 def build_case_url(chain: str) -> str:
     """Return the page URL of the case ``type:id``, or "" if it has no page."""
     case_type, _, case_id = chain.partition(":")
-    if case_type == "service":
-        return "/condition"
-    if case_type == "casework":
-        return f"/nominations/{quote(case_id)}"
-    if case_type == "assignment":
-        return f"/assignments#{quote(case_id)}"
-    return f"{_URL_PREFIX_BY_CASE_TYPE[case_type]}/{quote(case_id)}" if case_type in _URL_PREFIX_BY_CASE_TYPE else ""
+    return CASE_TYPES[case_type].url.format(quote(case_id)) if case_type in CASE_TYPES else ""
 
 
 def parse_case_from_path(path: str) -> str:
     """Return the ``type:id`` that a path belongs to, or ""; inverse of `build_case_url`."""
     _, folder, case, *_ = f"{unquote(path)}//".split("/")
-    case_types = {folder: case_type for case_type, folder in _URL_PREFIX_BY_CASE_TYPE.items()}
+    case_types = {one.url[:-3]: noun for noun, one in reversed(CASE_TYPES.items()) if one.url.endswith("/{}")}
     return f"{case_types[f'/{folder}']}:{case}" if case and f"/{folder}" in case_types else ""
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import click
 
-from suyton.adapters.evidence.case_file import CaseFileReport, NoCaseFile, verify_case_file
+from suyton.adapters.features.archive.case_file import CaseFileReport, NoCaseFile, verify_case_file
 from suyton.cli.base import command, language_option, print_error
 from suyton.cli.terminal import make_printable
 from suyton.domain.calendar import HANOI

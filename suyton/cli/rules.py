@@ -20,7 +20,7 @@ from suyton.adapters.rules.reference_page import render_reference_page
 from suyton.cli.base import CommandGroup, exit_on_errors, get_console_language, language_option
 from suyton.cli.terminal import load_wording_with_awards
 from suyton.domain.calendar import HANOI
-from suyton.domain.event import PROCEDURES
+from suyton.domain.case_types import PROCEDURES
 from suyton.domain.rules.edition import Difference, Stated, list_edition_differences
 from suyton.domain.rules.terms import Ratio
 from suyton.settings import DatabaseSettings, SettingsFault

@@ -25,14 +25,14 @@ from api.web.demonstration import Demonstration
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.documents.store import FolderStore
-from suyton.adapters.email import SmtpMailer
+from suyton.adapters.features.email.sender import SmtpMailer
+from suyton.adapters.features.webhooks.sender import HttpWebhookSender
 from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.monitoring.monitor import monitor_process
 from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, create_key_file
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
-from suyton.adapters.webhooks import HttpWebhookSender
 from suyton.cli.base import print_error
 from suyton.cli.production import build_first_run_message
 from suyton.cli.service_settings import forget_embedded_settings, share_embedded_settings

@@ -6,12 +6,12 @@ from datetime import UTC, date, datetime
 from io import BytesIO, StringIO
 from random import Random
 
+from suyton.adapters.features.history_import.store import encode_batches
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.history_imports import encode_batches
 from suyton.demo.province_file import ProvinceFile
 from suyton.domain.authority import Role
+from suyton.domain.features.history_import.plan import HistoryRow, ListedFact
 from suyton.domain.procedure import Act
-from suyton.domain.record.history_plan import HistoryRow, ListedFact
 from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Honour, Initiative, Rating, RatingLevel, build_initiative_id, get_fact_year
 from suyton.domain.rules.terms import SubjectKind

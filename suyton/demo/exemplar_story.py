@@ -5,7 +5,7 @@ from datetime import timedelta
 from suyton.client import Json, Refused
 from suyton.demo.player import StoryPlayer
 from suyton.domain.errors import NotAwarded
-from suyton.domain.exemplar.exemplar import build_exemplar_id
+from suyton.domain.features.exemplars.model import build_exemplar_id
 
 NOMINATION_ID = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 OFFICE, UNIT, PERSON = "so-noi-vu", "ban-dan-toc", "Triệu Thị Mai"

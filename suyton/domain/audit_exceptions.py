@@ -6,8 +6,9 @@ from datetime import date, datetime
 from enum import StrEnum
 
 from suyton.domain.audit import IN_PLACE_OF_FACT, INHERITED_FROM_FACT, UNMET_CONDITIONS_FACT, SealedEntry
+from suyton.domain.case_types import PROCEDURES
 from suyton.domain.departures import CORRECTION, Departure, ExceptionKind
-from suyton.domain.event import EVENT_TYPES, PROCEDURES
+from suyton.domain.event import EVENT_TYPES
 from suyton.domain.task import Task
 from suyton.domain.undo_links import LinkedAct
 

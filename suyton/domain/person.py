@@ -396,6 +396,7 @@ class DismissPerson(OnPerson):
     reason: Reason
     last_day: date | None = None
     successors: tuple[Successor, ...] = ()
+    is_reviewed_on_own_page = True
     endpoint = Endpoint("/dismissal", "Close a person's account")
     example = {"reason": "Nghỉ hưu", "last_day": "2026-12-31",
                "successors": [{"office": "records_clerk/bac-kan", "account_id": "van-thu"}]}  # fmt: skip

@@ -1,5 +1,6 @@
 """The Protocol for sending e-mail."""
 
+import re
 from datetime import date
 from typing import Protocol
 
@@ -18,3 +19,16 @@ class Post(Protocol):
     def hurry(self, day: date) -> int:
         """E-mail each new task or notice once to the users who want it immediately."""
         ...
+
+
+_RELAY_REFUSAL = re.compile(
+    r"^530 |relay(ing)? (access )?(denied|not (permitted|allowed))|(unable|not permitted) to relay"
+    r"|(client host|sender address) rejected",
+    re.IGNORECASE,
+)
+"""Servers answer these to a recipient, and share no status code for them that a mailbox does not use too."""
+
+
+def is_relay_refusal(refusal: str) -> bool:
+    """Return whether the mail server refused to work for this service, and not just for one mailbox."""
+    return bool(_RELAY_REFUSAL.search(refusal))

@@ -19,7 +19,7 @@ from dataclasses import dataclass, field
 from datetime import date, datetime
 from decimal import Decimal
 from functools import cache, cached_property
-from importlib.resources import files
+from pathlib import Path
 from typing import Any
 
 from suyton.wording.locale_formats import (
@@ -179,10 +179,8 @@ class _MissingFact(str):
 
 
 def read_message_files(language: Language) -> Iterator[tuple[str, str]]:
-    folder = files("suyton.wording") / language
-    for file in sorted(folder.iterdir(), key=lambda entry: entry.name):
-        if file.name.endswith(".toml"):
-            yield from _flatten_to_dotted_keys("", tomllib.loads(file.read_text(encoding="utf-8")))
+    for file in sorted((Path(__file__).parent / language).rglob("*.toml")):
+        yield from _flatten_to_dotted_keys("", tomllib.loads(file.read_text(encoding="utf-8")))
 
 
 def _flatten_to_dotted_keys(prefix: str, table: Mapping[str, Any]) -> Iterator[tuple[str, str]]:

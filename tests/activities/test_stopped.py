@@ -11,7 +11,7 @@ import activities
 
 def test_no_activity_is_torn_out_of_its_transaction():
     torn = []
-    for module in pkgutil.iter_modules(activities.__path__, "activities."):
+    for module in pkgutil.walk_packages(activities.__path__, "activities."):
         for _, kind in inspect.getmembers(importlib.import_module(module.name), inspect.isclass):
             for name, function in inspect.getmembers(kind, inspect.isfunction):
                 found = activity._Definition.from_callable(function)

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from api.routes import ROUTES
+from api.routes.routers import ROUTES
 from api.services.queries.next_steps import NextStep
 from api.web.act_links import ActLinks
 from suyton.adapters.persistence.ballot_box import CAST

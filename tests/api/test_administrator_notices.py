@@ -13,7 +13,7 @@ from sqlalchemy import text
 
 from api.services.background.service_health import AdministratorNotifier, ServiceHealth
 from suyton.__main__ import run
-from suyton.adapters.email import SmtpMailer
+from suyton.adapters.features.email.sender import SmtpMailer
 from suyton.adapters.persistence.scheduled_jobs import Job
 from suyton.domain.email_preferences import EmailPreferences
 from tests.adapters.persistence import samples

@@ -6,7 +6,7 @@ from zipfile import ZipFile
 
 import pytest
 
-from suyton.adapters.evidence.case_file import verify_case_file
+from suyton.adapters.features.archive.case_file import verify_case_file
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.domain.nomination.procedure import NominationAct
 from tests.api.callers import FLAG, code, in_days, sign_in_client

@@ -12,8 +12,8 @@ import httpx
 from sqlalchemy import event, text
 
 from api.services.background import service_health
+from suyton.adapters.features.portal.store import PortalBacklogItem
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.portal import PortalBacklogItem
 from suyton.cli.workers import check_local_workers
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.settings import Settings

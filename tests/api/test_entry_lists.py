@@ -9,7 +9,7 @@ from zipfile import ZipFile
 
 import pytest
 
-from api.services.imports.import_steps import ListStep
+from api.features.list_import.import_steps import ListStep
 from suyton.adapters.persistence.accounts import Account
 from suyton.domain.authority import Actor
 from suyton.domain.errors import StoreAway

@@ -8,7 +8,7 @@ from zipfile import ZipFile
 import bagit
 from openpyxl import load_workbook
 
-from suyton.adapters.evidence.case_file import verify_case_file
+from suyton.adapters.features.archive.case_file import verify_case_file
 from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage

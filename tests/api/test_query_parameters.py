@@ -2,7 +2,8 @@
 
 import pytest
 
-from api.routes import ROUTES, events
+from api.routes import events
+from api.routes.routers import ROUTES
 from api.web.routing import JsonRoute
 from api.web.unknown_params import FILTERS
 from tests.api.callers import API, code

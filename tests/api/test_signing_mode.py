@@ -10,7 +10,7 @@ import pytest
 
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
-from suyton.adapters.email import SmtpMailer
+from suyton.adapters.features.email.sender import SmtpMailer
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.email_preferences import EmailPreferences

@@ -10,7 +10,7 @@ UNFILTERED_FOR = {"api/pages/decisions/papers.py": "the public list", "api/route
 def test_no_page_or_route_reads_a_decision_without_a_visibility():
     calls = [
         (source, node)
-        for source in sources("api/pages", "api/routes")
+        for source in sources("api/pages", "api/routes", "api/features")
         for node in source.walk()
         if isinstance(node, ast.Call) and ast.unparse(node.func).endswith((".get_decision", ".list_decision_changes"))
     ]

@@ -8,7 +8,7 @@ import pytest
 from pydantic import TypeAdapter
 
 from suyton.adapters.ballot_encryption.count_file import parse_count_text, serialize_published_count
-from suyton.adapters.evidence.case_file import build_case_file_zip
+from suyton.adapters.features.archive.case_file import build_case_file_zip
 from suyton.domain.audit import to_canonical_json
 from suyton.domain.authority import Role
 from suyton.domain.ballot.published import PublishedCount, build_published_count, verify_published_count

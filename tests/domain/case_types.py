@@ -3,15 +3,18 @@
 from enum import StrEnum
 from typing import Any, NamedTuple
 
-from suyton.domain import subscription
 from suyton.domain.authority import Role
 from suyton.domain.decision import assignment, certificates, decision
 from suyton.domain.decision import procedure as decision_procedure
 from suyton.domain.decision.assignment import AssignmentAct, AssignmentStage
 from suyton.domain.decision.certificates import CertificateAct, CertificateStage
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
-from suyton.domain.exemplar import exemplar
-from suyton.domain.exemplar.exemplar import ExemplarAct, ExemplarStage
+from suyton.domain.features.exemplars import model as exemplar
+from suyton.domain.features.exemplars.model import ExemplarAct, ExemplarStage
+from suyton.domain.features.history_import import model as history_import
+from suyton.domain.features.history_import.model import ImportAct, ImportStage
+from suyton.domain.features.webhooks import model as subscription
+from suyton.domain.features.webhooks.model import SubscriptionAct, SubscriptionStage
 from suyton.domain.movement import movement
 from suyton.domain.movement.movement import MovementAct, MovementStage
 from suyton.domain.nomination import casework, nomination
@@ -21,16 +24,14 @@ from suyton.domain.person import PROCEDURE as OF_PEOPLE
 from suyton.domain.person import PersonAct, PersonStage
 from suyton.domain.procedure import Procedure, Scopes
 from suyton.domain.record import fact_acts as fact_keeping
-from suyton.domain.record import history_import, linking
+from suyton.domain.record import linking
 from suyton.domain.record.fact_acts import FactAct, FactStanding, YearAct, YearStanding
-from suyton.domain.record.history_import import ImportAct, ImportStage
 from suyton.domain.record.linking import RecordAct, RecordStanding
 from suyton.domain.round import bloc_round
 from suyton.domain.round import procedure as round_procedure
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.sitting.procedure import PROCEDURE, SittingAct, SittingStage
 from suyton.domain.sitting.state import build_role_scopes
-from suyton.domain.subscription import SubscriptionAct, SubscriptionStage
 from suyton.domain.units import blocs, province_settings
 from suyton.domain.units import changes as unit_changes
 from suyton.domain.units.blocs import BlocAct, BlocYearStage

@@ -8,10 +8,11 @@ from pkgutil import walk_packages
 import jsonschema
 
 import suyton.domain
-from suyton.domain.event import EVENT_TYPES, PROCEDURES, build_event_schema
+from suyton.domain.case_types import PROCEDURES
+from suyton.domain.event import EVENT_TYPES, build_event_schema
 from suyton.domain.procedure import Procedure
 
-PERSISTENCE = Path(__file__).parents[2] / "suyton" / "adapters" / "persistence"
+ADAPTERS = Path(__file__).parents[2] / "suyton" / "adapters"
 KINDS = [kind for kinds in EVENT_TYPES.values() for kind in kinds]
 
 
@@ -29,7 +30,7 @@ def test_every_procedure_gives_its_events():
 def test_what_the_repository_enters_by_itself_has_a_type_too():
     tags = {
         tag
-        for source in PERSISTENCE.glob("*.py")
+        for source in ADAPTERS.rglob("*.py")
         for tag in re.findall(r'"([a-z]+:[a-z]+:[a-z_]+)"', source.read_text())
     }
     assert tags <= {*KINDS}

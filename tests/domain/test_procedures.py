@@ -9,7 +9,8 @@ import pytest
 from suyton.domain.decision.assignment import AssignmentStage
 from suyton.domain.decision.certificates import CertificateStage
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.exemplar.exemplar import ExemplarStage
+from suyton.domain.features.exemplars.model import ExemplarStage
+from suyton.domain.features.webhooks.model import SubscriptionStage
 from suyton.domain.movement.movement import MovementStage
 from suyton.domain.nomination.procedure import CLOSED_STAGES, HIGHER_ANSWER_STAGES, NominationAct, NominationStage
 from suyton.domain.person import PersonStage
@@ -18,7 +19,6 @@ from suyton.domain.record.fact_acts import FactStanding, YearStanding
 from suyton.domain.record.linking import RecordStanding
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting.procedure import SittingStage
-from suyton.domain.subscription import SubscriptionStage
 from tests.domain.case_types import CASE_TYPES
 
 ENDS: dict[str, set[StrEnum]] = {

@@ -4,10 +4,10 @@ from datetime import date
 
 import pytest
 
-from suyton.domain.office_phrases import guess_occupation
-from suyton.domain.readings import Empty, Guessed, NotUnderstood, Read
-from suyton.domain.record.history_phrases import read_rating, read_years
-from suyton.domain.written_dates import read_birth
+from suyton.domain.features.history_import.phrases import read_rating, read_years
+from suyton.domain.text.office_phrases import guess_occupation
+from suyton.domain.text.readings import Empty, Guessed, NotUnderstood, Read
+from suyton.domain.text.written_dates import read_birth
 
 TODAY = date(2026, 12, 1)
 

@@ -16,7 +16,7 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.paper_count import PaperCount, PaperVotes
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import EXAMPLE_FILE
-from suyton.domain.exemplar.exemplar import ExemplarAct
+from suyton.domain.features.exemplars.model import ExemplarAct
 from suyton.domain.nomination import requests as on_nomination
 from suyton.domain.nomination.incidents import (
     AllowanceReason,

@@ -1,7 +1,7 @@
 """Runs imports of earlier awards without Temporal."""
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.record.history_import import ImportStage
+from suyton.domain.features.history_import.model import ImportStage
 from suyton.ports import DocumentStore
 
 

@@ -5,8 +5,8 @@ from datetime import datetime, timedelta
 from io import BytesIO
 from typing import Any
 
+from suyton.adapters.features.history_import.store import encode_batches
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.history_imports import encode_batches
 from suyton.adapters.rules import RulePacks
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import SYSTEM_ACTOR, Actor
@@ -14,13 +14,13 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.issue import record_numbered_paper
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number
+from suyton.domain.features.history_import.plan import HistoryRow, ListedFact
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.procedure import Step
-from suyton.domain.record.history_plan import HistoryRow, ListedFact
 from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Fact
 from suyton.domain.rules.allowance import IfExceeded

@@ -6,11 +6,11 @@ Reading needs no Temporal, so none is started: pages are rendered from the datab
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 
+from suyton.adapters.features.webhooks.sender import add_new_webhook_key_pair
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.audit_order import OrderedEntry
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.webhooks import add_new_webhook_key_pair
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
 from suyton.domain.authority import SYSTEM_ACTOR, Appointment, Role
@@ -18,8 +18,15 @@ from suyton.domain.ballot import published
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.decision import signing
 from suyton.domain.decision.signing import BatchAct, BatchItem, ItemStanding
-from suyton.domain.exemplar.exemplar import Gain, MethodStep, Sector, build_exemplar_id
-from suyton.domain.exemplar.requests import OpenExemplar, PublishExemplar, RecordConsent, TakeUpExemplar, WriteExemplar
+from suyton.domain.features.exemplars.model import Gain, MethodStep, Sector, build_exemplar_id
+from suyton.domain.features.exemplars.requests import (
+    OpenExemplar,
+    PublishExemplar,
+    RecordConsent,
+    TakeUpExemplar,
+    WriteExemplar,
+)
+from suyton.domain.features.webhooks.model import ChangeKey, Subscribe, SubscriptionAct
 from suyton.domain.movement.movement import JoinMovement, LaunchMovement
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import build_notification_facts
@@ -32,7 +39,6 @@ from suyton.domain.round.sheets import AdoptScoreTable, CrossCheckSheet, SubmitS
 from suyton.domain.rules.terms import Ratio, VoteBy
 from suyton.domain.sitting import items
 from suyton.domain.sitting.requests import CloseItem, OpenItem
-from suyton.domain.subscription import ChangeKey, Subscribe, SubscriptionAct
 from suyton.domain.units.organisation import BlocYear
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import MINUTES, PAPER, Registrar

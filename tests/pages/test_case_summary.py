@@ -10,8 +10,8 @@ import pytest
 from pypdfium2 import PdfDocument
 from sqlalchemy import update
 
+from api.features.archive.downloads import build_case_file
 from api.services.queries.case_summaries import load_case_summaries
-from api.web.case_files import build_case_file
 from suyton.adapters.persistence.nomination_queries import EVERYTHING
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.ballots import RollRow

@@ -12,8 +12,8 @@ import pytest
 from fastapi import FastAPI
 from fastapi.routing import APIRoute
 
-from api import routes
 from api.pages import routers as page_routers
+from api.routes.routers import ROUTES
 from api.web.routing import API_PREFIX
 from suyton.demo import province
 from suyton.domain.nomination import nomination
@@ -94,7 +94,7 @@ RATED = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
 
 def every_route(method: str) -> list[APIRoute]:
     """All that the application answers to. Who listens for events is not answered soon."""
-    every = (*page_routers.ROUTES, *routes.ROUTES)
+    every = (*page_routers.ROUTES, *ROUTES)
     return [one for one in every if method in one.methods and one.path != "/events"]
 
 

@@ -7,7 +7,7 @@ from urllib.parse import parse_qs, urlsplit
 import httpx
 import pytest
 
-from api.pages.reports.questions import TAGS_BY_ACTION
+from api.pages.history.questions import TAGS_BY_ACTION
 from suyton.domain.calendar import HANOI
 from suyton.domain.record.record import Honour
 from suyton.wording import Wording
@@ -162,7 +162,7 @@ async def test_whether_anything_was_altered_is_answered_by_the_last_check(visito
 
 @pytest.mark.parametrize(("login", "status", "checks"), [("kiem-toan", 303, 1), ("so-noi-vu", 404, 0)])
 async def test_only_the_auditor_starts_a_check(visitor, monkeypatch, login, status, checks):
-    monkeypatch.setattr("api.pages.reports.history.start_verification_now", start := AsyncMock())
+    monkeypatch.setattr("api.pages.history.history.start_verification_now", start := AsyncMock())
     await sign_in(visitor, login)
     fields = {"csrf": await csrf_of(visitor), "act": "check_log", "key": "k"}
     assert ((await visitor.post("/history/check", data=fields)).status_code, start.await_count) == (status, checks)

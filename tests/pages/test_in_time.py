@@ -5,9 +5,9 @@ from dataclasses import replace
 from datetime import UTC, date, datetime
 
 from api.pages.nominations import nomination_list
+from suyton.domain.features.reports.timeliness import StageTime, measure_award_processing_times
 from suyton.domain.nomination.nomination import Hold, HoldCause
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.nomination.timeliness import StageTime, measure_award_processing_times
 from suyton.domain.rules.terms import CommendationKind, Station
 from tests.api.callers import sign_in_client
 from tests.factories.populated import AWARDED

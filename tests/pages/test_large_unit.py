@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 import pytest
 from sqlalchemy import event
 
-from api.services.queries import prospects
+from api.features.reports import prospects_service as prospects
 from suyton.adapters.persistence import record_links
 from suyton.adapters.persistence.mapping import build_fact_row
 from suyton.adapters.persistence.tables.records import SubjectRow

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 from openpyxl import load_workbook
 from playwright.async_api import Page
 
-from api.services.imports.people_import import SEATS
+from api.features.list_import.people_import import SEATS
 from suyton.adapters.persistence.database import Database
 from tests.fixtures.browser import window
 from tests.fixtures.service import running

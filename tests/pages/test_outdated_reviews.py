@@ -6,7 +6,7 @@ from decimal import Decimal
 import pytest
 
 from suyton.domain.calendar import HANOI
-from suyton.domain.exemplar.requests import ReportUptake
+from suyton.domain.features.exemplars.requests import ReportUptake
 from tests.api.callers import code, sign_in_client
 from tests.factories.blanks import MERIT
 from tests.factories.populated import AWAITED, AWARDED, MODEL

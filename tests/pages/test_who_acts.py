@@ -6,9 +6,9 @@ from decimal import Decimal
 
 import pytest
 
-from api.services.queries.audit_exceptions import find_exceptions
+from api.features.reports.exceptions_service import find_exceptions
 from api.services.visibility import log_discipline_read
-from suyton.adapters.persistence.audit_exceptions import ExceptionFilter
+from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
 from suyton.adapters.persistence.nomination_queries import EVERYTHING
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.ballot.paper_count import PaperVotes

@@ -16,8 +16,8 @@ from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.province_settings import SetAward
 from tests.api.callers import code, sign_in_client
 from tests.factories.registrar import PAPER
+from tests.pages.features.history_import.test_history_import import Site, paste
 from tests.pages.signing_in import open_as
-from tests.pages.test_history_import import Site, paste
 from tests.support.in_process import visit
 
 NAMES = (

@@ -4,14 +4,14 @@ from io import BytesIO
 from unittest.mock import patch
 from uuid import uuid4
 
-from activities.history_imports import HistoryBatch
-from suyton.adapters.persistence.history_imports import encode_batches
+from activities.features.history_import import HistoryBatch
+from suyton.adapters.features.history_import.store import encode_batches
 from suyton.demo.earlier_years import invent_history
+from suyton.domain.features.history_import import plan as history_plan
 from suyton.domain.procedure import Act
-from suyton.domain.record import history_plan
 from tests.fixtures.province import actor, province_file
 from tests.support.office import Office
-from workflows.history_import import HistoryImportWorkflow, HistoryUndoWorkflow
+from workflows.features.history_import import HistoryImportWorkflow, HistoryUndoWorkflow
 
 
 async def earlier_awards_imported_and_undone(office: Office) -> None:

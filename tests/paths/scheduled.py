@@ -6,21 +6,21 @@ from datetime import UTC, datetime, timedelta
 from unittest.mock import patch
 from uuid import uuid4
 
-import activities.subscriptions
+import activities.features.webhooks
+from suyton.adapters.features.webhooks.sender import add_new_webhook_key_pair
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.accounts import Account
-from suyton.adapters.webhooks import add_new_webhook_key_pair
 from suyton.domain.calendar import HANOI
 from suyton.domain.email_preferences import EmailPreferences
-from suyton.domain.subscription import EndSubscription, Subscribe
+from suyton.domain.features.webhooks.model import EndSubscription, Subscribe
 from tests.adapters.persistence.test_own_rules import DAY, PROVINCE, set_by
 from tests.support.case_driver import FIRST
 from tests.support.office import Office
 from tests.support.people import ADMINISTRATOR
-from workflows.letters import LettersWorkflow
-from workflows.portal import PortalWorkflow
-from workflows.reminders import RemindersWorkflow
-from workflows.subscription import SubscriptionWorkflow
+from workflows.features.email import LettersWorkflow
+from workflows.features.exemplars import RemindersWorkflow
+from workflows.features.portal import PortalWorkflow
+from workflows.features.webhooks import SubscriptionWorkflow
 from workflows.verification import VerificationWorkflow
 
 
@@ -40,7 +40,7 @@ async def told_what_happens(office: Office) -> None:
     case = request.build_subscription(f"s-{uuid4().hex[:10]}", "bac-kan", now)
     subscriptions = office.database.subscriptions
     subscriptions.apply_request(case, request, "begun", now, office.rulebook)
-    with patch.object(activities.subscriptions, "RUN_DURATION", timedelta(seconds=1)):
+    with patch.object(activities.features.webhooks, "RUN_DURATION", timedelta(seconds=1)):
         handle = await office.run(SubscriptionWorkflow.run, case.chain, case.id)
         await asyncio.sleep(3)
         ended = EndSubscription(ADMINISTRATOR, "Ngừng dùng")

@@ -5,9 +5,9 @@ from datetime import timedelta
 import pytest
 
 from tests.api.callers import KINDS, MERIT, code
+from tests.pages.features.history_import.test_history_import import paste
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
-from tests.pages.test_history_import import paste
 from tests.provinces.province import PASSING, YEAR, get_id
 
 pytestmark = pytest.mark.timeout(600)

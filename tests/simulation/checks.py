@@ -8,8 +8,8 @@ from datetime import date, datetime
 from itertools import filterfalse, product
 from typing import Any
 
+from api.features.reports.honours_service import HonourList
 from api.services.papers.of_decisions import apply_later_amendments
-from api.services.queries.honours import HonourList
 from api.services.visibility import compute_visibility
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any, get_args
 
 import suyton.domain
-from api.routes import ROUTES
+from api.routes.routers import ROUTES
 from api.web.routing import API_PREFIX
 from suyton.domain.procedure import Procedure, Transition
 

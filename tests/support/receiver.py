@@ -9,8 +9,8 @@ from standardwebhooks import Webhook, WebhookAsymmetric, WebhookVerificationErro
 from starlette.requests import Request
 from starlette.responses import Response
 
-from suyton.adapters.webhooks import list_webhook_public_keys
-from suyton.domain.subscription import Subscription
+from suyton.adapters.features.webhooks.sender import list_webhook_public_keys
+from suyton.domain.features.webhooks.model import Subscription
 
 Json = dict[str, Any]
 

@@ -13,10 +13,11 @@ import pytest
 from temporalio import workflow
 
 from activities.register import RegisterActivities
-from api.schemas.examples import EXEMPLAR, MOVEMENT
+from api.features.exemplars.schemas import EXEMPLAR
+from api.schemas.examples import MOVEMENT
+from suyton.adapters.features.exemplars.store import build_exemplar_notices, build_unit_report_reminders
 from suyton.adapters.persistence import assignments
 from suyton.adapters.persistence.casework import build_casework_notices
-from suyton.adapters.persistence.exemplars import build_exemplar_notices, build_unit_report_reminders
 from suyton.adapters.persistence.home_unit_notices import build_home_unit_notices
 from suyton.adapters.persistence.member_notices import build_council_member_notices
 from suyton.adapters.persistence.movements import build_movement_invitations
@@ -35,8 +36,8 @@ from suyton.domain.decision.procedure import PROCEDURE, DecisionStage
 from suyton.domain.decision.requests import REQUESTS as ON_DECISIONS
 from suyton.domain.decision.requests import StrikeRecipient
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, TooManyVotes
-from suyton.domain.exemplar.exemplar import ExemplarAct, Uptake, UptakeStanding
-from suyton.domain.exemplar.lifecycle import build_system_step_on_exemplar
+from suyton.domain.features.exemplars.lifecycle import build_system_step_on_exemplar
+from suyton.domain.features.exemplars.model import ExemplarAct, Uptake, UptakeStanding
 from suyton.domain.nomination.appraisal import build_nomination_subject
 from suyton.domain.nomination.bodies import AWARD_CHANGING_ACTS, ENTRY_ANNULMENT_ACTS, BodyAct
 from suyton.domain.nomination.incidents import Complaint, Consultation

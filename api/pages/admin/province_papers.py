@@ -28,7 +28,6 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.forms import AnyReceipt, Form, RedisplayedForm, Review, parse_year
 from api.pages.base.reviews import require_review_confirmed
-from api.schemas.fields import Year
 from api.services.papers.previews import PdfPreview, build_inline_preview
 from api.services.papers.samples import (
     get_word_template,
@@ -43,7 +42,6 @@ from api.services.queries.retention import (
     list_awaiting_handover,
     list_missing_papers,
 )
-from api.web.archive_package import stream_archive_package
 from api.web.files import build_paper_or_page_response
 from api.web.routing import create_page_router
 from suyton.adapters.rules.retention import load_retention_periods
@@ -193,12 +191,6 @@ def show_archive_handover(province_id: str, ctx: SignedIn) -> Response:
         lacks=partial(list_missing_papers, rulebooks=container.rulebooks),
         forms=[build_act_form(ctx, HandOver, offer)] if may else [],
     )
-
-
-@router.get("/{province_id}/archive/package")
-def download_archive_package(province_id: str, year: Year, ctx: SignedIn) -> Response:
-    check_archive_access(ctx, province_id)
-    return stream_archive_package(ctx.container, province_id, year, ctx.now)
 
 
 @router.get("/{province_id}/papers/{kind}")

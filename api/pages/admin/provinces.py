@@ -33,7 +33,6 @@ from suyton.domain.decision.decision import format_decision_number
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.errors import Unknown
 from suyton.domain.person import Office, Person
-from suyton.domain.record.history_import import ImportStage
 from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.units.document_settings import OwnOffice
 from suyton.domain.units.organisation import Province
@@ -174,7 +173,7 @@ def _build_trusted_ca_setup_item(ctx: PageContext, province: Province) -> SetupC
 
 def _build_earlier_awards_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
     imports = ctx.container.database.history_imports.list_imports(province.id)
-    count = sum(one.case.stage is ImportStage.IMPORTED for one in imports)
+    count = sum(one.case.is_imported for one in imports)
     text = ctx.say("page.set_up.imported", count=count) if count else ctx.say("page.set_up.not_imported")
     may_import = bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now))
     return SetupChecklistItem("earlier_awards", bool(count), text, "/history-imports" if may_import else "")

@@ -38,13 +38,11 @@ from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.paper_count import PaperVotes
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import AlreadyConsulted
-from suyton.domain.exemplar.exemplar import Gain, MethodStep
-from suyton.domain.exemplar.requests import ConfirmUptake
 from suyton.domain.movement.movement import MovementHonour
 from suyton.domain.names import has_visible_text
 from suyton.domain.nomination.requests import Consult, ReturnForSupplement
 from suyton.domain.openings import Opening
-from suyton.domain.person import AdmitPerson, DismissPerson, RenamePerson, Successor
+from suyton.domain.person import AdmitPerson, RenamePerson, Successor
 from suyton.domain.procedure import STATE_RESTORING_ACTS, UNDO_ACTS
 from suyton.domain.request import Figure, Request, RequestT, get_request_name, map_field_markers, map_input_field_types
 from suyton.domain.sitting.state import Guest
@@ -52,9 +50,6 @@ from suyton.domain.units.document_settings import OwnBasis
 from suyton.domain.units.province_settings import FoundProvince
 
 OpeningT = TypeVar("OpeningT", bound=Opening)
-
-_ACTS_WITHOUT_REVIEW_PAGE = frozenset({ConfirmUptake, DismissPerson})
-"""Acts that skip the review page, because their own page shows what is being confirmed."""
 
 ActEffects = Sequence[tuple[str, str]]
 """The effects of an act as (label, value) pairs, shown before an irreversible act is recorded."""
@@ -270,7 +265,7 @@ async def submit_act_form(
         papers = await store_uploaded_files(ctx, form)
         request = parse_act_request(form, kind, ctx.actor, papers).with_input_hash()
         await require_review_confirmed(ctx, form, lambda: Review(_describe_next_stage_and_notice(ctx, case, request)))
-        is_strict = kind.act in UNDO_ACTS or kind in _ACTS_WITHOUT_REVIEW_PAGE or form.is_review_confirmation
+        is_strict = kind.act in UNDO_ACTS or kind.is_reviewed_on_own_page or form.is_review_confirmation
         seen = parse_count_or_none(form.get_text("seen")) if is_strict else None
         return await submit_acts_in_order(
             ctx, case.partition(":")[2], form.idempotency_key, split_request_by_agency(form, request), seen
@@ -412,7 +407,7 @@ def _parse_form_field(form: Form, name: str, hint: Any, *, is_required: bool) ->
         return form.parse_choice(name, get_args(kind))
     if get_origin(kind) is tuple and _strip_annotated_and_none(get_args(kind)[0]) is str:
         return tuple(line.strip() for one in form.get_all_values(name) for line in one.splitlines() if line.strip())
-    return _FIELD_PARSERS.get(hint, _FIELD_PARSERS[kind])(form, name)
+    return FIELD_PARSERS.get(hint, FIELD_PARSERS[kind])(form, name)
 
 
 def parse_guests(form: Form, name: str = "guests") -> tuple[Guest, ...]:
@@ -442,29 +437,6 @@ def parse_role_successors(form: Form, _: str = "") -> tuple[Successor, ...]:
     return tuple(Successor(office, account_id) for office, account_id in chosen.items() if account_id)
 
 
-def parse_before_and_after_figures(form: Form, name: str) -> tuple[Gain, ...]:
-    return tuple(
-        Gain(
-            form.require_text(f"{row}.what"),
-            form.parse_measurement(f"{row}.before"),
-            form.parse_measurement(f"{row}.after"),
-            form.get_text(f"{row}.measure"),
-        )
-        for row in form.list_filled_row_prefixes(name, "what")
-    )
-
-
-def parse_method_steps(form: Form, name: str) -> tuple[MethodStep, ...]:
-    """Parse the steps of an exemplar's method; a step without days is open-ended."""
-    return tuple(
-        MethodStep(
-            form.require_text(f"{row}.what"),
-            form.parse_whole_number(f"{row}.days") if form.get_text(f"{row}.days") else 0,
-        )
-        for row in form.list_filled_row_prefixes(name, "what")
-    )
-
-
 def parse_movement_honours(form: Form, name: str) -> tuple[MovementHonour, ...]:
     return tuple(MovementHonour(unit, form.require_text(f"award:{unit}")) for unit in form.get_all_values(name))
 
@@ -492,7 +464,7 @@ def parse_vote_choices(form: Form, _: str = "") -> dict[str, Choice]:
 
 _TYPED_IN = frozenset({str, date, datetime, Decimal, int})
 """Types whose values are typed in rather than selected."""
-_FIELD_PARSERS: dict[Any, Callable[[Form, str], Any]] = {
+FIELD_PARSERS: dict[Any, Callable[[Form, str], Any]] = {
     str: Form.get_text,
     bool: Form.parse_yes_no,
     date: Form.parse_date,
@@ -500,8 +472,6 @@ _FIELD_PARSERS: dict[Any, Callable[[Form, str], Any]] = {
     Decimal: Form.parse_score_field,
     Figure: Form.parse_measurement,
     int: Form.parse_whole_number,
-    tuple[Gain, ...]: parse_before_and_after_figures,
-    tuple[MethodStep, ...]: parse_method_steps,
     tuple[MovementHonour, ...]: parse_movement_honours,
     tuple[Guest, ...]: parse_guests,
     tuple[OwnBasis, ...]: parse_province_legal_bases,

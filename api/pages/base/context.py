@@ -20,6 +20,7 @@ from starlette.datastructures import FormData, QueryParams
 from starlette.responses import HTMLResponse, RedirectResponse, Response
 
 from api.errors import RETRY_AFTER_SECONDS
+from api.features.list_import.context import ImportContext
 from api.pages.base.back_button import allow_going_back
 from api.pages.base.case_page import QueuePosition, find_queue_position
 from api.pages.base.case_titles import CaseTitles, find_case_chain_in_audit_fact
@@ -36,7 +37,6 @@ from api.pages.base.forms import (
 )
 from api.pages.base.menu import CountedBookmark, Menu, build_menu
 from api.pages.base.nomination_filter import parse_nomination_filter, parse_past_day
-from api.services.imports.context import ImportContext
 from api.services.queries.case_summaries import load_case_summaries, load_summaries_for_today
 from api.services.queries.explanations import DeadlineSources
 from api.services.visibility import (
@@ -48,12 +48,12 @@ from api.services.visibility import (
     get_visible_round,
     get_visible_sitting,
     may_read_nomination,
+    may_read_unit_data,
 )
 from api.services.years import get_year_under_review
 from api.web.auth.identity import get_request_language, identify_user_by_session
 from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import Container, get_app_container
-from api.web.exemplars import get_visible_exemplar
 from api.web.templating import build_case_url, parse_case_from_path
 from suyton.adapters.persistence.form_drafts import FormDraft
 from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
@@ -100,6 +100,11 @@ class PageContext(PageFormatter):
     """A submitted form that was not carried out and is rendered again."""
 
     @cached_property
+    def import_context(self) -> ImportContext:
+        """The context in which the user imports a spreadsheet."""
+        return self.container.build_import_context(self.actor, self.now, self.language)
+
+    @cached_property
     def visibility(self) -> Visibility:
         provinces = self.name_lookup.provinces_by_id.values
         return compute_visibility(self.container.records, self.actor, self.now, provinces)
@@ -126,11 +131,6 @@ class PageContext(PageFormatter):
     @property
     def paper_numbering_year(self) -> int:
         return self.today.year
-
-    @cached_property
-    def import_context(self) -> ImportContext:
-        """The context in which the user imports a spreadsheet."""
-        return self.container.build_import_context(self.actor, self.now, self.language)
 
     @property
     def is_signed_in(self) -> bool:
@@ -351,7 +351,12 @@ class PageContext(PageFormatter):
                 award = self.get_label("award_short", decision.award_id)
                 return f"{self.format_decision_by_recipient(decision)}, {award}"
             if case_type == "exemplar":
-                return get_visible_exemplar(self.container, subject, self.visibility).title
+                exemplar = records.get_exemplar(subject)
+                return (
+                    exemplar.title
+                    if exemplar.is_public or may_read_unit_data(self.visibility, exemplar.unit_id)
+                    else ""
+                )
             return records.get_round(subject).bloc_name if case_type == "round" else ""
         except Unknown:
             return ""

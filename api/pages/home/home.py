@@ -20,8 +20,8 @@ from api.pages.base.forms import parse_count_or_none
 from api.pages.base.grouping import group_by
 from api.pages.base.nomination_filter import OPEN_STATIONS, STAGES_BY_STATION, parse_sort_order
 from api.pages.decisions.signing_options import build_printable_draft_url, build_signing_options
+from api.pages.history.answers import Topic, load_log_status
 from api.pages.nominations.nomination_list import PAGE_SIZE, list_allowed_bulk_acts
-from api.pages.reports.answers import Topic, load_log_status
 from api.pages.rounds.rounds import find_case_rulebook, list_own_member_units
 from api.pages.sittings import list_convenable_provinces
 from api.services.papers.of_decisions import add_expected_prizes

@@ -23,7 +23,7 @@ from api.pages.base.forms import (
     parse_score,
 )
 from api.pages.rounds import rounds
-from api.services.imports.import_steps import describe_skipped_rows
+from api.services.skipped_rows import describe_skipped_rows
 from api.services.visibility import may_read_round
 from api.web.middleware.body_limit import MOST_FIELDS, accepts_uploads
 from api.web.routing import create_page_router

@@ -15,7 +15,6 @@ from api.pages.rounds import rounds
 from api.pages.rounds.scores import POINTS, REASON, ScoreCell, build_score_grid
 from api.services.queries.finding_text import format_cell_errors
 from api.web import files as web_files
-from api.web.exemplars import list_unused_adoption_evidence
 from api.web.middleware.body_limit import MOST_FIELDS, accepts_uploads
 from api.web.routing import create_page_router
 from suyton.adapters.spreadsheets import sheet_reading
@@ -119,7 +118,7 @@ def _list_exemplar_evidence(ctx: PageContext, round_: BlocRound, unit_id: str) -
         (title, replace(proof, kind=EVIDENCE_PREFIX + criterion.code))
         for criterion in get_score_table(round_).criteria
         if criterion.rewards_uptakes
-        for title, proof in list_unused_adoption_evidence(ctx.container, unit_id, round_.chain)
+        for title, proof in ctx.container.acts.exemplars.list_unused_evidence(unit_id, round_.chain)
     ]
 
 

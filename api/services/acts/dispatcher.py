@@ -6,23 +6,23 @@ from typing import Any
 
 from temporalio.client import Client
 
+from api.features.exemplars.service import ExemplarActs
+from api.features.history_import.service import HistoryImportActs
+from api.features.history_import.starter import HistoryImportStarter
+from api.features.webhooks.service import SubscriptionActs
 from api.services.acts.assignments import AssignmentActs
 from api.services.acts.callers import DoAct
 from api.services.acts.casework import CaseworkActs
 from api.services.acts.certificates import CertificateActs
 from api.services.acts.enrichment import RequestEnricher, list_base_wages
-from api.services.acts.exemplars import ExemplarActs
-from api.services.acts.history_imports import HistoryImportActs
 from api.services.acts.movements import MovementActs
 from api.services.acts.openings import CaseOpener
 from api.services.acts.people import AccountActs
 from api.services.acts.province import ProvinceActs
 from api.services.acts.signing import SigningActs
-from api.services.acts.subscriptions import SubscriptionActs
 from api.services.acts.units import UnitActs
 from api.services.acts.votes import VoteActs
 from api.services.acts.workflow_cases import WORKFLOW_CASE_TYPES, WorkflowActs
-from api.services.background.history_imports import HistoryImportStarter
 from api.services.files import FileAccess
 from api.services.papers.sources import PaperSources
 from api.services.temporal.repairs import WorkflowRepairer

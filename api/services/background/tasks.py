@@ -14,7 +14,6 @@ from uuid import NAMESPACE_URL, uuid5
 
 from pydantic import SecretStr
 from temporalio.client import Client
-from temporalio.common import WorkflowIDConflictPolicy
 
 from api.services.acts.signing import SigningActs
 from api.services.periodic_task import PeriodicTask, RunningTasks
@@ -26,7 +25,6 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.personal import UserDataStore
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.stalled_drafts import UnsignedDrafts
-from suyton.adapters.persistence.subscriptions import Subscriptions
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
 from suyton.domain.bulk_acts import BulkAct
@@ -34,8 +32,7 @@ from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.procedure import PROCEDURE as DECISIONS
 from suyton.domain.decision.signing import BatchAct, SigningBatch
 from suyton.domain.errors import DomainError, EngineAway, Unsettled
-from workflows.base.ids import TASK_QUEUE, build_update_id
-from workflows.connection import RPC_LIMIT
+from workflows.base.ids import build_update_id
 from workflows.messages import VotersLeft, VotesCast
 
 OUTBOX_BATCH_SIZE = 200
@@ -101,30 +98,6 @@ class DepartureWatch(PeriodicTask):
             if departed != self._signalled.get(sitting, ()):
                 await send_signal(self._client, sitting, "voters_left", VotersLeft(departed))
                 self._signalled[sitting] = departed
-
-
-class SubscriptionStarter(PeriodicTask):
-    """Starts missing subscription workflows, also after a Temporal outage or restore."""
-
-    name = "subscriptions"
-    pause_seconds = 600.0
-    retry_seconds = 8.0
-
-    def __init__(self, subscriptions: Subscriptions, client: Client) -> None:
-        super().__init__()
-        self._subscriptions = subscriptions
-        self._client = client
-
-    async def run_once(self) -> None:
-        for chain in await run_in_threadpool(self._subscriptions.list_active_chains):
-            await self._client.start_workflow(
-                "SubscriptionWorkflow",
-                chain.partition(":")[2],
-                id=chain,
-                task_queue=TASK_QUEUE,
-                id_conflict_policy=WorkflowIDConflictPolicy.USE_EXISTING,
-                rpc_timeout=RPC_LIMIT,
-            )
 
 
 HEARTBEAT_SECONDS = 10.0

@@ -34,7 +34,6 @@ from suyton.domain.nomination.allowance_use import (
 )
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.office_phrases import is_head_of_unit
 from suyton.domain.procedure import Step
 from suyton.domain.record.award_names import find_award_id, index_awards_by_name
 from suyton.domain.record.fact_acts import FactStanding
@@ -48,6 +47,7 @@ from suyton.domain.rules.allowance import (
 )
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.text.office_phrases import is_head_of_unit
 from suyton.domain.units.organisation import UnitHistories
 
 _CLAIM_COLUMNS: dict[str, Any] = {

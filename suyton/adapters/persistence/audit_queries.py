@@ -4,7 +4,6 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import Any
 
 from sqlalchemy import (
     JSON,
@@ -43,14 +42,13 @@ from suyton.adapters.persistence.signatures import (
     build_current_signature_filter,
     build_signing_period_filter,
 )
+from suyton.adapters.persistence.tables import STATE_ROWS
 from suyton.adapters.persistence.tables.audit_log import ON_BEHALF_OF_ANOTHER, ChainRow, EntryRow
 from suyton.adapters.persistence.tables.ballots import BallotRow
-from suyton.adapters.persistence.tables.bodies import AssignmentRow, ExemplarRow, MovementRow, ProvinceRow
+from suyton.adapters.persistence.tables.bodies import AssignmentRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
 from suyton.adapters.persistence.tables.documents import DocumentUseRow
-from suyton.adapters.persistence.tables.history_imports import HistoryImportRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
-from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page
 from suyton.domain.audit import BrokenLink, Entry, Receipt, SealedEntry
 from suyton.domain.calendar import HANOI, end_of_day
@@ -433,21 +431,14 @@ def _build_provincial_entry_filter(visibility: Visibility) -> ColumnElement[bool
 
 def _select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[str]]:
     """Select the ids of the audit chains of the reader's provinces that belong to no unit or bloc."""
-    owned: Mapping[str, Any] = {
-        "sitting": SittingRow,
-        "decision": DecisionRow,
-        "assignment": AssignmentRow,
-        "movement": MovementRow,
-        "exemplar": ExemplarRow,
-        "subscription": SubscriptionRow,
-        "history_import": HistoryImportRow,
-    }
+    owned = STATE_ROWS | {"assignment": AssignmentRow}
     standing_bodies = select(ProvinceRow.standing_body_id).where(ProvinceRow.id.in_(visibility.province_ids))
     entry = aliased(EntryRow)
     entered = entry.noun == "account", entry.scope_id.in_(visibility.province_ids)
     chains = [
         select(literal(f"{subject_type}:").concat(row.id)).where(row.province_id.in_(visibility.province_ids))
         for subject_type, row in owned.items()
+        if subject_type not in {"nomination", "round"}
     ]
     bound = select(literal("certificate:").concat(CertificateRow.fingerprint))
     council = select(literal("ballot:").concat(BallotRow.id)).join(

@@ -34,10 +34,16 @@ class SqlVerifications(Queries):
     """Verifies the integrity of the whole audit log, and stores and lists the results in the database."""
 
     def __init__(
-        self, transactions: Transactions, records: RegisterQueries, marks: AuditMarks, log: TransparencyLog
+        self,
+        transactions: Transactions,
+        records: RegisterQueries,
+        marks: AuditMarks,
+        log: TransparencyLog,
+        consistency: ConsistencyChecks,
     ) -> None:
         super().__init__(transactions)
         self._log = log
+        self._consistency = consistency
         self._records = records
         self._marks = marks
 
@@ -101,7 +107,7 @@ class SqlVerifications(Queries):
     def _verify_and_store(self, key: str, documents: DocumentStore | None, earlier_hash: str) -> Verification:
         began_at = datetime.now(UTC)
         broken = tuple(self.verify_log_and_record_heads(documents, earlier_hash))
-        violations = tuple(ConsistencyChecks(self._transactions).find_violations())
+        violations = tuple(self._consistency.find_violations())
         result = Verification(
             id=key,
             began_at=began_at,

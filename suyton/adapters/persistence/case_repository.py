@@ -1,6 +1,6 @@
 """The case repository. Each write stores a state, its audit entry and its tasks atomically."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import nullcontext, suppress
 from datetime import date, datetime
 
@@ -23,7 +23,6 @@ from suyton.adapters.persistence.decision_changes import check_correction_or_can
 from suyton.adapters.persistence.decision_queries import record_decision_files
 from suyton.adapters.persistence.drafters import check_signer_is_not_drafter
 from suyton.adapters.persistence.erasure import FILES_TO_DESTROY, erase_dossier_personal_data
-from suyton.adapters.persistence.exemplars import sync_exemplar_with_nomination, sync_exemplars_with_decision
 from suyton.adapters.persistence.final_checks import check_decision_step, check_nomination_step, is_decided_elsewhere
 from suyton.adapters.persistence.golden_book import assign_or_free_golden_numbers
 from suyton.adapters.persistence.home_unit_notices import build_home_unit_notices
@@ -54,7 +53,7 @@ from suyton.adapters.persistence.tables.cases import (
 )
 from suyton.adapters.persistence.tables.documents import DocumentUseRow
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, FactRow, SubjectRow
-from suyton.adapters.persistence.transactions import Queries
+from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.adapters.persistence.undo_notices import notify_author_of_undone_act
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import SYSTEM_ACTOR, Assignment
@@ -97,6 +96,16 @@ from suyton.ports import Notice, Placing, RecordedDecision
 class SqlCaseRepository(Queries):
     """Stores and loads nominations, rounds, sittings and decisions; each write locks the case's audit chain."""
 
+    def __init__(
+        self,
+        transactions: Transactions,
+        after_nomination: Callable[[Session, Step[Nomination]], None],
+        after_decision: Callable[[Session, Iterable[Nomination], Step[Decision]], None],
+    ) -> None:
+        """Take the hooks by which a feature updates its own data in a case's transaction."""
+        super().__init__(transactions)
+        self._after_nomination, self._after_decision = after_nomination, after_decision
+
     def record_nomination(self, step: Step[Nomination], notices: Sequence[Notice] = ()) -> Receipt:
         after = step.state
         with self._transactions.open_write_session() as session:
@@ -124,7 +133,7 @@ class SqlCaseRepository(Queries):
             if before is None:
                 complete_movement_dossier_task(session, after)
             if NominationStage.AWARDED in {before, after.stage} or after.destroyed_at:
-                sync_exemplar_with_nomination(session, step)
+                self._after_nomination(session, step)
             insert_notices(session, (*notices, *build_home_unit_notices(before, step)))
             concern = AuditFilterKeys(after.unit_id, after.bloc_id, after.award_id)
             return writer.append_audit_entry(concern)
@@ -202,7 +211,7 @@ class SqlCaseRepository(Queries):
             notify_author_of_undone_act(session, step, after.title)
             record_decision_files(session, after)
             if before is after.stage and earlier.is_public != after.is_public:
-                sync_exemplars_with_decision(session, list_decision_nominations(session, after), step)
+                self._after_decision(session, list_decision_nominations(session, after), step)
             update_decision_tasks(session, after, step.entry.at)
             receipt = append_audit_entry(session, head, step.entry, AuditFilterKeys(award_id=after.award_id))
             return RecordedDecision(receipt, after)

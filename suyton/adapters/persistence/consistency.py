@@ -17,7 +17,6 @@ from suyton.adapters.persistence.accounts import add_derived_appointments
 from suyton.adapters.persistence.actor_checks import find_actor_violations
 from suyton.adapters.persistence.allowances import list_unjustified_excesses
 from suyton.adapters.persistence.decision_changes import is_change_obsolete
-from suyton.adapters.persistence.history_batches import find_import_violations
 from suyton.adapters.persistence.input_consistency import find_input_violations
 from suyton.adapters.persistence.mapping import build_fact_from_row, bundle_columns, from_row
 from suyton.adapters.persistence.organisation_queries import read_provinces
@@ -41,7 +40,7 @@ from suyton.adapters.persistence.tables.cases import (
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.adapters.persistence.tables.rules import RulebookRow
 from suyton.adapters.persistence.title_prizes import map_nominees
-from suyton.adapters.persistence.transactions import Queries
+from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.consistency import decisions, nominations, records, remedies, votes
 from suyton.domain.consistency.decisions import DuplicateNumberFinder, LoggedAct
@@ -96,6 +95,10 @@ Check = Callable[[Snapshot, Sequence[str]], Iterable[Violation]]
 class ConsistencyChecks(Queries):
     """Finds violations of the invariants that span cases."""
 
+    def __init__(self, transactions: Transactions, check_features: Callable[[Session], Iterable[Violation]]) -> None:
+        super().__init__(transactions)
+        self._check_features = check_features
+
     def find_violations(self, settling: timedelta = SETTLING_TIME) -> Iterator[Violation]:
         """Yield unaccepted violations. Cases with an act within ``settling`` are not compared with others."""
         accepted = select(EntryRow.facts).where(EntryRow.tag == VIOLATION_ACCEPTED)
@@ -110,7 +113,7 @@ class ConsistencyChecks(Queries):
             tables = {table.wages for table in read_wage_tables(session)}
             found = [*find_actor_violations(session, datetime.now(UTC))]
             found += _find_tasks_without_holder(session, datetime.now(UTC))
-            found += find_import_violations(session)
+            found += self._check_features(session)
         yield from found
         pages = partial(self._run_check_in_batches, settling)
         yield from pages(select(RoundRow.id), LARGE_CASE_PAGE_SIZE, _find_round_violations)

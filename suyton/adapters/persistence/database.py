@@ -8,10 +8,21 @@ from argon2 import PasswordHasher
 from sqlalchemy import Engine, QueuePool
 
 from suyton.adapters.ballot_encryption.no_keys import NoKeys
+from suyton.adapters.features.email.store import EmailStore
+from suyton.adapters.features.exemplars.store import (
+    Exemplars,
+    sync_exemplar_with_nomination,
+    sync_exemplars_with_decision,
+)
+from suyton.adapters.features.history_import.batches import find_import_violations
+from suyton.adapters.features.history_import.store import SqlHistoryImports
+from suyton.adapters.features.list_import.store import ListMappings
+from suyton.adapters.features.portal.store import PortalBacklog
+from suyton.adapters.features.reports.exceptions_store import ExceptionQueries
+from suyton.adapters.features.webhooks.store import Subscriptions
 from suyton.adapters.persistence.accounts import Accounts
 from suyton.adapters.persistence.allowances import AllowanceQueries
 from suyton.adapters.persistence.as_of import backfill_missing_history
-from suyton.adapters.persistence.audit_exceptions import ExceptionQueries
 from suyton.adapters.persistence.audit_marks import AuditMarks
 from suyton.adapters.persistence.audit_order import AuditLogOrder
 from suyton.adapters.persistence.audit_verification_runs import SqlVerifications
@@ -27,19 +38,14 @@ from suyton.adapters.persistence.credentials import Credentials
 from suyton.adapters.persistence.data_repairs import DataRepairs
 from suyton.adapters.persistence.derived_columns import backfill_stale_columns
 from suyton.adapters.persistence.documents import UploadRecords
-from suyton.adapters.persistence.email_store import EmailStore
-from suyton.adapters.persistence.exemplars import Exemplars
 from suyton.adapters.persistence.final_checks import FinalChecks
 from suyton.adapters.persistence.form_drafts import FormDrafts
-from suyton.adapters.persistence.history_imports import SqlHistoryImports
-from suyton.adapters.persistence.list_mappings import ListMappings
 from suyton.adapters.persistence.movements import Movements
 from suyton.adapters.persistence.paper_entries import PaperEntries
 from suyton.adapters.persistence.passkeys import Passkeys
 from suyton.adapters.persistence.passwords import Passwords
 from suyton.adapters.persistence.people import People
 from suyton.adapters.persistence.personal import UserDataStore
-from suyton.adapters.persistence.portal import PortalBacklog
 from suyton.adapters.persistence.province_settings import ProvinceSettingsStore
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.revocations import SqlRevocationStore
@@ -48,7 +54,6 @@ from suyton.adapters.persistence.scheduled_jobs import ScheduledJobs
 from suyton.adapters.persistence.signing import ReadPapers, SigningBatches, SqlCertificates
 from suyton.adapters.persistence.stalled_drafts import UnsignedDrafts
 from suyton.adapters.persistence.subject_records import SqlSubjectRecords
-from suyton.adapters.persistence.subscriptions import Subscriptions
 from suyton.adapters.persistence.tables.audit_log import BackupRow
 from suyton.adapters.persistence.transactions import DEFAULT_POOL_SIZE, POOL_TIMEOUT_SECONDS, Transactions, make_engine
 from suyton.adapters.persistence.transparency_log import TransparencyLog
@@ -75,50 +80,52 @@ class Database:
         self.read_snapshot = transactions.share_read_snapshot
         self.outside_moment = transactions.bypass_unstarted_snapshot
         self.ballot_keys: BallotKeys = ballot_keys or NoKeys()
-        self.register: CaseRegister = SqlCaseRepository(transactions)
+        self.register: CaseRegister = SqlCaseRepository(
+            transactions, sync_exemplar_with_nomination, sync_exemplars_with_decision
+        )
         self.box: BallotBox = SqlBallotBox(transactions, self.ballot_keys)
-        self.outbox: TurnoutOutbox = TurnoutOutbox(transactions)
-        self.records: RegisterQueries = RegisterQueries(transactions)
-        self.exceptions: ExceptionQueries = ExceptionQueries(transactions)
-        self.marks: AuditMarks = AuditMarks(transactions)
-        self.order: AuditLogOrder = AuditLogOrder(transactions)
-        self.log: TransparencyLog = TransparencyLog(transactions, self.order, log_keys)
-        self.verifications: SqlVerifications = SqlVerifications(transactions, self.records, self.marks, self.log)
-        self.consistency: ConsistencyChecks = ConsistencyChecks(transactions)
-        self.data_repairs: DataRepairs = DataRepairs(transactions, self.register)
-        self.registered: ProgressQueries = ProgressQueries(transactions)
+        self.outbox = TurnoutOutbox(transactions)
+        self.records = RegisterQueries(transactions)
+        self.exceptions = ExceptionQueries(transactions)
+        self.marks = AuditMarks(transactions)
+        self.order = AuditLogOrder(transactions)
+        self.log = TransparencyLog(transactions, self.order, log_keys)
+        self.consistency = ConsistencyChecks(transactions, find_import_violations)
+        self.verifications = SqlVerifications(transactions, self.records, self.marks, self.log, self.consistency)
+        self.data_repairs = DataRepairs(transactions, self.register)
+        self.registered = ProgressQueries(transactions)
         self.subject_records = SqlSubjectRecords(transactions)
-        self.final_checks: FinalChecks = FinalChecks(transactions)
+        self.final_checks = FinalChecks(transactions)
         passwords = Passwords(hasher)
-        self.accounts: Accounts = Accounts(transactions, passwords)
-        self.credentials: Credentials = Credentials(transactions, passwords)
-        self.callers: Callers = Callers(transactions)
-        self.casework: Casework = Casework(transactions)
-        self.copies: Copies = Copies(transactions)
-        self.passkeys: Passkeys = Passkeys(transactions)
-        self.people: People = People(transactions)
-        self.centres: ProvinceSettingsStore = ProvinceSettingsStore(transactions)
-        self.organisation: Organisation = Organisation(transactions)
+        self.accounts = Accounts(transactions, passwords)
+        self.credentials = Credentials(transactions, passwords)
+        self.callers = Callers(transactions)
+        self.casework = Casework(transactions)
+        self.copies = Copies(transactions)
+        self.passkeys = Passkeys(transactions)
+        self.people = People(transactions)
+        self.centres = ProvinceSettingsStore(transactions)
+        self.organisation = Organisation(transactions)
         self.rulebooks: RulebookArchive = SqlRulebookArchive(transactions)
         self.certificates: Certificates = SqlCertificates(transactions)
         self.revocations: RevocationStore = SqlRevocationStore(transactions)
-        self.signing_batches: SigningBatches = SigningBatches(transactions)
-        self.read_papers: ReadPapers = ReadPapers(transactions)
-        self.paper_entries: PaperEntries = PaperEntries(transactions)
-        self.laid_drafts: UnsignedDrafts = UnsignedDrafts(transactions)
-        self.handed_in: UploadRecords = UploadRecords(transactions)
-        self.form_drafts: FormDrafts = FormDrafts(transactions)
-        self.list_mappings: ListMappings = ListMappings(transactions)
-        self.history_imports: SqlHistoryImports = SqlHistoryImports(transactions)
-        self.units: Units = Units(transactions)
-        self.letters: EmailStore = EmailStore(transactions)
-        self.movements: Movements = Movements(transactions)
-        self.allowances: AllowanceQueries = AllowanceQueries(transactions)
-        self.exemplars: Exemplars = Exemplars(transactions)
-        self.subscriptions: Subscriptions = Subscriptions(transactions)
-        self.untold: PortalBacklog = PortalBacklog(transactions)
-        self.personal: UserDataStore = UserDataStore(transactions)
-        self.watching: ChangeQueries = ChangeQueries(transactions)
+        self.signing_batches = SigningBatches(transactions)
+        self.read_papers = ReadPapers(transactions)
+        self.paper_entries = PaperEntries(transactions)
+        self.laid_drafts = UnsignedDrafts(transactions)
+        self.handed_in = UploadRecords(transactions)
+        self.form_drafts = FormDrafts(transactions)
+        self.list_mappings = ListMappings(transactions)
+        self.history_imports = SqlHistoryImports(transactions)
+        self.units = Units(transactions)
+        self.letters = EmailStore(transactions)
+        self.movements = Movements(transactions)
+        self.allowances = AllowanceQueries(transactions)
+        self.exemplars = Exemplars(transactions)
+        self.subscriptions = Subscriptions(transactions)
+        self.untold = PortalBacklog(transactions)
+        self.personal = UserDataStore(transactions)
+        self.watching = ChangeQueries(transactions)
 
     @classmethod
     def connect(

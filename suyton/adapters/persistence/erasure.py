@@ -17,17 +17,15 @@ from suyton.adapters.persistence.audit_log import (
 from suyton.adapters.persistence.record_links import list_joined_record_ids, lock_people
 from suyton.adapters.persistence.subject_names import build_record_unit_filter
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow
-from suyton.adapters.persistence.tables.bodies import ExemplarRow
 from suyton.adapters.persistence.tables.cases import NominationRow, StateBeforeRow
 from suyton.adapters.persistence.tables.documents import DocumentUseRow, UploadRow
-from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow
+from suyton.adapters.persistence.tables.exemplars import IS_EXEMPLAR_FORGOTTEN, ExemplarRow
+from suyton.adapters.persistence.tables.history_imports import IS_IMPORT_IN_FORCE, HistoryImportRow, ImportedRecordRow
 from suyton.adapters.persistence.tables.personal import BulkActRow, RecordReaderRow
 from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow
-from suyton.domain.exemplar.exemplar import ExemplarStage
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Step
 from suyton.domain.record.fact_acts import FactStanding
-from suyton.domain.record.history_import import ImportStage
 from suyton.domain.record.record import FactKind
 
 _REDACT_ENTRIES = (
@@ -64,7 +62,7 @@ def select_files_only_used_by(chain: str) -> Select[str]:
 
 _DESTROYED_CHAINS = union(
     select("nomination:" + NominationRow.id).where(NominationRow.state["destroyed_at"].as_string().is_not(None)),
-    select("exemplar:" + ExemplarRow.id).where(ExemplarRow.stage == ExemplarStage.FORGOTTEN),
+    select("exemplar:" + ExemplarRow.id).where(IS_EXEMPLAR_FORGOTTEN),
 )
 _OTHERS = aliased(DocumentUseRow)
 _IS_USED_ELSEWHERE = exists().where(
@@ -122,7 +120,7 @@ def _list_unneeded_record_ids(session: Session, case: Nomination) -> list[str]:
     standing_import = select(ImportedRecordRow.import_id).where(
         ImportedRecordRow.subject_id.in_(ids),
         ImportedRecordRow.import_id == HistoryImportRow.id,
-        HistoryImportRow.stage.not_in([ImportStage.UNDOING, ImportStage.UNDONE]),
+        IS_IMPORT_IN_FORCE,
     )
     return [] if any(session.scalar(one.limit(1)) for one in (fact, standing_import)) else ids
 

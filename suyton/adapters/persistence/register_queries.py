@@ -8,6 +8,7 @@ from sqlalchemy import func, or_, select, tuple_
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
+from suyton.adapters.features.reports.store import Statistics
 from suyton.adapters.persistence.as_of import (
     CASE_ROW_TYPES,
     build_audit_chain_id_column,
@@ -31,11 +32,11 @@ from suyton.adapters.persistence.schema_revision import is_schema_usable
 from suyton.adapters.persistence.score_keeping import read_current_score_sheets
 from suyton.adapters.persistence.search import Search
 from suyton.adapters.persistence.signing_modes import read_past_signing_options
-from suyton.adapters.persistence.statistics import Statistics
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.ballots import BallotRow
-from suyton.adapters.persistence.tables.bodies import ExemplarRow, MovementRow
+from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.cases import CaseSnapshotRow, NominationRow, RoundRow, SittingRow
+from suyton.adapters.persistence.tables.exemplars import ExemplarRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.adapters.persistence.tasks import Tasks
 from suyton.adapters.persistence.todos import Todos
@@ -47,7 +48,7 @@ from suyton.domain.ballot.published import CAST_TAG
 from suyton.domain.calendar import end_of_day
 from suyton.domain.decision import decision
 from suyton.domain.decision.decision import Decision
-from suyton.domain.exemplar.exemplar import Exemplar
+from suyton.domain.features.exemplars.model import Exemplar
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination import tasks as nomination_tasks
 from suyton.domain.nomination.appraisal import RELEASING_STAGES

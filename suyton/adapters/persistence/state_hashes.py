@@ -10,43 +10,32 @@ from typing import Any
 from sqlalchemy import JSON, BindParameter, ColumnElement, Select, bindparam, literal, select, type_coerce
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
+from suyton.adapters.persistence.tables import STATE_ROWS
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.adapters.persistence.tables.base import Structured
 from suyton.adapters.persistence.tables.bodies import (
     AccountRow,
     AppointmentRow,
     AssignmentRow,
-    ExemplarRow,
     HandoverRow,
-    MovementRow,
     OwnPapersRow,
     UnitEndingRow,
     UnitNameRow,
 )
-from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
-from suyton.adapters.persistence.tables.history_imports import HistoryImportRow
 from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow
 from suyton.adapters.persistence.tables.rules import OwnRulesRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
-from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow
 from suyton.domain.audit import hash_canonical_json
 
 Column = InstrumentedAttribute[Any]
 
 _HASHED_COLUMNS: dict[str, dict[Column, tuple[Column, ...]]] = {
-    "nomination": {NominationRow.id: (NominationRow.state,)},
-    "round": {RoundRow.id: (RoundRow.state,)},
-    "sitting": {SittingRow.id: (SittingRow.state,)},
-    "decision": {DecisionRow.id: (DecisionRow.state,)},
+    **{noun: {row.id: (row.state,)} for noun, row in STATE_ROWS.items()},
     "ballot": {BallotRow.id: ()},
     "subject": {FactRow.subject_id: (), ClosedYearRow.subject_id: ()},
     "unit": {UnitNameRow.unit_id: (), UnitEndingRow.unit_id: ()},
     "assignment": {AssignmentRow.id: ()},
-    "movement": {MovementRow.id: (MovementRow.state,)},
-    "exemplar": {ExemplarRow.id: (ExemplarRow.state,)},
-    "history_import": {HistoryImportRow.id: (HistoryImportRow.state,)},
     "certificate": {CertificateRow.fingerprint: ()},
-    "subscription": {SubscriptionRow.id: (SubscriptionRow.state,)},
     "province": {OwnRulesRow.province_id: (), OwnPapersRow.province_id: (), HandoverRow.province_id: ()},
     "account": {
         AccountRow.id: (AccountRow.login, AccountRow.name, AccountRow.active, AccountRow.closes_at),

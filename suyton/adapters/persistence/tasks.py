@@ -14,6 +14,7 @@ from suyton.adapters.persistence.tables.bodies import AppointmentRow, BlocMember
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page
 from suyton.domain.authority import BLOC_ROLES, Actor, Role, extract_bloc_id
+from suyton.domain.case_types import CASE_TYPES
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.sitting.procedure import SittingAct
 from suyton.domain.sitting.requests import compute_first_time_too_early_to_open
@@ -91,14 +92,10 @@ class Tasks(Queries):
             return page.map_items(lambda row: from_row(row, Notice))
 
 
-_CASE_TYPES = (
-    *("nomination", "round", "ballot", "sitting", "decision"),
-    *("subject", "subscription", "movement", "exemplar"),
-)
-
-
 def extract_case_type(subject: ColumnElement[str] | InstrumentedAttribute[str]) -> ColumnElement[str]:
-    return case(*((subject.startswith(f"{noun}:"), noun) for noun in _CASE_TYPES), else_="")
+    return case(
+        *((subject.startswith(f"{noun}:"), noun) for noun, one in CASE_TYPES.items() if one.has_tasks), else_=""
+    )
 
 
 def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type[NoticeRow]) -> ColumnElement[bool]:

@@ -28,8 +28,8 @@ from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
 from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
 from suyton.domain.names import normalize_typed_text, strip_honorific
-from suyton.domain.readings import Empty, Guessed, NotUnderstood, Read, get_value
-from suyton.domain.written_dates import DayOrder, append_day_order, decide_day_order
+from suyton.domain.text.readings import Empty, Guessed, NotUnderstood, Read, get_value
+from suyton.domain.text.written_dates import DayOrder, append_day_order, decide_day_order
 
 ENTRIES_PER_ROW = 3
 """One cell can name many awards or units. This and the extra entries keep the work proportional to the rows."""

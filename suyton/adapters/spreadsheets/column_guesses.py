@@ -13,8 +13,8 @@ from suyton.adapters.spreadsheets.headings import (
     strip_bullet,
 )
 from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK
-from suyton.domain.phrases import find_all
-from suyton.domain.written_dates import is_date_or_year
+from suyton.domain.text.phrases import find_all
+from suyton.domain.text.written_dates import is_date_or_year
 
 TICK = re.compile(r"[(\[]?(?:[x×✗✘✓✔✅√☑☒v+*]|0?1|có|đề nghị)[)\].]?", re.IGNORECASE)
 """A tick under a heading that is a value."""

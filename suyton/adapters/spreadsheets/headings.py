@@ -8,7 +8,7 @@ from functools import lru_cache
 
 from suyton.adapters.spreadsheets.cells import Merged, Row, WorksheetPage
 from suyton.domain.names import fold_for_search
-from suyton.domain.phrases import compile_phrase, match_start, match_whole, normalize_phrase
+from suyton.domain.text.phrases import compile_phrase, match_start, match_whole, normalize_phrase
 
 MAX_HEADER_ROWS = 3
 MAX_HEADING_LENGTH = 200
@@ -18,7 +18,7 @@ MAX_HEADING_LENGTH = 200
 class Clues:
     """Patterns and tests that identify a field's spreadsheet column when its heading is not an exact match.
 
-    The patterns are written as `suyton.domain.phrases` describes.
+    The patterns are written as `suyton.domain.text.phrases` describes.
     """
 
     pattern: str = ""

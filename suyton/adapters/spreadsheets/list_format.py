@@ -11,8 +11,8 @@ from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, ListMapp
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import ColumnGuesser, SheetRow, Table
 from suyton.domain.names import fold_for_search
-from suyton.domain.readings import Empty, Read, Reading, read_as_guess
-from suyton.domain.short_forms import canonicalize_award_name, index_name_variants
+from suyton.domain.text.readings import Empty, Read, Reading, read_as_guess
+from suyton.domain.text.short_forms import canonicalize_award_name, index_name_variants
 
 REMARK, TAKE = "remark", "take"
 """The field of a question about a row's remark, and the answer that takes the row anyway."""

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from suyton.adapters.spreadsheets.cells import Row, WorksheetPage
 from suyton.adapters.spreadsheets.headings import Heading, get_name_heading, normalize_heading_text
-from suyton.domain.phrases import find_all, match_start, normalize_phrase
+from suyton.domain.text.phrases import find_all, match_start, normalize_phrase
 
 HEADING_REASONS = frozenset({"title", "heading", "part", "total"})
 """The reasons for skipping a row that belongs to a list's frame."""

@@ -32,7 +32,7 @@ from suyton.adapters.spreadsheets.row_kinds import (
     is_column_numbering,
     parse_group_title_row,
 )
-from suyton.domain.phrases import match_whole, normalize_phrase
+from suyton.domain.text.phrases import match_whole, normalize_phrase
 
 HEADINGS_WITHIN = 30
 """How many non-empty rows at the top of a worksheet are searched for the first headings."""

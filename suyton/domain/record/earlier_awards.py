@@ -5,10 +5,17 @@ from collections.abc import Collection, Iterable
 from enum import Enum, auto
 from functools import lru_cache
 
-from suyton.domain.office_phrases import ANY_AWARD, guess_award, normalize_award_phrase
-from suyton.domain.phrases import MAX_PHRASE_LENGTH, find_all, find_key_by_start, match_start, match_whole, strip_start
-from suyton.domain.readings import Guessed, NotUnderstood, Read, Reading
-from suyton.domain.record.history_phrases import trim
+from suyton.domain.text.office_phrases import ANY_AWARD, guess_award, normalize_award_phrase
+from suyton.domain.text.phrases import (
+    MAX_PHRASE_LENGTH,
+    find_all,
+    find_key_by_start,
+    match_start,
+    match_whole,
+    strip_start,
+    trim,
+)
+from suyton.domain.text.readings import Guessed, NotUnderstood, Read, Reading
 
 BODY_MARK = " – "
 """Joins an award and the body that gave it, as in “Bằng khen – Bộ Y tế”."""

@@ -8,11 +8,11 @@ import pytest
 from temporalio.client import Schedule, ScheduleActionStartWorkflow, ScheduleSpec
 
 from suyton.__main__ import run
+from suyton.adapters.features.webhooks.sender import add_new_webhook_key_pair
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.payloads.keys import PayloadKeys, append_new_key_to_file, create_key_file, promote_newest_key
-from suyton.adapters.webhooks import add_new_webhook_key_pair
 from suyton.domain.authority import Role
-from suyton.domain.subscription import Subscribe
+from suyton.domain.features.webhooks.model import Subscribe
 from tests.adapters.persistence import samples
 from tests.fixtures.province import rule_packs, settle
 from tests.fixtures.service import NO_SERVER

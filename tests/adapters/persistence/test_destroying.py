@@ -16,12 +16,12 @@ from suyton.adapters.rules.retention import load_retention_periods
 from suyton.domain.authority import Role
 from suyton.domain.bulk_acts import BulkAct, BulkActResult
 from suyton.domain.errors import ComplaintUnsettled, DossierDestroyed, KeptForGood, StillKept, Unknown
+from suyton.domain.features.history_import.model import HistoryImport, ImportStage
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, DestroyDossier, KeepDossier
 from suyton.domain.procedure import Act
 from suyton.domain.record.fact_acts import FactStanding
-from suyton.domain.record.history_import import HistoryImport, ImportStage
 from suyton.domain.record.record import Discipline, FactKind
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence import samples

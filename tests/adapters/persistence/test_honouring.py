@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
+from suyton.adapters.features.reports.store import HONOURED_STAGES
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import NominationFilter
-from suyton.adapters.persistence.statistics import HONOURED_STAGES
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.errors import (
     AchievementRewarded,

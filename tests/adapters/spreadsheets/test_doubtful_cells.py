@@ -2,7 +2,7 @@
 
 import pytest
 
-from api.services.imports.import_steps import format_grouped_cell_errors
+from api.features.list_import.import_steps import format_grouped_cell_errors
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from tests.adapters.spreadsheets.test_first_guesses import CONTEXT, MERIT, build, pick, read

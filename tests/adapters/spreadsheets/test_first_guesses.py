@@ -7,9 +7,9 @@ from types import SimpleNamespace
 import pytest
 from openpyxl.styles import Font
 
-from api.services.imports.people_columns import build_staff_spreadsheet_format
-from api.services.imports.proposal_columns import build_proposal_spreadsheet_format
-from api.services.imports.unit_columns import build_unit_spreadsheet_format
+from api.features.list_import.people_columns import build_staff_spreadsheet_format
+from api.features.list_import.proposal_columns import build_proposal_spreadsheet_format
+from api.features.list_import.unit_columns import build_unit_spreadsheet_format
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import read_spreadsheet_list
 from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping

@@ -1,11 +1,14 @@
 """All tables. Importing this package fills ``Base.metadata``."""
 
+from typing import Any
+
 from suyton.adapters.persistence.tables import (
     audit_log,
     ballots,
     bodies,
     cases,
     documents,
+    exemplars,
     history_imports,
     personal,
     records,
@@ -15,17 +18,16 @@ from suyton.adapters.persistence.tables import (
 )
 from suyton.adapters.persistence.tables.base import Base
 
-__all__ = [
-    "Base",
-    "audit_log",
-    "ballots",
-    "bodies",
-    "cases",
-    "documents",
-    "history_imports",
-    "personal",
-    "records",
-    "rules",
-    "signing",
-    "subscriptions",
-]
+__all__ = ["STATE_ROWS", "Base", "audit_log", "ballots", "documents", "personal", "records", "rules", "signing"]
+
+STATE_ROWS: dict[str, Any] = {
+    "nomination": cases.NominationRow,
+    "round": cases.RoundRow,
+    "sitting": cases.SittingRow,
+    "decision": cases.DecisionRow,
+    "movement": bodies.MovementRow,
+    "exemplar": exemplars.ExemplarRow,
+    "history_import": history_imports.HistoryImportRow,
+    "subscription": subscriptions.SubscriptionRow,
+}
+"""The table of each case type that is stored as one ``state``, which every audit entry hashes."""

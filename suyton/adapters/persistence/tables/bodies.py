@@ -1,4 +1,4 @@
-"""Tables for provinces, units, blocs, councils, accounts, movements and exemplary models."""
+"""Tables for provinces, units, blocs, councils, accounts and movements."""
 
 from datetime import date, datetime
 
@@ -7,7 +7,6 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.adapters.persistence.tables.base import Base, EnumText, StateRow, Structured, deferred_json_column
 from suyton.domain.authority import PaperAssignment, Role
-from suyton.domain.exemplar.exemplar import Exemplar, ExemplarStage
 from suyton.domain.movement.movement import Movement
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.document_settings import OwnPapers
@@ -200,14 +199,6 @@ class MovementRow(StateRow):
 
     province_id: Mapped[str]
     state: Mapped[Movement] = deferred_json_column(Movement)
-
-
-class ExemplarRow(StateRow):
-    __tablename__ = "exemplars"
-
-    province_id: Mapped[str]
-    stage: Mapped[ExemplarStage] = mapped_column(EnumText(ExemplarStage))
-    state: Mapped[Exemplar] = deferred_json_column(Exemplar)
 
 
 class UnitNameRow(Base):

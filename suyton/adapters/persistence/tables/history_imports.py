@@ -6,7 +6,7 @@ from sqlalchemy import Index
 from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.adapters.persistence.tables.base import Base, EnumText, StateRow, deferred_json_column
-from suyton.domain.record.history_import import HistoryImport, ImportStage
+from suyton.domain.features.history_import.model import HistoryImport, ImportStage
 
 
 class HistoryImportRow(StateRow):
@@ -37,3 +37,6 @@ class ImportedRecordRow(Base):
     namesake_id: Mapped[str]
     overlap: Mapped[str] = mapped_column(server_default="")
     """The JSON of the `Overlap` with earlier imports, or empty."""
+
+
+IS_IMPORT_IN_FORCE = HistoryImportRow.stage.not_in([ImportStage.UNDOING, ImportStage.UNDONE])

@@ -6,7 +6,7 @@ from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.adapters.persistence.tables.base import BIG_ID, Base, Json, StateRow, deferred_json_column
-from suyton.domain.subscription import Subscription
+from suyton.domain.features.webhooks.model import Subscription
 
 
 class SubscriptionRow(StateRow):

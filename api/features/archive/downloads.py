@@ -1,0 +1,187 @@
+"""Case files for inspectors and archives: ZIPs of audit entries, proofs, papers and counts."""
+
+from collections.abc import Collection, Iterable, Iterator
+from datetime import UTC, datetime
+from io import BytesIO
+from typing import BinaryIO
+
+from fastapi.responses import StreamingResponse
+
+from api.errors import ApiFault
+from api.services.papers.of_meetings import (
+    RoundPaper,
+    SittingPaper,
+    list_round_paper_kinds,
+    list_sitting_paper_kinds,
+    render_round_pdf,
+    render_sitting_pdf,
+)
+from api.services.papers.sources import FILE_NAMES
+from api.services.queries.case_summaries import load_case_summaries, load_summaries_for_today, summarise_decision
+from api.services.queries.finding_text import format_entry_actor
+from api.services.queries.summary_text import list_grant_lines, list_summary_lines
+from api.services.visibility import check_visible, get_visible_nomination
+from api.web.container import Container
+from api.web.files import stream_file
+from suyton.adapters.ballot_encryption import count_file
+from suyton.adapters.features.archive.case_file import build_case_file_zip
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility
+from suyton.domain.audit import Entry, SealedEntry
+from suyton.domain.ballot.ballot import BallotStage
+from suyton.domain.ballot.paper_count import list_confirmed_counts
+from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference, make_safe_file_name
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.rules.terms import Station
+from suyton.domain.sitting.state import Sitting
+from suyton.papers.case_history import build_case_history_paper
+from suyton.papers.years import format_year_span
+
+NamedFiles = Iterable[tuple[str, BinaryIO]]
+NAMES_ON_COVER = 8
+
+
+def stream_nomination_case_file(container: Container, visibility: Visibility, nomination_id: str) -> StreamingResponse:
+    case = get_visible_nomination(container.records, visibility, nomination_id)
+    check_visible(visibility.can_read_whole_province(case.province_id), "nomination", nomination_id)
+    packed = build_case_file(container, case, _list_minutes(container, case))
+    return stream_file(packed, f"{case.chain.replace(':', '-')}.zip")
+
+
+def stream_decision_case_file(container: Container, visibility: Visibility, decision_id: str) -> StreamingResponse:
+    """Stream a decision's case file, which excludes its nominations' case files."""
+    case = container.records.get_decision(decision_id)
+    check_visible(visibility.can_read_whole_province(case.province_id), "decision", decision_id)
+    return stream_file(build_case_file(container, case), f"{case.chain.replace(':', '-')}.zip")
+
+
+def build_case_file(container: Container, case: Nomination | Decision, minutes: NamedFiles = ()) -> BinaryIO:
+    """Build the ZIP, for a nomination with its ballots and decision; raise ApiFault without a signed log."""
+    if isinstance(case, Decision):
+        return _pack_case_zip(container, case)
+    owners = {
+        audit_entry.entry.facts.get("source", "") for audit_entry in container.records.list_chain_entries(case.chain)
+    }
+    ballots = [
+        found.ballot.id
+        for owner in sorted(owners - {""})
+        for found in container.records.list_ballot_views(owner)
+        if found.stage is BallotStage.COUNTED and any(one.nomination_id == case.id for one in found.ballot.slate)
+    ]
+    grant_ids = [case.decision_id] if case.decision_id else []
+    changes = container.records.list_issued_changes(grant_ids)
+    extra_chains = [f"decision:{one}" for one in grant_ids]
+    extra_chains += [one.chain for one in changes if any(to.nomination_id == case.id for to in one.standing)]
+    return _pack_case_zip(container, case, ballots, extra_chains, minutes)
+
+
+def _pack_case_zip(
+    container: Container,
+    case: Nomination | Decision,
+    ballots: Collection[str] = (),
+    extra_chains: Collection[str] = (),
+    minutes: NamedFiles = (),
+) -> BinaryIO:
+    log, chain = container.database.log, case.chain
+    key, proofs = (
+        log.public_key,
+        log.build_inclusion_proofs([chain, *(f"ballot:{one}" for one in ballots), *extra_chains]),
+    )
+    if key is None or not proofs:
+        raise ApiFault("log_unsigned")
+    entries = log.list_entries_with_positions([chain, *extra_chains])
+    content = build_case_history_paper(
+        case.title,
+        _list_cover_lines(container, case),
+        [(one.place, _format_entry_author(container, one.sealed), one.sealed.entry) for one in entries],
+        container.papers.office_of(case.province_id),
+        container.papers.get_vietnamese_label,
+    )
+    at = entries[-1].sealed.entry.at
+    rendered = container.papers.renderer.render(DocumentKind.CASE_HISTORY, content, at)
+    papers = list_named_papers(container, (one.sealed.entry for one in entries))
+
+    def list_attached_files() -> Iterator[tuple[str, BinaryIO]]:
+        for name, _, paper in papers:
+            if container.store.has(paper.sha256):
+                yield name, container.store.open(paper.sha256)
+        for ballot in ballots:
+            text = count_file.serialize_published_count(container.database.box.published(ballot))
+            yield f"{ballot}.count.json", BytesIO(text.encode())
+        judged = any("rules_sha256" in one.sealed.entry.facts for one in entries)
+        if judged and isinstance(case, Nomination):
+            edition, _ = container.rulebooks.read(case.province_id, case.pack_id)
+            if edition.text:
+                yield f"{edition.id}.rules.json", BytesIO(edition.text.encode())
+
+    return build_case_file_zip(proofs, key, list_attached_files(), rendered.pdf, minutes)
+
+
+def _list_cover_lines(container: Container, case: Nomination | Decision) -> Iterator[tuple[str, str]]:
+    wording, label = container.wording, container.papers.get_vietnamese_label
+    if isinstance(case, Decision):
+        yield wording.format_message("vi", "summary.award"), label("award", case.award_id)
+        yield wording.format_message("vi", "summary.stage"), label("stage.decision", case.stage)
+        names, others = (
+            "; ".join(one.honoured_name for one in case.standing[:NAMES_ON_COVER]),
+            case.names - NAMES_ON_COVER,
+        )
+        listed = wording.format_message("vi", "summary.and_others", names=names, count=others) if others > 0 else names
+        yield wording.format_message("vi", "summary.recipients"), listed
+        yield from list_grant_lines(wording, "vi", summarise_decision(container.records, case))
+        if case.kind is DecisionKind.CANCEL and case.total_vnd:
+            yield (
+                wording.format_message("vi", "summary.prize"),
+                wording.format_message("vi", "summary.to_recover", vnd=case.total_vnd),
+            )
+        return
+    now = datetime.now(UTC)
+    summary = load_summaries_for_today(container.database, container.rulebooks, EVERYTHING, [case], now)[case.id]
+    award = f"{label('award', summary.award_id)}, {format_year_span(case)}"
+    yield wording.format_message("vi", "summary.award"), award
+    yield wording.format_message("vi", "summary.stage"), label("stage.office", case.stage)
+    yield from list_summary_lines(wording, "vi", summary)
+
+
+def _list_minutes(container: Container, case: Nomination) -> Iterator[tuple[str, BinaryIO]]:
+    """Yield the minutes of each body that voted on the case: rendered, or the scan of a vote on paper."""
+    sources = container.papers
+    for vote in load_case_summaries(container.records, container.rulebooks, EVERYTHING, [case])[case.id].votes:
+        voters: BlocRound | Sitting
+        if vote.body is Station.BLOC:
+            voters, kind = container.records.get_round(case.round_id), DocumentKind.BLOC_MINUTES
+            if RoundPaper.BLOC_MINUTES in list_round_paper_kinds(voters):
+                pdf = render_round_pdf(sources, voters.id, RoundPaper.BLOC_MINUTES, EVERYTHING)
+                yield f"{FILE_NAMES[kind]}.pdf", BytesIO(pdf.content)
+        else:
+            voters, kind = container.records.get_sitting(case.sitting_id), DocumentKind.COUNCIL_MINUTES
+            if SittingPaper.COUNCIL_MINUTES in list_sitting_paper_kinds(voters):
+                pdf = render_sitting_pdf(sources, voters.id, SittingPaper.COUNCIL_MINUTES, EVERYTHING)
+                yield f"{FILE_NAMES[kind]}.pdf", BytesIO(pdf.content)
+        scans = {one.minutes.sha256: one.minutes for one in list_confirmed_counts(voters.paper_counts)}
+        for scan in (one for one in scans.values() if container.store.has(one.sha256)):
+            yield _build_file_name(FILE_NAMES[kind], scan), container.store.open(scan.sha256)
+
+
+def _format_entry_author(container: Container, audit_entry: SealedEntry) -> str:
+    return format_entry_actor(container.wording, "vi", audit_entry) or audit_entry.entry.account_name
+
+
+_EXTENSION_BY_MEDIA_TYPE = {media_type: ending for ending, media_type in MEDIA_TYPES.items()}
+
+
+def list_named_papers(container: Container, entries: Iterable[Entry]) -> list[tuple[str, Entry, DocumentReference]]:
+    """List each attached paper once, with its file name and the first entry that has it."""
+    label, found = container.papers.get_vietnamese_label, dict[str, tuple[str, Entry, DocumentReference]]()
+    for entry in entries:
+        for paper in (one for one in entry.attachments if one.sha256 not in found):
+            found[paper.sha256] = _build_file_name(label("paper", paper.kind).partition(" (")[0], paper), entry, paper
+    return list(found.values())
+
+
+def _build_file_name(title: str, paper: DocumentReference) -> str:
+    """Return a portable, unique file name with a known extension; the title may be untrusted."""
+    extension = _EXTENSION_BY_MEDIA_TYPE.get(paper.media_type, "txt")
+    stem = make_safe_file_name(title, extension).removesuffix(f".{extension}")
+    return f"{stem}-{paper.sha256[:12]}.{extension}"

@@ -1,0 +1,130 @@
+"""The package for the historical archive, in the terms of Circular 05/2025/TT-BNV."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from io import BytesIO
+from itertools import chain
+from typing import Any, BinaryIO
+
+from fastapi.responses import StreamingResponse
+
+from api.errors import ApiFault
+from api.features.archive.downloads import build_case_file, list_named_papers
+from api.services.queries.retention import (
+    Dossier,
+    format_dossier_title,
+    get_dossier_end_date,
+    get_dossier_start_date,
+    list_awaiting_handover,
+    list_missing_papers,
+)
+from api.services.rate_limits import ExportSlots
+from api.web.container import Container
+from suyton.adapters.features.archive.bag import stream_bagit_zip
+from suyton.adapters.spreadsheets.list_writing import build_xlsx_bytes
+from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import Decision
+from suyton.domain.documents import DocumentReference, make_safe_file_name
+from suyton.domain.errors import NothingToHandOver
+
+
+def stream_archive_package(container: Container, province_id: str, year: int, at: datetime) -> StreamingResponse:
+    """Stream a ZIP of the year's dossiers that the archive has not yet received.
+
+    Raises:
+        NothingToHandOver: none is left, or the year has not ended.
+        ApiFault: the service has no signed transparency log, or no export slot is free.
+    """
+    today = at.astimezone(HANOI).date()
+    dossiers = list_awaiting_handover(container.database, container.rulebooks, province_id, year, today)
+    if not dossiers:
+        raise NothingToHandOver(year=year)
+    if container.database.log.public_key is None:
+        raise ApiFault("log_unsigned")
+    package = ArchivePackage(container, province_id, year, dossiers, at)
+    headers = {"Content-Disposition": f'attachment; filename="{package.name}.zip"'}
+    # Start the generator while an error response is still possible. Once started, it always
+    # releases its slot.
+    chunks = _stream_holding_export_slot(container.exports, package.stream_zip())
+    body = chain([next(chunks)], chunks)
+    return StreamingResponse(body, media_type="application/zip", headers=headers)
+
+
+def _stream_holding_export_slot(slots: ExportSlots, chunks: Iterator[bytes]) -> Iterator[bytes]:
+    with slots.hold_slot():
+        yield from chunks
+
+
+@dataclass(frozen=True)
+class ArchivePackage:
+    """A BagIt package: one verifiable case file per dossier, plus tables of contents."""
+
+    container: Container
+    province_id: str
+    year: int
+    dossiers: Sequence[Dossier]
+    at: datetime
+
+    @property
+    def name(self) -> str:
+        return f"nop-luu-{self.province_id}-{self.year}"
+
+    def stream_zip(self) -> Iterator[bytes]:
+        province = self.container.records.get_province(self.province_id)
+        info = {
+            "Source-Organization": province.standing_body_name,
+            "External-Identifier": self.name,
+            "External-Description": self._format_archive_text("description", year=self.year),
+            "Bagging-Date": f"{self.at.astimezone(HANOI):%Y-%m-%d}",
+        }
+        return stream_bagit_zip(self.name, info, self._generate_payload_files(), self.at)
+
+    def _generate_payload_files(self) -> Iterator[tuple[str, BinaryIO]]:
+        files: list[Sequence[Value]] = []
+        papers: list[Sequence[Value]] = []
+        for number, case in enumerate(self.dossiers, start=1):
+            path = f"ho-so/{make_safe_file_name(f'{number:04} {case.title}', 'zip')}"
+            yield path, build_case_file(self.container, case)
+            entries = self.container.records.list_chain_entries(case.chain)
+            named_papers = list_named_papers(self.container, (one.entry for one in entries))
+            missing = [paper for *_, paper in named_papers if not self.container.store.has(paper.sha256)]
+            files.append(self._build_dossier_index_row(number, case, path, len(named_papers), missing))
+            for position, (name, entry, paper) in enumerate(named_papers, start=1):
+                kind, day = self._translate_code("paper", paper.kind), entry.at.astimezone(HANOI).date()
+                papers.append((number, position, kind, day, paper.size, name, paper.sha256))
+        yield "muc-luc-ho-so.xlsx", self._build_index_workbook("archive_file", files)
+        yield "muc-luc-tai-lieu.xlsx", self._build_index_workbook("archive_paper", papers)
+        yield "doc-truoc.txt", BytesIO(self._format_archive_text("read_me", year=self.year).encode("utf-8-sig"))
+
+    def _build_dossier_index_row(
+        self, number: int, case: Dossier, path: str, paper_count: int, missing: Sequence[DocumentReference]
+    ) -> Sequence[Value]:
+        kinds = [*list_missing_papers(case, self.container.rulebooks), *(paper.kind for paper in missing)]
+        lacking = ", ".join(self._translate_code("paper", kind) for kind in dict.fromkeys(kinds))
+        is_public = isinstance(case, Decision)
+        return (
+            number,
+            case.chain.partition(":")[2],
+            format_dossier_title(self._translate_code, case),
+            get_dossier_start_date(case),
+            get_dossier_end_date(case),
+            self._format_archive_text("for_ever"),
+            self._format_archive_text("access_public" if is_public else "access_personal"),
+            self._format_archive_text("language"),
+            paper_count,
+            path,
+            self._format_archive_text("lacking", papers=lacking) if lacking else "",
+        )
+
+    def _build_index_workbook(self, vocabulary: str, rows: Sequence[Sequence[Value]]) -> BinaryIO:
+        sentences = self.container.wording.sentences["vi"]
+        headings = [heading for key, heading in sentences.items() if key.startswith(f"{vocabulary}.")]
+        return BytesIO(build_xlsx_bytes(self._translate_code("archive_list", vocabulary), headings, rows))
+
+    def _translate_code(self, vocabulary: str, code: str) -> str:
+        return self.container.wording.get_label("vi", vocabulary, code)
+
+    def _format_archive_text(self, key: str, **facts: Any) -> str:
+        return self.container.wording.format_message("vi", f"archive.{key}", **facts)

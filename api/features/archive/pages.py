@@ -1,0 +1,17 @@
+"""The download of the archive package from the province's settings."""
+
+from starlette.responses import Response
+
+from api.features.archive.package import stream_archive_package
+from api.pages.admin.provinces import check_archive_access
+from api.pages.base.context import SignedIn
+from api.schemas.fields import Year
+from api.web.routing import create_page_router
+
+router = create_page_router("/provinces")
+
+
+@router.get("/{province_id}/archive/package")
+def download_archive_package(province_id: str, year: Year, ctx: SignedIn) -> Response:
+    check_archive_access(ctx, province_id)
+    return stream_archive_package(ctx.container, province_id, year, ctx.now)

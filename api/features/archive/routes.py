@@ -1,0 +1,66 @@
+"""JSON API: download case files and the archive package."""
+
+from starlette.responses import StreamingResponse
+
+from api.features.archive import downloads as case_files
+from api.features.archive.package import stream_archive_package
+from api.routes.query_params import CallerVisibility
+from api.schemas.fields import Year
+from api.services.visibility import (
+    check_visible,
+)
+from api.web.auth.identity import SignedIn
+from api.web.container import AppContainer
+from api.web.openapi import (
+    build_file_route_openapi_args,
+)
+from api.web.routing import create_json_router
+
+nominations_router = create_json_router("/nominations", tags=["nominations"])
+decisions_router = create_json_router("/decisions", tags=["decisions"])
+archive_router = create_json_router("/provinces", tags=["organisation"])
+
+
+@nominations_router.get(
+    "/{nomination_id}/case-file",
+    name="case_file",
+    **build_file_route_openapi_args("A nomination's case file", "unknown", "log_unsigned"),
+)
+def download_nomination_case_file(
+    nomination_id: str, visibility: CallerVisibility, container: AppContainer
+) -> StreamingResponse:
+    """Download all audit entries with their proofs, the papers and the vote counts.
+
+    An inspector can check them offline with `suyton verify case`. Only for users who may read the
+    whole province.
+    """
+    return case_files.stream_nomination_case_file(container, visibility, nomination_id)
+
+
+@decisions_router.get(
+    "/{decision_id}/case-file",
+    name="case_file",
+    **build_file_route_openapi_args("A decision's case file", "unknown", "log_unsigned"),
+)
+def download_decision_case_file(
+    decision_id: str, visibility: CallerVisibility, container: AppContainer
+) -> StreamingResponse:
+    """Download the case file for an inspector. Each nomination has a separate case file."""
+    return case_files.stream_decision_case_file(container, visibility, decision_id)
+
+
+@archive_router.get(
+    "/{province_id}/archive/package",
+    name="archive_package",
+    **build_file_route_openapi_args(
+        "The package for the historical archive", "unknown", "log_unsigned", "nothing_to_hand_over", "exports_busy"
+    ),
+)
+def download_archive_package(
+    province_id: str, year: Year, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
+) -> StreamingResponse:
+    """Stream the dossiers to hand over as one BagIt bag in a ZIP file."""
+    check_visible(
+        visibility.can_read_whole_province(province_id), "province", container.records.get_province(province_id).id
+    )
+    return stream_archive_package(container, province_id, year, caller.at)

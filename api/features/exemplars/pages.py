@@ -1,0 +1,244 @@
+"""Pages for creating, writing and publishing exemplars, and for adopting them in other units."""
+
+from functools import partial
+from itertools import count, islice
+
+from starlette.responses import Response
+
+from api.features.exemplars.queries import (
+    check_exemplar_public,
+    keep_visible_adoptions,
+    list_exemplars_of_visible_units,
+)
+from api.pages.base.act_forms import (
+    FIELD_PARSERS,
+    ActForm,
+    FileField,
+    FormOptions,
+    FormOptionsByRequest,
+    allow_uploads_for,
+    build_act_form,
+    build_fillable_act_forms,
+    parse_act_request,
+    submit_act_form,
+)
+from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.form_handling import form_route
+from api.pages.base.forms import (
+    AnyReceipt,
+    Form,
+    parse_year,
+)
+from api.services.visibility import check_visible, get_visible_nomination, may_read_unit_data
+from api.web.routing import create_page_router
+from suyton.adapters.persistence.audit_queries import HistoryFilter
+from suyton.domain.authority import Role
+from suyton.domain.errors import ConsentWithdrawn, ListFact
+from suyton.domain.features.exemplars import requests as of_exemplar
+from suyton.domain.features.exemplars.model import (
+    PROCEDURE,
+    Exemplar,
+    ExemplarAct,
+    ExemplarStage,
+    Gain,
+    MethodStep,
+    UptakeStanding,
+)
+from suyton.domain.features.exemplars.public_view import build_public_exemplar
+
+router = create_page_router("/exemplars")
+
+ADOPTER_REQUESTS = (of_exemplar.ReportUptake, of_exemplar.TakeUpExemplar, of_exemplar.GiveUpExemplar)
+AUTHOR_REQUESTS = tuple(one for one in of_exemplar.REQUESTS if one not in ADOPTER_REQUESTS)
+MAX_NEW_FILES_PER_SAVE = 3
+
+
+# --- creating -------------------------------------------------------------------------------------
+
+
+@router.get("/new")
+def list_own_exemplar_work(ctx: SignedIn) -> Response:
+    """List the user's exemplars and suggestions; with a nomination, show the form to create one."""
+    nomination_id = ctx.get_form_or_query_value("nomination_id")
+    own, years = (
+        list_exemplars_of_visible_units(ctx.container, ctx.visibility),
+        ctx.queries_as_of_day.get_visible_year_range(ctx.visibility),
+    )
+    for one in own:
+        if one.nomination_id == nomination_id and one.stage is not ExemplarStage.AWARD_LOST:
+            return ctx.redirect_with_receipt(f"/exemplars/{one.id}/edit")
+    year = parse_year(ctx.query_params.get("year", "")) or min(ctx.year, max(years, default=ctx.year))
+    may_open = bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now))
+    case = get_visible_nomination(ctx.queries_as_of_day, ctx.visibility, nomination_id) if nomination_id else None
+    offer = FormOptions(defaults={"nomination_id": nomination_id}, hidden=["nomination_id"])
+    return ctx.render_page(
+        "features/exemplars/work.html",
+        own=own,
+        year=year,
+        years=years,
+        suggestions=ctx.container.database.exemplars.suggest_exemplars(year, ctx.visibility),
+        may_open=may_open,
+        case=case,
+        opening=build_act_form(ctx, of_exemplar.OpenExemplar, offer) if case and may_open else None,
+    )
+
+
+@router.post("/new/acts/open_exemplar")
+@form_route(list_own_exemplar_work)
+async def create_exemplar(ctx: SignedIn, form: Form) -> AnyReceipt:
+    request = parse_act_request(form, of_exemplar.OpenExemplar, ctx.actor)
+    return await ctx.container.acts.exemplars.create_exemplar(ctx.actor, form.idempotency_key, request)
+
+
+# --- writing and publishing -----------------------------------------------------------------------
+
+
+@router.get("/{exemplar_id}/edit")
+def show_exemplar_editor(exemplar_id: str, ctx: SignedIn) -> Response:
+    full_exemplar = ctx.queries_as_of_day.get_exemplar(exemplar_id)
+    check_visible(may_read_unit_data(ctx.visibility, full_exemplar.unit_id), "exemplar", exemplar_id)
+    exemplar = keep_visible_adoptions(full_exemplar, ctx.visibility)
+    acts = PROCEDURE.open_acts(
+        exemplar.stage, ctx.actor, of_exemplar.build_role_scopes(exemplar, exemplar.unit_id), ctx.now
+    )
+    writing = next((one for one in acts if one in {ExemplarAct.WRITE, ExemplarAct.CORRECT}), "")
+    refusal = ctx.refusal
+    papers = refusal.papers if refusal and refusal.form.act_name == writing else exemplar.method.papers
+    slots = (f"method_paper_{nth}" for nth in count(1))
+    ctx.form_draft_path = f"/exemplars/{exemplar.id}/edit"
+    history = ctx.queries_as_of_day.list_audit_entries(HistoryFilter(chain=exemplar.chain, visible_to=ctx.visibility))
+    return ctx.render_page(
+        "features/exemplars/edit.html",
+        model=exemplar,
+        seen=build_public_exemplar(full_exemplar, ctx.name_lookup.get_unit_name),
+        summary=ctx.queries_as_of_day.get_nomination(exemplar.nomination_id).summary,
+        writing=writing,
+        papers=papers,
+        slots=[*islice((one for one in slots if all(one != it.kind for it in papers)), MAX_NEW_FILES_PER_SAVE)],
+        forms=_build_author_forms(ctx, exemplar, acts),
+        awaited={one.act for one in ctx.list_tasks_for_same_acts(exemplar.chain) if one.subject == exemplar.chain},
+        entries=history.items[::-1],
+    )
+
+
+def _build_author_forms(ctx: PageContext, exemplar: Exemplar, acts: tuple[ExemplarAct, ...]) -> list[ActForm]:
+    reported = (unit_id for unit_id, one in exemplar.uptakes.items() if one.reached is not None)
+    consenting = [(one.name, one.name) for one in exemplar.people if one.consents]
+    lacking = [(name, name) for name in exemplar.names_without_consent]
+    withdrawn = [(name, name) for name in exemplar.withdrawn if exemplar.is_public]
+    warning = ConsentWithdrawn(names=ListFact(exemplar.withdrawn, "; "))
+    offers: FormOptionsByRequest = {
+        of_exemplar.PublishExemplar: FormOptions(
+            defaults={"revision": exemplar.revision},
+            hidden=["revision"] if exemplar.withdrawn else ["revision", "remark"],
+            required={"remark": bool(exemplar.withdrawn)},
+            lead=[ctx.format_domain_error(warning)] if exemplar.withdrawn else (),
+        ),
+        of_exemplar.RecordConsent: FormOptions({"person": lacking}, papers=[FileField("consent", needed=True)]),
+        of_exemplar.WithdrawConsent: FormOptions({"person": [*consenting, *withdrawn]}),
+        of_exemplar.ConfirmUptake: FormOptions({"unit_id": ctx.name_lookup.list_unit_options(reported)}),
+        of_exemplar.ForgetExemplar: FormOptions(is_grave=True),
+    }
+    excluded = {
+        of_exemplar.WriteExemplar,
+        of_exemplar.CorrectExemplar,
+        *([of_exemplar.PublishExemplar] if lacking else []),
+    }
+    return build_fillable_act_forms(
+        ctx, [one for one in AUTHOR_REQUESTS if one.act in acts and one not in excluded], offers
+    )
+
+
+@router.post("/{exemplar_id}/edit/acts/{name}")
+@allow_uploads_for(AUTHOR_REQUESTS)
+async def do_exemplar_act(exemplar_id: str, name: str, ctx: SignedIn) -> Response:
+    redisplay, ctx.form_draft_path = partial(show_exemplar_editor, exemplar_id, ctx), f"/exemplars/{exemplar_id}/edit"
+    return await submit_act_form(
+        ctx, f"exemplar:{exemplar_id}", AUTHOR_REQUESTS, name, redisplay, redirect_to=ctx.form_draft_path
+    )
+
+
+# --- adopting -------------------------------------------------------------------------------------
+
+
+def list_own_units_that_may_adopt(ctx: PageContext, exemplar: Exemplar) -> list[str]:
+    own_unit_ids = dict.fromkeys(ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now))
+    return [one for one in own_unit_ids if one != exemplar.unit_id and ctx.name_lookup.is_unit_active(one)]
+
+
+@router.get("/{exemplar_id}/uptake")
+def show_adoption_page(exemplar_id: str, ctx: SignedIn) -> Response:
+    exemplar = ctx.container.records.get_exemplar(exemplar_id)
+    check_exemplar_public(exemplar, ctx.visibility)
+    adopting_units = list_own_units_that_may_adopt(ctx, exemplar)
+    if not adopting_units:
+        return ctx.redirect_with_receipt(f"/exemplars/{exemplar_id}")
+    requested_unit = ctx.get_form_or_query_value("unit_id")
+    unit_id = requested_unit if requested_unit in adopting_units else adopting_units[0]
+    uptake = exemplar.uptakes.get(unit_id)
+    schedule = exemplar.method.list_step_end_dates(uptake.begun_on if uptake else ctx.today)
+    published = ctx.container.database.exemplars.list_exemplars(ExemplarStage.ON_SHOW)
+    ctx.form_draft_path = f"/exemplars/{exemplar.id}/uptake"
+    ctx.seen_revision = 0  # this unit does not follow what others do to the exemplar
+    return ctx.render_page(
+        "features/exemplars/uptake.html",
+        model=exemplar,
+        unit_id=unit_id,
+        takers=adopting_units,
+        uptake=uptake,
+        schedule=schedule,
+        forms=_build_adopter_forms(ctx, exemplar, unit_id),
+        applied=[one for one in published if unit_id in one.uptakes],
+    )
+
+
+def _build_adopter_forms(ctx: PageContext, exemplar: Exemplar, unit_id: str) -> list[ActForm]:
+    offer, uptake = partial(FormOptions, hidden=["unit_id"]), exemplar.uptakes.get(unit_id)
+    if uptake is None:
+        initial = {"unit_id": unit_id, "until": exemplar.method.list_step_end_dates(ctx.today)[-1]}
+        return [build_act_form(ctx, of_exemplar.TakeUpExemplar, offer(defaults=initial))]
+    if uptake.standing is UptakeStanding.CONFIRMED:
+        return []
+    figures = {name: ctx.format_number(getattr(uptake, name)) for name in ("before", "aim", "reached")}
+    defaults = {"unit_id": unit_id, "until": uptake.until, **figures}
+    proof = FileField("uptake_proof", needed=True, have=uptake.proof.name if uptake.proof else "")
+    offers: FormOptionsByRequest = dict.fromkeys(ADOPTER_REQUESTS, offer(defaults=defaults))
+    return build_fillable_act_forms(
+        ctx, ADOPTER_REQUESTS, {**offers, of_exemplar.ReportUptake: offer(defaults=defaults, papers=[proof])}
+    )
+
+
+@router.post("/{exemplar_id}/uptake/acts/{name}")
+@allow_uploads_for(ADOPTER_REQUESTS)
+async def do_adoption_act(exemplar_id: str, name: str, ctx: SignedIn) -> Response:
+    redisplay, ctx.form_draft_path = partial(show_adoption_page, exemplar_id, ctx), f"/exemplars/{exemplar_id}/uptake"
+    return await submit_act_form(
+        ctx, f"exemplar:{exemplar_id}", ADOPTER_REQUESTS, name, redisplay, redirect_to=ctx.form_draft_path
+    )
+
+
+def parse_before_and_after_figures(form: Form, name: str) -> tuple[Gain, ...]:
+    return tuple(
+        Gain(
+            form.require_text(f"{row}.what"),
+            form.parse_measurement(f"{row}.before"),
+            form.parse_measurement(f"{row}.after"),
+            form.get_text(f"{row}.measure"),
+        )
+        for row in form.list_filled_row_prefixes(name, "what")
+    )
+
+
+def parse_method_steps(form: Form, name: str) -> tuple[MethodStep, ...]:
+    """Parse the steps of an exemplar's method; a step without days is open-ended."""
+    return tuple(
+        MethodStep(
+            form.require_text(f"{row}.what"),
+            form.parse_whole_number(f"{row}.days") if form.get_text(f"{row}.days") else 0,
+        )
+        for row in form.list_filled_row_prefixes(name, "what")
+    )
+
+
+FIELD_PARSERS[tuple[Gain, ...]] = parse_before_and_after_figures
+FIELD_PARSERS[tuple[MethodStep, ...]] = parse_method_steps

@@ -1,0 +1,82 @@
+"""The public pages of exemplars."""
+
+from collections import Counter
+from dataclasses import replace
+
+from starlette.responses import Response
+
+from api.features.exemplars.pages import list_own_units_that_may_adopt
+from api.features.exemplars.queries import get_visible_exemplar, list_published_exemplars, send_exemplar_attachment
+from api.pages.base.context import AnyContext, PageContext, SignedIn
+from api.pages.base.exports import FileKind, export_rows_as_file
+from api.pages.base.formatting import sort_options_by_name
+from api.pages.base.forms import parse_year
+from api.services.visibility import may_read_unit_data
+from api.web.auth.identity import get_client_ip
+from api.web.routing import create_page_router
+from suyton.domain.features.exemplars.public_view import ExemplarFilter, build_public_exemplar
+
+router = create_page_router("/exemplars")
+
+
+def _parse_exemplar_filter(ctx: PageContext) -> ExemplarFilter:
+    params = {name: ctx.query_params.get(name, "") for name in ("sector", "unit_id", "province_id", "q")}
+    return ExemplarFilter(year=parse_year(ctx.query_params.get("year", "")), **params)
+
+
+def _rate_limit_anonymous(ctx: PageContext) -> None:
+    if not ctx.is_signed_in:
+        ctx.container.public_limits.questions.consume_token(get_client_ip(ctx.request))
+
+
+@router.get("")
+def list_exemplars(ctx: AnyContext) -> Response:
+    _rate_limit_anonymous(ctx)
+    published, filters = list_published_exemplars(ctx.container), _parse_exemplar_filter(ctx)
+    return ctx.render_page(
+        "features/exemplars/list.html",
+        wanted=filters,
+        models=filters.filter_and_sort(published),
+        sectors=Counter(one.sector for one in replace(filters, sector="").filter_and_sort(published)),
+        years=sorted({one.award.year for one in published}, reverse=True),
+        units=sort_options_by_name({(one.unit_id, one.unit_name) for one in published}),
+    )
+
+
+EXPORT_COLUMNS = ("exemplar", "sector", "unit", "year", "number", "taken_up", "carried_through")
+
+
+@router.get(".{kind}")
+def export_exemplars(kind: FileKind, ctx: SignedIn) -> Response:
+    rows = (
+        (
+            *(one.title, ctx.get_label("sector", one.sector), one.unit_name),
+            *(one.award.year, one.award.decision_number, len(one.uptakes)),
+            sum(uptake.reached is not None for uptake in one.uptakes),
+        )
+        for one in _parse_exemplar_filter(ctx).filter_and_sort(list_published_exemplars(ctx.container))
+    )
+    return export_rows_as_file(ctx, kind, "dien-hinh", EXPORT_COLUMNS, rows)
+
+
+@router.get("/{exemplar_id}")
+def show_exemplar_page(exemplar_id: str, ctx: AnyContext) -> Response:
+    """Show an exemplar; its unit and the central offices can preview it before publication."""
+    _rate_limit_anonymous(ctx)
+    exemplar = get_visible_exemplar(ctx.container, exemplar_id, ctx.visibility)
+    ctx.seen_revision = 0  # public readers do not follow changes to the exemplar
+    return ctx.render_page(
+        "features/exemplars/page.html",
+        model=build_public_exemplar(exemplar, ctx.name_lookup.get_unit_name),
+        stage=exemplar.stage,
+        is_own=may_read_unit_data(ctx.visibility, exemplar.unit_id),
+        may_take_up=exemplar.is_public and (not ctx.is_signed_in or list_own_units_that_may_adopt(ctx, exemplar)),
+    )
+
+
+@router.get("/{exemplar_id}/papers/{sha256}")
+def download_exemplar_attachment(exemplar_id: str, sha256: str, ctx: AnyContext) -> Response:
+    ctx.container.public_limits.tiles.consume_token(ctx.actor.account_id or get_client_ip(ctx.request))
+    return send_exemplar_attachment(
+        ctx.container, get_visible_exemplar(ctx.container, exemplar_id, ctx.visibility), sha256
+    )

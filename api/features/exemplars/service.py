@@ -1,0 +1,55 @@
+"""Acts on exemplars."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from api.services.acts.callers import DoAct, get_actor_key_and_time
+from api.services.visibility import check_visible, compute_visibility, get_visible_nomination, may_read_unit_data
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Actor
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import ExemplarElsewhere
+from suyton.domain.features.exemplars.model import build_exemplar_id
+from suyton.domain.features.exemplars.requests import OnExemplar, OpenExemplar, TakeUpExemplar
+from suyton.ports import Rulebooks
+
+
+@dataclass
+class ExemplarActs:
+    database: Database
+    rulebooks: Rulebooks
+    dispatch_act: DoAct
+
+    async def create_exemplar(self, actor: Actor, key: str, request: OpenExemplar) -> Receipt:
+        return await self.dispatch_act(build_exemplar_id(request.nomination_id), key, request)
+
+    async def perform_exemplar_act(self, id_: str, key: str, request: OnExemplar) -> Receipt:
+        return await run_in_threadpool(self._record_act, id_, key, request)
+
+    def list_unused_evidence(self, unit_id: str, round_chain: str) -> Iterator[tuple[str, DocumentReference]]:
+        """Yield (title, evidence) of confirmed adoptions that no other round has used."""
+        for exemplar in self.database.exemplars.list_exemplars():
+            uptake = exemplar.uptakes.get(unit_id)
+            if uptake and uptake.confirmed_on and uptake.proof:
+                used = self.database.handed_in.list_referring_chains(uptake.proof.sha256)
+                if all(one == round_chain for one in used if one.startswith("round:")):
+                    yield exemplar.title, uptake.proof
+
+    def _record_act(self, id_: str, key: str, request: OnExemplar) -> Receipt:
+        _, act_id, now = get_actor_key_and_time(request.actor, key)
+        records = self.database.records
+        visibility = compute_visibility(records, request.actor, now)
+        if isinstance(request, OpenExemplar):
+            nomination = get_visible_nomination(records, visibility, request.nomination_id)
+            province_id = nomination.province_id
+        else:
+            model = records.get_exemplar(id_)
+            is_visible = may_read_unit_data(visibility, model.unit_id) or model.published_on is not None
+            check_visible(is_visible, "exemplar", id_)
+            province_id = model.province_id
+        if isinstance(request, TakeUpExemplar) and request.unit_id not in records.list_unit_ids([province_id]):
+            raise ExemplarElsewhere()
+        rulebook = self.rulebooks.in_force(province_id).packs()[-1]
+        return self.database.exemplars.apply_request(id_, request, act_id, now, rulebook)

@@ -1,0 +1,1 @@
+"""The import of earlier years' awards: the web layer."""

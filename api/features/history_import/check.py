@@ -1,0 +1,183 @@
+"""Reads a list of earlier awards and plans its import. For a long list, this runs in a process of its own."""
+
+import gzip
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from enum import StrEnum
+from hashlib import sha256
+from itertools import filterfalse, islice
+
+from api.features.history_import.columns import HistoryFormat
+from api.features.history_import.differences import list_differences
+from api.features.history_import.labels import FACTS
+from api.features.history_import.people import SAME_PERSON, ask_about_namesakes
+from api.features.history_import.rows import HistoryRowReader
+from api.features.history_import.setting import HistorySetting, UnitFinder
+from api.features.list_import.import_steps import format_grouped_cell_errors
+from api.features.list_import.list_preview import ListPreview, PlannedChange, RowFilter
+from api.features.list_import.list_review import ListFindings, RowResult, check_column_mapping
+from api.features.list_import.preview_building import build_list_preview
+from suyton.adapters.features.history_import.store import SqlHistoryImports, decode_batch, encode_batches
+from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
+from suyton.adapters.spreadsheets.choice_lists import read_list_from_worksheets
+from suyton.adapters.spreadsheets.list_format import FilledList, ListEntry
+from suyton.adapters.spreadsheets.mapping import ListMapping, SavedMapping
+from suyton.adapters.spreadsheets.read_process import parse_worksheets_from_output
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.domain.features.history_import.plan import HistoryPlan, HistoryRow, find_complete_years
+from suyton.domain.text.written_dates import is_date_or_year
+
+NAMES_SHOWN = 10
+LETTERHEAD_ROWS = 4
+
+
+class CheckStep(StrEnum):
+    """The steps of checking a list, in order."""
+
+    OPENING = "opening"
+    READING = "reading"
+    COMPARING = "comparing"
+
+
+@dataclass(frozen=True)
+class HistoryCheck:
+    """All that checking a list needs, besides the records in the database."""
+
+    setting: HistorySetting
+    mapping: ListMapping
+    saved: Mapping[str, SavedMapping]
+    """The corrections to earlier lists, by the unit whose lists they were."""
+    complete_years: range
+    wanted_rows: RowFilter
+    stored_batches: Sequence[bytes] | None = None
+    """The batches of an import with which to compare the list."""
+
+
+@dataclass(frozen=True)
+class CheckedHistory:
+    """A list's preview, and what is needed to import it."""
+
+    preview: ListPreview
+    error_count: int
+    batches: Sequence[bytes]
+    owner_id: str
+    """The unit that the letterhead names, or else the province."""
+    corrections: SavedMapping
+
+
+def check_history_list(
+    check: HistoryCheck, worksheets: bytes, imports: SqlHistoryImports, begin_step: Callable[[CheckStep], object]
+) -> CheckedHistory:
+    """Check the ``worksheets`` that the sandboxed process has read. An unusable file is an error of the preview."""
+    setting, history = check.setting, HistoryFormat(check.setting, check.mapping)
+    filled = FilledList(history.build(), check.mapping)
+    begin_step(CheckStep.READING)
+    try:
+        pages = parse_worksheets_from_output(worksheets)
+        owner_id = _find_letterhead_unit(pages, history.units) or setting.province.id
+        saved = check.saved.get(owner_id, SavedMapping())
+        filled = read_list_from_worksheets(pages, filled.list_format, check.mapping, saved)
+        check_column_mapping(filled)
+    except FileUnusable as error:
+        return describe_unusable_list(check, error, filled)
+    filled = _drop_entries_without_facts(filled)
+    ask_about_namesakes(setting, filled.rows, check.mapping.answers.get(SAME_PERSON, {}))
+    reader = HistoryRowReader(setting, history.units)
+    rows = {position: row for position, entry in enumerate(filled.rows) if (row := reader.read_row(entry))}
+    begin_step(CheckStep.COMPARING)
+    findings, batches = _plan_import(check, filled, rows, reader.faults, imports)
+    preview = build_list_preview(setting, filled, findings, check.wanted_rows)
+    if check.stored_batches is not None:
+        preview = replace(preview, differences=_compare_with_import(check, check.stored_batches, filled, rows))
+    error_count = len(format_grouped_cell_errors(setting, findings.faults))
+    return CheckedHistory(preview, error_count, batches, owner_id, filled.collect_reusable_corrections())
+
+
+def describe_unusable_list(
+    check: HistoryCheck, error: FileUnusable, filled: FilledList | None = None
+) -> CheckedHistory:
+    filled = filled or FilledList(HistoryFormat(check.setting, check.mapping).build(), check.mapping)
+    findings = ListFindings(faults=[CellError("", f"cell_fault.{error.code}", error.facts)])
+    return CheckedHistory(
+        build_list_preview(check.setting, filled, findings, check.wanted_rows), 1, (), "", SavedMapping()
+    )
+
+
+def _compare_with_import(
+    check: HistoryCheck, batches: Sequence[bytes], filled: FilledList, rows: Mapping[int, HistoryRow]
+) -> list[PlannedChange]:
+    stored = (change for batch in batches for change in decode_batch(batch))
+    waiting = {entry.values["name"] for position, entry in enumerate(filled.rows) if position not in rows}
+    has_dates = any(map(is_date_or_year, {text for entry in filled.rows for text in entry.unread}))
+    found = list_differences(check.setting, stored, rows.values(), waiting, has_unread_dates=has_dates)
+    years = find_complete_years(decode_batch(batches[0]))
+    if years and years != check.complete_years:
+        found.insert(0, PlannedChange(check.setting.say("list.other_complete_years"), f"{years[0]}–{years[-1]}"))
+    return found
+
+
+def _drop_entries_without_facts(filled: FilledList) -> FilledList:
+    """Count the entries whose only fact an answer has left out among the dropped ones."""
+
+    def has_fact(entry: ListEntry) -> bool:
+        return bool(entry.faults) or any(entry.values[name] for name in FACTS)
+
+    dropped = (*filled.dropped, *filterfalse(has_fact, filled.rows))
+    return replace(filled, rows=tuple(filter(has_fact, filled.rows)), dropped=dropped)
+
+
+def _find_letterhead_unit(pages: Sequence[WorksheetPage], units: UnitFinder) -> str:
+    rows = islice(pages[0].rows.values() if pages else (), LETTERHEAD_ROWS)
+    lines = [line for row in rows if len(row) < 3 for cell in row.values() for line in cell.text.splitlines()]
+    return next(filter(None, map(units.find_unit, reversed(lines))), "")
+
+
+def _plan_import(
+    check: HistoryCheck,
+    filled: FilledList,
+    rows: Mapping[int, HistoryRow],
+    faults: list[CellError],
+    imports: SqlHistoryImports,
+) -> tuple[ListFindings, list[bytes]]:
+    """Plan the import of ``rows``, which are keyed by the position of their entry; return findings and batches."""
+    setting, positions = check.setting, list(rows)
+    warnings = [setting.say("list.years_stay_open")] if filled.rows and not check.complete_years else []
+    if faults or not rows:
+        return ListFindings(faults=faults or [CellError("", "cell_fault.no_history_rows", {})], warnings=warnings), []
+    plan = imports.plan_import(
+        list(rows.values()), setting.province.standing_body_id, check.complete_years, setting.awards
+    )
+    if plan.conflicts:
+        conflicts = (filled.rows[positions[at]] for at in plan.conflicts)
+        faults = [entry.build_cell_error("rating", "cell_fault.rating_conflict") for entry in conflicts]
+        return ListFindings(faults=faults, warnings=warnings), []
+    results = {positions[at]: RowResult(setting.say("list.kept_apart")) for at in plan.kept_apart}
+    results |= {positions[at]: RowResult(is_known=True) for at in plan.known}
+    batches = encode_batches(plan.changes)
+    digest = sha256()
+    for batch in batches:
+        digest.update(gzip.decompress(batch))
+    summary = list(_summarize_plan(check, plan))
+    return ListFindings(summary=summary, hashes=[digest.hexdigest()[:16]], results=results, warnings=warnings), batches
+
+
+def _summarize_plan(check: HistoryCheck, plan: HistoryPlan) -> Iterator[tuple[str, str]]:
+    ctx, changes, years = check.setting, plan.changes, check.complete_years
+    awards = Counter(honour.award_id for change in changes for honour in change.honours)
+    namesakes = [change.subject for change in changes if change.namesake_id]
+    unplaced = Counter(one.subject.workplace for one in changes if one.subject.unit_id == ctx.province.id)
+    lines = {
+        "awards": (awards.total(), [f"{ctx.get_label('award', id_)} ({n})" for id_, n in awards.most_common()]),
+        "ratings": (sum(len(change.ratings) for change in changes), []),
+        "initiatives": (sum(len(change.initiatives) for change in changes), []),
+        "records": (plan.new_record_count, []),
+        "namesakes": (len(namesakes), [", ".join(filter(None, (one.name, one.workplace))) for one in namesakes]),
+        "unplaced": (unplaced.total(), [name for name, _ in unplaced.most_common() if name]),
+        "closed": (sum(bool(one.closed_years) for one in changes), [f"{years[0]}–{years[-1]}"] if years else []),
+        "known": (plan.known_fact_count, []),
+    }
+    for kind, (count, names) in lines.items():
+        if count:
+            more = ["…"] if len(names) > NAMES_SHOWN else []
+            yield ctx.say(f"history_change.{kind}", count=str(count)), "; ".join(names[:NAMES_SHOWN] + more)

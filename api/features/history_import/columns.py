@@ -1,0 +1,395 @@
+"""The columns of a list of earlier awards, ratings and initiatives, and the ways in which offices write them."""
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+from datetime import date
+from functools import cache, partial
+
+from api.features.history_import import labels
+from api.features.history_import.labels import NAME
+from api.features.history_import.layout import HistoryLayout
+from api.features.history_import.row_facts import split_award_cell
+from api.features.history_import.setting import HistorySetting, UnitFinder
+from api.features.list_import.proposal_columns import (
+    POST_CLUES,
+    build_honorific_column,
+    build_name_column,
+    build_subject_kind_column,
+    choose_subject_kind_text,
+    list_personal_columns,
+)
+from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
+from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
+from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK, ListMapping
+from suyton.domain.features.history_import import phrases as history_phrases
+from suyton.domain.names import fix_all_caps, strip_namesake_suffix
+from suyton.domain.nomination.particulars import Honorific
+from suyton.domain.record.award_names import index_awards_by_name
+from suyton.domain.record.earlier_awards import (
+    BODY_MARK,
+    AwardReader,
+    Giver,
+    depends_on_giver,
+    find_award_name,
+    is_body_name,
+    strip_lead_in,
+)
+from suyton.domain.record.record import FIRST_YEAR, INITIATIVE_SCOPES, RatingLevel
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, SubjectKind
+from suyton.domain.text import office_phrases
+from suyton.domain.text.personal_names import has_common_family_name, is_single_person_name
+from suyton.domain.text.phrases import find_all, trim
+from suyton.domain.text.readings import Guessed, NotUnderstood, Read, Reading, get_value
+from suyton.domain.text.short_forms import canonicalize_award_name
+from suyton.domain.text.written_dates import read_day
+
+SECTION = "section"
+"""The unit or workplace that a letterhead, a sheet's name or a group row gives to its rows."""
+UNSTORED_FIELDS = "honorific", "post", "other_detail"
+"""The fields that are not stored. The template lacks them."""
+
+
+class HistoryFormat:
+    """Builds the format of one province's lists, and reads the values that need to know the province."""
+
+    def __init__(self, setting: HistorySetting, mapping: ListMapping) -> None:
+        self._setting, self._mapping = setting, mapping
+        self.units = UnitFinder(setting)
+        names = (
+            (rule, (rule.name_vi, rule.name_en)[:: 1 if setting.language == "vi" else -1]) for rule in setting.awards
+        )
+        self._award_choices = {name: rule.id for rule, both in names for name in both}
+        self._award_ids = index_awards_by_name(setting.awards)
+        self._awards = AwardReader(setting.province_names, set(self._award_choices.values()))
+        self._read_years = cache(self._read_year_text)
+        self._split_name = cache(self._split_name_cell)
+        self._name_award = cache(self._join_award_and_givers)
+        self._read_kind = cache(office_phrases.read_subject_kind)
+
+    def build(self) -> ListFormat:
+        has_several_names = cache(office_phrases.has_several_names_or_remark)
+
+        def has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
+            is_person = find_code("subject_kind", texts["subject_kind"]) == SubjectKind.INDIVIDUAL
+            return has_several_names(texts[NAME], is_person=is_person)
+
+        return ListFormat(
+            [*self._list_recipient_columns(), *self._list_fact_columns(), *self._list_decision_columns()],
+            self._refine,
+            is_unused=lambda *_: True,  # the layout has found no fact
+            has_doubtful_name=has_doubtful_name,
+            is_long=True,
+            build_splitter=partial(HistoryLayout, read_years=self._read_years),
+            guess_more_columns=labels.guess_fact_columns,
+            labels={
+                SECTION: Clues(read_label=self._read_section_label, is_label_also_a_name=True),
+                labels.GIVER: Clues(read_label=self._read_giver_label, is_label_also_a_name=True),
+            },
+        )
+
+    # --- columns ---
+
+    def _map_labels(self, vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
+        wording, languages, codes = self._setting.wording, self._setting.languages, list(codes)
+        return {
+            wording.get_label(language, vocabulary, code): code for language in languages for code in map(str, codes)
+        }
+
+    def _heading(self, column_id: str) -> str:
+        return self._setting.say(f"history_column.{column_id}")
+
+    def _list_recipient_columns(self) -> list[Column]:
+        """List the columns about the recipient. The choice of a unit includes the province, which keeps the records that have none."""
+        setting = self._setting
+        present = {names[0]: unit_id for unit_id, names in reversed(list(setting.unit_names.items()))}
+        ended = {unit_id: names[0] for unit_id, names in setting.unit_names.items() if present[names[0]] != unit_id}
+        units = dict(sorted(present.items())) | {f"{name} ({id_})": id_ for id_, name in ended.items()}
+        workplace = "(tên )?(đơn vị|cơ quan)( đơn vị)?( công tác)?$|nơi (công tác|làm)|địa chỉ|phòng ban|bộ phận|(khoa )?phòng$|trường$"
+        return [
+            build_name_column(setting, NAME),
+            build_subject_kind_column(setting, self._map_labels("subject_kind", SubjectKind), NAME),
+            *list_personal_columns(setting, NAME),
+            build_honorific_column(setting, self._map_labels("honorific", Honorific), NAME),
+            Column("post", setting.say("field.post"), clues=replace(POST_CLUES, recognize=None), shown_under=NAME),
+            Column(
+                "other_detail",
+                self._heading("other_detail"),
+                clues=Clues(
+                    "(số )?(cccd|cmnd|căn cước|định danh|điện thoại)|quê|nguyên quán|dân tộc|nghệ danh", repeats=True
+                ),
+                shown_under=NAME,
+            ),
+            Column(
+                "workplace",
+                self._heading("workplace"),
+                30,
+                clues=Clues(workplace, spans_rows=True, repeats=True),
+                shown_under="unit",
+            ),
+            Column(
+                "unit",
+                self._heading("unit"),
+                30,
+                units | {setting.say("list.no_unit"): setting.province.id},
+                parse=self._read_unit,
+                derived_from="workplace",
+                asks_if_empty=True,
+                is_remembered=False,
+                clues=Clues("(đơn vị|cơ quan) (quản lý|chủ quản|cấp trên)|trực thuộc", recognize=self.units.find_unit),
+            ),
+        ]
+
+    def _list_fact_columns(self) -> list[Column]:
+        year = "năm( học| kt| khen( thưởng)?| thi đua| xét| đạt| được( khen| tặng| công nhận).*| công nhận| tặng)?$|các năm( đạt)?$|niên khóa"
+        award = "hình thức|danh hiệu|(mức|loại|tên|nội dung) khen|(kết quả |thành tích )?(thi đua )?khen thưởng($| (năm|cấp|của|đã|\\d))"
+        ratings = self._map_labels("rating_level", RatingLevel)
+        levels = ratings | {level: level for level in ratings.values()}  # programs write the code
+        return [
+            Column(
+                "year",
+                self._heading("year"),
+                10,
+                is_needed=True,
+                parse=self._read_years,
+                not_understood="cell_fault.no_past_year",
+                asks_if_empty=True,
+                lists_values=True,
+                clues=Clues(year, read_label=labels.read_year_label, spans_rows=True, repeats=True),
+            ),
+            Column(
+                "award",
+                self._heading("award"),
+                44,
+                self._award_choices,
+                parse=self._read_award,
+                not_understood="cell_fault.no_own_award",
+                keeps_other_texts=True,
+                clues=Clues(
+                    award, recognize=find_award_name, read_label=labels.read_award_label, split=split_award_cell
+                ),
+            ),
+            Column(
+                "kind",
+                self._heading("kind"),
+                choices=self._map_labels("commendation_kind", CommendationKind),
+                guess=history_phrases.guess_commendation_kind,
+                clues=Clues("loại hình", recognize=_is_never_typical, repeats=True),
+                shown_under="award",
+            ),
+            Column(
+                "rating",
+                self._heading("rating"),
+                30,
+                ratings,
+                parse=lambda text: Read(levels[text]) if text in levels else history_phrases.read_rating(text),
+                clues=Clues(
+                    "(kết quả |mức )?(xếp loại|đánh giá|phân loại)|mức độ hoàn thành",
+                    recognize=history_phrases.guess_rating,
+                    repeats=True,
+                ),
+                shown_under="award",
+            ),
+            Column(
+                "initiative",
+                self._heading("initiative"),
+                40,
+                clues=Clues("(tên )?(sáng kiến|đề tài)", repeats=True),
+                shown_under="award",
+            ),
+            Column(
+                "scope",
+                self._heading("scope"),
+                choices=self._map_labels("initiative_scope", INITIATIVE_SCOPES),
+                guess=history_phrases.guess_initiative_scope,
+                clues=Clues(
+                    "phạm vi|cấp (sáng kiến|công nhận)",
+                    recognize=_is_never_typical,
+                    read_label=labels.read_scope_label,
+                    repeats=True,
+                ),
+                asks_if_empty=True,
+                shown_under="award",
+            ),
+        ]
+
+    def _list_decision_columns(self) -> list[Column]:
+        number = "(số |ngày |tháng |năm |và |ký hiệu |của |theo )*(?<!ngày )(?<!năm )(quyết định|q[đd])|số (ngày |tháng |năm |và )+(quyết định|q[đd]|ký|ban hành)|số (ký )?hiệu$|số$"
+        body = "(cơ quan|cấp|đơn vị|nơi|người|thẩm quyền) (ra |ký )?(quyết định|q[đd]|ban hành|khen|tặng|ký|cấp$|công nhận)|cấp$"
+        return [
+            Column(
+                "decision_number",
+                self._heading("decision_number"),
+                parse=lambda text: NotUnderstood() if UNCLEAR_MARK in text else Read(text),
+                clues=Clues(number, read_label=labels.read_decision_label, repeats=True),
+            ),
+            Column(
+                "decided_on",
+                self._heading("decided_on"),
+                parse=partial(read_day, earliest=date(FIRST_YEAR, 1, 1), latest=self._setting.today),
+                not_understood="cell_fault.no_past_day",
+                has_dates=True,
+                clues=Clues(
+                    "ngày( tháng)?( năm)?( ra| ký| ban hành| quyết định| q[đd]| khen| cấp$|$)|thời gian( ký| khen.*)?$",
+                    repeats=True,
+                ),
+                shown_under="decision_number",
+            ),
+            Column(
+                "decided_by",
+                self._heading("decided_by"),
+                30,
+                clues=Clues(body, repeats=True),
+                shown_under="decision_number",
+            ),
+        ]
+
+    # --- values ---
+
+    def _read_year_text(self, text: str) -> Reading:
+        """Read years. If two places name different ones, offer both."""
+        readings = [history_phrases.read_years(one, self._setting.today) for one in text.split(UNCLEAR_MARK)]
+        return NotUnderstood(tuple(filter(None, map(get_value, readings)))) if readings[1:] else readings[0]
+
+    def _read_unit(self, text: str) -> Reading:
+        if text in self._setting.unit_names or text == self._setting.province.id:
+            return Read(text)
+        reading = self.units.read_unit(self.units.split_workplace(text)[1])
+        return Guessed(self._setting.province.id) if isinstance(reading, NotUnderstood) else reading
+
+    def _read_award(self, text: str) -> Reading:
+        if UNCLEAR_MARK in text:
+            return NotUnderstood()
+        known = text if text in self._award_choices.values() else self._award_ids.get(canonicalize_award_name(text))
+        return Read(known) if known else self._awards.read(text)
+
+    def _read_section_label(self, label: str) -> str:
+        """Return the last line of a label that names a unit, other than the bodies that collect all units' lists."""
+        lines = [trim(re.sub(r"(?i)^đơn vị:|\(\d+[^()]*\)", "", line)) for line in label.splitlines()]
+        for line in reversed(lines):
+            unit_id = self.units.find_unit(self.units.split_workplace(line)[1])
+            is_collector = find_all(
+                "thi đua|(ủy ban nhân dân|ubnd) (tỉnh|thành phố)|^tập thể|^hộ|^cơ sở$", normalize_heading_text(line)
+            )
+            if unit_id == self._setting.province.standing_body_id and line.isupper():
+                continue
+            if unit_id or (office_phrases.is_unit_name(line) and not (is_collector or find_award_name(line))):
+                return fix_all_caps(line)
+        return ""
+
+    def _read_giver_label(self, label: str) -> str:
+        giver = labels.read_giver_label(label)
+        is_letterhead = giver == label and label.isupper() and self._awards.classify_giver(giver) is Giver.THIS_PROVINCE
+        return "" if is_letterhead or self.units.find_unit(giver) else giver
+
+    # --- rules that involve several fields ---
+
+    def _refine(self, texts: dict[str, str], find_code: FindCode) -> Iterator[str]:
+        kind = self._refine_recipient(texts, find_code)
+        yield from self._refine_workplace(texts, kind)
+        self._refine_award(texts, kind, find_code)
+        if not texts["initiative"]:
+            del texts["scope"]
+
+    def _split_name_cell(self, text: str) -> tuple[office_phrases.PersonCell, str]:
+        """Split a cell into a person's name, the post and workplace after it, and a stage name in brackets."""
+        person = office_phrases.split_person_cell(text)
+        first, *rest = re.split(r"\n|[,;] | [-–] ", person.name, maxsplit=1)
+        beside = rest[0].replace("\n", ", ") if rest else ""
+        is_second_person = office_phrases.names_another_person(beside) or (
+            is_single_person_name(beside) and has_common_family_name(beside)
+        )
+        if rest and is_single_person_name(strip_namesake_suffix(first)) and not is_second_person:
+            person = replace(person, name=first, post=", ".join(filter(None, (beside, person.post))))
+        bare = strip_namesake_suffix(person.name)
+        alias = person.name.removeprefix(bare).strip(" ()")
+        if (
+            re.fullmatch(r"(?i:(nghệ danh|tức|bí danh):? )?[^\W\d]+( [^\W\d]+){0,3}", alias)
+            and (alias.istitle() or ":" in alias or alias.startswith(("tức", "nghệ danh")))
+            and not office_phrases.is_unit_name(alias)
+        ):
+            return replace(person, name=bare), alias
+        return person, ""
+
+    def _refine_recipient(self, texts: dict[str, str], find_code: FindCode) -> str:
+        """Decide the kind of recipient, and move all but a person's name out of its cell. Return the kind."""
+        cell, stated = texts[NAME], find_code("subject_kind", texts["subject_kind"])
+        person, alias = self._split_name(cell)
+        if stated or not texts["subject_kind"]:
+            is_unit = not stated and self.units.find_unit(cell)
+            has_personal_data = person.honorific or texts["birth"] or texts["honorific"]
+            name = (
+                cell if office_phrases.is_unit_name(cell) or stated not in {"", SubjectKind.INDIVIDUAL} else person.name
+            )
+            reading = Read(SubjectKind.COLLECTIVE) if is_unit else self._read_kind(name, stated)
+            if has_personal_data and not stated and not isinstance(reading, Read):
+                reading = Read(SubjectKind.INDIVIDUAL)
+            texts["subject_kind"] = choose_subject_kind_text(name, reading)
+        kind = find_code("subject_kind", texts["subject_kind"])
+        if kind == SubjectKind.INDIVIDUAL:
+            texts[NAME], texts["honorific"] = person.name, texts["honorific"] or person.honorific
+            texts["post"] = ", ".join(filter(None, (texts["post"], person.post))).replace("\n", ", ")
+            texts["other_detail"] = ", ".join(filter(None, (texts["other_detail"], alias)))
+        else:
+            for name in ("birth", "staff_number", "honorific"):
+                del texts[name]
+        if self._mapping.fix_capitals:
+            texts[NAME] = fix_all_caps(texts[NAME], is_person=kind in NON_UNIT_SUBJECT_KINDS)
+        return kind
+
+    def _refine_workplace(self, texts: dict[str, str], kind: str) -> Iterator[str]:
+        """Find the workplace and the unit; yield `unit` if only a title or a group row gives it."""
+        units, section = self.units, texts.pop(SECTION, "")
+        workplace = texts["workplace"].replace("\n", ", ")
+        if workplace and office_phrases.is_job_title(workplace) and not office_phrases.is_unit_name(workplace):
+            post, workplace = units.split_post(workplace)
+            texts["post"] = texts["post"] or post
+        elif not workplace:
+            texts["post"], workplace = units.split_post(texts["post"].replace("\n", ", "))
+        if kind not in NON_UNIT_SUBJECT_KINDS:
+            name, unit = units.split_workplace(texts[NAME].replace("\n", ", "))
+            if unit and not name:
+                texts["unit"], texts["workplace"] = unit, ""
+                return
+            if unit and not workplace:  # “Phòng Kế hoạch, Sở Y tế”
+                texts[NAME], workplace = name, unit
+        place, unit = units.split_workplace(workplace)
+        if section and not (unit or texts["unit"]):
+            section_place, unit = units.split_workplace(section)
+            place = place or section_place
+            yield "unit"
+        is_other_unit = unit and texts["unit"] and units.find_unit(unit) != units.find_unit(texts["unit"])
+        texts["workplace"] = workplace if is_other_unit else place
+        texts["unit"] = texts["unit"] or unit or place
+
+    def _join_award_and_givers(self, text: str, body: str, number: str, giver: str) -> str:
+        """Return an award's name with every body that the row names for it, if the body decides which award it is."""
+        is_known = UNCLEAR_MARK not in text and canonicalize_award_name(text) in self._award_ids
+        name = text if is_known or UNCLEAR_MARK in text else strip_lead_in(text)
+        if UNCLEAR_MARK in text or not depends_on_giver(name):
+            return name
+        givers = [body or giver, history_phrases.read_decision_symbol(number)]
+        kinds = [self._awards.classify_giver(one) for one in givers]
+        if kinds[1] is Giver.UNNAMED or (kinds[0] is kinds[1]):
+            givers.pop()
+        joined = BODY_MARK.join((name, *filter(None, givers)))
+        own = self._read_award(name)
+        return name if isinstance(own, Read) and own == self._awards.read(joined) else joined
+
+    def _refine_award(self, texts: dict[str, str], kind: str, find_code: FindCode) -> None:
+        written, giver = texts["award"], texts.pop(labels.GIVER, "")
+        if not written:
+            return
+        texts["award"] = self._name_award(written, texts["decided_by"], texts["decision_number"], giver)
+        texts["kind"] = texts["kind"] or history_phrases.guess_commendation_kind(written)
+        award_id = find_code("award", texts["award"])
+        if award_id == "advanced_worker" and kind and kind not in NON_UNIT_SUBJECT_KINDS:
+            texts["award"] = "advanced_labour_collective"  # both are shortened to “LĐTT”
+        elif award_id == "letter_of_praise" and not texts["decided_by"]:
+            rest = re.sub(r"(?i)^(gi[ấa]y khen|gk)( c[ủu]a)?\W*", "", texts["award"])
+            texts["decided_by"] = rest if is_body_name(rest) or f"của {rest}" in texts["award"] else ""
+
+
+def _is_never_typical(_text: str) -> bool:
+    """Keep a field from being found by its cells, since “Cấp tỉnh” or “Đột xuất” also stand in other columns."""
+    return False

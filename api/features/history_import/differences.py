@@ -1,0 +1,98 @@
+"""Compares what an import stored with what its file gives when it is read today."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator
+
+from api.features.history_import.setting import HistorySetting
+from api.features.list_import.list_preview import PlannedChange
+from suyton.domain.features.history_import.plan import HistoryRow, ListedFact, RecordChange
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.identity import SubjectIdentity, build_name_key, format_birth
+from suyton.domain.record.record import Honour, Rating
+from suyton.domain.rules.terms import SubjectKind
+
+MAX_DIFFERENCES_SHOWN = 500
+
+
+def list_differences(
+    setting: HistorySetting,
+    stored: Iterable[RecordChange],
+    rows: Iterable[HistoryRow],
+    waiting_names: Collection[str],
+    *,
+    has_unread_dates: bool,
+) -> list[PlannedChange]:
+    """List, by name, the facts that only the import has and those that only today's reading has.
+
+    Names with a row that still needs a choice are not compared. A record may have had its birth before the import, so
+    a birth that is not read today counts only if the list ``has_unread_dates``.
+    """
+    before: defaultdict[str, list[tuple[Subject, str]]] = defaultdict(list)
+    for change in stored:
+        facts = (*change.facts, *change.copies, *(change.overlap.facts if change.overlap else ()))
+        before[build_name_key(change.subject.name)] += ((change.subject, _describe_fact(setting, one)) for one in facts)
+    today: defaultdict[str, list[tuple[SubjectIdentity, str]]] = defaultdict(list)
+    for row in rows:
+        today[build_name_key(row.identity.name)] += ((row.identity, _describe_fact(setting, one)) for one in row.facts)
+    waiting = set(map(build_name_key, waiting_names))
+    found = [PlannedChange(setting.say("list.not_compared"), "; ".join(sorted(waiting_names)[:20]))] if waiting else []
+    found += [
+        line
+        for key in {**before, **today}
+        if key not in waiting
+        for line in _compare_namesakes(setting, before[key], today[key], has_unread_dates)
+    ]
+    more = len(found) - MAX_DIFFERENCES_SHOWN
+    return found[:MAX_DIFFERENCES_SHOWN] + (
+        [PlannedChange(setting.say("list.more_differences", count=more), "")] if more > 0 else []
+    )
+
+
+def _compare_namesakes(
+    setting: HistorySetting,
+    before: list[tuple[Subject, str]],
+    today: list[tuple[SubjectIdentity, str]],
+    needs_birth: bool,
+) -> Iterator[PlannedChange]:
+    def fits(identity: SubjectIdentity, record: Subject) -> bool:
+        return _fits(identity, record) and not (needs_birth and record.birth and not identity.birth)
+
+    for record, fact in dict.fromkeys(before):
+        if not any(fact == other and fits(identity, record) for identity, other in today):
+            yield PlannedChange(setting.say("list.only_stored"), f"{_describe_recipient(setting, record)}: {fact}")
+    for identity, fact in dict.fromkeys(today):
+        if not any(fact == other and fits(identity, record) for record, other in before):
+            yield PlannedChange(setting.say("list.only_read"), f"{_describe_recipient(setting, identity)}: {fact}")
+
+
+def _fits(identity: SubjectIdentity, record: Subject) -> bool:
+    """Return whether a record has all that a row says about its recipient."""
+    is_person, was_person = (one.kind is SubjectKind.INDIVIDUAL for one in (identity, record))
+    has_workplace = (
+        identity.birth
+        or identity.staff_number
+        or build_name_key(identity.workplace or "") in {"", build_name_key(record.workplace)}
+    )
+    return (
+        is_person == was_person
+        and identity.unit_id == record.unit_id
+        and record.birth.startswith(identity.birth)
+        and bool(has_workplace)
+    )
+
+
+def _describe_recipient(setting: HistorySetting, one: Subject | SubjectIdentity) -> str:
+    unit = setting.unit_names[one.unit_id][0] if one.unit_id in setting.unit_names else setting.say("list.no_unit")
+    details = setting.get_label("subject_kind", one.kind), format_birth(one.birth), one.workplace, unit
+    return f"{one.name} ({', '.join(filter(None, details))})"
+
+
+def _describe_fact(setting: HistorySetting, fact: ListedFact) -> str:
+    if isinstance(fact, Honour):
+        day = f"{fact.decided_on:%d/%m/%Y}" if fact.decided_on else ""
+        return ", ".join(
+            filter(None, (setting.get_label("award", fact.award_id), str(fact.year), fact.decision_number, day))
+        )
+    if isinstance(fact, Rating):
+        return f"{setting.get_label('rating_level', fact.level)}, {fact.year}"
+    return f"{fact.name}, {fact.recognised_on.year}"

@@ -1,0 +1,82 @@
+"""Turns any layout of a list of earlier awards into one fact for each entry.
+
+A fact's year, award, decision and body may each stand in its cell, in another column, in a heading, or above the
+table. The nearest place counts.
+"""
+
+from collections.abc import Callable, Collection, Mapping, Sequence
+
+from api.features.history_import.labels import AWARD, DECISION, DETAILS, FACTS, INITIATIVE, NAME, YEAR, read_headings
+from api.features.history_import.row_facts import RowFacts, Slot
+from suyton.adapters.spreadsheets.list_format import RowPart
+from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
+from suyton.domain.text.readings import Reading
+
+
+class HistoryLayout:
+    """Divides the rows of one table into facts."""
+
+    fields: Collection[str] = frozenset((*FACTS, *DETAILS))
+
+    def __init__(self, table: Table, read_years: Callable[[str], Reading]) -> None:
+        self._table, self._read_years = table, read_years
+        columns = {column: name for column, name in table.columns.items() if name in self.fields}
+        self._named = {c: read_headings(table.header.texts.get(c, ()), name == AWARD) for c, name in columns.items()}
+        self._slots = [Slot(c, name, self._named[c]) for c, name in columns.items() if name in FACTS]
+        details = {column: name for column, name in columns.items() if name in DETAILS}
+        for column in details:
+            if self._named[column] and not any(self._may_describe(column, slot) for slot in self._slots):
+                self._slots.append(Slot(0, AWARD, self._named[column]))
+        if not any(slot.kind == AWARD for slot in self._slots):  # a title or a group row may give the award
+            self._slots.append(Slot(0, AWARD, {}))
+        self._year_above = ""
+        for name in DETAILS:
+            self._assign_details(name, [column for column in details if details[column] == name])
+
+    def _may_describe(self, column: int, slot: Slot) -> bool:
+        """Return whether all that a column's headings name is true of a slot."""
+        return all(slot.named.get(name, "").startswith(text) for name, text in self._named[column].items())
+
+    def _assign_details(self, name: str, columns: Sequence[int]) -> None:
+        """Give the columns of one detail to the slots that they describe: by their headings, or else by position."""
+        kinds = {INITIATIVE} if name == "scope" else FACTS
+        owners = {c: [s for s in self._slots if s.kind in kinds and self._may_describe(c, s)] for c in columns}
+        for column in columns:
+            slots = owners[column]
+            rivals = [other for other in columns if self._named[other] == self._named[column]]
+            under = [slot for slot in slots if self._shares_top_heading(column, slot.column)]
+            awards = [slot for slot in slots if slot.kind == AWARD]
+            is_between = name in DECISION and bool(awards) and awards[0].column < column < awards[-1].column
+            if under and (len(rivals) > 1 or name in DECISION):
+                slots = under
+            elif (len(rivals) > 1 or is_between) and len(slots) > 1 and all(slot.column for slot in slots):
+                slots = _choose_by_position(column, rivals, slots)
+            for slot in slots:
+                slot.details.setdefault(name, []).append(column)
+
+    def _shares_top_heading(self, column: int, other: int) -> bool:
+        own, others = (self._table.header.texts.get(one, ()) for one in (column, other))
+        return len(own) > 1 and len(others) > 1 and own[:-1] == others[:-1]
+
+    def split_row(self, row: SheetRow, texts: Mapping[int, str]) -> list[RowPart]:
+        parts = RowFacts(self._table, row, texts, self._read_years).list_parts(self._slots)
+        if not parts and self._table.mapping.rows.get(row.number):  # the user takes it in spite of its remark
+            parts = RowFacts(self._table, row, texts, self._read_years, heeds_revocations=False).list_parts(self._slots)
+        is_continued = not any(self._table.columns.get(column) == NAME for column in texts)
+        for part in parts:
+            if is_continued and self._year_above and not part.texts[YEAR]:
+                part.texts[YEAR] = self._year_above
+                part.guessed.add(YEAR)
+            self._year_above = part.texts[YEAR]
+        return parts
+
+
+def _choose_by_position(column: int, rivals: Sequence[int], slots: Sequence[Slot]) -> list[Slot]:
+    """Choose the slots between a column and the one before it, or after it where the details come first."""
+    if rivals[0] < slots[0].column and len(rivals) > 1:
+        end = min((other for other in rivals if other > column), default=slots[-1].column + 1)
+        chosen = [slot for slot in slots if column < slot.column < end]
+    else:
+        start = max((other for other in rivals if other < column), default=0)
+        chosen = [slot for slot in slots if start < slot.column < column]
+    return chosen or list(slots)

@@ -1,0 +1,192 @@
+"""The pages that import earlier awards, show an import's progress, and undo it."""
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from typing import Annotated
+
+from fastapi import Query
+from starlette.concurrency import run_in_threadpool
+from starlette.datastructures import FormData
+from starlette.responses import RedirectResponse, Response
+
+from api.features.history_import.check import CheckedHistory, CheckStep
+from api.features.history_import.columns import UNSTORED_FIELDS, HistoryFormat
+from api.features.history_import.review import HistoryList
+from api.features.history_import.service import HISTORY_LIST
+from api.features.history_import.setting import load_history_setting
+from api.features.list_import.forms import (
+    read_previewed_hashes,
+    read_row_filter,
+    read_spreadsheet_and_mapping,
+)
+from api.features.list_import.preview_table import arrange_preview
+from api.pages.base.bulk_acts import REFRESH_SECONDS
+from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.form_handling import form_route, handle_submitted_form, save_form_draft, store_uploaded_files
+from api.pages.base.forms import PAPER_FIELD_PREFIX, ConfirmationNeeded, Form, FormError, RedisplayedForm
+from api.services.visibility import check_visible
+from api.web.files import XLSX_MEDIA_TYPE, build_file_response
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.routing import create_page_router
+from suyton.adapters.spreadsheets.list_templates import build_import_template_xlsx
+from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.authority import Role
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import FactInvalid, ListChanged
+from suyton.domain.features.history_import.model import PROCEDURE, HistoryImport, ImportAct
+
+router = create_page_router("/history-imports")
+
+RECORDS_PER_PAGE = 100
+EARLIER_IMPORT = "earlier_import"
+
+
+def _check_is_standing_officer(ctx: PageContext) -> None:
+    check_visible(bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now)), "history_import", "")
+
+
+@router.get("")
+def show_history_upload_form(ctx: SignedIn, again: str = "", checking: str = "") -> Response:
+    """Show the form. ``again`` names an import whose file is read anew; ``checking`` waits for a long list."""
+    _check_is_standing_officer(ctx)
+    ctx.refusal = ctx.restore_form_draft()
+    if again:
+        case = ctx.container.acts.history.get_visible_progress(ctx.visibility, again).case
+        years = ctx.container.acts.history.read_complete_years(case)
+        ends = {"complete_from": str(years[0]), "complete_to": str(years[-1])} if years else {}
+        form = Form(FormData({"act": ImportAct.START.value, EARLIER_IMPORT: again, **ends}))
+        ctx.refusal = RedisplayedForm("", form, 200, papers=(replace(case.file, kind=HISTORY_LIST),))
+    with suppress(FormError, FactInvalid):  # a saved form may have a wrong year
+        if ctx.refusal and (again or checking):
+            return _render_upload_page(ctx, _wait_for_check(ctx, ctx.submitted_form, ctx.refusal.papers))
+    return _render_upload_page(ctx, None)
+
+
+@router.get(".xlsx")
+def download_history_template(ctx: SignedIn) -> Response:
+    _check_is_standing_officer(ctx)
+    province = ctx.container.acts.history.get_importing_province(ctx.actor, ctx.now)
+    list_format = HistoryFormat(load_history_setting(ctx.import_context, province), ListMapping()).build()
+    columns = [column for column in list_format.columns if column.id not in UNSTORED_FIELDS]
+    titles = ctx.say("list.title"), ctx.say("list.choices")
+    template = build_import_template_xlsx(titles, ctx.say("page.history_import.lead"), columns, ())
+    return build_file_response(template, XLSX_MEDIA_TYPE, "khen-thuong-truoc-day.xlsx")
+
+
+def _prepare_list(ctx: PageContext, form: Form, papers: Sequence[DocumentReference]) -> HistoryList:
+    source, mapping = read_spreadsheet_and_mapping(form, papers, HISTORY_LIST)
+    if not source.is_given:
+        raise FormError("file_missing", f"{PAPER_FIELD_PREFIX}{HISTORY_LIST}")
+    ends = (form.parse_whole_number(end) if form.get_text(end) else None for end in ("complete_from", "complete_to"))
+    return HistoryList(ctx.import_context, source, mapping, *ends)
+
+
+def _find_earlier_import(ctx: PageContext, form: Form, papers: Sequence[DocumentReference]) -> HistoryImport | None:
+    """Find the import whose file the form reads again, unless the user has chosen another file since."""
+    if not (import_id := form.get_text(EARLIER_IMPORT)):
+        return None
+    case = ctx.container.acts.history.get_visible_progress(ctx.visibility, import_id).case
+    return case if any(paper.sha256 == case.file.sha256 for paper in papers) else None
+
+
+def _wait_for_check(ctx: PageContext, form: Form, papers: Sequence[DocumentReference]) -> CheckedHistory | CheckStep:
+    """Check the form's list; return the step that a long one is at if that takes a while."""
+    listed, rows, earlier = (
+        _prepare_list(ctx, form, papers),
+        read_row_filter(form),
+        _find_earlier_import(ctx, form, papers),
+    )
+    if not read_spreadsheet_and_mapping(form, papers, HISTORY_LIST)[0].file:  # pasted cells are few
+        return listed.check(rows)
+    key = hash_user_input(listed.input_hash, rows, earlier and earlier.id, ctx.language)
+    return ctx.container.running_checks.wait_for_check(ctx.actor.account_id, key, partial(listed.check, rows, earlier))
+
+
+def _render_upload_page(ctx: PageContext, checked: CheckedHistory | CheckStep | None) -> Response:
+    if isinstance(checked, CheckStep):
+        steps = list(CheckStep)
+        return ctx.render_page(
+            "features/history_import/history_check.html", step=checked, steps=steps, refresh=REFRESH_SECONDS
+        )
+    form, papers = ctx.submitted_form, ctx.refusal.papers if ctx.refusal else ()
+    source, mapping = read_spreadsheet_and_mapping(form, papers, HISTORY_LIST)
+    return ctx.render_page(
+        "features/history_import/history_upload.html",
+        source=source,
+        mapping=mapping,
+        preview=checked and checked.preview,
+        wanted_rows=read_row_filter(form),
+        earlier=_find_earlier_import(ctx, form, papers),
+        arrange=arrange_preview,
+        imports=ctx.container.database.history_imports.list_imports(ctx.province_id),
+    )
+
+
+@router.post("")
+@accepts_uploads
+async def import_history(ctx: SignedIn) -> Response:
+    """Preview the list, or start its import once the preview is confirmed."""
+    _check_is_standing_officer(ctx)
+    ctx.about = ctx.get_label("act", ImportAct.START)
+    checked: CheckedHistory | CheckStep | None = None
+
+    async def preview_or_import(form: Form) -> Receipt:
+        nonlocal checked
+        papers = await store_uploaded_files(ctx, form)
+        if form.asks_for_review or not form.is_review_confirmation:
+            checked = await run_in_threadpool(_wait_for_check, ctx, form, papers)
+            if isinstance(checked, CheckStep):  # the page reloads without the form
+                await run_in_threadpool(save_form_draft, ctx, form)
+            raise ConfirmationNeeded
+        listed = await run_in_threadpool(_prepare_list, ctx, form, papers)
+        if receipt := await listed.find_start_receipt(form.idempotency_key):
+            return receipt
+        checked = await run_in_threadpool(listed.check, read_row_filter(form))
+        try:
+            return await listed.start_import(checked, form.idempotency_key, read_previewed_hashes(form))
+        except ListChanged:
+            raise FormError("plan_changed") from None
+
+    return await handle_submitted_form(
+        ctx,
+        preview_or_import,
+        redirect_to=lambda receipt: ctx.find_case_url(receipt.chain),
+        render_form=lambda: (
+            RedirectResponse("/history-imports?checking=yes", 303)
+            if isinstance(checked, CheckStep)
+            else _render_upload_page(ctx, checked)
+        ),
+    )
+
+
+@router.get("/{import_id}")
+def show_history_import(import_id: str, ctx: SignedIn, page: Annotated[int, Query(ge=1, le=10_000)] = 1) -> Response:
+    """Show an import's progress, reloading until it ends, and then the records to review."""
+    progress = ctx.container.acts.history.get_visible_progress(ctx.visibility, import_id)
+    case, imports = progress.case, ctx.container.database.history_imports
+    offset = (page - 1) * RECORDS_PER_PAGE
+    records = [] if progress.is_running else imports.list_records_to_review(case, offset, RECORDS_PER_PAGE + 1)
+    is_paused = bool(ctx.refusal or ctx.query_params.get("undo"))  # a reload would empty the undo form
+    return ctx.render_page(
+        "features/history_import/history_import.html",
+        progress=progress,
+        case=case,
+        records=records[:RECORDS_PER_PAGE],
+        next_page=page + 1 if len(records) > RECORDS_PER_PAGE else 0,
+        may_undo=ImportAct.UNDO in PROCEDURE.open_acts(case.stage, ctx.actor, case.scopes, ctx.now),
+        may_import=ctx.actor.holds(Role.STANDING_OFFICER, case.standing_body_id, ctx.now),
+        is_paused=is_paused,
+        entries=ctx.container.records.list_chain_entries(case.chain),
+        refresh=REFRESH_SECONDS if progress.is_running and not is_paused else 0,
+    )
+
+
+@router.post("/{import_id}/undo")
+@form_route(show_history_import, "/history-imports/{import_id}")
+async def undo_history_import(import_id: str, ctx: SignedIn, form: Form) -> Receipt:
+    return await ctx.container.acts.history.undo_import(
+        ctx.actor, import_id, form.idempotency_key, form.get_text("reason")
+    )

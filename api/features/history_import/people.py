@@ -1,0 +1,100 @@
+"""Asks whether rows with one name and workplace are one person, if their other cells differ."""
+
+from collections import defaultdict
+from collections.abc import Hashable, Mapping, Sequence
+
+from api.services.skipped_rows import Translator
+from suyton.adapters.spreadsheets.list_format import ListEntry, Question
+from suyton.domain.names import canonicalize_name
+from suyton.domain.record.identity import do_births_agree
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
+from suyton.domain.text.written_dates import convert_to_stored_birth
+
+SAME_PERSON = "same_person"
+"""The field under which a mapping holds the answers."""
+SAME, DIFFERENT = "same", "different"
+_IDENTIFIERS = "birth", "staff_number"
+_DETAILS = "honorific", "other_detail", "post"
+_VARIANTS_SHOWN = 4
+
+Variant = tuple[str, ...]
+
+
+def ask_about_namesakes(ctx: Translator, entries: Sequence[ListEntry], answers: Mapping[str, str]) -> None:
+    """Add a question to the entries that would become one person though they differ, and apply its answer.
+
+    The question is open if they contradict each other. Otherwise it has the guess that they are one person.
+    """
+    groups: defaultdict[Hashable, list[ListEntry]] = defaultdict(list)
+    for entry in entries:
+        values = entry.values
+        if values["subject_kind"] in NON_UNIT_SUBJECT_KINDS:
+            groups[values["unit"], canonicalize_name(values["name"]), canonicalize_name(values["workplace"])].append(
+                entry
+            )
+    for namesakes in groups.values():
+        for group in _split_by_identifiers(namesakes):
+            if len({entry.origin for entry in group}) > 1:
+                _ask_about_group(ctx, group, answers)
+
+
+def _split_by_identifiers(entries: list[ListEntry]) -> list[list[ListEntry]]:
+    """Split namesakes whose births or staff numbers tell them apart."""
+    births = {convert_to_stored_birth(entry.values["birth"]) for entry in entries}
+    numbers = {entry.values["staff_number"] for entry in entries} - {""}
+    if len(numbers) < 2 and all(do_births_agree(birth, max(births, key=len)) for birth in births):
+        return [entries]
+    groups: defaultdict[Hashable, list[ListEntry]] = defaultdict(list)
+    for entry in entries:
+        groups[entry.values["birth"], entry.values["staff_number"]].append(entry)
+    return list(groups.values())
+
+
+def _ask_about_group(ctx: Translator, group: list[ListEntry], answers: Mapping[str, str]) -> None:
+    has_identifier = any(all(entry.values[name] for entry in group) for name in _IDENTIFIERS)
+    fields = _DETAILS[:2] if has_identifier else (*_DETAILS, *_IDENTIFIERS)
+    differing = [
+        name for name in fields if len({entry.values[name].casefold() for entry in group} - _IGNORED[name]) > 1
+    ]
+    by_variant: defaultdict[Variant, list[ListEntry]] = defaultdict(list)
+    for entry in group:
+        shown = [_describe_value(ctx, name, entry.values[name]) for name in differing]
+        by_variant[tuple(shown) if differing or has_identifier else entry.unread].append(entry)
+    if len(by_variant) < 2 or (not differing and sum(map(bool, by_variant)) < 2):
+        return
+    first = group[0].values
+    who = ", ".join(filter(None, (first["name"], first["birth"] if has_identifier else "", first["workplace"])))
+    variants = " / ".join(
+        ", ".join(filter(None, variant))[:60] or "–" for variant in list(by_variant)[:_VARIANTS_SHOWN]
+    )
+    text = " ".join(f"{who}: {variants}".split())
+    options = {SAME: ctx.say("list.same_person"), DIFFERENT: ctx.say("list.different_people")}
+    answer = given if (given := answers.get(text, "")) in options else ""
+    guess = "" if _contradict_each_other(group, differing) else SAME
+    question = Question(
+        SAME_PERSON, text, guess, answer, len(group), options=options, label=ctx.say("list.rows_differ")
+    )
+    for number, entries in enumerate(by_variant.values(), 1):
+        for entry in entries:
+            entry.questions.append(question)
+            if not question.value:
+                entry.faults.append(entry.build_cell_error("name", "cell_fault.rows_differ", given=text))
+            elif question.value == DIFFERENT:  # records of one unit differ by their workplace
+                mark = entry.values["post"] if differing == ["post"] and entry.values["post"] else f"({number})"
+                entry.values["workplace"] = " ".join(filter(None, (mark, entry.values["workplace"])))
+
+
+_IGNORED: Mapping[str, set[str]] = defaultdict(lambda: {""}, birth=set(), staff_number=set())
+"""The values that differ from no other. A missing birth does, since it would have told namesakes apart."""
+
+
+def _describe_value(ctx: Translator, name: str, value: str) -> str:
+    return ctx.say(f"honorific.{value}") if name == "honorific" and value else value
+
+
+def _contradict_each_other(group: Sequence[ListEntry], differing: Sequence[str]) -> bool:
+    """Return whether rows differ in a detail that a person keeps, or have two posts in one year."""
+    if {"honorific", "other_detail"}.intersection(differing):
+        return True
+    posts = {(entry.values["year"], entry.values["post"].casefold()) for entry in group if entry.values["post"]}
+    return "post" in differing and len(posts) > len({year for year, _ in posts})

@@ -1,0 +1,127 @@
+"""Routes that import a province's earlier awards, ratings and initiatives, and undo such an import."""
+
+from typing import Annotated
+
+from fastapi import Query
+from starlette.concurrency import run_in_threadpool
+
+from api.features.history_import.review import HistoryList
+from api.features.history_import.schemas import (
+    HistoryImportStatus,
+    HistoryListBody,
+    HistoryUndoBody,
+    ImportedAwardCounts,
+)
+from api.features.list_import.list_preview import ListPreview, RowFilter
+from api.features.list_import.list_review import ListSource
+from api.features.list_import.routes import PREVIEW_EXAMPLE, Importer
+from api.routes.query_params import YearOrDefault
+from api.schemas.examples import example_receipt
+from api.schemas.responses import Listed
+from api.web.auth.identity import IdempotencyKey
+from api.web.openapi import build_database_act_openapi_args, build_list_route_openapi_args, build_route_openapi_args
+from api.web.routing import create_json_router
+from suyton.adapters.features.history_import.store import RecordToReview
+from suyton.domain.audit import Receipt
+from suyton.domain.features.history_import.model import STARTED, UNDO_STARTED, HistoryImport, ImportStage
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.rules.terms import SubjectKind
+
+router = create_json_router(tags=["lists"])
+
+_READING_PROBLEMS = ("not_authorised", "fact_invalid", "unknown", "document_missing", "store_away", "checker_busy")
+_STATUS = HistoryImportStatus("h-4f1c0a9e27", ImportStage.IMPORTING, "9f" * 32, False, 12, 40, 5200, 610, 0)
+_TO_REVIEW = RecordToReview(Subject("3f2a9c41d07b", SubjectKind.INDIVIDUAL, "Lê Văn An", "son-ha", "so-noi-vu"), None)
+_CHAIN = f"history_import:{_STATUS.id}"
+RECORDS_PER_PAGE = 200
+
+
+def _prepare_list(ctx: Importer, body: HistoryListBody) -> tuple[HistoryList, HistoryImport | None]:
+    """Return the list, and the import whose file it is."""
+    earlier = ctx.acts.history.get_visible_progress(ctx.visibility, body.again).case if body.again else None
+    source = ListSource(earlier.file) if earlier else body.source
+    return HistoryList(ctx, source, body.mapping.to_mapping(), body.complete_from, body.complete_to), earlier
+
+
+@router.post(
+    "/history-imports/preview",
+    **build_route_openapi_args("Preview a list of earlier awards", PREVIEW_EXAMPLE, *_READING_PROBLEMS),
+)
+def preview_history_import(body: HistoryListBody, ctx: Importer) -> ListPreview:
+    """Show how the list is read, with a page of its rows, and count what it would add. This changes nothing."""
+    listed, earlier = _prepare_list(ctx, body)
+    return listed.check(RowFilter(body.show, body.find, body.page), earlier).preview
+
+
+@router.post(
+    "/history-imports",
+    **build_database_act_openapi_args(
+        "Import earlier awards",
+        example_receipt(_CHAIN, STARTED, ImportStage.IMPORTING),
+        *_READING_PROBLEMS,
+        "list_faulty",
+        "list_changed",
+        "history_import_running",
+        status=201,
+    ),
+)
+async def import_history(body: HistoryListBody, ctx: Importer, key: IdempotencyKey) -> Receipt:
+    """Start to import up to 110,000 rows, as the standing body. Poll the import until `is_finished` is true."""
+    listed, _ = await run_in_threadpool(_prepare_list, ctx, body)
+    if receipt := await listed.find_start_receipt(key):
+        return receipt
+    return await listed.start_import(await run_in_threadpool(listed.check), key, body.confirms)
+
+
+@router.get("/history-imports", **build_list_route_openapi_args("Imports of earlier awards", _STATUS))
+def list_history_imports(ctx: Importer) -> Listed[HistoryImportStatus]:
+    """List the province's imports, newest first, for its central offices."""
+    is_readable = ctx.visibility.can_read_whole_province(ctx.province_id)
+    found = ctx.database.history_imports.list_imports(ctx.province_id) if is_readable else []
+    return Listed(items=[HistoryImportStatus.from_progress(one) for one in found])
+
+
+@router.get(
+    "/history-imports/{import_id}", **build_route_openapi_args("An import of earlier awards", _STATUS, "unknown")
+)
+def get_history_import(import_id: str, ctx: Importer) -> HistoryImportStatus:
+    """Get the progress of an import, or of its undo."""
+    return HistoryImportStatus.from_progress(ctx.acts.history.get_visible_progress(ctx.visibility, import_id))
+
+
+@router.get(
+    "/history-imports/{import_id}/records-to-review",
+    **build_list_route_openapi_args("Imported records to review", _TO_REVIEW, "unknown"),
+)
+def list_imported_records_to_review(
+    import_id: str, ctx: Importer, page: Annotated[int, Query(ge=1, le=10_000, description="From 1.")] = 1
+) -> Listed[RecordToReview]:
+    """List, 200 to a page, the records that were kept apart from a possible namesake or have no unit."""
+    case = ctx.acts.history.get_visible_progress(ctx.visibility, import_id).case
+    offset = (page - 1) * RECORDS_PER_PAGE
+    return Listed(items=ctx.database.history_imports.list_records_to_review(case, offset, RECORDS_PER_PAGE))
+
+
+@router.post(
+    "/history-imports/{import_id}/undo",
+    **build_database_act_openapi_args(
+        "Undo an import of earlier awards",
+        example_receipt(_CHAIN, UNDO_STARTED, ImportStage.UNDOING),
+        "not_authorised",
+        "unknown",
+        "wrong_stage",
+        "reason_missing",
+    ),
+)
+async def undo_history_import(import_id: str, body: HistoryUndoBody, ctx: Importer, key: IdempotencyKey) -> Receipt:
+    """Start to strike the import's facts, reopen its years, and delete its records unless they were used since."""
+    return await ctx.acts.history.undo_import(ctx.actor, import_id, key, body.reason)
+
+
+@router.get(
+    "/statistics/imported-awards",
+    **build_route_openapi_args("Imported awards of a year", ImportedAwardCounts(2023, {"advanced_worker": 4120})),
+)
+def count_imported_awards(year: YearOrDefault, ctx: Importer) -> ImportedAwardCounts:
+    """Count the imported awards that the caller may read. All other statistics leave them out."""
+    return ImportedAwardCounts(year, ctx.database.history_imports.count_imported_awards(year, ctx.visibility))

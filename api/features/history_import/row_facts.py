@@ -1,0 +1,396 @@
+"""Reads the facts of one row of a list of earlier awards, each with its year and decision."""
+
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import lru_cache
+
+from api.features.history_import.labels import (
+    AWARD,
+    BODY,
+    DAY,
+    DECISION,
+    DETAILS,
+    FACTS,
+    GIVER,
+    INITIATIVE,
+    NUMBER,
+    RATING,
+    YEAR,
+    read_giver_remark,
+    read_headings,
+)
+from suyton.adapters.spreadsheets.column_guesses import NO_TICK, TICK
+from suyton.adapters.spreadsheets.headings import normalize_heading_text
+from suyton.adapters.spreadsheets.list_format import RowPart
+from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK
+from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
+from suyton.domain.features.history_import.phrases import (
+    guess_rating,
+    read_decision_symbol,
+    says_revoked,
+    says_there_is_none,
+    split_decision,
+    split_into_decisions,
+    take_years,
+)
+from suyton.domain.record.earlier_awards import BODY_MARK, count_awards, depends_on_giver, find_award_name, is_body_name
+from suyton.domain.text.office_phrases import normalize_award_phrase
+from suyton.domain.text.phrases import find_all, match_start, trim
+from suyton.domain.text.readings import Reading, get_value
+
+
+@lru_cache(4096)
+def split_award_cell(text: str) -> list[str]:
+    """Split a cell into one text for each award, each with the years that it shares with others."""
+    pieces: list[str] = []
+    for line in _split_where_an_award_follows(text, r"\n|;"):
+        starts_with_year = bool(re.match(r"\W*(?i:n[ăa]m( h[ọo]c)? |nh )?\d{4}", line))
+        # In “2021: LĐTT, 2022, 2023: CSTĐCS”, each group of years begins anew.
+        groups = re.split(r"(?<=[^\d\s]), (?=(?i:n[ăa]m )?\d{4})", line) if starts_with_year else [line]
+        for group in groups:
+            awards = _split_where_an_award_follows(group, r", |[+&/]| và | [-–] ", splits_before_year=False)
+            years = [take_years(split_decision(award).before)[0] for award in awards]
+            shared = years[0 if starts_with_year else -1] if sum(map(bool, years)) == 1 else ""
+            pieces += [
+                award if year or not shared else f"{shared}: {award}" for award, year in zip(awards, years, strict=True)
+            ]
+    return pieces
+
+
+def _split_where_an_award_follows(text: str, separators: str, *, splits_before_year: bool = True) -> list[str]:
+    first, *rest = re.split(f"({separators})", text)
+    pieces = [first]
+    for separator, piece in zip(rest[::2], rest[1::2], strict=True):
+        is_own = _names_fact(piece) or (
+            splits_before_year
+            and re.match(r"\W*(?i:n[ăa]m )?\d{4}\W+[^\W\d]", piece)
+            and not split_decision(piece).number
+        )
+        if is_own and (
+            _names_fact(pieces[-1]) or (splits_before_year and says_there_is_none(trim(take_years(pieces[-1])[1])))
+        ):
+            pieces.append(piece)
+        else:
+            pieces[-1] += separator + piece
+    return pieces
+
+
+def _names_fact(text: str) -> bool:
+    rest = trim(take_years(split_decision(text).before)[1])
+    return bool(find_award_name(text) or find_award_name(rest) or guess_rating(rest))
+
+
+@dataclass
+class Slot:
+    """The columns that together hold one kind of fact of a row."""
+
+    column: int
+    """The column of the award, rating or initiative; 0 if only its details have columns."""
+    kind: str
+    named: Mapping[str, str]
+    """The year, award, decision and awarding body that its headings name, by field id."""
+    details: dict[str, list[int]] = field(default_factory=dict)
+
+
+class RowFacts:
+    """Reads the facts of one row."""
+
+    def __init__(
+        self,
+        table: Table,
+        row: SheetRow,
+        texts: Mapping[int, str],
+        read_years: Callable[[str], Reading],
+        *,
+        heeds_revocations: bool = True,
+    ) -> None:
+        self._table, self._row, self._texts, self._read_years = table, row, texts, read_years
+        self._left_out: list[str] = []
+        self._heeds_revocations = heeds_revocations
+        self._is_revoked = False
+
+    def list_parts(self, slots: Sequence[Slot]) -> list[RowPart]:
+        found = [(slot, part) for slot in slots for part in self._read_slot(slot)]
+        found = self._copy_awards_to_ticked_years(found or self._take_award_of_group(slots))
+        for name in DETAILS:
+            for columns in dict.fromkeys(tuple(slot.details.get(name, ())) for slot, _ in found):
+                described = [(slot, part) for slot, part in found if tuple(slot.details.get(name, ())) == columns]
+                found = self._add_detail(name, columns, described, found) if columns else found
+        parts = [self._complete(slot, part) for slot, part in found]
+        parts = self._apply_remarks(_attach_initiatives(parts))
+        self._row.left_out = tuple(self._left_out)
+        if not parts and self._left_out:
+            self._row.reason = "revoked" if self._is_revoked else "no_award"
+        return parts
+
+    def _read_slot(self, slot: Slot) -> Iterator[RowPart]:
+        if not slot.column:
+            own = [
+                c
+                for columns in slot.details.values()
+                for c in columns
+                if self._table.header.texts.get(c) and read_headings(self._table.header.texts[c], False)
+            ]
+            is_filled = any(not NO_TICK.fullmatch(self._texts[c]) for c in own if c in self._texts)
+            if is_filled or (not slot.named and AWARD in self._row.inherited):
+                yield RowPart({AWARD: ""})
+            return
+        text = self._texts.get(slot.column, "")
+        if not text or NO_TICK.fullmatch(text):
+            return
+        if self._row.cells[slot.column].is_struck and self._heeds_revocations:
+            self._left_out.append(text)
+            self._is_revoked = True
+            return
+        for piece in [text] if slot.kind == INITIATIVE else split_award_cell(text):
+            if part := self._read_piece(slot, piece):
+                part.columns |= dict.fromkeys(part.texts, slot.column)
+                yield part
+
+    def _take_award_of_group(self, slots: Sequence[Slot]) -> list[tuple[Slot, RowPart]]:
+        """Guess that a row whose only award column is empty has the award of its title or group row."""
+        is_empty = len(slots) == 1 and slots[0].column not in self._texts and not slots[0].named
+        return [(slots[0], RowPart({AWARD: ""}, guessed={AWARD}))] if is_empty and AWARD in self._row.inherited else []
+
+    def _read_piece(self, slot: Slot, piece: str) -> RowPart | None:
+        """Read the part of a cell that is about one fact; return None for a remark."""
+        if slot.kind == INITIATIVE:
+            return None if says_there_is_none(piece) and len(piece.split()) < 3 else RowPart({INITIATIVE: piece})
+        decision = split_decision(piece)
+        years, rest = take_years(decision.before)
+        later_years, body = take_years(decision.after)
+        rest, body = trim(rest), trim(body)
+        if not rest and find_award_name(body):  # the decision comes first
+            rest, body = body, ""
+        is_revoked = says_revoked(piece) and self._heeds_revocations
+        if is_revoked or (says_there_is_none(rest) and not guess_rating(rest)):
+            self._left_out.append(trim(piece))
+            self._is_revoked |= is_revoked
+            return None
+        details = {YEAR: years or later_years, NUMBER: decision.number, DAY: decision.day, BODY: body}
+        texts = {name: text for name, text in details.items() if text}
+        if guess_rating(rest) or (slot.kind == RATING and not find_award_name(rest)):
+            return RowPart(texts | {RATING: rest or piece})
+        return RowPart(
+            texts | {AWARD: _choose_award_text(slot.named.get(AWARD, ""), rest, piece, has_details=bool(texts))}
+        )
+
+    def _copy_awards_to_ticked_years(self, found: list[tuple[Slot, RowPart]]) -> list[tuple[Slot, RowPart]]:
+        """Give the row's awards to the years that are only ticked, or only have a decision."""
+        lenders = [
+            (s, p) for s, p in found if s.column and YEAR not in s.named and YEAR not in p.texts and p.texts.get(AWARD)
+        ]
+        years = [slot for slot, _ in found if not slot.column and YEAR in slot.named and AWARD not in slot.named]
+        if not (lenders and years):
+            return found
+        lent = [
+            (
+                Slot(0, AWARD, {**lender.named, **slot.named}, lender.details | slot.details),
+                RowPart(dict(part.texts), dict(part.columns)),
+            )
+            for slot in years
+            for lender, part in lenders
+        ]
+        return [pair for pair in found if pair not in lenders and pair[0] not in years] + lent
+
+    def _add_detail(
+        self,
+        name: str,
+        columns: Sequence[int],
+        described: list[tuple[Slot, RowPart]],
+        found: list[tuple[Slot, RowPart]],
+    ) -> list[tuple[Slot, RowPart]]:
+        """Add a detail's cell to the facts that it describes; return all facts, which a cell with several may multiply."""
+        filled = [
+            c
+            for c in columns
+            if c in self._texts
+            and not (
+                NO_TICK.fullmatch(self._texts[c])
+                or (TICK.fullmatch(self._texts[c]) and name != NUMBER)
+                or self._texts[c] in "xX"
+            )
+        ]
+        if not filled:
+            return found
+        column, text = filled[0], self._texts[filled[0]]
+        is_doubtful = column in self._row.carried or any(self._texts[other] != text for other in filled)
+        parts = [part for _, part in described]
+        if name != YEAR:  # a decision beside an award and a rating is the award's
+            parts = [part for part in parts if AWARD in part.texts or name == "scope"] or parts
+        values = self._split_detail(name, text, parts)
+        if len(parts) == 1 and len(values) > 1:
+            slot = next(slot for slot, part in described if part is parts[0])
+            copies = self._multiply(parts[0], len(values), name)
+            found = [
+                pair for one in found for pair in ([(slot, copy) for copy in copies] if one[1] is parts[0] else [one])
+            ]
+            parts = copies
+        if len(values) == len(parts):
+            is_doubtful |= len(parts) > 1 and "\n" not in text
+        elif len(values) == 1:
+            parts = self._choose_parts_of_decision(parts) if name in DECISION else parts
+            is_doubtful |= name in DECISION and len(parts) > 1
+            values = values * len(parts)
+        else:
+            values = [UNCLEAR_MARK.join(values)] * len(parts)
+        for part, value in zip(parts, values, strict=True):
+            self._set_detail(part, name, value, column, is_doubtful=is_doubtful)
+        return found
+
+    def _split_detail(self, name: str, text: str, parts: Sequence[RowPart]) -> list[str]:
+        if name in {NUMBER, DAY}:
+            return split_into_decisions(text)
+        if name == BODY:
+            lines = text.split("\n")
+            return lines if len(lines) == len(parts) else [" ".join(lines)]
+        if (
+            name != YEAR
+            or len(parts) == 1
+            or (
+                len({part.columns.get(AWARD) or part.columns.get(RATING) for part in parts}) == len(parts)
+                and "\n" not in text
+            )
+        ):
+            return [text]
+        years = get_value(self._read_years(text)).split(", ")
+        lines = re.split(r"\n|[,;] ?", text)
+        return lines if len(years) > 1 and not all(YEAR in part.texts for part in parts) else [text]
+
+    def _multiply(self, part: RowPart, count: int, name: str) -> list[RowPart]:
+        """Copy a fact for each of its decisions, giving each copy one of its years if they are as many."""
+        years = get_value(self._read_years(part.texts.get(YEAR, ""))).split(", ")
+        if 1 < len(years) != count:
+            return [part]
+        own_years = [{YEAR: year} for year in years] if len(years) == count else [{}] * count
+        return [RowPart(part.texts | year, dict(part.columns), set(part.guessed)) for year in own_years]
+
+    def _choose_parts_of_decision(self, parts: list[RowPart]) -> list[RowPart]:
+        """Choose the awards that a row's one decision can have given: the province's, or a unit's own."""
+        numbers = (self._texts.get(c, "") for c, name in self._table.columns.items() if name == NUMBER)
+        symbol = read_decision_symbol(split_decision(next(filter(None, numbers), "")).number).upper()
+        if len(parts) < 2 or not symbol:
+            return parts
+        is_higher = symbol.startswith(("UB", "CT", "TTG", "B"))
+        return [part for part in parts if _is_higher_award(part.texts.get(AWARD, "")) == is_higher] or parts
+
+    def _set_detail(self, part: RowPart, name: str, text: str, column: int, *, is_doubtful: bool) -> None:
+        details = {name: text}
+        if name in DECISION and UNCLEAR_MARK not in text:
+            decision = split_decision(text)
+            if decision.number or (decision.day and name != DAY):
+                before = trim(decision.before)
+                is_number = name == NUMBER and not decision.number and before[:1].isdigit()
+                body = decision.after or ("" if is_number else before)
+                is_body = is_body_name(body) or name == BODY
+                details = {
+                    NUMBER: before if is_number else decision.number,
+                    DAY: decision.day,
+                    BODY: body if is_body else "",
+                }
+                is_doubtful |= bool(body) and not is_body
+        for key, value in details.items():
+            if not value:
+                continue
+            own = part.texts.get(key)
+            if own and key == YEAR and get_value(self._read_years(own)) not in {"", get_value(self._read_years(value))}:
+                part.texts[key] = own + UNCLEAR_MARK + value
+            elif not own or key in {name, YEAR}:
+                part.texts[key], part.columns[key] = value, column
+                part.guessed |= {key} if is_doubtful else set()
+
+    def _complete(self, slot: Slot, part: RowPart) -> RowPart:
+        """Fill in what the row does not say from the headings, and from the rows above the table."""
+        texts, context = part.texts, {**self._row.inherited, **slot.named}
+        if AWARD in texts:
+            texts[AWARD] = texts[AWARD] or context.get(AWARD, "")
+            self._inherit_decision(part, context.get(NUMBER, ""))
+            is_open = depends_on_giver(texts[AWARD]) and not texts.get(BODY)
+            remarked = self._find_giver_in_remarks() if is_open else ""
+            texts[GIVER] = remarked or context.get(GIVER, "")
+            part.guessed |= {AWARD} if remarked else set()
+        elif INITIATIVE in texts:
+            texts.setdefault("scope", context.get("scope", ""))
+            self._inherit_decision(part, context.get(NUMBER, ""))
+        if YEAR in slot.named and part.columns.get(YEAR) != slot.column:
+            texts[YEAR] = slot.named[YEAR]
+        elif not texts.get(YEAR):
+            texts[YEAR] = context.get(YEAR, "") if YEAR not in slot.details else ""
+            if not get_value(self._read_years(texts[YEAR])) and texts.get(DAY):
+                texts[YEAR] = texts[DAY]
+                part.columns |= {YEAR: part.columns[DAY]} if DAY in part.columns else {}
+        part.texts = dict.fromkeys((*FACTS, *DETAILS), "") | texts
+        return part
+
+    def _find_giver_in_remarks(self) -> str:
+        headings = {
+            c: " ".join(self._table.header.texts.get(c, ())) for c in self._texts if c not in self._table.columns
+        }
+        remarks = (
+            self._texts[c]
+            for c, text in headings.items()
+            if not text or find_all("ghi chú", normalize_heading_text(text))
+        )
+        return next(filter(None, map(read_giver_remark, remarks)), "")
+
+    def _inherit_decision(self, part: RowPart, label: str) -> None:
+        decision, own = split_decision(label), part.texts
+        if label and own.get(NUMBER, decision.number) == decision.number and own.get(DAY, decision.day) == decision.day:
+            body = decision.after if is_body_name(decision.after) else ""
+            own |= {NUMBER: decision.number, DAY: decision.day, BODY: own.get(BODY) or _trim_body(body)}
+
+    def _apply_remarks(self, parts: list[RowPart]) -> list[RowPart]:
+        """Skip the row's award if a remark says that it was revoked. If the row has several, ask which."""
+        beside = (text for column, text in self._texts.items() if self._table.columns.get(column) in {None, *DETAILS})
+        remark = next(filter(says_revoked, beside), "")
+        awards = [part for part in parts if part.texts[AWARD]]
+        if not (remark and awards and self._heeds_revocations):
+            return parts
+        if len(awards) > 1:
+            for part in awards:
+                part.texts[AWARD] += f" ({part.texts[YEAR]}){UNCLEAR_MARK}{remark}"
+            return parts
+        self._left_out.append(f"{awards[0].texts[AWARD]}: {remark}")
+        self._is_revoked = True
+        return [part for part in parts if part is not awards[0]]
+
+
+def _trim_body(body: str) -> str:
+    return trim(re.sub(r"\).*", "", body))
+
+
+def _is_higher_award(text: str) -> bool:
+    words = normalize_award_phrase(text)
+    return not find_all("cơ sở|tiên tiến|giấy khen", words)
+
+
+def _choose_award_text(heading: str, rest: str, piece: str, *, has_details: bool) -> str:
+    """Return the award of a cell, whose ``heading`` may name one. ``rest`` is the cell without year and decision."""
+    if count_awards(rest) or not heading:
+        return "" if TICK.fullmatch(rest) or (has_details and not rest) else rest or piece
+    if not rest or TICK.fullmatch(rest):
+        return heading
+    if depends_on_giver(heading) and (
+        is_body_name(rest) or match_start("cơ sở|toàn quốc", normalize_heading_text(rest))
+    ):
+        return heading + BODY_MARK + rest
+    return f"{heading} {rest}" if match_start("hạng", normalize_heading_text(rest)) else heading + UNCLEAR_MARK + rest
+
+
+def _attach_initiatives(parts: list[RowPart]) -> list[RowPart]:
+    """Put a rating and an initiative into the entry of the row's first award of the same year."""
+    joined: list[RowPart] = []
+    for part in sorted(parts, key=lambda one: not one.texts[AWARD]):
+        own = [name for name in FACTS if part.texts[name]]
+        alike = (
+            one for one in joined if one.texts[YEAR] == part.texts[YEAR] and not any(one.texts[name] for name in own)
+        )
+        host = next(alike, None) if own and not part.texts[AWARD] else None
+        if host is None:
+            joined.append(part)
+            continue
+        moved = (*own, "scope") if INITIATIVE in own else own
+        host.texts |= {name: part.texts[name] for name in moved}
+        host.columns |= {name: part.columns[name] for name in moved if name in part.columns}
+    return joined

@@ -1,0 +1,92 @@
+"""Converts the entries of a list of earlier awards to rows of facts, and finds their errors."""
+
+from collections import defaultdict
+from collections.abc import Iterator
+from datetime import date
+from functools import cache
+
+from api.features.history_import.setting import HistorySetting, UnitFinder
+from api.features.list_import.import_steps import find_long_or_unprintable_cells
+from suyton.adapters.spreadsheets.list_format import ListEntry
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.domain.errors import FactInvalid
+from suyton.domain.features.history_import.phrases import is_day_before_period, names_disciplinary_measure
+from suyton.domain.features.history_import.plan import HistoryRow, ListedFact
+from suyton.domain.record.identity import SubjectIdentity
+from suyton.domain.record.record import Honour, Initiative, Rating, RatingLevel, build_initiative_id, check_fact_content
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, SubjectKind
+from suyton.domain.text.written_dates import convert_to_day, convert_to_stored_birth
+
+
+class HistoryRowReader:
+    """Reads one entry after another, and collects their errors in `faults`."""
+
+    def __init__(self, setting: HistorySetting, units: UnitFinder) -> None:
+        self.faults: list[CellError] = []
+        self._setting, self._units = setting, units
+        self._names_discipline = cache(names_disciplinary_measure)
+        # Only people are told from the rest: a list rarely says whether a collective is an enterprise.
+        self._recipients: defaultdict[str, set[bool]] = defaultdict(set)
+        for award in setting.awards:
+            self._recipients[award.id] |= {kind is SubjectKind.INDIVIDUAL for kind in award.subjects}
+
+    def read_row(self, entry: ListEntry) -> HistoryRow | None:
+        """Return the entry's row, or None if it has errors."""
+        values, day = entry.values, convert_to_day(entry.values["decided_on"])
+        faults = [*self._find_cell_errors(entry, day), *entry.faults, *find_long_or_unprintable_cells(entry)]
+        self.faults += faults
+        if faults:
+            return None
+        identity, is_unit = self._identify(entry)
+        facts = tuple(self._build_facts(entry, identity.unit_id, int(values["year"]), day))
+        try:
+            for content in facts:
+                check_fact_content(content, self._setting.today)
+        except FactInvalid as error:
+            self.faults.append(entry.build_cell_error("name", f"error.{error.code}", **error.facts))
+            return None
+        return HistoryRow(identity, facts, is_unit)
+
+    def _identify(self, entry: ListEntry) -> tuple[SubjectIdentity, bool]:
+        """Return whom an entry names, and whether that is a unit itself."""
+        values = entry.values
+        kind, unit_id = SubjectKind(values["subject_kind"]), values["unit"] or self._setting.province.id
+        if kind not in NON_UNIT_SUBJECT_KINDS and self._units.find_unit(values["name"]) == unit_id:
+            return SubjectIdentity(unit_id, kind, self._setting.unit_names[unit_id][0]), True
+        workplace = values["workplace"] or (None if "workplace" in entry.lacking else "")
+        birth = convert_to_stored_birth(values["birth"])
+        return SubjectIdentity(unit_id, kind, values["name"], workplace, birth, values["staff_number"]), False
+
+    def _find_cell_errors(self, entry: ListEntry, day: date | None) -> Iterator[CellError]:
+        values = entry.values
+        needed = ["name", "subject_kind", "year", *(["scope"] if values["initiative"] else [])]
+        missing = [name for name in needed if not (values[name] or entry.faults)]
+        yield from (entry.build_cell_error(name, "fault.missing") for name in missing[:1])
+        has_year = values["year"] and (values["award"] or values["rating"])
+        if day and has_year and is_day_before_period(day, int(values["year"]), entry.texts["year"]):
+            given = {"given": values["decided_on"], "period": values["year"]}
+            yield entry.build_cell_error("decided_on", "cell_fault.decided_too_early", **given)
+        award, is_person = values["award"], values["subject_kind"] == SubjectKind.INDIVIDUAL
+        if self._names_discipline(written := award or (entry.texts["award"] if entry.faults else "")):
+            yield entry.build_cell_error("award", "cell_fault.discipline_as_award", given=written)
+        elif values["subject_kind"] and award in self._recipients and is_person not in self._recipients[award]:
+            sentence = "cell_fault.award_not_for_people" if is_person else "cell_fault.award_only_for_people"
+            yield entry.build_cell_error("award", sentence, name=values["name"])
+
+    def _build_facts(self, entry: ListEntry, unit_id: str, year: int, day: date | None) -> Iterator[ListedFact]:
+        values = entry.values
+        number, body, award = values["decision_number"], values["decided_by"], values["award"]
+        initiative_ids: tuple[str, ...] = ()
+        if name := " ".join(values["initiative"].split()):
+            initiative_ids = (build_initiative_id(name, unit_id),)
+            # An initiative counts for the year of its row. Beside an award, the decision is the award's.
+            recognised_on = (
+                day if day and day.year == year and not award else min(date(year, 12, 31), self._setting.today)
+            )
+            own_number, own_body = ("", "") if award else (number, body)
+            yield Initiative(initiative_ids[0], name, values["scope"], recognised_on, own_number, decided_by=own_body)
+        if award:
+            kind = CommendationKind(values["kind"] or CommendationKind.MERIT)
+            yield Honour(award, year, kind, "", initiative_ids, number, day, decided_by=body)
+        if values["rating"]:
+            yield Rating(year, RatingLevel(values["rating"]))

@@ -1,0 +1,57 @@
+"""Keeps the checks of long lists running while their page shows the progress and reloads."""
+
+import threading
+import time
+from collections.abc import Callable
+from concurrent.futures import Future
+
+from api.features.history_import.check import CheckedHistory, CheckStep
+
+WAIT_SECONDS = 3
+"""How long a request waits for the result before it shows the progress instead."""
+KEPT_SECONDS = 600
+"""How long a check is kept whose result nobody fetches."""
+
+Check = Callable[[Callable[[CheckStep], object]], CheckedHistory]
+
+
+class _RunningCheck:
+    def __init__(self, key: str, check: Check) -> None:
+        self.key, self.step, self.started_at = key, CheckStep.OPENING, time.monotonic()
+        self.result: Future[CheckedHistory] = Future()
+        threading.Thread(target=self._run, args=[check], daemon=True).start()
+
+    def _run(self, check: Check) -> None:
+        try:
+            self.result.set_result(check(self._begin_step))
+        except Exception as error:
+            self.result.set_exception(error)
+
+    def _begin_step(self, step: CheckStep) -> None:
+        self.step = step
+
+
+class RunningChecks:
+    """The latest check of each user in this process. If a reload reaches another process, that one checks anew."""
+
+    def __init__(self) -> None:
+        self._checks: dict[str, _RunningCheck] = {}
+        self._lock = threading.Lock()
+
+    def wait_for_check(self, account_id: str, key: str, check: Check) -> CheckedHistory | CheckStep:
+        """Start the check unless it runs under this key; return its result once, or else the step that it is at."""
+        with self._lock:
+            self._checks = {
+                id_: one for id_, one in self._checks.items() if time.monotonic() < one.started_at + KEPT_SECONDS
+            }
+            running = self._checks.get(account_id)
+            if running is None or running.key != key:
+                running = self._checks[account_id] = _RunningCheck(key, check)
+        try:
+            running.result.exception(WAIT_SECONDS)
+        except TimeoutError:
+            return running.step
+        with self._lock:
+            if self._checks.get(account_id) is running:
+                del self._checks[account_id]
+        return running.result.result()

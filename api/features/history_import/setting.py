@@ -1,0 +1,121 @@
+"""The picklable data of a province that is needed to read its lists of earlier awards, and the lookup of its units."""
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from functools import cache
+
+from api.features.list_import.context import ImportContext
+from suyton.domain.names import fold_for_search
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.text.office_phrases import is_unit_name
+from suyton.domain.text.phrases import match_start, normalize_phrase
+from suyton.domain.text.readings import Read, Reading, get_value, read_as_guess
+from suyton.domain.units.organisation import Province, get_responsible_province
+from suyton.wording import LANGUAGES, Language, Wording
+
+_POSTS_LIKE_UNITS = r"cán bộ|(tổ|đội|trạm|hạt|chi cục|cục|viện) (trưởng|phó)|thanh tra viên|hộ (sinh|lý|tịch)|hội viên"
+
+
+@dataclass(frozen=True)
+class HistorySetting:
+    """A province's names, units and awards, with the day and the user's language."""
+
+    province: Province
+    province_names: Sequence[str]
+    """Its own name, and those of the provinces that were merged into it."""
+    unit_names: Mapping[str, Sequence[str]]
+    """All names that each unit has had, today's first. Active units come before ended ones."""
+    parent_ids: Mapping[str, str]
+    awards: Sequence[AwardRule]
+    today: date
+    language: Language
+    wording: Wording
+
+    @property
+    def languages(self) -> list[Language]:
+        return sorted(LANGUAGES, key=lambda language: language != self.language)
+
+    def say(self, key: str, /, **facts: object) -> str:
+        return self.wording.format_message(self.language, key, **facts)
+
+    def get_label(self, vocabulary: str, code: object) -> str:
+        return self.wording.get_label(self.language, vocabulary, str(code))
+
+
+def load_history_setting(ctx: ImportContext, province: Province) -> HistorySetting:
+    names, provinces = ctx.name_lookup, ctx.name_lookup.provinces_by_id
+    own = [one for one in provinces if get_responsible_province(provinces, one).id == province.id]
+    unit_ids = sorted(ctx.database.records.list_unit_ids(own), key=lambda one: (not names.is_unit_active(one), one))
+    histories = {one: names.unit_histories.by_id[one] for one in unit_ids}
+    return HistorySetting(
+        province,
+        [provinces[one].name for one in own],
+        {one: (names.get_unit_name(one), *filter(None, histories[one].all_names)) for one in unit_ids},
+        {one: history.parent_id for one, history in histories.items()},
+        [award for pack in ctx.rulebooks.in_force(province.id).packs() for award in pack.awards],
+        ctx.today,
+        ctx.language,
+        Wording(ctx.wording.sentences),
+    )
+
+
+class UnitFinder:
+    """Finds a province's units, also ended ones, by any name that they have had."""
+
+    def __init__(self, setting: HistorySetting) -> None:
+        self._parent_ids = setting.parent_ids
+        self._suffix = re.compile(f" ({'|'.join(map(normalize_phrase, setting.province_names))})$")
+        # A name that two units have had means the one that has it now.
+        named = [(self._build_key(name), id_) for id_, names in setting.unit_names.items() for name in names]
+        self._ids = dict(reversed(named))
+        self._ids_without_accents = {fold_for_search(key): id_ for key, id_ in reversed(named)}
+        self.read_unit = cache(self._read_unit)
+        self.split_workplace = cache(self._split_workplace)
+        self.split_post = cache(self._split_post)
+
+    def _build_key(self, name: str) -> str:
+        """Build a key without punctuation, “và” and the province's name, so that “Sở GDĐT” is “Sở GD&ĐT”."""
+        words = self._suffix.sub(" tỉnh", normalize_phrase(name, {"ubnd": "ủy ban nhân dân"}))
+        return "".join(word for word in words.split() if word not in {"và", "va"})
+
+    def _read_unit(self, name: str) -> Reading:
+        """Read a unit's name. “Sở Y tế tỉnh” is “Sở Y tế”, but “Thanh tra” need not be “Thanh tra tỉnh”."""
+        key = self._build_key(name)
+        if unit_id := self._ids.get(key) or self._ids.get(key.removesuffix("tỉnh")):
+            return Read(unit_id)
+        shortened = self._ids.get(f"{key}tỉnh", "") if len(name.split()) > 2 else ""
+        return read_as_guess(shortened or self._ids_without_accents.get(key, ""))
+
+    def find_unit(self, name: str) -> str:
+        return get_value(self.read_unit(name))
+
+    def _split_workplace(self, text: str) -> tuple[str, str]:
+        """Split “Phòng Kế hoạch, Sở Y tế” into the workplace and the name of its innermost unit, which may be empty."""
+        if self.find_unit(text):
+            return "", text
+        for separator in list(re.finditer(r", ?| [-–] | (trực )?thuộc | \(| (?=Sở )", text))[:10]:
+            place, unit = text[: separator.start()], text[separator.end() :].rstrip(")")
+            if unit_id := self.find_unit(unit):
+                inner_place, inner = self.split_workplace(place)
+                return (
+                    (inner_place, inner)
+                    if inner and self._parent_ids[self.find_unit(inner)] == unit_id
+                    else (place, unit)
+                )
+        return text, ""
+
+    def _split_post(self, text: str) -> tuple[str, str]:
+        """Split “Giáo viên Trường A, Sở B” into the post and the place of work. Either may be empty."""
+        for word in list(re.finditer(r"\w+", text))[:30]:
+            before, rest = text[: word.start()], text[word.start() :]
+            if re.search(r"(?i)(^|, )(phó |quyền )?(chánh|trưởng|phó) $", before) and not self.find_unit(rest):
+                continue  # “Chánh Văn phòng” is one post
+            if (
+                word[0][0].isupper()
+                and is_unit_name(rest)
+                and not match_start(_POSTS_LIKE_UNITS, normalize_phrase(rest))
+            ) or self.find_unit(rest):
+                return re.sub(r"(?:[ ,;:(–-]|\b(?:tại|thuộc|công tác)\b)+$", "", before), rest
+        return text, ""

@@ -1,0 +1,93 @@
+"""Reads a list's source and mapping from the form of its preview (`parts/list_preview.html`).
+
+A browser sends every control, changed or not. Only what differs from the reader's guess becomes a
+correction, so that choosing another header row gives new guesses for the columns.
+"""
+
+from collections.abc import Iterable, Sequence
+from itertools import groupby
+
+from api.features.list_import.list_preview import RowFilter, RowState
+from api.features.list_import.list_review import ListReview, ListSource
+from api.pages.base.forms import PASTED_TABLE_FIELD, Form, FormError, parse_count_or_none
+from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping
+from suyton.domain.documents import DocumentReference
+
+MAX_RANGE_ROWS = 100_000
+
+
+def read_spreadsheet_and_mapping(
+    form: Form, papers: Sequence[DocumentReference], paper_kind: str
+) -> tuple[ListSource, ListMapping]:
+    """Read the spreadsheet and its column mapping; a new upload wins over pasted cells, these over a kept file."""
+    is_uploaded = any(kind == paper_kind for kind, _ in form.uploads_with_paper_kind)
+    pasted = "" if is_uploaded else "".join(form.get_all_values(PASTED_TABLE_FIELD)).lstrip("\r\n").rstrip()
+    if pasted:
+        form.stored[:] = [one for one in form.stored if one.kind != paper_kind]
+    source = ListSource(next((one for one in papers if one.kind == paper_kind and not pasted), None), pasted)
+    is_same_list = form.get_text("source") == source.content_hash
+    numbers = filter(None, map(parse_count_or_none, form.get_all_values("table") if is_same_list else ()))
+    tables = (_read_sheet_layout_corrections(form, number) for number in dict.fromkeys(numbers))
+    answers: dict[str, dict[str, str]] = {}
+    for question, answer in zip(form.get_all_values("question"), form.get_all_values("answer"), strict=False):
+        name, _, text = question.partition(":")
+        if answer.strip():
+            answers.setdefault(name, {})[text] = answer.strip()
+    changed = tuple(table for table in tables if table != TableMapping(table.table))
+    is_unticked = form.get_text("fix_capitals.guess") and not form.get_text("fix_capitals")
+    return source, ListMapping(changed, answers, fix_capitals=not is_unticked)
+
+
+def read_row_filter(form: Form) -> RowFilter:
+    state = next((one for one in RowState if one == form.get_text("show")), None)
+    return RowFilter(state, form.get_text("find"), parse_count_or_none(form.get_text("page")) or 1)
+
+
+def read_previewed_hashes(form: Form) -> set[str]:
+    return set(form.get_all_values("confirms")) - {"preview"}  # which marks even an empty preview
+
+
+async def check_preview_unchanged(form: Form, review: ListReview) -> None:
+    """Raise FormError if the form confirms a preview that showed another result."""
+    is_confirmed = form.is_review_confirmation and not form.asks_for_review
+    if is_confirmed and await review.differs_from_preview(form.idempotency_key, read_previewed_hashes(form)):
+        raise FormError("plan_changed")
+
+
+def _read_sheet_layout_corrections(form: Form, table_number: int) -> TableMapping:
+    prefix = f"table.{table_number}."
+
+    def read_number_if_not_guessed(name: str) -> int | None:
+        given = form.get_text(prefix + name)
+        return None if given == form.get_text(f"{prefix}{name}.guess") else parse_count_or_none(given)
+
+    is_read = bool(form.get_text(f"{prefix}is_read"))
+    guessed = _parse_ranges(form.get_text(f"{prefix}rows.guess"))
+    ticked = set(filter(None, map(parse_count_or_none, form.get_all_values(f"{prefix}rows"))))
+    columns = form.get_fields_with_prefix(f"{prefix}column.")
+    return TableMapping(
+        table=table_number,
+        is_read=None if is_read == bool(form.get_text(f"{prefix}is_read.guess")) else is_read,
+        header_row=read_number_if_not_guessed("header_row"),
+        last_row=read_number_if_not_guessed("last_row"),
+        columns={letter: name for letter, name in columns.items() if name},
+        rows={row: row in ticked for row in sorted(ticked ^ guessed)},
+    )
+
+
+def format_ranges(numbers: Iterable[int]) -> str:
+    """Write ascending numbers as `5-9 12-12`, so that a long list needs only one hidden field."""
+    runs = groupby(enumerate(numbers), lambda pair: pair[1] - pair[0])
+    members = ([number for _, number in run] for _, run in runs)
+    return " ".join(f"{run[0]}-{run[-1]}" for run in members)
+
+
+def _parse_ranges(text: str) -> set[int]:
+    numbers: set[int] = set()
+    room = MAX_RANGE_ROWS
+    for written in text.split():
+        first, _, last = written.partition("-")
+        run = range(parse_count_or_none(first) or 1, (parse_count_or_none(last) or 0) + 1)[:room]
+        room -= len(run)
+        numbers.update(run)
+    return numbers

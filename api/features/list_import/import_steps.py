@@ -1,0 +1,253 @@
+"""The plan of a spreadsheet import: its steps, ambiguous names and errors."""
+
+from collections.abc import Container, Coroutine, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import UTC, datetime
+from functools import partial
+from typing import Any
+
+from api.features.list_import.context import ImportContext
+from api.services.bulk_act_id import derive_bulk_act_id
+from api.services.queries.finding_text import format_refusal_facts
+from api.services.skipped_rows import MAX_NAMES_SHOWN, Translator, format_cell_place, join_first_names_and_count_rest
+from api.services.text_limits import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
+from suyton.adapters.spreadsheets.list_format import ListEntry, Question
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.domain import person
+from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.bulk_acts import BulkAct
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import DomainError, NameHasLineBreak, SignUnprintable
+from suyton.domain.features.list_import.similar_names import SimilarUnitNames
+from suyton.domain.names import KnownNames, fix_all_caps
+from suyton.domain.procedure import Act
+from suyton.domain.request import Request
+from suyton.domain.units.organisation import Province
+from workflows.base.ids import build_update_id
+
+_HASHED_NAMES = {
+    "person": "admit_person",
+    "office": "do",
+    "unit": "found_units",
+    "kind": "classify_unit",
+    "parent": "set_unit_parent",
+    "bloc": "found_bloc",
+    "bloc_year": "rotate_bloc",
+}
+"""These and the keyword names are hashed into stored idempotency keys, so must never change."""
+_KEY_SUFFIX_LENGTH = 16
+
+
+@dataclass(frozen=True)
+class ListStep:
+    """One act of an import."""
+
+    kind: str
+    """A wording key under `list_step`, such as `unit`, `bloc` or `person`."""
+    names: tuple[str, ...]
+    act: partial[Coroutine[Any, Any, Receipt]]
+    """The call that does the act, with every argument but the idempotency key."""
+
+    @property
+    def content_hash(self) -> str:
+        """The hash by which a confirmation names the step that its preview showed."""
+        # Without the actor, whose state changes when they confirm with a passkey.
+        arguments = {
+            name: replace(value, actor=SYSTEM_ACTOR) if isinstance(value, Request) else value
+            for name, value in self.act.keywords.items()
+        }
+        return hash_user_input(self.kind, self.names, arguments)[:16]
+
+    async def run(self, key: str) -> Receipt:
+        """Do the act, under an idempotency key derived from `key` and the act's content."""
+        given = self.act.keywords
+        arguments = {"wanted": given["request"]} if self.kind == "person" else given
+        content = hash_user_input(_HASHED_NAMES[self.kind], arguments)
+        return await self.act(key=f"{key}.{content[:_KEY_SUFFIX_LENGTH]}")
+
+
+def count_done_steps(ctx: ImportContext, key: str) -> int:
+    """Count the steps that were run under an import's idempotency key."""
+    prefix = build_update_id(ctx.actor.account_id, f"{key}.")
+    keys = ctx.database.records.list_idempotency_keys(ctx.actor.account_id, prefix)
+    return len({one[: len(prefix) + _KEY_SUFFIX_LENGTH] for one in keys})  # a step may extend its key
+
+
+@dataclass(frozen=True)
+class AmbiguousName:
+    """An imported name that resembles an existing one; the user must say if they are the same."""
+
+    name: str
+    code: str
+    """The code of the existing name."""
+    known: str
+    answer: str = ""
+    """`code`, `NEW`, or empty while the user has not answered."""
+    is_nominee: bool = False
+    """Whether it is a nominee with the same name as one on record, rather than a unit or bloc."""
+
+
+@dataclass
+class ListOutcome:
+    """The complete plan of an import."""
+
+    steps: list[ListStep] = field(default_factory=list)
+    known: list[tuple[int, int]] = field(default_factory=list)
+    """The origins of the entries that change nothing."""
+    questions: dict[tuple[int, int], Question] = field(default_factory=dict)
+    """A question about an entry, by its origin."""
+    notes: dict[tuple[int, int], str] = field(default_factory=dict)
+    doubts: list[AmbiguousName] = field(default_factory=list)
+    faults: list[CellError] = field(default_factory=list)
+    skipped_blocs: list[str] = field(default_factory=list)
+    """New blocs that are only named in group rows, without leaders."""
+
+
+SAME_AS = "same_as"
+"""The field under which a mapping holds the answers about similar names."""
+NEW = "new"
+"""The answer that means “not the same as the existing name”."""
+
+
+class ImportNameMatcher:
+    """Matches imported names to codes, and records a `AmbiguousName` for each near match."""
+
+    def __init__(
+        self,
+        known: Mapping[str, Iterable[str]],
+        taken: Container[str],
+        province: Province,
+        answers: Mapping[str, str],
+        doubts: list[AmbiguousName],
+    ) -> None:
+        self._known = KnownNames(known)
+        self._similar = SimilarUnitNames(known, province.name)
+        self._names = {code: next(iter(names)) for code, names in known.items()}
+        self._taken, self._province_id = taken, province.id
+        self._answers, self._doubts = answers, doubts
+
+    def find_code(self, name: str) -> str:
+        """Return the existing or a new code for a name, and remember it for later rows."""
+        similar = (self._known.find_code_by_similar_name(name), *self._similar.find_codes(name))
+        alike = next((code for code in similar if code in self._names), "")  # stored, not just in an earlier row
+        if alike and not self._known.find_code_by_name(name):
+            given = self._answers.get(name, "")
+            answer = given if given in {alike, NEW} else ""
+            self._doubts.append(AmbiguousName(name, alike, self._names[alike], answer))
+            if answer == alike:
+                self._known.add_name(alike, name)
+        code = self._known.find_or_generate_code(name, self._taken, self._province_id)
+        self._known.add_name(code, name)
+        return code
+
+
+def build_dry_run_act(ctx: ImportContext) -> Act:
+    """Build an act with which to try the domain's rules on a plan, without recording anything.
+
+    It counts as confirmed with a passkey, which only the confirmation of the plan needs.
+    """
+    return Act("trial", replace(ctx.actor, is_unproved=False), ctx.now)
+
+
+def convert_refusal_to_cell_error(ctx: ImportContext, row: ListEntry, column: str, refusal: DomainError) -> CellError:
+    """Place a refusal at the cell that it concerns, or else in ``column``."""
+    column = next((name for name in refusal.concerns if name in row.places), column)
+    facts = format_refusal_facts(ctx.wording, ctx.language, refusal.facts)
+    return row.build_cell_error(column, f"error.{refusal.code}", **facts)
+
+
+def find_long_or_unprintable_cells(row: ListEntry) -> Iterator[CellError]:
+    for column, text in row.values.items():
+        most = MAX_TEXT_LENGTH if column == "summary" else MAX_LINE_LENGTH
+        if len(text) > most:
+            yield row.build_cell_error(column, "fault.text_too_long", most=str(most))
+        elif UNPRINTABLE.search(text):
+            yield row.build_cell_error(column, "fault.text_unprintable")
+
+
+def find_all_caps_name_errors(row: ListEntry, column: str, *, is_person: bool = False) -> Iterator[CellError]:
+    """Yield an error if the name in a cell is typed all in capitals."""
+    name = row.values[column]
+    better = fix_all_caps(name, is_person=is_person)
+    if better != name:
+        yield row.build_cell_error(column, "fault.in_capitals", better=better)
+
+
+def find_unprintable_name_errors(ctx: ImportContext, row: ListEntry, *columns: str) -> Iterator[CellError]:
+    """Yield an error for each name in a row that cannot be printed on a paper."""
+    for column in columns:
+        try:
+            ctx.check_name(row.values[column])
+        except (SignUnprintable, NameHasLineBreak) as refusal:
+            yield row.build_cell_error(column, f"error.{refusal.code}", **refusal.facts)
+
+
+MAX_FOREGROUND_IMPORT = 100
+"""An import with more new items than this runs in the background."""
+
+
+async def run_import_steps(
+    ctx: ImportContext,
+    kind: str,
+    key: str,
+    steps: Sequence[ListStep],
+    papers: tuple[DocumentReference, ...],
+    next_page: str,
+) -> Receipt | BulkAct | None:
+    """Run the import steps in order, in the background if there are many.
+
+    The plan has passed the rules of every step. After an interruption, the same list is planned
+    again without the steps that were done.
+    """
+    if sum(len(step.names) for step in steps) <= MAX_FOREGROUND_IMPORT:
+        receipts = [await step.run(key) for step in steps]
+        return receipts[-1] if receipts else None
+    if kind == "people":  # a background task cannot ask for the passkey
+        person.PROCEDURE.check_proved(ctx.actor)
+    names = {str(index): step.names[0] for index, step in enumerate(steps)}
+    many = BulkAct(
+        id=derive_bulk_act_id(ctx.actor.account_id, key),
+        account_id=ctx.actor.account_id,
+        act=f"enter_{kind}",
+        case_ids=tuple(names),
+        back=next_page,
+        beat_at=datetime.now(UTC),
+        names=names,
+        papers=papers,
+    )
+    await ctx.many_acts.start_bulk_act(many, lambda index, _: steps[int(index)].run(key), concurrency=1)
+    return many
+
+
+def summarize_steps_for_preview(ctx: ImportContext, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
+    """Yield the preview rows: each kind of step with its count and names."""
+    by_kind: dict[str, list[str]] = {}
+    doubtful = {one.name for one in outcome.doubts if not one.answer}
+    for step in outcome.steps:
+        if sure := [name for name in step.names if name not in doubtful]:
+            by_kind.setdefault(step.kind, []).extend(sure)
+    for kind, names in by_kind.items():
+        yield (
+            ctx.say(f"list_step.{kind}", count=len(names)),
+            join_first_names_and_count_rest(ctx, names, MAX_NAMES_SHOWN),
+        )
+    if outcome.skipped_blocs:
+        yield ctx.say("list.skipped_blocs"), "; ".join(outcome.skipped_blocs)
+    if outcome.known or not by_kind:
+        yield ctx.say("list_step.known"), str(len(outcome.known))
+
+
+def format_grouped_cell_errors(ctx: Translator, faults: Iterable[CellError]) -> list[str]:
+    """Format each distinct error once, with the cells in which it occurs."""
+    places: dict[str, list[str]] = {}
+    for one in faults:
+        places.setdefault(ctx.say(one.sentence, **one.facts), []).append(format_cell_place(ctx, one.place))
+    cells_by_message = {
+        message: join_first_names_and_count_rest(ctx, list(dict.fromkeys(cells)), MAX_CELLS_SHOWN)
+        for message, cells in places.items()
+    }
+    return [": ".join(filter(None, (cells, message))) for message, cells in cells_by_message.items()]
+
+
+MAX_CELLS_SHOWN = 5

@@ -1,0 +1,198 @@
+"""Reads a list with the user's mapping, plans its import, and carries it out once confirmed."""
+
+from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from io import BytesIO
+from typing import BinaryIO
+
+from api.features.list_import.context import ImportContext
+from api.features.list_import.import_steps import AmbiguousName, format_grouped_cell_errors
+from suyton.adapters.spreadsheets.cells import FileUnusable
+from suyton.adapters.spreadsheets.choice_lists import read_spreadsheet_list
+from suyton.adapters.spreadsheets.list_format import FilledList, ListFormat, Question
+from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping, SavedMapping
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.threads import run_in_threadpool
+from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.bulk_acts import BulkAct
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import DossierIncomplete, ListChanged, ListFaulty
+
+ImportResult = Receipt | BulkAct | None
+"""The last receipt, the progress of a background import, or None if nothing was new."""
+
+
+@dataclass(frozen=True)
+class ListSource:
+    """Where a list comes from: cells pasted from a spreadsheet, or else a stored file."""
+
+    file: DocumentReference | None = None
+    pasted: str = ""
+
+    @property
+    def is_given(self) -> bool:
+        return bool(self.file or self.pasted)
+
+    @property
+    def content_hash(self) -> str:
+        """Identifies the list to which row numbers and column letters refer."""
+        return hash_user_input(self.pasted.splitlines() or (self.file.sha256 if self.file else ""))[:16]
+
+    def open(self, ctx: ImportContext) -> BinaryIO:
+        if self.file and not self.pasted:
+            return ctx.file_access.open_file_for_user(ctx.actor, self.file.sha256, ctx.now)
+        # Without a tab there is one column, and its commas belong to the names.
+        return BytesIO(f"sep=\t\n{self.pasted}".encode())
+
+
+@dataclass
+class RowResult:
+    """The note and questions about one entry that result from planning its import."""
+
+    note: str = ""
+    is_known: bool = False
+    """Whether it adds nothing."""
+    questions: list[Question] = field(default_factory=list)
+    """The questions that arise only when the entry is compared with the records, or with other entries."""
+    similar_names: list[str] = field(default_factory=list)
+    """The names of the `AmbiguousName`s that concern it."""
+
+
+@dataclass(kw_only=True)
+class ListFindings:
+    """The errors, warnings and planned changes for a list's entries."""
+
+    faults: list[CellError] = field(default_factory=list)
+    summary: Sequence[tuple[str, str]] = ()
+    """Each kind of change, with those whom it concerns."""
+    hashes: Sequence[str] = ()
+    """A hash of each change, by which a confirmation names what its preview showed."""
+    results: Mapping[int, RowResult] = field(default_factory=dict)
+    """By the entry's position."""
+    warnings: Sequence[str] = ()
+    """What the user should know before confirming, though it is no error."""
+    similar_names: Sequence[AmbiguousName] = ()
+    missing_papers: Sequence[str] = ()
+
+    @property
+    def has_unresolved_similar_names(self) -> bool:
+        """Whether the user has yet to say if a name is the same as a similar known one."""
+        return any(not name.answer for name in self.similar_names)
+
+    @property
+    def is_ready(self) -> bool:
+        return not (self.faults or self.missing_papers or self.has_unresolved_similar_names)
+
+
+@dataclass(kw_only=True)
+class ListPlan(ListFindings):
+    """The findings about a list of proposals, people or units, and the way to import it."""
+
+    start: Callable[[str], Awaitable[ImportResult]]
+    """Carries the plan out under an idempotency key."""
+    count_started: Callable[[str], int]
+    """Counts the changes that an earlier request with this idempotency key has made or begun."""
+    papers: Sequence[str] = ()
+    """The kinds of paper that must be sent with the list."""
+    needs_reason: bool = False
+    """Whether the list goes over an allowance that a reason can excuse."""
+
+
+@dataclass(frozen=True)
+class ListImport:
+    """One list that a user is about to import."""
+
+    kind: str
+    """`units`, `people` or `proposals`."""
+    owner_id: str
+    """The unit or province for whose next list the corrections are saved."""
+    source: ListSource
+    mapping: ListMapping
+    list_format: ListFormat
+    plan: Callable[[FilledList], ListPlan]
+
+
+@dataclass(frozen=True)
+class ListReview:
+    """A list as it was read, and the plan for it."""
+
+    request: ListImport
+    filled: FilledList
+    plan: ListPlan
+
+    @property
+    def is_ready(self) -> bool:
+        return self.request.source.is_given and self.plan.is_ready
+
+    async def differs_from_preview(self, key: str, confirms: Collection[str] | None) -> bool:
+        """Return whether the import would do more or less than the preview with these hashes, if any, showed.
+
+        A confirmation that is sent again no longer plans the changes that it has made itself.
+        """
+        if confirms is None:
+            return False
+        planned, shown = set(self.plan.hashes), set(confirms)
+        if not planned < shown:
+            return planned != shown
+        return len(shown - planned) > await run_in_threadpool(self.plan.count_started, key)
+
+
+def dry_run_spreadsheet_import(ctx: ImportContext, request: ListImport) -> ListReview:
+    """Read and check a list without changing anything. An unusable file is a fault of the plan."""
+    filled = empty = FilledList(request.list_format, request.mapping)
+    if not request.source.is_given:
+        return ListReview(request, empty, request.plan(empty))
+    saved = SavedMapping(*ctx.database.list_mappings.find_import_corrections(request.kind, request.owner_id))
+    try:
+        with request.source.open(ctx) as content:
+            filled = read_spreadsheet_list(content, request.list_format, request.mapping, saved)
+        check_column_mapping(filled)
+    except FileUnusable as error:
+        plan = request.plan(empty)
+        plan.faults = [CellError("", f"cell_fault.{error.code}", error.facts)]
+        return ListReview(request, filled, plan)
+    return ListReview(request, filled, request.plan(filled))
+
+
+def check_column_mapping(filled: FilledList) -> None:
+    """Raise FileUnusable if the mapping names something unknown, or no column has the names."""
+    for table in filled.mapping.tables:
+        if not 0 < table.table <= len(filled.tables):
+            raise FileUnusable("mapping_unknown", given=str(table.table))
+        if unknown := set(table.columns.values()) - {IGNORED, *(column.id for column in filled.list_format.columns)}:
+            raise FileUnusable("mapping_unknown", given=min(unknown))
+    name = filled.list_format.name_column
+    read = [table for table in filled.tables if table.should_be_imported]
+    if not read:
+        raise FileUnusable("no_table_chosen")
+    if any(name.id not in table.columns.values() for table in read):
+        raise FileUnusable("name_column_missing", column=name.heading)
+
+
+async def run_reviewed_import(
+    ctx: ImportContext, review: ListReview, key: str, previewed_hashes: Collection[str] | None = None
+) -> ImportResult:
+    """Import a reviewed list, and save its corrections for the next one.
+
+    ``previewed_hashes`` are the hashes of the preview that the user saw, if they saw one.
+
+    Raises:
+        ListFaulty: the list has errors or open questions.
+        ListChanged: the import would do more or less than the preview showed.
+        DossierIncomplete: papers are missing.
+    """
+    plan, request = review.plan, review.request
+    open_names = (name.name for name in plan.similar_names if not name.answer)
+    errors = [ctx.say("cell_fault.similar_name", given=name) for name in open_names]
+    if errors := errors + format_grouped_cell_errors(ctx, plan.faults):
+        raise ListFaulty(count=str(len(errors)), first=errors[0])
+    if plan.missing_papers:
+        raise DossierIncomplete(missing=", ".join(plan.missing_papers))
+    if await review.differs_from_preview(key, previewed_hashes):
+        raise ListChanged()
+    result = await plan.start(key)
+    corrections = review.filled.collect_reusable_corrections()
+    if corrections.columns or corrections.answers:
+        save = ctx.database.list_mappings.save_import_corrections
+        await run_in_threadpool(save, request.kind, request.owner_id, corrections.columns, corrections.answers)
+    return result

@@ -1,0 +1,123 @@
+"""Matches the rows of a list of proposals to records, and asks where a namesake may be meant."""
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
+
+from api.features.list_import.context import ImportContext
+from api.features.list_import.import_steps import NEW, AmbiguousName
+from api.services.nominees import NomineeFinder, NomineeMatch, TypedNominee
+from suyton.domain.names import canonicalize_name, is_same_name
+from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.identity import describe_record, format_birth
+
+
+class RowMatcher:
+    """Matches rows in order. Rows that differ in workplace or post are different nominees, without a question."""
+
+    def __init__(
+        self, ctx: ImportContext, finder: NomineeFinder, rows: Collection[TypedNominee], answers: Mapping[str, str]
+    ) -> None:
+        self.questions: dict[str, AmbiguousName] = {}
+        self._finder, self._answers = finder, answers
+        self._chosen: dict[str, Subject] = {}
+        """The records that the user chose, by the description of the rows."""
+        finder.load_records(rows)
+        matches = list(map(finder.find, rows))
+        self._posts: defaultdict[str, list[str]] = defaultdict(list)
+        """The posts under which each record was nominated, the latest last."""
+        if record_ids := {record.id for match in matches for record in match.matches}:
+            for case in ctx.database.records.list_subject_nominations(finder.unit_id, record_ids):
+                self._posts[case.subject_id].append(case.particulars.post)
+        claims: defaultdict[str, list[Candidature]] = defaultdict(list)
+        for match in matches:
+            if record := self._find_certain_record(match):
+                claims[record.id].append(match.as_new)
+        self._contested_ids = {id_ for id_, claimants in claims.items() if _are_different_people(claimants)}
+        self._listed_ids = claims.keys() - self._contested_ids
+        """The records that some row is known to mean."""
+
+    def match_row(self, row: TypedNominee) -> Candidature | None:
+        """Return the row's candidature on its existing or new record; None while the user has to answer."""
+        match = self._finder.find(row)
+        record = self._find_certain_record(match)
+        is_certain = record is not None and record.id not in self._contested_ids
+        candidature = match.use_record(record) if record and is_certain else self._ask_about_namesakes(match)
+        if candidature and candidature.subject_id and not candidature.is_other_unit_itself:
+            self._finder.remember(candidature)
+            self._listed_ids.add(candidature.subject_id)
+            self._posts[candidature.subject_id].append(candidature.particulars.post)
+        return candidature
+
+    def _find_certain_record(self, match: NomineeMatch) -> Subject | None:
+        """Find the one record that fits the row, its post included."""
+        row = match.as_new
+        with_same_post = [
+            record
+            for record in match.matches
+            if is_same_name(record.workplace, row.workplace)
+            and is_same_name(record.name, row.subject_name)
+            and any(post and is_same_name(post, row.particulars.post) for post in self._posts[record.id])
+        ]
+        if len(with_same_post) == 1:
+            return with_same_post[0]
+        if match.is_in_doubt or not match.matches:
+            return None
+        record = match.matches[0]
+        has_other_post = row.particulars.post and any(self._posts[record.id])
+        is_proved = (row.birth and record.birth) or (row.staff_number and record.staff_number)
+        has_same_post = any(is_same_name(post, row.particulars.post) for post in self._posts[record.id])
+        return record if is_proved or has_same_post or not has_other_post else None
+
+    def _ask_about_namesakes(self, match: NomineeMatch) -> Candidature | None:
+        """Ask about each record that no other row means, until the answer is one of them or none is left."""
+        row = match.as_new
+        description = _join_with_commas(
+            row.subject_name, format_birth(row.birth), row.staff_number, row.particulars.post, row.particulars.address
+        )
+        if description in self._chosen:
+            return match.use_record(self._chosen[description])
+        unlisted = [record for record in match.matches if record.id not in self._listed_ids]
+        for number, record in enumerate(unlisted, 1):
+            text = description if number == 1 else f"{description} ({number})"
+            answer = given if (given := self._answers.get(text, "")) in {record.id, NEW} else ""
+            known = describe_record(record, post=(self._posts[record.id] or [""])[-1])
+            self.questions[text] = AmbiguousName(text, record.id, known, answer, is_nominee=True)
+            if not answer:
+                return None
+            if answer == record.id:
+                return match.use_record(self._chosen.setdefault(description, record))
+        return row
+
+
+def _are_different_people(rows: Collection[Candidature]) -> bool:
+    birth_years = {row.birth[:4] for row in rows if row.birth}
+    birthdays = {row.birth for row in rows if "-" in row.birth}
+    staff_numbers = {row.staff_number for row in rows if row.staff_number}
+    return max(map(len, (birth_years, birthdays, staff_numbers))) > 1
+
+
+def _join_with_commas(*texts: str) -> str:
+    return " ".join(", ".join(filter(None, texts)).split())
+
+
+def label_nominees(candidatures: Sequence[Candidature]) -> dict[str, str]:
+    """Label nominees by their record's id: the name, and for namesakes the first detail that tells them apart."""
+    namesakes: defaultdict[str, dict[str, Candidature]] = defaultdict(dict)
+    for candidature in candidatures:
+        namesakes[canonicalize_name(candidature.subject_name)][candidature.subject_id] = candidature
+    labels = {}
+    for group in namesakes.values():
+        details = {
+            id_: (row.particulars.address, format_birth(row.birth), row.staff_number, row.particulars.post)
+            for id_, row in group.items()
+        }
+        for id_, row in group.items():
+            rivals, shown = [other for other_id, other in details.items() if other_id != id_], []
+            for position, detail in enumerate(details[id_]):
+                alike = [other for other in rivals if other[position] == detail]
+                if detail and len(alike) < len(rivals):
+                    shown.append(detail)
+                rivals = alike
+            labels[id_] = f"{row.subject_name} ({', '.join(shown)})" if shown else row.subject_name
+    return labels

@@ -1,0 +1,123 @@
+"""The pages that import units and people from a list, after a preview that can be corrected."""
+
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import Response
+
+from api.features.list_import.forms import check_preview_unchanged, read_spreadsheet_and_mapping
+from api.features.list_import.list_review import (
+    ImportResult,
+    ListReview,
+    dry_run_spreadsheet_import,
+    run_reviewed_import,
+)
+from api.features.list_import.preview_building import build_list_preview
+from api.features.list_import.preview_table import arrange_preview
+from api.features.list_import.setup_imports import (
+    choose_url_after_import,
+    get_permitted_import_type,
+    prepare_unit_or_staff_import,
+)
+from api.pages.base.bulk_acts import REFRESH_SECONDS
+from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.form_handling import handle_submitted_form, store_uploaded_files
+from api.pages.base.forms import PAPER_FIELD_PREFIX, ConfirmationNeeded, Form, FormError
+from api.web.files import XLSX_MEDIA_TYPE, build_file_response
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.routing import create_page_router
+from suyton.adapters.spreadsheets.list_templates import build_import_template_xlsx
+from suyton.domain.bulk_acts import BulkAct
+from suyton.domain.documents import DocumentReference
+
+router = create_page_router("/lists")
+
+
+@router.get("/{what}.xlsx")
+def download_import_template(what: str, ctx: SignedIn) -> Response:
+    """Download the import template, prefilled with the existing data."""
+    setup = get_permitted_import_type(ctx.import_context, what)
+    template = build_import_template_xlsx(
+        (ctx.say("list.title"), ctx.say("list.choices")),
+        ctx.get_label("entry_list_how", what),
+        setup.list_template_columns(ctx.import_context),
+        setup.list_template_rows(ctx.import_context),
+    )
+    return build_file_response(template, XLSX_MEDIA_TYPE, f"{what}.xlsx")
+
+
+@router.get("/{what}")
+def show_import_upload_form(what: str, ctx: SignedIn) -> Response:
+    get_permitted_import_type(ctx.import_context, what)
+    return _render_upload_page(ctx, what)
+
+
+def _dry_run_posted_spreadsheet(
+    ctx: PageContext, what: str, form: Form, papers: tuple[DocumentReference, ...]
+) -> ListReview:
+    source, mapping = read_spreadsheet_and_mapping(form, papers, f"{what}_list")
+    return dry_run_spreadsheet_import(
+        ctx.import_context, prepare_unit_or_staff_import(ctx.import_context, what, source, mapping)
+    )
+
+
+def _render_upload_page(ctx: PageContext, what: str, review: ListReview | None = None) -> Response:
+    review = review or _dry_run_posted_spreadsheet(
+        ctx, what, ctx.submitted_form, ctx.refusal.papers if ctx.refusal else ()
+    )
+    return ctx.render_page(
+        "features/list_import/list.html",
+        what=what,
+        list_import=review.request,
+        preview=build_list_preview(ctx.import_context, review.filled, review.plan),
+        arrange=arrange_preview,
+    )
+
+
+@router.post("/{what}")
+@accepts_uploads
+async def import_spreadsheet(what: str, ctx: SignedIn) -> Response:
+    """Import the new rows after a preview; if any row has an error, list all and import nothing."""
+    get_permitted_import_type(ctx.import_context, what)
+    review: ListReview | None = None
+
+    async def preview_or_import(form: Form) -> ImportResult:
+        nonlocal review
+        papers = await store_uploaded_files(ctx, form)
+        review = await run_in_threadpool(_dry_run_posted_spreadsheet, ctx, what, form, papers)
+        if not review.request.source.is_given:
+            raise FormError("file_missing", f"{PAPER_FIELD_PREFIX}{what}_list")
+        # Ask about similar names first: the answers may resolve what looks like an error.
+        if review.plan.faults and not review.plan.has_unresolved_similar_names:
+            raise FormError("list_faulty", count=str(len(review.plan.faults)))
+        await check_preview_unchanged(form, review)
+        if form.asks_for_review or not review.is_ready:
+            raise ConfirmationNeeded
+        return await run_reviewed_import(ctx.import_context, review, form.idempotency_key)
+
+    def choose_redirect_url(result: ImportResult) -> str:
+        if isinstance(result, BulkAct):
+            return f"/lists/{what}/{result.id}"
+        return choose_url_after_import(ctx.import_context, what)
+
+    return await handle_submitted_form(
+        ctx,
+        preview_or_import,
+        redirect_to=choose_redirect_url,
+        render_form=lambda: _render_upload_page(ctx, what, review),
+    )
+
+
+@router.get("/{what}/{many_id}")
+def show_import_progress(what: str, many_id: str, ctx: SignedIn) -> Response:
+    """Show a background import's progress, reloading until it ends; redirect on success."""
+    get_permitted_import_type(ctx.import_context, what)
+    many = ctx.container.database.personal.get_bulk_act(ctx.actor.account_id, many_id)
+    if not (many.pending_case_ids or many.refused_case_ids):
+        return ctx.redirect_with_receipt(many.back)
+    under_way = many.is_running(ctx.now)
+    return ctx.render_page(
+        "features/list_import/list_progress.html",
+        what=what,
+        many=many,
+        under_way=under_way,
+        refresh=REFRESH_SECONDS if under_way else 0,
+    )

@@ -1,0 +1,357 @@
+"""Builds the preview of a list from its entries and from the findings about them."""
+
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
+from math import ceil
+
+from openpyxl.utils import get_column_letter
+
+from api.features.list_import.import_steps import NEW, SAME_AS, AmbiguousName, format_grouped_cell_errors
+from api.features.list_import.list_preview import (
+    ColumnPreview,
+    FieldOption,
+    ListOption,
+    ListPreview,
+    PlannedChange,
+    QuestionPreview,
+    RowFilter,
+    RowPreview,
+    RowState,
+    TablePreview,
+)
+from api.features.list_import.list_review import ListFindings, RowResult
+from api.services.skipped_rows import Translator, format_cell_place
+from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
+from suyton.adapters.spreadsheets.headings import is_row_number_heading
+from suyton.adapters.spreadsheets.list_format import REMARK, TAKE, Column, FilledList, ListEntry, Question
+from suyton.adapters.spreadsheets.mapping import IGNORED
+from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS
+from suyton.adapters.spreadsheets.table_finding import Table
+from suyton.domain.names import canonicalize_name, fold_for_search
+from suyton.domain.rules.terms import SubjectKind
+
+SAMPLES_SHOWN = 3
+MAX_TEXT_SHOWN = 160
+MAX_OPTIONS_SHOWN = 20_000
+"""Limits the options of all questions together. Further questions follow in the next preview."""
+OPTIONS_PER_TEXT_ANSWER = 20
+ROWS_PER_PAGE = 100
+"""Of a long list, the preview shows this many rows and distinct errors."""
+
+Origin = tuple[int, int]
+_NO_RESULT = RowResult()
+
+
+def build_list_preview(
+    ctx: Translator, filled: FilledList, findings: ListFindings, wanted: RowFilter | None = None
+) -> ListPreview:
+    rows = _Rows(ctx, filled, findings)
+    is_long = filled.list_format.is_long
+    shown, pages = rows.select_page(wanted or RowFilter()) if is_long else (set(rows.states), 1)
+    questions = _Questions(ctx, filled, findings, rows.list_questions(sorted(shown, key=rows.rank)))
+    tables = [_build_table_preview(table, rows, shown, questions) for table in filled.tables]
+    has_capitals = any(word.isupper() for entry in filled.rows for word in entry.original_name.split()[-1:])
+    columns = filled.list_format.columns
+    return ListPreview(
+        tables=tables,
+        fields=[
+            FieldOption(IGNORED, ctx.say("list.not_read")),
+            *(FieldOption(column.id, column.heading, column.shown_under) for column in columns),
+        ],
+        questions=questions.previews,
+        has_capitals=has_capitals or not filled.mapping.fix_capitals,
+        errors=format_grouped_cell_errors(ctx, findings.faults)[: ROWS_PER_PAGE if is_long else None],
+        warnings=[*_warn_of_unread_text(ctx, tables), *findings.warnings],
+        missing_papers=list(findings.missing_papers),
+        changes=[PlannedChange(*change) for change in findings.summary],
+        confirms=list(findings.hashes),
+        is_ready=findings.is_ready and bool(filled.tables),
+        recipients=_count_recipients(filled),
+        row_counts={state: rows.counts[state] for state in RowState},
+        pages=pages,
+        list_errors=format_grouped_cell_errors(ctx, (one for one in findings.faults if one.place not in rows.places)),
+    )
+
+
+def _shorten(text: str, most: int = MAX_TEXT_SHOWN) -> str:
+    line = " ".join(text.split())
+    return line if len(line) <= most else f"{line[:most]}…"
+
+
+def _count_recipients(filled: FilledList) -> dict[str, int]:
+    name, details = filled.list_format.name_column.id, ["birth", "staff_number", "address", "workplace", "unit"]
+    if name == "subject_name":  # nominees with different posts are different people
+        details += ("post",)
+    recipients = {
+        (
+            entry.values.get("subject_kind", filled.list_format.recipient_kind),
+            canonicalize_name(entry.values[name]),
+            *map(entry.values.get, details),
+        )
+        for entry in filled.rows
+    }
+    nouns = {SubjectKind.INDIVIDUAL: "people", "": "undecided", "unit": "units"}
+    counts = Counter(nouns.get(kind or "", "collectives") for kind, *_ in recipients)
+    return {noun: counts[noun] for noun in ("people", "collectives", "units", "undecided") if counts[noun]}
+
+
+class _Rows:
+    """The rows of the tables that are read, each with its entries, errors and state."""
+
+    def __init__(self, ctx: Translator, filled: FilledList, findings: ListFindings) -> None:
+        self._ctx, self._columns = ctx, {column.id: column for column in filled.list_format.columns}
+        self._open_names = {name.name for name in findings.similar_names if not name.answer}
+        self._entries: defaultdict[Origin, list[tuple[ListEntry, RowResult]]] = defaultdict(list)
+        for position, entry in enumerate(filled.rows):
+            self._entries[entry.origin].append((entry, findings.results.get(position, _NO_RESULT)))
+        self._dropped: defaultdict[Origin, list[ListEntry]] = defaultdict(list)
+        for entry in filled.dropped:
+            self._dropped[entry.origin].append(entry)
+        self._errors: defaultdict[str, list[str]] = defaultdict(list)
+        for fault in findings.faults:
+            self._errors[fault.place].append(ctx.say(fault.sentence, **fault.facts))
+        read = [table for table in filled.tables if table.should_be_imported]
+        self._rows = {(table.mapping.table, row.number): (table, row) for table in read for row in table.rows}
+        self.places = {place for origin in self._entries for place in self._list_faulty_places(origin)}
+        """The cells whose errors are shown in their rows."""
+        self.states = {origin: self._find_state(origin) for origin in self._rows}
+        first_with_errors = {
+            self._list_error_texts(origin): origin for origin in reversed(self._entries) if self._errors
+        }
+        self._first_with_errors = set(first_with_errors.values())
+        self.counts = Counter(self.states.values())
+
+    def _list_faulty_places(self, origin: Origin) -> list[str]:
+        entries = [entry for entry, _ in self._entries.get(origin, ())] if self._errors else []
+        places = (place for entry in entries for place in (*entry.places.values(), *(f.place for f in entry.faults)))
+        return [place for place in dict.fromkeys(places) if place in self._errors]
+
+    def _list_error_texts(self, origin: Origin) -> tuple[str, ...]:
+        return tuple(
+            dict.fromkeys(error for place in self._list_faulty_places(origin) for error in self._errors[place])
+        )
+
+    def _find_state(self, origin: Origin) -> RowState:
+        (table, row), entries = self._rows[origin], self._entries.get(origin)
+        if not entries:
+            is_heading = row.reason in HEADING_REASONS and not table.should_import_row(row)
+            return RowState.HEADING if is_heading else RowState.SKIPPED
+        has_open_name = any(self._open_names.intersection(result.similar_names) for _, result in entries)
+        if has_open_name or self._list_faulty_places(origin):
+            return RowState.NEEDS_CHOICE
+        if all(result.is_known for _, result in entries):
+            return RowState.KNOWN
+        questions = (one for entry, result in entries for one in (*entry.questions, *result.questions))
+        is_guessed = any(one.guess and not (one.answer or one.is_name) for one in questions)
+        return RowState.GUESSED if is_guessed else RowState.READY
+
+    def rank(self, origin: Origin) -> tuple[int, bool, Origin]:
+        """Rank a row by its state. Rows that only repeat an earlier row's errors come after those with new ones."""
+        state = self.states[origin]
+        return _STATE_RANKS[state], state is RowState.NEEDS_CHOICE and origin not in self._first_with_errors, origin
+
+    def select_page(self, wanted: RowFilter) -> tuple[set[Origin], int]:
+        """Select a page of rows, and those that the user has ticked in or out; count the pages."""
+        words = fold_for_search(wanted.text).split()
+
+        def is_wanted(origin: Origin) -> bool:
+            state, (_, row) = self.states[origin], self._rows[origin]
+            has_partly_skipped = wanted.state is RowState.SKIPPED and row.left_out
+            if wanted.state not in {None, state} and not has_partly_skipped:
+                return False
+            names = (next(iter(entry.values.values()), "") for entry, _ in self._entries.get(origin, ()))
+            text = fold_for_search(" ".join((row.text, *names))) if words else ""
+            return all(word in text for word in words)
+
+        fitting = sorted(filter(is_wanted, self._rows), key=self.rank)
+        pages = max(1, ceil(len(fitting) / ROWS_PER_PAGE))
+        first = (min(wanted.page, pages) - 1) * ROWS_PER_PAGE
+        ticked = (origin for origin, (table, row) in self._rows.items() if row.number in table.mapping.rows)
+        return {*fitting[first : first + ROWS_PER_PAGE], *ticked}, pages
+
+    def list_questions(self, origins: Iterable[Origin]) -> Iterator[Question]:
+        for origin in origins:
+            for entry, result in self._entries.get(origin, ()):
+                yield from (*entry.questions, *result.questions)
+
+    def describe(self, origin: Origin, questions: "_Questions") -> RowPreview:
+        (table, row), entries = self._rows[origin], self._entries.get(origin, [])
+        dropped = (
+            one.text for entry in self._dropped.get(origin, ()) for one in entry.questions if one.answer == IGNORED
+        )
+        return RowPreview(
+            number=row.number,
+            text=_shorten(row.text),
+            is_taken=table.should_import_row(row),
+            reason=row.reason,
+            entries=[self._label_values(entry, result) for entry, result in entries],
+            errors=list(self._list_error_texts(origin)),
+            original_name=_shorten(entries[0][0].original_name) if entries else "",
+            state=self.states[origin],
+            questions=[questions.find_positions(entry, result) for entry, result in entries],
+            notes=[result.note or (self._ctx.say("list.known") if result.is_known else "") for _, result in entries],
+            cell_errors=self._describe_errors(origin),
+            left_out=[_shorten(text) for text in (*row.left_out, *dropped) if text],
+        )
+
+    def _describe_errors(self, origin: Origin) -> list[str]:
+        """Word a row's errors, each with its cell, and with its field unless it quotes the text."""
+        fields = {
+            place: name
+            for entry, _ in self._entries.get(origin, ())
+            for name, place in entry.places.items()
+            if name not in entry.lacking
+        }
+        return [
+            f"{self._columns[fields[place]].heading if place in fields and '“' not in error else ''} {format_cell_place(self._ctx, place)}: {error}".strip()
+            for place in self._list_faulty_places(origin)
+            for error in dict.fromkeys(self._errors[place])
+        ]
+
+    def _label_values(self, entry: ListEntry, result: RowResult) -> dict[str, str]:
+        asked = (one for one in result.questions if one.field in self._columns)
+        values = entry.values | {
+            one.field: "" if one.value == IGNORED else one.options.get(one.value, one.value) for one in asked
+        }
+        return {name: _shorten(self._columns[name].labels.get(value, value)) for name, value in values.items() if value}
+
+
+_STATE_RANKS = {state: rank for rank, state in enumerate(RowState)}
+
+
+class _Questions:
+    """The questions of a preview: those of the shown rows and those with an answer, and others as far as they fit."""
+
+    def __init__(self, ctx: Translator, filled: FilledList, findings: ListFindings, shown: Iterable[Question]) -> None:
+        self._ctx, self._columns = ctx, {column.id: column for column in filled.list_format.columns}
+        self._options = {name: self._list_choices(column) for name, column in self._columns.items()}
+        self.previews = [self._describe_similar_name(name) for name in findings.similar_names]
+        self._positions = {(SAME_AS, one.text): position for position, one in enumerate(self.previews)}
+        others = [*filled.questions, *(one for result in findings.results.values() for one in result.questions)]
+        others.sort(key=lambda one: (bool(one.guess), one.is_name, -one.rows))
+        room, chosen = MAX_OPTIONS_SHOWN, []
+        for question in dict.fromkeys((*sorted(shown, key=lambda one: bool(one.guess)), *others)):
+            room -= 0 if question.answer else len(self._options.get(question.field, ())) or OPTIONS_PER_TEXT_ANSWER
+            if room >= 0 or question.answer:
+                chosen.append(question)
+        for question in sorted(chosen, key=lambda one: bool(one.guess)):
+            self._positions[question.field, question.text] = len(self.previews)
+            self.previews.append(self._describe(question))
+
+    def find_positions(self, entry: ListEntry, result: RowResult) -> list[int]:
+        keys = [(one.field, one.text) for one in (*entry.questions, *result.questions)]
+        keys += ((SAME_AS, name) for name in result.similar_names)
+        return [self._positions[key] for key in keys if key in self._positions]
+
+    def _describe_similar_name(self, name: AmbiguousName) -> QuestionPreview:
+        say = self._ctx.say
+        options = [
+            ListOption(name.code, " ".join((say("page.entry_list.alike"), name.known))),
+            ListOption(NEW, say("list.another_nominee" if name.is_nominee else "page.entry_list.somebody_new")),
+        ]
+        label = say("list.namesake" if name.is_nominee else "list.similar_name")
+        return QuestionPreview(SAME_AS, label, name.name, 1, "", name.answer, options)
+
+    def _describe(self, question: Question) -> QuestionPreview:
+        if question.field == REMARK:
+            choices = {TAKE: self._ctx.say("list.take_rows"), IGNORED: self._ctx.say("list.skip_rows")}
+            question = replace(question, options=choices, label=self._ctx.say("list.remark"))
+        column = self._columns.get(question.field)
+        options = [ListOption(value, label) for value, label in question.options.items()]
+        if column and not column.choices and options:
+            options.append(self._offer_leaving_out(column))
+        elif column and not options:
+            kept = [ListOption(question.text, self._ctx.say("list.keep_text", name=_shorten(question.text, 80)))]
+            options = (kept if column.keeps_other_texts else []) + self._options[column.id]
+        label = question.label or (column.heading if column else "")
+        return QuestionPreview(
+            question.field,
+            label,
+            question.text,
+            question.rows,
+            question.guess,
+            question.answer,
+            options,
+            question.is_remembered,
+        )
+
+    def _list_choices(self, column: Column) -> list[ListOption]:
+        choices = [ListOption(code, label) for code, label in column.labels.items()]
+        return [*choices, self._offer_leaving_out(column)] if choices else []
+
+    def _offer_leaving_out(self, column: Column) -> ListOption:
+        return ListOption(IGNORED, self._ctx.say("list.skip_rows" if column.is_needed else "list.leave_empty"))
+
+
+def _build_table_preview(table: Table, rows: _Rows, shown: Collection[Origin], questions: _Questions) -> TablePreview:
+    last_row = table.mapping.last_row
+    read = table.rows if table.should_be_imported else []
+    described = [
+        rows.describe(origin, questions) for row in read if (origin := (table.mapping.table, row.number)) in shown
+    ]
+    more_taken = sum(map(table.should_import_row, read)) - sum(row.is_taken for row in described)
+    return TablePreview(
+        table=table.mapping.table,
+        sheet="" if WORD_TABLE_TITLE.fullmatch(table.sheet) else table.sheet,
+        first_text=_shorten(table.rows[0].text),
+        is_read=table.should_be_imported,
+        reason=table.reason,
+        header_row=table.header.first_row,
+        guessed_header_row=table.guessed_header_row,
+        last_row=table.guessed_last_row if last_row is None else last_row,
+        guessed_last_row=table.guessed_last_row,
+        columns=list(_describe_columns(table)) if table.should_be_imported else [],
+        rows=described,
+        lacks_formatting=table.lacks_formatting,
+        more_taken=more_taken,
+        more_skipped=len(read) - len(described) - more_taken,
+    )
+
+
+def _describe_columns(table: Table) -> Iterator[ColumnPreview]:
+    """Describe the columns that are read, or filled in any row that may be data."""
+    samples: dict[int, list[str]] = {column: [] for column in table.columns}
+    for row in table.rows:
+        if table.should_import_row(row) or row.reason == "blank" or not table.columns:
+            for column, cell in row.cells.items():
+                texts = samples.setdefault(column, [])
+                if len(texts) < SAMPLES_SHOWN and (text := _shorten(cell.text, 40)) not in texts:
+                    texts.append(text)
+    for column in sorted(samples):
+        yield ColumnPreview(
+            letter=get_column_letter(column),
+            heading=_shorten(" / ".join(table.header.texts.get(column, ()))),
+            samples=samples[column],
+            field=table.columns.get(column, IGNORED),
+            guess=table.guessed_columns.get(column, IGNORED),
+            is_remembered=column in table.remembered_columns,
+            is_doubtful=column in table.header.doubtful,
+            is_hidden=column in table.hidden_columns,
+        )
+
+
+def _warn_of_unread_text(ctx: Translator, tables: Sequence[TablePreview]) -> Iterator[str]:
+    """Name the tables and the filled columns that are not read, and the columns that are read as remembered."""
+    for table in tables:
+        place = table.sheet or str(table.table)
+        if not table.is_read:
+            yield ctx.say("list.unread_table", table=place, given=_shorten(table.first_text, 60))
+        unread = [one for one in table.columns if one.field == IGNORED and one.samples and not _is_numbering(one)]
+        named = {
+            "unread_columns": [one for one in unread if not one.is_hidden],
+            "hidden_columns": [one for one in unread if one.is_hidden],
+            "remembered_columns": [one for one in table.columns if one.is_remembered and one.field == one.guess],
+        }
+        for key, columns in named.items():
+            if columns:
+                texts = (
+                    f"{one.letter} “{one.heading}” ({' · '.join(one.samples)})".replace(" “”", "") for one in columns
+                )
+                warning = ctx.say(f"list.{key}", columns="; ".join(texts))
+                yield f"{place}: {warning}" if len(tables) > 1 else warning
+
+
+def _is_numbering(column: ColumnPreview) -> bool:
+    is_counting = column.samples == [str(number) for number in range(1, len(column.samples) + 1)]
+    return is_row_number_heading(column.heading.partition(" / ")[0]) or (is_counting and not column.heading)

@@ -1,0 +1,137 @@
+"""Arranges a list's preview as one table, in which each question stands in the first row that it concerns."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from api.features.list_import.forms import format_ranges
+from api.features.list_import.list_preview import ListPreview, QuestionPreview, RowPreview, RowState, TablePreview
+
+
+@dataclass(frozen=True)
+class ShownValue:
+    """A value of a row, with the question about it."""
+
+    field: str
+    label: str
+    value: str
+    question: QuestionPreview | None = None
+    position: int = 0
+    """The question's position in the preview."""
+    is_asked_here: bool = False
+
+
+@dataclass(frozen=True)
+class ShownEntry:
+    """One line of the table."""
+
+    cells: list[list[ShownValue]]
+    note: str
+
+
+@dataclass(frozen=True)
+class ShownRow:
+    """A row of the list, with a line for each of its entries."""
+
+    table: TablePreview
+    row: RowPreview
+    entries: list[ShownEntry]
+
+    def list_problems(self) -> Iterator[tuple[str, ShownValue | None]]:
+        """Yield the row's errors and the open questions that it is the first to have, each with the other if they match."""
+        values = (one for entry in self.entries for cell in entry.cells for one in cell if one.is_asked_here)
+        asked = {one.position: (one, q.text) for one in values if (q := one.question) and not (q.guess or q.answer)}
+        for error in self.row.cell_errors:
+            position = max(
+                (at for at, (_, text) in asked.items() if text in error), key=lambda at: len(asked[at][1]), default=-1
+            )
+            yield error, asked.pop(position)[0] if position in asked else None
+        yield from ((f"{one.label}: “{text}”", one) for one, text in asked.values())
+
+
+@dataclass(frozen=True)
+class ListTable:
+    """The headings, rows and questions for the template `parts/list_preview.html`."""
+
+    headings: dict[str, str]
+    """By the id of each column's main field."""
+    rows: list[ShownRow]
+    heading_rows: list[ShownRow]
+    """Titles, headings and totals, which are folded away with the columns."""
+    shared_questions: list[tuple[int, QuestionPreview]]
+    """Those about a value that whole rows lack, with their positions."""
+    other_answers: list[tuple[int, QuestionPreview]]
+    """The answered questions whose rows are left out, or on another page."""
+    guessed_rows: dict[int, str]
+    """The shown rows that the reader proposes to take, by table."""
+    has_unclear_columns: bool
+
+
+def arrange_preview(preview: ListPreview) -> ListTable:
+    ranks = list(RowState)
+    rows = sorted(
+        ((table, row) for table in preview.tables for row in table.rows), key=lambda pair: ranks.index(pair[1].state)
+    )
+    layout = _Layout(preview, [row for _, row in rows])
+    shown = [ShownRow(table, row, list(layout.arrange_entries(row))) for table, row in rows]
+    others = [(position, one) for position, one in enumerate(preview.questions) if position not in layout.asked]
+    is_filtered_to_headings = all(one.row.state is RowState.HEADING for one in shown)
+    columns = [column for table in preview.tables for column in table.columns]
+    return ListTable(
+        headings={group[0]: layout.labels[next(one for one in group if one in layout.used)] for group in layout.groups},
+        rows=[one for one in shown if one.row.state is not RowState.HEADING or is_filtered_to_headings],
+        heading_rows=[one for one in shown if one.row.state is RowState.HEADING and not is_filtered_to_headings],
+        shared_questions=[(position, one) for position, one in others if not one.text],
+        other_answers=[(position, one) for position, one in others if one.text and one.answer],
+        guessed_rows={
+            one.table: format_ranges(row.number for row in one.rows if not row.reason) for one in preview.tables
+        },
+        has_unclear_columns=bool(preview.list_errors)
+        or not preview.recipients
+        or any(one.is_doubtful or one.field != one.guess for one in columns),
+    )
+
+
+class _Layout:
+    """Decides which fields share a column, and remembers which questions have been placed."""
+
+    def __init__(self, preview: ListPreview, rows: list[RowPreview]) -> None:
+        self._questions, fields = preview.questions, preview.fields[1:]  # the first is “not read”
+        self.labels = {one.value: one.label for one in fields}
+        self._hidden = {"subject_kind"} if preview.recipients.keys() == {"people"} else set()
+        self.asked: set[int] = set()
+        asked = (self._questions[position] for row in rows for entry in row.questions for position in entry)
+        self.used = {
+            fields[0].value,
+            *(name for row in rows for entry in row.entries for name in entry),
+            *(one.field for one in asked if one.text),
+        }
+        groups = (
+            [main.value, *(one.value for one in fields if one.shown_under == main.value)]
+            for main in fields
+            if not main.shown_under
+        )
+        self.groups = [group for group in groups if self.used.intersection(group)]
+
+    def arrange_entries(self, row: RowPreview) -> Iterator[ShownEntry]:
+        for values, positions, note in zip(row.entries, row.questions, row.notes, strict=True):
+            own = [position for position in positions if self._questions[position].text]
+            by_field = {self._questions[position].field: position for position in own}
+            cells = [
+                [
+                    self._show(name, values.get(name, ""), by_field.get(name))
+                    for name in group
+                    if name in values.keys() - self._hidden or name in by_field
+                ]
+                for group in self.groups
+            ]
+            # Questions about who is meant belong to no field.
+            cells[0] += (self._show("", "", at) for at in own if self._questions[at].field not in self.labels)
+            yield ShownEntry(cells, note)
+
+    def _show(self, field: str, value: str, position: int | None) -> ShownValue:
+        if position is None:
+            return ShownValue(field, self.labels[field], value)
+        question, is_first = self._questions[position], position not in self.asked
+        self.asked.add(position)
+        chosen = (one.label for one in question.options if one.value == (question.answer or question.guess))
+        return ShownValue(field, question.label, value or next(chosen, ""), question, position, is_first)

@@ -1,0 +1,66 @@
+"""Checks a list of proposals against their allowances, as if its rows were proposed one after another."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from api.features.list_import.context import ImportContext
+from api.services.queries.allowances import list_uses_if_proposed
+from suyton.domain.errors import DomainError
+from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
+from suyton.domain.nomination.incidents import AllowanceReason
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.rules.allowance import IfExceeded
+
+
+@dataclass(frozen=True)
+class ListAllowances:
+    """What a list does to the allowances of its rows."""
+
+    drafts: Sequence[Nomination]
+    uses: dict[str, list[AllowanceUse]]
+    """By nomination id, with the whole list counted."""
+    reason: AllowanceReason | None
+
+    @classmethod
+    def count(cls, ctx: ImportContext, drafts: Sequence[Nomination], reason: str) -> "ListAllowances":
+        given = AllowanceReason(reason.strip(), ctx.actor.name, ctx.now) if reason.strip() else None
+        return cls(drafts, list_uses_if_proposed(ctx.database, drafts), given)
+
+    def list_taken_uses(self, nomination_id: str) -> list[AllowanceUse]:
+        """List the allowances of which a row takes a place as soon as it is proposed."""
+        return [one for one in self.uses[nomination_id] if nomination_id in one.holder_ids]
+
+    def sort_for_submission(self) -> list[str]:
+        """Sort the rows that take a place last, since the others can be the base of a share."""
+        return sorted(self.uses, key=lambda one: bool(self.list_taken_uses(one)))
+
+    @property
+    def must_keep_order(self) -> bool:
+        return any(map(self.list_taken_uses, self.uses))
+
+    @property
+    def needs_reason(self) -> bool:
+        taken = (use for one in self.uses for use in self.list_taken_uses(one))
+        return any(use.excess_ids and use.pool.allowance.if_exceeded is not IfExceeded.REFUSE for use in taken)
+
+    def find_reason(self, nomination_id: str) -> str:
+        """Return the list's reason if it exceeds an allowance of this row."""
+        is_needed = any(one.excess_ids for one in self.list_taken_uses(nomination_id))
+        return self.reason.text if self.reason and is_needed else ""
+
+    def list_refusals(self) -> Iterator[tuple[str, DomainError]]:
+        for draft in self.drafts:
+            try:
+                check_within_allowances(replace(draft, allowance_reason=self.reason), self.list_taken_uses(draft.id))
+            except DomainError as refusal:
+                yield draft.id, refusal
+
+    def summarize(self, ctx: ImportContext) -> Iterator[tuple[str, str]]:
+        """Yield a line of the preview for each allowance."""
+        for use in {use.pool: use for uses in self.uses.values() for use in uses}.values():
+            rule, listed = use.pool.allowance, len(self.uses.keys() & use.holder_ids)
+            facts = {"per": rule.per, "recipients": rule.recipients or "all", "source": rule.source}
+            yield (
+                ctx.say("allowance.heading", award=rule.award_id, **facts),
+                ctx.say("allowance.used_with_list", used=use.used, size=use.size, listed=listed),
+            )

@@ -1,0 +1,338 @@
+"""The columns of a list of proposals, and the ways in which offices write them."""
+
+import re
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass
+from datetime import date
+from functools import partial
+from typing import Protocol
+
+from api.features.list_import.context import ImportContext
+from suyton.adapters.spreadsheets.headings import Clues
+from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
+from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, ListMapping
+from suyton.domain.names import fix_all_caps, is_same_name
+from suyton.domain.nomination.particulars import INDIVIDUAL_ONLY_FIELDS, Honorific, requires_state_order
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Occupation, SubjectKind
+from suyton.domain.text import office_phrases as phrases
+from suyton.domain.text.phrases import find_all, match_start
+from suyton.domain.text.readings import Guessed, Read, Reading, get_value
+from suyton.domain.text.written_dates import read_birth
+from suyton.wording import Language
+
+NAME = "subject_name"
+NAME_HEADINGS = ("Họ và tên", "Họ tên", "Tên cá nhân")
+NAME_PATTERN = "(cấp bậc |học hàm |học vị |chức danh |và )*họ (và )?tên"
+NAME_PARTS = "họ( và)?|tên|(họ (và )?)?(tên |chữ )?(đệm|lót)"
+
+_OTHER_NAMES = (
+    "đại diện|trưởng|trường|lãnh đạo|đứng đầu|giám đốc|chủ tịch|phụ trách|liên hệ|đầu mối|người (ký|lập)|ghi chú|quê"
+)
+"""Headings of columns whose names are not those of the nominees."""
+NAME_CLUES = Clues(
+    pattern=(
+        f"{NAME_PATTERN}|tên (của )?(tập thể|cá nhân)|(người|đối tượng) (được|đề nghị)"
+        "|(tập thể|cá nhân) (và |hoặc )?(cá nhân|tập thể|được|đề nghị)"
+    ),
+    parts=NAME_PARTS,
+    fallbacks=("tập thể|cá nhân", "(tên )?(cơ quan )?đơn vị( được .*)?", "đối tượng"),
+    recognize=lambda text: phrases.is_person_name(text) or phrases.is_unit_name(text),
+    outranks_fallbacks=lambda heading, text: (
+        not find_all(_OTHER_NAMES, heading) and phrases.is_person_rather_than_unit(text)
+    ),
+)
+AWARD_CLUES = Clues(
+    pattern="hình thức|danh hiệu|đề nghị( khen| tặng| công nhận| xét|$)|(mức|loại) khen|khen thưởng$",
+    read_label=phrases.get_label_if_names_award,
+    split=phrases.split_awards,
+    skips_earlier_years=True,
+)
+_SUMMARY_CLUES = Clues(
+    pattern="(tóm tắt |trích ngang |nội dung )?thành tích|tóm tắt|lý do|nội dung|trích yếu",
+    recognize=lambda text: text.count(" ") >= 3 and not phrases.is_job_title(text),
+)
+_GIVER_CLUES = Clues("cấp( khen| đề nghị| trình| quyết định| tặng|$)|(cơ quan|thẩm quyền) (khen|quyết định|tặng)")
+POST_CLUES = Clues(
+    "chức (vụ|danh)|công việc|vị trí|nghề nghiệp|nhiệm vụ (được|chính|đảm)", recognize=phrases.is_job_title
+)
+_BIRTH = "((ngày|tháng|năm|và) )+sinh|sinh (ngày|năm)|(ns|ntns)$|(date|year) of birth"
+_STAFF_NUMBER = "(mã( số)?|số hiệu) (cán bộ|công chức|viên chức|nhân viên|cb|nv|cbcc\\w*)|ms(cb|nv)|staff number"
+
+
+class ColumnContext(Protocol):
+    """A context that gives today's date and formats messages, for the columns that several kinds of list share."""
+
+    @property
+    def today(self) -> date: ...
+
+    def say(self, key: str, /, **facts: object) -> str: ...
+
+
+def build_name_column(ctx: ColumnContext, name_field: str) -> Column:
+    headings = *NAME_HEADINGS, "Tập thể, cá nhân", "Tên tập thể"
+    return Column(name_field, ctx.say("list.subject_name"), 30, is_needed=True, also_headed=headings, clues=NAME_CLUES)
+
+
+def list_personal_columns(ctx: ColumnContext, name_field: str) -> list[Column]:
+    """List the columns that tell namesakes apart."""
+    birth = Column(
+        "birth",
+        ctx.say("list.birth"),
+        parse=partial(read_birth, today=ctx.today),
+        not_understood="cell_fault.no_birth",
+        clues=Clues(_BIRTH, parts="(ngày|tháng|năm) sinh", has_subheadings=True),
+        has_dates=True,
+        shown_under=name_field,
+    )
+    return [
+        birth,
+        Column("staff_number", ctx.say("field.staff_number"), clues=Clues(_STAFF_NUMBER), shown_under=name_field),
+    ]
+
+
+def build_honorific_column(ctx: ColumnContext, choices: Mapping[str, str], name_field: str) -> Column:
+    clues = Clues(pattern="giới tính|giới$|ông bà|ông$|danh xưng|nam nữ", date_field="birth")
+    return Column(
+        "honorific",
+        ctx.say("field.honorific"),
+        24,
+        choices,
+        guess=_guess_honorific,
+        clues=clues,
+        shown_under=name_field,
+    )
+
+
+def _guess_honorific(text: str) -> str:
+    return {"ông": "mr", "bà": "ms"}.get(text.lower().strip(":."), IGNORED)
+
+
+def build_subject_kind_column(ctx: ColumnContext, choices: Mapping[str, str], name_field: str) -> Column:
+    """Build the column for the kind of recipient. Where that is in doubt, its text is the name."""
+    return Column(
+        "subject_kind",
+        ctx.say("list.subject_kind"),
+        choices=choices,
+        guess=_guess_subject_kind,
+        not_understood="cell_fault.no_subject_kind",
+        clues=Clues(
+            "loại đối tượng", recognize=phrases.read_subject_kind_label, read_label=phrases.read_subject_kind_label
+        ),
+        derived_from=name_field,
+        shown_under=name_field,
+    )
+
+
+def _guess_subject_kind(name: str) -> str:
+    reading = phrases.read_subject_kind(name)
+    return reading.value if isinstance(reading, Guessed) else ""
+
+
+def choose_subject_kind_text(name: str, reading: Reading) -> str:
+    """Return the text for the column that `build_subject_kind_column` builds."""
+    return reading.value if isinstance(reading, Read) else " ".join(name.split())
+
+
+def list_proposal_columns(
+    ctx: ImportContext, rules: Collection[AwardRule], kind: CommendationKind, *languages: Language
+) -> list[Column]:
+    """List the columns that these awards use, with choices in these languages."""
+
+    def label(vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
+        unique = list(dict.fromkeys(codes))
+        return {ctx.wording.get_label(lang, vocabulary, c): c for lang in languages for c in unique}
+
+    occupations = label("occupation", (occupation.value for occupation in Occupation))
+    grounds = {
+        (ground.name_vi if language == "vi" else ground.name_en): ground.name_vi
+        for language in languages
+        for rule in rules
+        for ground in rule.grounds
+        if kind in ground.kinds
+    }
+    columns = [
+        build_name_column(ctx, NAME),
+        build_subject_kind_column(ctx, label("subject_kind", (kind for rule in rules for kind in rule.subjects)), NAME),
+        Column(
+            "occupation",
+            ctx.say("page.proposal.occupation"),
+            30,
+            occupations,
+            guess=phrases.guess_occupation,
+            clues=Clues(recognize=occupations.get),
+            derived_from="post",
+            asks_if_empty=True,
+        ),
+        Column(
+            "award_id",
+            ctx.say("list.award_id"),
+            44,
+            label("award", (rule.id for rule in rules)),
+            is_needed=True,
+            guess=phrases.guess_award,
+            clues=AWARD_CLUES,
+            asks_if_empty=True,
+        ),
+        Column(
+            "summary",
+            ctx.say("list.summary"),
+            70,
+            also_headed=("Tóm tắt thành tích", "Thành tích"),
+            clues=_SUMMARY_CLUES,
+            asks_if_empty=True,
+        ),
+        Column("initiatives", ctx.say("list.initiatives"), 40, shown_under="summary"),
+        Column("ground_id", ctx.say("list.ground_id"), 44, grounds, shown_under="award_id"),
+        build_honorific_column(ctx, label("honorific", Honorific), NAME),
+        Column("post", ctx.say("field.post"), 24, clues=POST_CLUES, shown_under=NAME),
+        Column(
+            "address",
+            ctx.say("field.address"),
+            24,
+            also_headed=("Đơn vị công tác", "Nơi công tác"),
+            clues=Clues(
+                "(tên |thuộc )?(đơn vị|cơ quan)(?! tính)|địa chỉ|nơi (ở|làm)|phòng ban|khoa|trường$", spans_rows=True
+            ),
+            shown_under=NAME,
+        ),
+        Column("nationality", ctx.say("field.nationality"), 24, shown_under=NAME),
+        Column(
+            "is_posthumous",
+            ctx.say("field.is_posthumous"),
+            24,
+            dict.fromkeys(label("field", ["is_posthumous"]), "yes"),
+            shown_under="award_id",
+        ),
+        Column(
+            "state_order",
+            ctx.say("field.state_order"),
+            24,
+            {order: order for rule in rules for order in rule.orders},
+            derived_from="award_id",
+            shown_under="award_id",
+            asks_if_empty=True,
+        ),
+    ]
+    has_people = any(SubjectKind.INDIVIDUAL in rule.subjects for rule in rules)
+    is_used = dict.fromkeys((*INDIVIDUAL_ONLY_FIELDS, "occupation"), has_people) | {
+        "initiatives": any(rule.asks_for_initiatives(kind) for rule in rules),
+        "ground_id": bool(grounds),
+        "state_order": any(map(requires_state_order, rules)),
+    }
+    return [column for column in columns if is_used.get(column.id, True)]
+
+
+def build_proposal_spreadsheet_format(
+    ctx: ImportContext, unit_id: str, awards: Mapping[str, AwardRule], kind: CommendationKind, mapping: ListMapping
+) -> ListFormat:
+    columns = list_proposal_columns(ctx, awards.values(), kind, *ctx.languages)
+    if any(column.id == "post" for column in columns):  # these only tell namesakes apart, so the template lacks them
+        columns += list_personal_columns(ctx, NAME)
+    columns.append(Column("giver", ctx.say("history_column.decided_by"), clues=_GIVER_CLUES, shown_under="award_id"))
+    by_id = {column.id: column for column in columns}
+    refiner = _ProposalRefiner(ctx.name_lookup.get_unit_name(unit_id), awards, by_id, mapping.fix_capitals)
+    return ListFormat(
+        columns, refiner.normalise_row, _row_lacks_award_and_summary, has_doubtful_name=_has_doubtful_name
+    )
+
+
+def _add_giver_to_award(award: str, giver: str, find_code: FindCode) -> str:
+    """Join an award and the body that is to give it. If they contradict each other, the text is not understood."""
+    found = match_start(
+        "bằng khen|cờ thi đua|kỷ niệm chương|chiến sĩ thi đua$", words := phrases.normalize_award_phrase(award)
+    )
+    if not (found and giver):
+        return award
+    if found[0] == words:
+        return f"{award} {giver}"
+    agrees = phrases.guess_award(f"{found[0]} {giver}") == find_code("award_id", award)
+    return award if agrees else award + UNCLEAR_MARK + giver
+
+
+def _has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
+    is_person = find_code("subject_kind", texts["subject_kind"]) == SubjectKind.INDIVIDUAL
+    return phrases.has_several_names_or_remark(texts["subject_name"], is_person=is_person)
+
+
+def _row_lacks_award_and_summary(texts: Mapping[str, str], mapped: Collection[str]) -> bool:
+    return "award_id" in mapped and not (texts["award_id"] or texts["summary"])
+
+
+@dataclass(frozen=True)
+class _ProposalRefiner:
+    """Works out a row's kind of nominee, and the fields that depend on it."""
+
+    unit_name: str
+    awards: Mapping[str, AwardRule]
+    columns: Mapping[str, Column]
+    fix_capitals: bool
+
+    def normalise_row(self, texts: dict[str, str], find_code: FindCode) -> None:
+        texts["award_id"] = _add_giver_to_award(texts["award_id"], texts["giver"], find_code)
+        rule = self.awards.get(find_code("award_id", texts["award_id"]))
+        stated = find_code("subject_kind", texts["subject_kind"]) if texts["subject_kind"] else ""
+        if stated or not texts["subject_kind"]:
+            reading = self._read_subject_kind(texts[NAME], texts.get("post", ""), rule, stated)
+            texts["subject_kind"] = choose_subject_kind_text(texts[NAME], reading)
+        kind = find_code("subject_kind", texts["subject_kind"])
+        if kind == SubjectKind.INDIVIDUAL and "occupation" in texts:
+            self._normalise_individual_row(texts, find_code)
+        else:
+            self._normalise_collective_row(texts, rule, kind)
+        if is_same_name(texts["address"], self.unit_name):
+            texts["address"] = ""
+        if self.fix_capitals:
+            name, is_person = texts["subject_name"], kind in NON_UNIT_SUBJECT_KINDS
+            texts["subject_name"] = fix_all_caps(name, is_person=is_person)
+        if texts.get("state_order") == "":
+            if not (rule and requires_state_order(rule)):
+                del texts["state_order"]
+            elif not self.columns["award_id"].find_choice(texts["award_id"]):
+                texts["state_order"] = texts["award_id"]  # “Huân chương Lao động hạng Ba”
+
+    def _read_subject_kind(self, name: str, post: str, rule: AwardRule | None, stated: str) -> Reading:
+        subjects = rule.subjects if rule else tuple(SubjectKind)
+        if is_same_name(name, self.unit_name) and not stated:
+            return Read(
+                phrases.guess_subject_kind(name)
+                if SubjectKind.ENTERPRISE in subjects and phrases.is_unit_name(name)
+                else SubjectKind.COLLECTIVE
+            )
+        reading = phrases.read_subject_kind(name, stated)
+        kind = get_value(reading)
+        if stated:
+            return reading
+        if kind == SubjectKind.ENTERPRISE and kind not in subjects:
+            kind = SubjectKind.COLLECTIVE
+        # A household goes by its head's name, and a name of two words may be a village's.
+        is_person = kind == SubjectKind.INDIVIDUAL and (len(name.split()) > 2 or phrases.is_job_title(post))
+        if SubjectKind.INDIVIDUAL in subjects:
+            has_post = kind in {"", SubjectKind.INDIVIDUAL} and phrases.is_job_title(post)
+            return Read(kind or SubjectKind.INDIVIDUAL) if has_post or isinstance(reading, Read) else reading
+        if kind in subjects or (is_person and SubjectKind.HOUSEHOLD not in subjects):
+            return Read(kind)
+        return Read(subjects[0])
+
+    def _normalise_individual_row(self, texts: dict[str, str], find_code: FindCode) -> None:
+        person = phrases.split_person_cell(texts["subject_name"])
+        texts["subject_name"] = person.name
+        texts["honorific"] = texts["honorific"] or person.honorific
+        post = (person.post if texts["post"] in person.post else texts["post"]).replace("\n", ", ")
+        if self.columns["occupation"].find_choice(post):
+            texts["occupation"], post = texts["occupation"] or post, ""
+        if not texts["occupation"]:
+            # “Giám đốc” tells nothing without the workplace.
+            placed = f"{post}, {texts['address'] or self.unit_name}"
+            needs_place = phrases.is_job_title(post) and not find_code("occupation", post)
+            texts["occupation"] = placed if needs_place else post
+        # Papers print the unit after the post anyway.
+        texts["post"] = re.sub(rf"(?i)(,| [-–]) {re.escape(self.unit_name)}$", "", post)
+
+    def _normalise_collective_row(self, texts: dict[str, str], rule: AwardRule | None, kind: str) -> None:
+        texts["address"] = texts["address"] or texts.get("post", "")  # “Chức vụ, đơn vị công tác”
+        for name in ("occupation", "post", "honorific", "birth", "staff_number"):
+            texts.pop(name, None)
+        is_for_people = rule and rule.id == "advanced_worker" and kind == SubjectKind.COLLECTIVE
+        if is_for_people and "advanced_labour_collective" in self.awards:
+            texts["award_id"] = "advanced_labour_collective"  # both are shortened to “LĐTT”

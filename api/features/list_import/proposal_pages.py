@@ -1,0 +1,140 @@
+"""The page that proposes many people from one list."""
+
+from contextlib import suppress
+
+from starlette.concurrency import run_in_threadpool
+from starlette.datastructures import FormData
+from starlette.responses import RedirectResponse, Response
+
+from api.features.list_import.forms import check_preview_unchanged, read_spreadsheet_and_mapping
+from api.features.list_import.list_review import ListReview, dry_run_spreadsheet_import, run_reviewed_import
+from api.features.list_import.preview_building import build_list_preview
+from api.features.list_import.preview_table import arrange_preview
+from api.features.list_import.proposal_columns import list_proposal_columns
+from api.features.list_import.proposal_import import (
+    ACT,
+    LIST_PAPER,
+    BulkProposalOffer,
+    SharedAchievement,
+    find_bulk_proposal_option,
+    list_bulk_proposal_options,
+    list_subject_template_rows,
+    prepare_proposal_import,
+)
+from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.form_handling import handle_submitted_form, store_uploaded_files
+from api.pages.base.forms import ConfirmationNeeded, Form, FormError, RedisplayedForm, read_posted_form
+from api.web.files import XLSX_MEDIA_TYPE, build_file_response
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.routing import create_page_router
+from suyton.adapters.spreadsheets.list_templates import build_import_template_xlsx
+from suyton.domain.bulk_acts import BulkAct
+from suyton.domain.documents import DocumentReference
+
+router = create_page_router("/proposals/list")
+
+
+@router.get(".xlsx")
+def download_proposal_template(ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = "") -> Response:
+    """Download the spreadsheet, prefilled with the unit's subjects that have a record."""
+    offer = find_bulk_proposal_option(ctx.import_context, unit_id, year, kind)
+    if offer is None:
+        return RedirectResponse("/proposals", 303)
+    columns = list_proposal_columns(ctx.import_context, offer.awards.values(), offer.kind, ctx.language)
+    titles = (ctx.say("list.title"), ctx.say("list.choices"))
+    written = build_import_template_xlsx(
+        titles,
+        ctx.say("list.hint", unit=ctx.name_lookup.get_unit_name(offer.unit_id)),
+        columns,
+        list_subject_template_rows(ctx.import_context, offer),
+    )
+    return build_file_response(
+        written, XLSX_MEDIA_TYPE, f"danh-sach-de-nghi-{offer.year}-{offer.unit_id}-{offer.kind}.xlsx"
+    )
+
+
+@router.get("")
+def show_proposal_upload(ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = "", again: str = "") -> Response:
+    """Show the upload page; ``again`` reuses the files of an earlier bulk proposal."""
+    offer = find_bulk_proposal_option(ctx.import_context, unit_id, year, kind)
+    if offer is None:
+        return RedirectResponse("/proposals", 303)
+    ctx.form_draft_path = offer.upload_page_url
+    ctx.refusal = ctx.restore_form_draft()
+    if again:
+        papers = ctx.container.database.personal.get_bulk_act(ctx.actor.account_id, again).papers
+        ctx.refusal = RedisplayedForm("", Form(FormData({"act": ACT})), 200, papers=papers)
+    return _render_upload_page(ctx, offer)
+
+
+def _dry_run_posted_proposals(
+    ctx: PageContext,
+    offer: BulkProposalOffer,
+    form: Form,
+    shared_achievement: SharedAchievement,
+    papers: tuple[DocumentReference, ...],
+) -> ListReview:
+    dossier = tuple(paper for paper in papers if paper.kind != LIST_PAPER)
+    source, mapping = read_spreadsheet_and_mapping(form, papers, LIST_PAPER)
+    request = prepare_proposal_import(
+        ctx.import_context, offer, shared_achievement, dossier, source, mapping, form.get_text("allowance_reason")
+    )
+    return dry_run_spreadsheet_import(ctx.import_context, request)
+
+
+def _render_upload_page(ctx: PageContext, offer: BulkProposalOffer, review: ListReview | None = None) -> Response:
+    if review is None:
+        shared = SharedAchievement(ctx.submitted_form.get_text("achievement"))
+        with suppress(FormError):  # the form shows an unreadable date at its field
+            shared = _read_achievement(ctx.submitted_form)
+        review = _dry_run_posted_proposals(
+            ctx, offer, ctx.submitted_form, shared, ctx.refusal.papers if ctx.refusal else ()
+        )
+    return ctx.render_page(
+        "features/list_import/proposal_list.html",
+        offer=offer,
+        others=[one for one in list_bulk_proposal_options(ctx.import_context) if one.unit_id == offer.unit_id],
+        list_import=review.request,
+        papers=review.plan.papers,
+        needs_reason=review.plan.needs_reason,
+        preview=build_list_preview(ctx.import_context, review.filled, review.plan),
+        arrange=arrange_preview,
+    )
+
+
+@router.post("")
+@accepts_uploads
+async def import_proposal_spreadsheet(ctx: SignedIn) -> Response:
+    """Preview the uploaded list, and on confirmation submit all its proposals."""
+    typed = await read_posted_form(ctx.request)
+    params = (typed.get_text(one) for one in ("unit_id", "year", "kind"))
+    offer = await run_in_threadpool(find_bulk_proposal_option, ctx.import_context, *params)
+    if offer is None:
+        return RedirectResponse("/proposals", 303)
+    ctx.form_draft_path = offer.upload_page_url
+    ctx.about = ctx.say("page.proposal_list.title")
+    review: ListReview | None = None
+
+    async def preview_or_import(form: Form) -> BulkAct:
+        nonlocal review
+        papers, shared = await store_uploaded_files(ctx, form), _read_achievement(form)
+        review = await run_in_threadpool(_dry_run_posted_proposals, ctx, offer, form, shared, papers)
+        await check_preview_unchanged(form, review)
+        if form.asks_for_review or not review.is_ready:
+            raise ConfirmationNeeded
+        started = await run_reviewed_import(ctx.import_context, review, form.idempotency_key)
+        if not isinstance(started, BulkAct):  # all were proposed before
+            raise ConfirmationNeeded
+        return started
+
+    return await handle_submitted_form(
+        ctx,
+        preview_or_import,
+        redirect_to=lambda many: f"/many/{many.id}",
+        render_form=lambda: _render_upload_page(ctx, offer, review),
+    )
+
+
+def _read_achievement(form: Form) -> SharedAchievement:
+    days = (form.parse_optional_date(name) for name in ("achieved_from", "achieved_to"))
+    return SharedAchievement(form.get_text("achievement"), *days)

@@ -1,0 +1,123 @@
+"""Routes that preview and import lists of proposals, people and units."""
+
+from typing import Annotated, Literal
+
+from fastapi import Depends, Request
+from starlette.concurrency import run_in_threadpool
+
+from api.features.list_import.context import ImportContext
+from api.features.list_import.list_preview import (
+    ColumnPreview,
+    FieldOption,
+    ListPreview,
+    PlannedChange,
+    RowPreview,
+    TablePreview,
+)
+from api.features.list_import.list_review import ListImport, dry_run_spreadsheet_import, run_reviewed_import
+from api.features.list_import.preview_building import build_list_preview
+from api.features.list_import.proposal_import import (
+    SharedAchievement,
+    prepare_proposal_import,
+    require_bulk_proposal_option,
+)
+from api.features.list_import.schemas import ImportProgress, ListBody
+from api.features.list_import.setup_imports import prepare_unit_or_staff_import
+from api.web.auth.identity import IdempotencyKey, SignedIn, get_request_language
+from api.web.container import AppContainer
+from api.web.openapi import build_database_act_openapi_args, build_route_openapi_args
+from api.web.routing import create_json_router
+
+router = create_json_router(tags=["lists"])
+
+ListKind = Literal["units", "people", "proposals"]
+
+_SCOPE_PROBLEMS = ("not_authorised", "not_own_unit", "year_not_open")
+_READING_PROBLEMS = (*_SCOPE_PROBLEMS, "unknown", "document_missing", "store_away", "checker_busy")
+_PROGRESS = ImportProgress("4f1c0a9e", True, ["2026.so-y-te.nong-thi-hue.advanced_worker"], {}, 0)
+PREVIEW_EXAMPLE = ListPreview(
+    tables=[
+        TablePreview(
+            table=1,
+            sheet="",
+            first_text="Tên đơn vị",
+            is_read=True,
+            reason="",
+            header_row=1,
+            guessed_header_row=1,
+            last_row=2,
+            guessed_last_row=2,
+            columns=[ColumnPreview("A", "Tên đơn vị", ["Sở Ngoại vụ"], "name", "name")],
+            rows=[
+                RowPreview(1, "Tên đơn vị", False, "heading", [], []),
+                RowPreview(2, "Sở Ngoại vụ", True, "", [{"name": "Sở Ngoại vụ"}], []),
+            ],
+        )
+    ],
+    fields=[FieldOption("-", "Not read"), FieldOption("name", "Unit")],
+    questions=[],
+    has_capitals=False,
+    errors=[],
+    warnings=[],
+    missing_papers=[],
+    changes=[PlannedChange("Add 1 unit", "Sở Ngoại vụ")],
+    confirms=["76fbe0296e893b57"],
+    is_ready=True,
+)
+
+
+async def _build_import_context(request: Request, caller: SignedIn, container: AppContainer) -> ImportContext:
+    return container.build_import_context(caller.actor, caller.at, get_request_language(request))
+
+
+Importer = Annotated[ImportContext, Depends(_build_import_context)]
+
+
+def _prepare_import(ctx: ImportContext, list_kind: ListKind, body: ListBody) -> ListImport:
+    source, mapping = body.source, body.mapping.to_mapping()
+    if list_kind != "proposals":
+        return prepare_unit_or_staff_import(ctx, list_kind, source, mapping)
+    offer = require_bulk_proposal_option(ctx, body.unit_id, str(body.year or ""), body.kind)
+    shared = SharedAchievement(body.achievement_name, body.achieved_from, body.achieved_to)
+    if not body.year:
+        year = shared.derive_year(ctx, offer)
+        offer = offer if year == offer.year else require_bulk_proposal_option(ctx, offer.unit_id, str(year), offer.kind)
+    return prepare_proposal_import(ctx, offer, shared, body.dossier, source, mapping, body.allowance_reason)
+
+
+@router.post(
+    "/lists/{list_kind}/preview",
+    name="preview_list",
+    **build_route_openapi_args("Preview a list", PREVIEW_EXAMPLE, *_READING_PROBLEMS),
+)
+def preview_spreadsheet_import(list_kind: ListKind, body: ListBody, ctx: Importer) -> ListPreview:
+    """Show how each column and row is read, and what an import would do. This changes nothing.
+
+    Correct the reading with `mapping` until `is_ready` is true.
+    """
+    review = dry_run_spreadsheet_import(ctx, _prepare_import(ctx, list_kind, body))
+    return build_list_preview(ctx, review.filled, review.plan)
+
+
+@router.post(
+    "/lists/{list_kind}",
+    name="import_list",
+    **build_database_act_openapi_args(
+        "Import a list", _PROGRESS, *_READING_PROBLEMS, "list_faulty", "list_changed", "dossier_incomplete"
+    ),
+)
+async def import_spreadsheet(list_kind: ListKind, body: ListBody, ctx: Importer, key: IdempotencyKey) -> ImportProgress:
+    """Import a list that has no errors. Corrected headings and answers are saved for the next."""
+    request = await run_in_threadpool(_prepare_import, ctx, list_kind, body)
+    review = await run_in_threadpool(dry_run_spreadsheet_import, ctx, request)
+    progress = ImportProgress.from_result(await run_reviewed_import(ctx, review, key, body.confirms))
+    if not progress.id:
+        return progress
+    return await run_in_threadpool(get_import_progress, progress.id, ctx)
+
+
+@router.get("/list-imports/{import_id}", **build_route_openapi_args("How far an import is", _PROGRESS, "unknown"))
+def get_import_progress(import_id: str, ctx: Importer) -> ImportProgress:
+    """Get the progress of one of the caller's own imports."""
+    many = ctx.database.personal.get_bulk_act(ctx.actor.account_id, import_id)
+    return ImportProgress.from_result(many)

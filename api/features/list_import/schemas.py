@@ -1,0 +1,121 @@
+"""The request and response bodies of list imports."""
+
+from dataclasses import dataclass
+from typing import Annotated, Self
+
+from pydantic import Field, model_validator
+
+from api.features.list_import.list_review import ImportResult, ListSource
+from api.schemas.fields import (
+    Attachment,
+    CleanText,
+    Day,
+    Files,
+    Id,
+    Line,
+    RequestBody,
+    Text,
+    Year,
+    build_example_config,
+)
+from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping
+from suyton.domain.bulk_acts import BulkAct
+from suyton.domain.rules.terms import CommendationKind
+
+RowNumber = Annotated[int, Field(ge=0, le=10_000_000)]
+ColumnLetter = Annotated[str, Field(pattern="^[A-Z]{1,3}$")]
+
+
+class TableMappingBody(RequestBody):
+    """Corrections to one table. The reader guesses whatever is left out."""
+
+    table: int = Field(1, ge=1, description="The table's number in the preview.")
+    is_read: bool | None = None
+    header_row: RowNumber | None = Field(None, description="0 if the table has no headings.")
+    last_row: RowNumber | None = None
+    columns: dict[ColumnLetter, Id] = Field(
+        default_factory=dict, description="One of the preview's `fields` by column letter."
+    )
+    rows: dict[RowNumber, bool] = Field(default_factory=dict, description="Whether a row is taken, by its number.")
+
+
+class ListMappingBody(RequestBody):
+    """Corrections to how a list is read."""
+
+    tables: list[TableMappingBody] = Field(default_factory=list, max_length=1000)
+    answers: dict[Id, dict[Text, Text]] = Field(
+        default_factory=dict, description="Answers to the preview's `questions`, by field and text."
+    )
+    fix_capitals: bool = Field(True, description="Convert names in capitals to normal spelling.")
+
+    def to_mapping(self) -> ListMapping:
+        tables = tuple(TableMapping(**table.model_dump()) for table in self.tables)
+        return ListMapping(tables, self.answers, self.fix_capitals)
+
+
+class ListSourceBody(RequestBody):
+    """The fields that every kind of list has."""
+
+    file: Attachment | None = None
+    pasted: Annotated[str, Field(max_length=200_000), CleanText] = Field(
+        "", description="Cells separated by tabs, one row per line."
+    )
+    mapping: ListMappingBody = Field(default_factory=ListMappingBody)
+    confirms: list[Id] | None = Field(
+        None, description="The preview's `confirms`. If given, the import must do just what it showed."
+    )
+
+    @model_validator(mode="after")
+    def _require_file_or_pasted_text(self) -> Self:
+        if self._count_sources() != 1:
+            raise ValueError("give either pasted or file")
+        return self
+
+    def _count_sources(self) -> int:
+        return bool(self.file) + bool(self.pasted)
+
+    @property
+    def source(self) -> ListSource:
+        return ListSource(self.file, self.pasted)
+
+
+class ListBody(ListSourceBody):
+    """A list, as a stored `file` or as `pasted` cells, and how to read it."""
+
+    model_config = build_example_config(
+        "pasted",
+        "file",
+        pasted="STT\tTên đơn vị\tThuộc\n1\tSở Ngoại vụ\tUBND tỉnh",
+        mapping={"tables": [{"table": 1, "columns": {"C": "-"}}]},
+    )
+
+    unit_id: Line = Field("", description="Proposals only. By default, the caller's unit.")
+    year: Year | None = Field(
+        None, description="Proposals only. By default, the achievement's year, or the first open year."
+    )
+    kind: CommendationKind = Field(CommendationKind.MERIT, description="Proposals only.")
+    achievement_name: Line = Field("", description="Proposals only, shared by all rows.")
+    achieved_from: Day | None = None
+    achieved_to: Day | None = None
+    allowance_reason: Text = Field("", description="Proposals only: why the list goes over an allowance.")
+    dossier: Files = Field((), description="Proposals only: the papers that serve for all rows.")
+
+
+@dataclass(frozen=True)
+class ImportProgress:
+    """The progress of an import. `id` is empty if it finished within the request."""
+
+    id: str
+    is_finished: bool
+    done: list[str]
+    """The ids of the new nominations, or the numbers of the finished parts of another list."""
+    refused: dict[str, str]
+    """Problem codes by the name that they concern."""
+    left: int
+
+    @classmethod
+    def from_result(cls, result: ImportResult) -> Self:
+        if not isinstance(result, BulkAct):
+            return cls("", True, [], {}, 0)
+        refused = {result.names.get(one, one): result.results[one].error for one in result.refused_case_ids}
+        return cls(result.id, bool(result.ended_at), list(result.done_case_ids), refused, len(result.pending_case_ids))

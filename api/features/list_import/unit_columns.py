@@ -1,0 +1,139 @@
+"""The columns of a list of units, and the ways in which offices write them."""
+
+import re
+from collections.abc import Iterator
+from functools import partial
+
+from api.features.list_import.context import ImportContext
+from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text, strip_bullet
+from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
+from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping
+from suyton.domain.names import fix_all_caps, is_same_name
+from suyton.domain.rules.terms import UnitKind
+from suyton.domain.text.office_phrases import (
+    guess_bloc_leader_or_deputy,
+    has_several_names_or_remark,
+    is_unit_name,
+    read_bloc_name_from_label,
+)
+from suyton.domain.text.phrases import match_whole
+from suyton.wording import Language
+
+LEADER, DEPUTY = "leader", "deputy"
+
+
+def list_template_columns(ctx: ImportContext) -> list[Column]:
+    return _list_unit_spreadsheet_columns(ctx, ctx.language)
+
+
+def build_unit_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
+    leaders = [
+        Column(LEADER, ctx.say("page.bloc_page.leader"), also_headed=("Trưởng khối", "Cụm trưởng")),
+        Column(DEPUTY, ctx.say("page.bloc_page.deputy"), also_headed=("Phó khối", "Cụm phó")),
+    ]
+    columns = [*_list_unit_spreadsheet_columns(ctx, *ctx.languages), *leaders]
+    return ListFormat(
+        columns,
+        partial(_normalise_unit_row, mapping),
+        recipient_kind="unit",
+        expand=_split_bloc_row_into_unit_rows,
+        has_doubtful_name=lambda texts, _: has_several_names_or_remark(texts["name"], is_person=False),
+    )
+
+
+def _list_unit_spreadsheet_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
+    say = ctx.wording.format_message
+    places = {say(language, f"page.bloc_page.{place}"): place for language in languages for place in (LEADER, DEPUTY)}
+    kinds = {say(language, f"unit_kind.{kind}"): kind for language in languages for kind in UnitKind}
+    return [
+        Column(
+            "name",
+            ctx.say("page.unit"),
+            50,
+            is_needed=True,
+            also_headed=("Tên đơn vị", "Cơ quan, đơn vị", "Tên cơ quan, đơn vị", "Đơn vị", "Unit"),
+            clues=Clues(
+                pattern="tên (các )?(cơ quan|đơn vị)|(tên )?(khối|cụm).* đơn vị|(các )?đơn vị (thành viên|địa phương|trong)",
+                fallbacks=("tên|cơ quan|(các )?thành viên( khối)?|tên gọi",),
+                recognize=is_unit_name,
+            ),
+        ),
+        Column(
+            "short_name",
+            ctx.say("page.unit_page.short_name"),
+            20,
+            clues=Clues(pattern="(tên )?(viết |gọi )?tắt|tên ngắn"),
+        ),
+        Column(
+            "bloc",
+            ctx.say("page.bloc"),
+            40,
+            clues=Clues(
+                pattern="(thuộc |tên )?(khối|cụm)(?! (trưởng|phó))",
+                recognize=read_bloc_name_from_label,
+                read_label=read_bloc_name_from_label,
+                spans_rows=True,
+            ),
+        ),
+        Column(
+            "place",
+            ctx.say("page.entry_list.place"),
+            18,
+            places,
+            also_headed=("Trưởng khối, phó khối", "Khối trưởng, khối phó"),
+            guess=lambda text: guess_bloc_leader_or_deputy(text) or IGNORED,
+            clues=Clues(
+                pattern="(chức danh|vai trò|nhiệm vụ)( trong (khối|cụm)|$)",
+                recognize=lambda text: (
+                    guess_bloc_leader_or_deputy(text) or match_whole("thành viên", normalize_heading_text(text))
+                ),
+            ),
+        ),
+        Column("kind", ctx.say("page.unit_page.kind"), 30, kinds, also_headed=("Loại",)),
+        Column(
+            "parent",
+            ctx.say("page.unit_page.parent"),
+            50,
+            also_headed=("Đơn vị cấp trên", "Parent unit", "Trực thuộc", "Cơ quan chủ quản", "Đơn vị chủ quản"),
+        ),
+    ]
+
+
+def _split_bloc_row_into_unit_rows(texts: dict[str, str]) -> Iterator[dict[str, str]]:
+    """Divide a row that lists a whole bloc, with its leaders in columns of their own."""
+    leaders = {texts.pop(place).replace("\n", " "): place for place in (LEADER, DEPUTY)}
+    leaders.pop("", None)
+    names = _split_cell_into_unit_names(texts["name"]) if texts["bloc"] else [texts["name"]]
+    if len(names) > 1:
+        names += [one for one in leaders if not any(is_same_name(one, name) for name in names)]
+    for name in names:
+        place = next((leaders[one] for one in leaders if is_same_name(one, name)), texts["place"])
+        yield texts | {"name": name, "place": place}
+
+
+def _split_cell_into_unit_names(text: str) -> list[str]:
+    """Split at semicolons, and at the line breaks where another name begins."""
+    names: list[str] = []
+    for part in filter(None, text.split(";")):
+        first, *lines = part.strip().split("\n")
+        names.append(strip_bullet(first))
+        for line in lines:
+            if strip_bullet(line) != line or is_unit_name(line):
+                names.append(strip_bullet(line))
+            else:
+                names[-1] += f"\n{line}"
+    return [name.rstrip(".,") for name in names] if len(names) > 1 else [text]
+
+
+_REMARK = re.compile(r"(.+?)(?: ?\(| [-–] |[,:\n] ?)([^,:(–-]+?)\)?\.?", re.DOTALL)
+
+
+def _normalise_unit_row(mapping: ListMapping, texts: dict[str, str], _: FindCode) -> None:
+    """Move a position such as “(Khối trưởng)” out of the name, and convert capitals if asked to."""
+    texts["name"] = texts["name"].rstrip(".,;")
+    remark = _REMARK.fullmatch(texts["name"][:300])
+    if remark and guess_bloc_leader_or_deputy(remark[2]):
+        texts["name"], texts["place"] = remark[1], texts["place"] or remark[2]
+    texts["bloc"] = texts["bloc"].replace("\n", " ")
+    if mapping.fix_capitals:
+        texts["name"], texts["bloc"] = fix_all_caps(texts["name"]), fix_all_caps(texts["bloc"])

@@ -1,0 +1,140 @@
+"""Imports dossiers filed at the public-service portal as nominations.
+
+The filer signs in there as a unit, which the province's portal file maps to one of ours. Refusals
+are sent back to the portal with their reason. Other failures are retried and shown in the service
+health. The portal's list is the queue: received and refused dossiers leave it.
+"""
+
+from collections.abc import Mapping
+from contextlib import closing, suppress
+from dataclasses import replace
+from datetime import UTC, datetime
+from io import BytesIO
+
+from api.services.acts.dispatcher import Acts
+from api.services.files import store_upload
+from api.services.periodic_task import PeriodicTask
+from api.services.queries.case_names import replace_ids_with_names
+from api.services.queries.finding_text import format_refusal_facts
+from suyton.adapters.documents.uploads.intake import Uploads
+from suyton.adapters.features.portal.interface import (
+    SOURCE,
+    FiledDossier,
+    PortalConfig,
+    PortalSession,
+    find_portal_number,
+)
+from suyton.adapters.persistence.audit_queries import HistoryFilter
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
+from suyton.domain.authority import Actor, Appointment, Role
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import DomainError, NotFound, NothingChanged, Unavailable, Unknown
+from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.past import PROPOSAL_TAGS
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.requests import Resubmit
+from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.units.organisation import Unit
+from suyton.ports import PortalAway
+from suyton.wording import Wording
+
+MAX_PROPOSALS_SEARCHED = 1_000
+"""How many of a unit's latest proposals are searched for an already imported dossier."""
+YEAR_OMITTED = 0
+PORTAL_NAME = "Cổng Dịch vụ công quốc gia"
+
+
+class PortalIntake(PeriodicTask):
+    """Proposes the dossiers waiting at the portal, once per dossier number."""
+
+    name = "portal"
+    pause_seconds = 60.0
+
+    def __init__(
+        self, access: PortalConfig | None, acts: Acts, database: Database, uploads: Uploads, wording: Wording
+    ) -> None:
+        super().__init__()
+        self._access = access
+        self._acts = acts
+        self._database = database
+        self._records = database.records
+        self._uploads = uploads
+        self._wording = wording
+        self.waiting: Mapping[str, str] = {}
+        """Why each pending dossier could not be imported, by dossier number."""
+
+    async def run_once(self) -> None:
+        if not (self._access and self._access.units):
+            return
+        waiting: dict[str, str] = {}
+        # If several awards share a procedure, the first wins.
+        awards = {code: award for award, code in reversed([*self._access.procedures.items()])}
+        for procedure, award_id in awards.items():
+            try:
+                with closing(await run_in_threadpool(PortalSession, self._access)) as portal:
+                    listed = await run_in_threadpool(portal.list_filed_dossiers, procedure)
+                    for number, raw_dossier in listed.items():
+                        try:
+                            await self._import_dossier(portal, FiledDossier.model_validate(raw_dossier), award_id)
+                        except Exception as error:  # one failure must not block the other dossiers
+                            is_expected = isinstance(error, PortalAway | DomainError)
+                            waiting[number] = str(error) if is_expected else type(error).__name__
+            except PortalAway as error:
+                waiting[procedure] = str(error)
+        self.waiting = waiting
+
+    async def _import_dossier(self, portal: PortalSession, filed: FiledDossier, award_id: str) -> None:
+        """Propose or resubmit one dossier, or report its refusal to the portal.
+
+        Raises errors that the filer cannot fix, such as Unknown for an unmapped filer.
+        """
+        if filed.filer not in portal.access.units:
+            raise Unknown(noun="unit", id=filed.filer)
+        unit = await run_in_threadpool(self._records.get_unit, portal.access.units[filed.filer])
+        office = Appointment(Role.UNIT_OFFICER, unit.id, portal.access.since)
+        filer, key = Actor(f"{SOURCE}/{unit.id}", PORTAL_NAME, (office,)), f"{SOURCE} {filed.number}"
+        known = await run_in_threadpool(self._find_imported_nomination, unit, filed)
+        if known and known.stage is not NominationStage.RETURNED:
+            return  # the regular status updates will inform the portal
+        candidature = Candidature(unit.id, award_id, YEAR_OMITTED)
+        if filed.nominated_person_name is not None:
+            candidature = replace(
+                candidature, subject_kind=SubjectKind.INDIVIDUAL, subject_name=filed.nominated_person_name
+            )
+        try:
+            papers = await run_in_threadpool(self._download_and_store_papers, portal, filed, filer)
+            if known:
+                supplement = Resubmit(filer, filed.summary, papers)
+                with suppress(NothingChanged):  # the portal does not know yet that it was returned
+                    await self._acts.perform_act(known.id, f"{key} {known.revision}", supplement)
+                return
+            propose = self._acts.openings.propose_nomination
+            await propose(filer, key, candidature, filed.summary, papers, unsaid=["year", "round_id"])
+        except (Unavailable, NotFound):
+            raise
+        except DomainError as refusal:
+            reason = await run_in_threadpool(self._format_refusal_for_portal, refusal, filer)
+            await run_in_threadpool(portal.report_dossier_refused, filed, reason)
+
+    def _format_refusal_for_portal(self, refusal: DomainError, filer: Actor) -> str:
+        wording, now = self._wording, datetime.now(UTC)
+        facts = replace_ids_with_names(self._database, wording, "vi", refusal.facts, filer, now)
+        return wording.format_message("vi", f"error.{refusal.code}", **format_refusal_facts(wording, "vi", facts))
+
+    def _find_imported_nomination(self, unit: Unit, filed: FiledDossier) -> Nomination | None:
+        query = HistoryFilter(unit_id=unit.id, tags=tuple(PROPOSAL_TAGS))
+        for one in self._records.list_audit_entries(query, limit=MAX_PROPOSALS_SEARCHED).items:
+            if find_portal_number(one.entry) == filed.number:
+                return self._records.get_nomination(one.entry.chain.partition(":")[2])
+        return None
+
+    def _download_and_store_papers(
+        self, portal: PortalSession, filed: FiledDossier, filer: Actor
+    ) -> tuple[DocumentReference, ...]:
+        papers, upload_log, now = [], self._database.handed_in, datetime.now(UTC)
+        for name, kind, content in portal.download_dossier_files(filed):
+            file = BytesIO(content), name, len(content)
+            papers.append(store_upload(self._uploads, upload_log, *file, kind, filer.account_id, now))
+        return tuple(papers)

@@ -1,0 +1,81 @@
+"""The exceptions of a year: what was undone, late or otherwise out of the ordinary."""
+
+from dataclasses import dataclass
+from typing import Annotated
+
+from fastapi import Depends, Query
+
+from api.features.reports.exceptions_service import find_exceptions
+from api.routes.query_params import CallerVisibility, RequestedPage
+from api.schemas import examples
+from api.schemas.responses import Listed
+from api.web.auth.identity import SignedIn
+from api.web.container import AppContainer
+from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
+from api.web.routing import create_json_router
+from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
+from suyton.domain.audit_exceptions import AuditException, ExceptionSource
+from suyton.domain.calendar import HANOI
+from suyton.domain.departures import ExceptionKind
+
+router = create_json_router("/exceptions", tags=["exceptions"])
+
+
+@dataclass(frozen=True)
+class ExceptionCounts:
+    """The number of exceptions in a year."""
+
+    year: int
+    """The year that was counted."""
+    counts: dict[ExceptionKind, int]
+    """The number of each kind, including those that were undone since."""
+
+
+def parse_exception_filter(
+    caller: SignedIn,
+    visibility: CallerVisibility,
+    year: Annotated[
+        int | None,
+        Query(ge=1900, le=9000, description="The calendar year; for allowances, the emulation year. Default: today's."),
+    ] = None,
+    unit_id: Annotated[
+        str, Query(description="Only this unit's nominations, and their rounds, sittings and decisions.")
+    ] = "",
+) -> ExceptionFilter:
+    return ExceptionFilter(year or caller.at.astimezone(HANOI).year, caller.at, visibility, unit_id)
+
+
+RequestedExceptions = Annotated[ExceptionFilter, Depends(parse_exception_filter)]
+
+_DUE_AT = examples.AUDIT_ENTRY.entry.at
+_EXAMPLE = AuditException(
+    ExceptionKind.LATE,
+    ExceptionSource.MISSED_DEADLINE,
+    _DUE_AT,
+    examples.NOMINATION.chain,
+    due_at=_DUE_AT,
+    stage="in_appraisal",
+    ended_on=_DUE_AT.date(),
+)
+_COUNTS = ExceptionCounts(_DUE_AT.year, {kind: int(kind is _EXAMPLE.kind) for kind in ExceptionKind})
+
+
+@router.get("", **build_list_route_openapi_args("A year's exceptions", _EXAMPLE, "not_authorised"))
+def list_exceptions(
+    filters: RequestedExceptions,
+    container: AppContainer,
+    page: RequestedPage,
+    kind: Annotated[ExceptionKind | None, Query(description="Only this kind.")] = None,
+) -> Listed[AuditException]:
+    """List what was out of the ordinary, newest first. For auditors and the other central offices.
+
+    A missed deadline is listed in every year in which the step was overdue.
+    """
+    found = find_exceptions(container.database, filters, [kind] if kind else ExceptionKind)
+    return Listed.from_page(found.load_page(kind, page.cursor, page.limit))
+
+
+@router.get("/counts", **build_route_openapi_args("Count a year's exceptions", _COUNTS, "not_authorised"))
+def count_exceptions(filters: RequestedExceptions, container: AppContainer) -> ExceptionCounts:
+    """Count the exceptions of each kind. For auditors and the other central offices."""
+    return ExceptionCounts(filters.year, find_exceptions(container.database, filters).count_by_kind())

@@ -1,0 +1,24 @@
+"""A year's exceptions, for those who may read a province's whole audit log."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from api.services.visibility import CENTRAL_ROLES
+from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, YearExceptions
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.domain.departures import ExceptionKind
+from suyton.domain.errors import NotAuthorised
+
+
+def find_exceptions(
+    database: Database, filters: ExceptionFilter, kinds: Iterable[ExceptionKind] = ExceptionKind
+) -> YearExceptions:
+    """Find the exceptions of the provinces where the reader is central staff; raise NotAuthorised if there is none."""
+    visibility = filters.visible_to
+    if not visibility.is_provincial_staff:
+        raise NotAuthorised(act="read_exceptions", roles=", ".join(CENTRAL_ROLES))
+    if not visibility.everything:  # leave out what the reader sees through a unit of another province
+        unit_ids = tuple(sorted(database.records.list_unit_ids(visibility.province_ids)))
+        visibility = Visibility(everything=False, unit_ids=unit_ids, province_ids=visibility.province_ids)
+    return database.exceptions.find_exceptions(replace(filters, visible_to=visibility), kinds)

@@ -1,0 +1,244 @@
+"""Statistics pages: honours, open cases and durations, each figure linked to its list.
+
+Two template macros render the charts as SVG bars in a table. A chart library would put the text
+into the image, with inline styles that the Content Security Policy forbids.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from decimal import Decimal
+from functools import partial
+
+from starlette.responses import Response
+
+from api.features.exemplars.queries import count_exemplars
+from api.features.reports.yearly_pages import find_sole_readable_province
+from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.exports import FileKind, export_rows_as_file
+from api.pages.base.forms import parse_year
+from api.pages.base.nomination_filter import OPEN_STATIONS
+from api.web.routing import create_page_router
+from suyton.adapters.features.reports.store import Figures, Honoured, OpenCases, Pace
+from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.domain.rules.terms import CommendationKind, SubjectKind
+
+router = create_page_router()
+
+AWARD_COLOURS = ("won", "flag", "solid", "pale")
+"""Colours of the most frequent awards. If there are more awards, the rest share the last."""
+
+
+@dataclass(frozen=True)
+class BarSegment:
+    """A segment of a bar, measured in percent of the longest bar."""
+
+    shade: str
+    start: float
+    length: float
+    words: str
+
+
+@dataclass(frozen=True)
+class Bar:
+    name: str
+    address: str
+    total: int | Decimal
+    parts: tuple[BarSegment, ...]
+
+
+@router.get("/statistics")
+def show_statistics(ctx: SignedIn) -> Response:
+    filters, figures = _load_filtered_statistics(ctx)
+    shades = _assign_award_colours(figures.honoured)
+    return ctx.render_page(
+        "features/reports/statistics.html",
+        year=filters.year,
+        figures=figures,
+        total=sum(one.cases for one in figures.honoured),
+        shades=shades,
+        by="unit" if filters.bloc_id or filters.unit_id else "bloc",
+        honoured=_build_honour_bars(ctx, filters, figures.honoured, shades),
+        waiting=_build_waiting_time_bars(ctx, figures.open),
+        pace=_build_processing_time_chart(ctx, figures.pace),
+        sorts=_count_honours_by_kind(figures.honoured),
+        models=count_exemplars(
+            ctx.container, ctx.province_id, parse_year(ctx.query_params.get("year", "")) or ctx.year, ctx.on
+        ),
+        imported=_count_imported_awards(ctx, filters.year),
+        reports=find_sole_readable_province(ctx) is not None,
+        behind=partial(_build_nomination_list_url, ctx, stage="honoured", year=filters.year),
+    )
+
+
+def _count_imported_awards(ctx: PageContext, default_year: int) -> dict[str, int]:
+    """Count the year's imported awards, unless the page has a filter that they cannot answer."""
+    params = ctx.query_params
+    if any(params[name] for name in params if name not in {"year", "unit_id"}):
+        return {}
+    year = parse_year(params.get("year", "")) or default_year
+    return ctx.container.database.history_imports.count_imported_awards(year, ctx.visibility, params.get("unit_id", ""))
+
+
+@router.get("/statistics/timeliness")
+def show_timeliness_report(ctx: SignedIn, year: str = "") -> Response:
+    timed = ctx.queries_as_of_day.measure_timeliness(
+        parse_year(year) or ctx.year, ctx.visibility, ctx.container.rulebooks.of
+    )
+    return ctx.render_page(
+        "features/reports/timeliness.html",
+        timed=timed,
+        years=ctx.queries_as_of_day.get_visible_year_range(ctx.visibility),
+    )
+
+
+def _load_filtered_statistics(ctx: PageContext) -> tuple[NominationFilter, Figures]:
+    filters = ctx.parse_nomination_filter(ctx.query_params)
+    ctx.on = filters.on
+    figures = ctx.container.records.compute_statistics(filters, ctx.as_of_time, ctx.open_award_years)
+    return replace(filters, year=figures.year), figures
+
+
+def _assign_award_colours(honoured: Iterable[Honoured]) -> Mapping[str, tuple[str, int]]:
+    """Map awards to colour and count, most frequent first; the rest share the last colour."""
+    awards: Counter[str] = Counter()
+    for one in honoured:
+        awards[one.award_id] += one.cases
+    ranked = awards.most_common()
+    distinct_colours = len(AWARD_COLOURS) if len(ranked) <= len(AWARD_COLOURS) else len(AWARD_COLOURS) - 1
+    found = {award: (shade, n) for (award, n), shade in zip(ranked[:distinct_colours], AWARD_COLOURS, strict=False)}
+    remaining = sum(n for _, n in ranked[distinct_colours:])
+    return found | ({"": (AWARD_COLOURS[-1], remaining)} if remaining else {})
+
+
+def _build_honour_bars(
+    ctx: PageContext,
+    filters: NominationFilter,
+    honoured: Iterable[Honoured],
+    colours_by_award: Mapping[str, tuple[str, int]],
+) -> list[Bar]:
+    """Build a bar of honours for each bloc, or for each unit if filtered by bloc or unit."""
+    by_unit = bool(filters.bloc_id or filters.unit_id)
+    rows: dict[str, Counter[str]] = {}
+    for one in honoured:
+        row = rows.setdefault(one.unit_id if by_unit else one.bloc_id, Counter())
+        row[one.award_id if one.award_id in colours_by_award else ""] += one.cases
+    longest = max((row.total() for row in rows.values()), default=1)
+    field, name = ("unit_id", ctx.name_lookup.get_unit_name) if by_unit else ("bloc_id", ctx.name_lookup.get_bloc_name)
+
+    def list_award_segments(row: Counter[str]) -> Iterator[tuple[str, int, str]]:
+        for award, (shade, _) in colours_by_award.items():
+            yield shade, row[award], _format_award_count(ctx, award, row[award])
+
+    return [
+        Bar(
+            name(key) if key else ctx.say("page.statistics.outside"),
+            _build_nomination_list_url(ctx, stage="honoured", year=filters.year, **{field: key}) if key else "",
+            row.total(),
+            tuple(_lay_out_bar_segments(list_award_segments(row), longest)),
+        )
+        for key, row in sorted(rows.items(), key=lambda pair: -pair[1].total())
+    ]
+
+
+def _format_award_count(ctx: PageContext, award_id: str, count: int) -> str:
+    number = ctx.format_number(Decimal(count))
+    if not award_id:
+        return f"{number} {ctx.say('page.statistics.others')}"
+    return ctx.say("page.award_count", count=number, award=award_id)
+
+
+def _lay_out_bar_segments(
+    pieces: Iterable[tuple[str, float, str]], longest: float, start: float = 0
+) -> Iterator[BarSegment]:
+    for shade, length, label in pieces:
+        if length:
+            yield BarSegment(shade, round(100 * start / longest, 1), round(100 * length / longest, 1), label)
+            start += length
+
+
+def _build_nomination_list_url(ctx: PageContext, **changes: object) -> str:
+    credited = "yes" if ctx.name_lookup.unit_histories.successions else ""
+    return ctx.build_url_with_params("/nominations", credited=credited, **changes)
+
+
+def _build_waiting_time_bars(ctx: PageContext, open_cases: Iterable[OpenCases]) -> list[Bar]:
+    by_stage = {one.stage: one for one in open_cases}
+    rows = {name: [by_stage[stage] for stage in stages if stage in by_stage] for name, stages in OPEN_STATIONS.items()}
+    longest = max((sum(one.cases for one in row) for row in rows.values()), default=0) or 1
+    bars = []
+    for name, row in rows.items():
+        ages = (
+            ("month", "pale", sum(one.under_a_month for one in row)),
+            ("quarter", "solid", sum(one.under_three for one in row)),
+            ("longer", "aim", sum(one.longer for one in row)),
+        )
+        pieces = [(shade, n, ctx.say(f"waited.{age}", count=n)) for age, shade, n in ages]
+        url = _build_nomination_list_url(ctx, stage=name, only="open", order="waiting", year="")
+        total, parts = sum(n for _, _, n in ages), tuple(_lay_out_bar_segments(pieces, longest))
+        bars.append(Bar(ctx.get_label("stations", name), url, total, parts))
+    return bars
+
+
+@dataclass(frozen=True)
+class ProcessingTimeChart:
+    days: Decimal
+    longest_at: str
+    cases: int
+    bars: tuple[Bar, ...]
+
+
+def _round_days(span: float) -> Decimal:
+    return Decimal(str(round(span, 1))) if span < 10 else Decimal(round(span))
+
+
+def _build_processing_time_chart(ctx: PageContext, pace: Pace) -> ProcessingTimeChart | None:
+    days = {name: sum(pace.days.get(stage, 0) for stage in stages) for name, stages in OPEN_STATIONS.items()}
+    total_days = sum(days.values())
+    if not total_days:
+        return None
+    bars, start = [], 0.0
+    for name, took in days.items():
+        part = _lay_out_bar_segments([("", took, "")], total_days, start)
+        bars.append(Bar(ctx.get_label("stations", name), "", _round_days(took), tuple(part)))
+        start += took
+    longest = max(days, key=lambda name: days[name])
+    return ProcessingTimeChart(_round_days(total_days), ctx.get_label("stations", longest), pace.cases, tuple(bars))
+
+
+HonoursByKind = Mapping[tuple[str, str], Counter[str]]
+
+
+def _count_honours_by_kind(honoured: Iterable[Honoured]) -> HonoursByKind:
+    kinds = [("subject_kind", one.value) for one in SubjectKind]
+    kinds += [("kind", one.value) for one in CommendationKind]
+    found: dict[tuple[str, str], Counter[str]] = {key: Counter() for key in kinds}
+    for one in honoured:
+        for key in (("subject_kind", one.subject_kind.value), ("kind", one.kind.value)):
+            found[key][one.award_id] += one.cases
+    return {key: row for key, row in found.items() if row}
+
+
+EXPORT_COLUMNS = ("year", "bloc", "unit", "award", "subject_kind", "kind", "cases")
+
+
+@router.get("/statistics.{kind}")
+def export_statistics(kind: FileKind, ctx: SignedIn) -> Response:
+    filters, figures = _load_filtered_statistics(ctx)
+    rows = (_build_statistics_export_row(ctx, filters.year, one) for one in figures.honoured)
+    return export_rows_as_file(
+        ctx, kind, f"thong-ke-{filters.year}{(ctx.on and f'-{ctx.on}') or ''}", EXPORT_COLUMNS, rows
+    )
+
+
+def _build_statistics_export_row(ctx: PageContext, year: int, honoured: Honoured) -> tuple[Value, ...]:
+    return (
+        year,
+        ctx.name_lookup.get_bloc_name(honoured.bloc_id),
+        ctx.name_lookup.get_unit_name(honoured.unit_id),
+        ctx.get_label("award", honoured.award_id),
+        ctx.get_label("subject_kind", honoured.subject_kind),
+        ctx.get_label("kind", honoured.kind),
+        honoured.cases,
+    )

@@ -1,0 +1,125 @@
+"""The page of prospects: who is due for which award, judging by earlier years."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from urllib.parse import urlencode
+
+from starlette.responses import Response
+
+from api.features.reports.prospects_service import list_nominable_subjects, list_prospects
+from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.formatting import sort_options_by_name
+from api.pages.nominations.proposals import OpenAwards, list_proposable_awards
+from api.services.queries.finding_text import (
+    format_lacking_fact,
+    format_what_would_change_finding,
+    translate_fact_used_by_rule,
+)
+from api.services.visibility import select_units_to_search
+from api.web.routing import create_page_router
+from suyton.domain.authority import Role
+from suyton.domain.record.eligibility import mark_each_import_once
+from suyton.domain.record.prospects import Gap, Prospect, ProspectFinder
+from suyton.domain.record.record import SubjectRecord
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.rules.terms import CommendationKind, Station
+
+router = create_page_router()
+
+PAGE_SIZE = 100
+
+
+@dataclass(frozen=True)
+class DueAward:
+    subject: SubjectRecord
+    award_id: str
+    used: tuple[str, ...]
+    lacking: str
+    to_come: tuple[str, ...]
+    judged_at: str
+    """The URL of the what-if page that evaluates all conditions against the record."""
+    proposed_at: str
+    """The URL of the proposal form; empty if the user cannot propose it now."""
+
+
+@router.get("/prospects")
+def show_attainable_awards(
+    ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", cursor: str = ""
+) -> Response:
+    """List prospects of ``unit_id`` or the user's units, with their people; else of every readable unit."""
+    year = year or ctx.year
+    units, with_people = select_units_to_search(
+        ctx.visibility, ctx.actor, ctx.name_lookup.unit_histories, unit_id, ctx.now
+    )
+    database, histories = ctx.container.database, ctx.name_lookup.unit_histories
+    subjects = list_nominable_subjects(database, ctx.visibility, histories, units, ctx.today, with_people=with_people)
+    rulebook = ctx.rules_in_force.select_rulebook_for_year(year)
+    finder = ProspectFinder(year, rulebook, ctx.today, award_id)
+    found = list_prospects(database, ctx.visibility, subjects, finder, cursor, PAGE_SIZE)
+    return ctx.render_page(
+        "features/reports/prospects.html",
+        due=[*_list_attainable_award_rows(ctx, year, rulebook, found.items)],
+        next_cursor=found.next_cursor,
+        awards=ProspectFinder(year, rulebook, ctx.today).award_ids,
+        years=(*ctx.open_award_years, ctx.open_award_years[-1] + 1),
+        year=year,
+        may_import=bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now)),
+        unit_id=unit_id,
+        units=()
+        if with_people
+        else sort_options_by_name(ctx.name_lookup.list_unit_options(filter(ctx.name_lookup.is_unit_active, units))),
+    )
+
+
+def _list_attainable_award_rows(
+    ctx: PageContext, year: int, rulebook: Rulebook, found: Iterable[tuple[SubjectRecord, Prospect]]
+) -> Iterator[DueAward]:
+    wording, language, open_now = ctx.container.wording, ctx.language, list_proposable_awards(ctx)
+
+    def format_gap(gap: Gap) -> str:
+        return " / ".join(format_what_would_change_finding(wording, language, name) for name in gap)
+
+    for record, one in found:
+        yield DueAward(
+            record,
+            one.award_id,
+            tuple(
+                translate_fact_used_by_rule(wording, language, fact.partition(" ")[2])
+                for fact in mark_each_import_once(one.used)
+            ),
+            " / ".join(format_lacking_fact(wording, language, name) for name in one.lacking),
+            tuple(map(format_gap, one.to_come)),
+            _build_what_if_url(year, record, one),
+            _find_open_proposal_form_url(open_now, year, record, rulebook.award(one.award_id)),
+        )
+
+
+def _build_what_if_url(year: int, record: SubjectRecord, prospect: Prospect) -> str:
+    params = {
+        "award_id": prospect.award_id,
+        "ground_id": prospect.ground_id,
+        "year": year,
+        "subject_id": record.subject_id,
+        "judge": "yes",
+    }
+    return f"/what-if?{urlencode(params)}"
+
+
+def _find_open_proposal_form_url(
+    open_awards: list[OpenAwards], year: int, record: SubjectRecord, rule: AwardRule
+) -> str:
+    routes = rule.ways(CommendationKind.MERIT)
+    within = record.subject_id != record.unit_id
+    route = routes.get(within, routes.get(False, ()))
+    fitting = (
+        opening.build_form_url(rule.id)
+        for opening in open_awards
+        if (opening.unit_id, opening.year) == (record.unit_id, year)
+        and opening.kind is CommendationKind.MERIT
+        and bool(opening.round) is (Station.BLOC in route)
+        and any(one.id == rule.id for one in opening.awards)
+    )
+    found = next(fitting, "")
+    nominee = {"subject_name": record.name, "address": record.workplace, "same_as": record.subject_id}
+    subject_query = urlencode({"subject_kind": record.kind.value, **nominee})
+    return f"{found}&{subject_query}" if found and within else found

@@ -1,0 +1,64 @@
+"""JSON API: who is due for an award, and who was honoured when."""
+
+from api.features.reports.honours_service import HonourList
+from api.features.reports.prospects_service import list_nominable_subjects, list_prospects
+from api.routes.query_params import CallerVisibility, OptionalPage
+from api.schemas import examples
+from api.schemas.responses import Listed
+from api.schemas.subject_records import HonouredShown, ProspectShown
+from api.services.visibility import get_user_province_id, select_units_to_search
+from api.services.years import get_year_under_review
+from api.web.auth.identity import SignedIn
+from api.web.container import AppContainer
+from api.web.openapi import build_list_route_openapi_args
+from api.web.routing import create_json_router
+from suyton.domain.record.prospects import ProspectFinder
+
+prospects_router = create_json_router("/prospects", tags=["subjects"])
+
+
+@prospects_router.get(
+    "", name="due", **build_list_route_openapi_args("Award suggestions", examples.PROSPECT, "rules_missing")
+)
+def list_attainable_subject_awards(
+    caller: SignedIn,
+    visibility: CallerVisibility,
+    container: AppContainer,
+    page: OptionalPage,
+    year: int = 0,
+    unit_id: str = "",
+) -> Listed[ProspectShown]:
+    """List awards that past years qualify a subject for, or nearly: one fact may be missing.
+
+    The year defaults to the first that is still open. Covers the given unit or the caller's own units, with their
+    people; otherwise every visible unit. In a large unit, a page may be short or empty although more follow.
+    """
+    database, units, today = container.database, container.records.get_unit_histories(), caller.today_in_vietnam
+    unit_ids, with_people = select_units_to_search(visibility, caller.actor, units, unit_id, caller.at)
+    rules = container.rulebooks.in_force(get_user_province_id(container.records, caller.actor, caller.at))
+    year = year or get_year_under_review(rules, today)
+    finder = ProspectFinder(year, rules.select_rulebook_for_year(year), today)
+    subjects = list_nominable_subjects(database, visibility, units, unit_ids, today, with_people=with_people)
+    found = list_prospects(database, visibility, subjects, finder, page.cursor, page.page_size)
+    return Listed.from_page(found.map_items(lambda one: ProspectShown.from_prospect(*one)))
+
+
+honours_router = create_json_router("/honours", tags=["subjects"])
+
+
+@honours_router.get("", **build_list_route_openapi_args("Who was honoured in which year", examples.HONOURED_SUBJECT))
+def list_awards_by_year(
+    caller: SignedIn,
+    visibility: CallerVisibility,
+    container: AppContainer,
+    page: OptionalPage,
+    award_id: str = "",
+    unit_id: str = "",
+) -> Listed[HonouredShown]:
+    """List subjects with their awards, longest without this award (or any) first.
+
+    Covers the given unit or the caller's own units, with their people; otherwise every visible
+    unit.
+    """
+    listed = HonourList(container.database, container.rulebooks, visibility, caller.actor, award_id, unit_id, caller.at)
+    return Listed.from_page(listed.read_page(page.cursor, page.page_size).map_items(HonouredShown.from_years_honoured))

@@ -1,0 +1,64 @@
+"""Routes for the statistics behind the charts."""
+
+from datetime import UTC, datetime
+
+from api.features.exemplars.queries import count_exemplars
+from api.features.reports.schemas import STATISTICS
+from api.routes.query_params import AsOf, CallerProvince, CallerVisibility, YearOrDefault
+from api.web.container import AppContainer
+from api.web.openapi import build_route_openapi_args
+from api.web.routing import create_json_router
+from suyton.adapters.features.reports.store import Figures, Timeliness
+from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.features.exemplars.model import ExemplarCounts
+from suyton.domain.features.reports.timeliness import KindTime, StageTime
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.rules.terms import CommendationKind
+
+router = create_json_router("/statistics", tags=["statistics"])
+
+
+@router.get("", **build_route_openapi_args("Figures of what I may read", STATISTICS))
+def get_statistics(
+    visibility: CallerVisibility,
+    province_id: CallerProvince,
+    container: AppContainer,
+    year: int = 0,
+    bloc_id: str = "",
+    unit_id: str = "",
+    award_id: str = "",
+    on: AsOf = None,
+) -> Figures:
+    """Get awards by type, open cases by age, late cases by month, and days at each stage.
+
+    Without a year, awards are those of the first open year that has any, or else of the latest that has any.
+    """
+    query = NominationFilter(
+        bloc_id=bloc_id, unit_id=unit_id, award_id=award_id, year=year, visible_to=visibility, on=on
+    )
+    at = end_of_day(on) if on else datetime.now(UTC)
+    today = at.astimezone(HANOI).date()
+    open_years = () if on else container.rulebooks.in_force(province_id).list_open_award_years(today)
+    return container.records.compute_statistics(query, at, open_years)
+
+
+_APPRAISED = StageTime(NominationStage.IN_APPRAISAL, 4, (20,), 12, 1)
+_TIMED = Timeliness(2026, (KindTime(CommendationKind.SUDDEN, 12, 9, 41, (_APPRAISED,)),), ())
+
+
+@router.get("/timeliness", name="timeliness", **build_route_openapi_args("From deed to award", _TIMED))
+def get_timeliness_report(year: YearOrDefault, visibility: CallerVisibility, container: AppContainer) -> Timeliness:
+    """Compare the year's latest 100 awards per type with their time limits; list the longest-waiting cases."""
+    return container.records.measure_timeliness(year, visibility, container.rulebooks.of)
+
+
+_COUNTED = ExemplarCounts(2026, 6, 19, 11)
+
+
+@router.get("/exemplars", name="exemplar_counts", **build_route_openapi_args("Exemplary models of a year", _COUNTED))
+def get_exemplar_counts(
+    year: YearOrDefault, province_id: CallerProvince, container: AppContainer, on: AsOf = None
+) -> ExemplarCounts:
+    """Count the exemplars that the caller's province published, and adoptions begun and completed."""
+    return count_exemplars(container, province_id, year, on)

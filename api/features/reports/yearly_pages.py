@@ -1,0 +1,107 @@
+"""The yearly statistical tables for the ministry. Each figure links to the list it counts."""
+
+from collections import Counter
+from dataclasses import dataclass
+from datetime import datetime, time
+
+from starlette.responses import Response
+
+from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.forms import parse_year
+from api.pages.base.nomination_filter import YearlyTableCell
+from api.pages.movements import list_movements_launched_in
+from api.web.files import XLSX_MEDIA_TYPE, build_file_response, build_paper_or_page_response
+from api.web.routing import create_page_router
+from suyton.adapters.features.reports.store import HONOURED_STAGES
+from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
+from suyton.adapters.spreadsheets.list_writing import build_xlsx_bytes
+from suyton.domain.calendar import HANOI
+from suyton.domain.documents import DocumentKind
+from suyton.domain.errors import Unknown
+from suyton.domain.units.organisation import Province
+from suyton.domain.yearly_table import CategoryCounts, TableLine, YearlyTable, classify_movement, get_reporting_period
+from suyton.papers.yearly_table import build_yearly_table_paper
+
+router = create_page_router("/statistics/tables")
+
+DECEMBER = 12
+"""December counts towards the next year's tables."""
+SELECTABLE_YEARS = 5
+
+
+def find_sole_readable_province(ctx: PageContext) -> Province | None:
+    """Return the province whose cases the user may all read, if there is exactly one."""
+    own = [one for one in ctx.name_lookup.provinces_by_id.values() if ctx.visibility.can_read_whole_province(one.id)]
+    return own[0] if len(own) == 1 else None
+
+
+@dataclass(frozen=True)
+class FilledTable:
+    """A yearly statistical table for the ministry, filled with one year's counts of honours or movements."""
+
+    province: Province
+    table: YearlyTable
+    year: int
+    there: CategoryCounts
+
+    @property
+    def file_name(self) -> str:
+        return f"bieu-{self.table.code}-{self.year}"
+
+    def count_row_per_column(self, row: TableLine) -> tuple[int, ...]:
+        return self.table.count_row_by_column(self.there, row)
+
+    def build_cell_list_url(self, row: TableLine, column: TableLine) -> str:
+        cell = YearlyTableCell(self.year, self.table, row, column)
+        listed = "movements" if self.table.is_about_movements else "nominations"
+        return f"/{listed}?counted={cell.cell_code}"
+
+
+def _compute_yearly_table(ctx: PageContext, code: str) -> FilledTable:
+    """Fill the table with one year's counts; raise Unknown if it does not exist or the user may not see it."""
+    table, province = load_yearly_report_layouts().get(code), find_sole_readable_province(ctx)
+    if table is None or province is None:
+        raise Unknown(noun="yearly_table", id=code)
+    year = parse_year(ctx.query_params.get("year", "")) or ctx.year
+    if table.is_about_movements:
+        return FilledTable(
+            province, table, year, Counter(map(classify_movement, list_movements_launched_in(ctx, year)))
+        )
+    counted = NominationFilter(stages=HONOURED_STAGES, decided=get_reporting_period(year), visible_to=ctx.visibility)
+    return FilledTable(province, table, year, ctx.container.records.count_by_report_category(counted))
+
+
+@router.get("/{code}.xlsx")
+def download_yearly_table_xlsx(code: str, ctx: SignedIn) -> Response:
+    filled = _compute_yearly_table(ctx, code)
+    headings = ["", ctx.say("page.yearly.number"), *map(ctx.get_localized_name, filled.table.columns)]
+    rows = (
+        (ctx.get_localized_name(row), row.number, *(one or None for one in filled.count_row_per_column(row)))
+        for row in filled.table.rows
+    )
+    written = build_xlsx_bytes(filled.table.code, headings, rows)
+    return build_file_response(written, XLSX_MEDIA_TYPE, f"{filled.file_name}.xlsx")
+
+
+@router.get("/{code}.pdf")
+def download_yearly_table_pdf(code: str, ctx: SignedIn) -> Response:
+    filled, sources = _compute_yearly_table(ctx, code), ctx.container.papers
+    office = sources.office_of(filled.province.id)
+    content = build_yearly_table_paper(filled.table, filled.there, filled.year, office, ctx.today)
+    counted_at = datetime.combine(ctx.today, time(), HANOI)
+    return build_paper_or_page_response(
+        sources.render_pdf(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name)
+    )
+
+
+@router.get("/{code}")
+def show_yearly_table(code: str, ctx: SignedIn) -> Response:
+    last = ctx.open_award_years[-1] + (ctx.today.month == DECEMBER)
+    return ctx.render_page(
+        "features/reports/yearly_table.html",
+        filled=_compute_yearly_table(ctx, code),
+        tables=load_yearly_report_layouts().values(),
+        years=range(last, last - SELECTABLE_YEARS, -1),
+        period=get_reporting_period,
+    )

@@ -1,0 +1,131 @@
+"""The OpenID Connect authorization-code flow. Imported lazily: its libraries take 0.3 s."""
+
+import logging
+import secrets
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+import requests
+from authlib.common.errors import AuthlibBaseError
+from authlib.integrations.requests_client import OAuth2Session
+from joserfc import jwt
+from joserfc.errors import JoseError
+from joserfc.jwk import KeySet
+
+from api.features.single_sign_on.service import OpenIdProvider, SignInAttempt
+
+log = logging.getLogger("suyton.sign_in")
+
+HTTP_TIMEOUT_SECONDS = 10
+CLOCK_SKEW_SECONDS = 60
+SIGNATURE_ALGORITHMS = ["RS256", "PS256", "ES256"]
+
+
+class ProviderRefused(Exception):
+    """The provider failed to identify the user, or its response is invalid. Logs the cause."""
+
+    def __init__(self, provider: str, cause: Exception) -> None:
+        # Log only the type: the message may contain the client secret.
+        kind = getattr(cause, "error", "") or type(cause).__name__
+        log.warning("sign_in.provider", extra={"provider": provider, "fault": kind})
+        super().__init__()
+
+
+def start_authorization(
+    provider: OpenIdProvider, redirect_uri: str, next_path: str, *, links_account: bool
+) -> tuple[str, SignInAttempt]:
+    """Return the authorization URL and the attempt's state; or raise ProviderRefused."""
+    attempt = SignInAttempt(
+        provider.id, "", secrets.token_urlsafe(32), secrets.token_urlsafe(48), next_path, links_account
+    )
+    try:
+        url, state = _create_oauth_session(provider, redirect_uri).create_authorization_url(
+            _fetch_discovery_document(provider.issuer)["authorization_endpoint"],
+            nonce=attempt.nonce,
+            code_verifier=attempt.verifier,
+        )
+    except (requests.RequestException, KeyError, ValueError) as error:
+        raise ProviderRefused(provider.id, error) from error
+    return url, replace(attempt, state=state)
+
+
+def exchange_code_for_claims(
+    provider: OpenIdProvider, redirect_uri: str, callback_url: str, attempt: SignInAttempt
+) -> Mapping[str, Any]:
+    """Return the validated claims; raise ProviderRefused if the request fails or the token is invalid."""
+    rules = jwt.JWTClaimsRegistry(
+        leeway=CLOCK_SKEW_SECONDS,
+        iss={"essential": True, "value": provider.issuer},
+        aud={"essential": True, "value": provider.client_id},
+        exp={"essential": True},
+        azp={"value": provider.client_id},
+        nonce={"essential": True, "value": attempt.nonce},
+        sub={"essential": True},
+    )
+    try:
+        endpoints = _fetch_discovery_document(provider.issuer)
+        token = _create_oauth_session(provider, redirect_uri, state=attempt.state).fetch_token(
+            endpoints["token_endpoint"],
+            authorization_response=callback_url,
+            code_verifier=attempt.verifier,
+            timeout=HTTP_TIMEOUT_SECONDS,
+        )
+        keys = [one for one in _fetch_json(endpoints["jwks_uri"])["keys"] if _is_supported_key(one)]
+        claims = jwt.decode(
+            token["id_token"], KeySet.import_key_set({"keys": keys}), algorithms=SIGNATURE_ALGORITHMS
+        ).claims
+        rules.validate(claims)
+        userinfo: Mapping[str, Any] | None = {}
+        if provider.find_missing_claims(claims) and "userinfo_endpoint" in endpoints:
+            userinfo = _fetch_userinfo(provider, endpoints["userinfo_endpoint"], token, claims)
+    except (requests.RequestException, AuthlibBaseError, JoseError, KeyError, ValueError) as error:
+        raise ProviderRefused(provider.id, error) from error
+    claims = {**(userinfo or {}), **claims}
+    if missing := provider.find_missing_claims(claims):
+        log.warning("sign_in.claims_absent", extra={"provider": provider.id, "claims": sorted(missing)})
+    return claims if userinfo is None else provider.fill_absent_role_claims(claims)
+
+
+def _is_supported_key(key: Mapping[str, Any]) -> bool:
+    """Return whether the key is RSA or P-256; others may be ignored (RFC 7517, 5)."""
+    return key.get("kty") == "RSA" or key.get("crv") == "P-256"
+
+
+def _fetch_userinfo(
+    provider: OpenIdProvider, url: str, token: Mapping[str, Any], claims: Mapping[str, Any]
+) -> Mapping[str, Any] | None:
+    """Fetch UserInfo (OpenID Connect Core, 5.4); None on failure. Raise ValueError if it is another user's."""
+    try:
+        userinfo = _fetch_json(url, {"Authorization": f"Bearer {token['access_token']}"})
+    except (requests.RequestException, KeyError) as error:
+        log.warning("sign_in.userinfo", extra={"provider": provider.id, "fault": type(error).__name__})
+        return None
+    if userinfo.get("sub") != claims["sub"]:
+        raise ValueError("sub")
+    return userinfo
+
+
+def _fetch_discovery_document(issuer: str) -> Mapping[str, Any]:
+    found = _fetch_json(f"{issuer.rstrip('/')}/.well-known/openid-configuration")
+    if found.get("issuer") != issuer:
+        raise ValueError(found.get("issuer"))
+    return found
+
+
+def _fetch_json(url: str, headers: Mapping[str, str] | None = None) -> Mapping[str, Any]:
+    response = requests.get(url, headers=headers, timeout=HTTP_TIMEOUT_SECONDS)
+    response.raise_for_status()
+    found: Mapping[str, Any] = response.json()
+    return found
+
+
+def _create_oauth_session(provider: OpenIdProvider, redirect_uri: str, state: str | None = None) -> OAuth2Session:
+    return OAuth2Session(
+        provider.client_id,
+        provider.client_secret,
+        scope=provider.scope,
+        redirect_uri=redirect_uri,
+        state=state,
+        code_challenge_method="S256",
+    )

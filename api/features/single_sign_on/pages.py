@@ -1,0 +1,134 @@
+"""Single sign-on with OpenID Connect, and synchronisation of offices from its claims."""
+
+from collections.abc import Mapping
+from hmac import compare_digest
+from typing import Any
+from uuid import uuid4
+
+from fastapi import HTTPException
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import RedirectResponse, Response
+
+from api.features.single_sign_on.service import OpenIdProvider, SignInAttempt
+from api.pages.accounts.sign_in import complete_sign_in
+from api.pages.base.context import AnyContext, PageContext
+from api.pages.base.forms import RedisplayedForm, read_posted_form, to_safe_local_path
+from api.web.auth.identity import get_full_cookie_name
+from api.web.routing import create_page_router
+from suyton.adapters.persistence.accounts import Account
+from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.person import Appoint, Relieve
+
+router = create_page_router("/sign-in")
+
+ATTEMPT_COOKIE = "suyton_attempt"
+ATTEMPT_SECONDS = 600
+
+
+@router.get("/with/{provider_id}")
+async def redirect_to_sso_provider(
+    provider_id: str,
+    ctx: AnyContext,
+    next: str = "/",  # noqa: A002 (the field's public name)
+    ties: str = "",
+) -> Response:
+    """Start single sign-on; if ``ties`` is the CSRF token, link the identity to the current account."""
+    from api.features.single_sign_on import flow as openid
+
+    provider = _get_provider_or_404(ctx, provider_id)
+    is_linking = bool(ties) and ctx.is_signed_in and compare_digest(ties.encode(), ctx.csrf.encode())
+    try:
+        url, attempt = await run_in_threadpool(
+            openid.start_authorization,
+            provider,
+            _build_callback_url(ctx, provider),
+            to_safe_local_path(next),
+            links_account=is_linking,
+        )
+    except openid.ProviderRefused:
+        return await _render_sign_in_error(ctx, "fault.provider_away", provider)
+    response = RedirectResponse(url, 303)
+    response.set_cookie(
+        get_full_cookie_name(ATTEMPT_COOKIE, ctx.container.settings),
+        str(attempt),
+        max_age=ATTEMPT_SECONDS,
+        httponly=True,
+        secure=ctx.container.settings.cookie_secure,
+        samesite="lax",
+    )
+    return response
+
+
+@router.get("/back/{provider_id}")
+async def finish_sso_sign_in(provider_id: str, ctx: AnyContext) -> Response:
+    from api.features.single_sign_on import flow as openid
+
+    provider, name = (
+        _get_provider_or_404(ctx, provider_id),
+        get_full_cookie_name(ATTEMPT_COOKIE, ctx.container.settings),
+    )
+    attempt = SignInAttempt.parse_json(ctx.request.cookies.get(name, ""))
+    if attempt is None or attempt.provider != provider.id:
+        return await _render_sign_in_error(ctx, "fault.provider_refused", provider)
+    # Behind a proxy, the request's URL differs from the redirect URI given to the provider.
+    sent = f"{_build_callback_url(ctx, provider)}?{ctx.request.url.query}"
+    try:
+        claims = await run_in_threadpool(
+            openid.exchange_code_for_claims, provider, _build_callback_url(ctx, provider), sent, attempt
+        )
+    except openid.ProviderRefused:
+        return await _render_sign_in_error(ctx, "fault.provider_refused", provider)
+    account = await run_in_threadpool(_find_or_link_account, ctx, provider, attempt, claims)
+    if account is None:
+        return await _render_sign_in_error(ctx, "fault.provider_unknown", provider)
+    await _sync_roles_from_sso_claims(ctx, provider, account, claims)
+    response = await run_in_threadpool(complete_sign_in, ctx, account, attempt.next)
+    response.delete_cookie(name, secure=ctx.container.settings.cookie_secure)
+    return response
+
+
+def _get_provider_or_404(ctx: PageContext, provider_id: str) -> OpenIdProvider:
+    if provider_id not in ctx.container.providers:
+        raise HTTPException(404)
+    return ctx.container.providers[provider_id]
+
+
+def _build_callback_url(ctx: PageContext, provider: OpenIdProvider) -> str:
+    return f"{ctx.container.settings.public_url}{router.prefix}/back/{provider.id}"
+
+
+def _find_or_link_account(
+    ctx: PageContext, provider: OpenIdProvider, attempt: SignInAttempt, claims: Mapping[str, Any]
+) -> Account | None:
+    credentials, subject = ctx.container.database.credentials, str(claims["sub"])
+    if attempt.ties:
+        return credentials.link_external_identity(ctx.actor.account_id, provider.id, subject)
+    if known := credentials.find_by_external_identity(provider.id, subject):
+        return known
+    login = str(claims.get(provider.login_claim, "")) if provider.login_claim else ""
+    named = credentials.find_id_by_login(login) if login else ""
+    return credentials.link_external_identity(named, provider.id, subject) if named else None
+
+
+async def _sync_roles_from_sso_claims(
+    ctx: PageContext, provider: OpenIdProvider, account: Account, claims: Mapping[str, Any]
+) -> None:
+    """Grant and end roles to match the OpenID claims, except those the provider does not manage or withheld."""
+    person = await run_in_threadpool(ctx.container.database.people.get_person, account.id)
+    held = {f"{one.role}/{one.scope_id}" for one in person.list_unexpired_appointments(ctx.now) if not one.in_place_of}
+    claimed = {one.office for one in provider.offices if one.is_granted_by_claims(claims)}
+    lacking = provider.find_missing_claims(claims)
+    withheld = {one.office for one in provider.offices if one.claim in lacking}
+    for office in sorted({one.office for one in provider.offices}):
+        key = f"{provider.id}:{uuid4().hex}"
+        if office in claimed - held:
+            request = Appoint(SYSTEM_ACTOR, office, ctx.today, remark=provider.name)
+            await ctx.container.acts.perform_act(account.id, key, request)
+        elif office in held - claimed - withheld:
+            await ctx.container.acts.perform_act(account.id, key, Relieve(SYSTEM_ACTOR, office, provider.name))
+
+
+async def _render_sign_in_error(ctx: PageContext, message_key: str, provider: OpenIdProvider) -> Response:
+    form = await read_posted_form(ctx.request)
+    ctx.refusal = RedisplayedForm(ctx.say(message_key, name=provider.name), form, 401)
+    return await run_in_threadpool(ctx.render_page, "sign_in.html", next="/", unsent=None)

@@ -1,0 +1,62 @@
+"""Pages where the province's administrator manages webhook subscriptions."""
+
+from functools import partial
+
+from fastapi import HTTPException
+from starlette.responses import Response
+
+from api.features.webhooks.service import get_administered_subscription
+from api.pages.base.act_forms import build_act_form, build_fillable_act_forms, parse_act_request, submit_act_form
+from api.pages.base.context import SignedIn
+from api.pages.base.form_handling import form_route
+from api.pages.base.forms import AnyReceipt, Form
+from api.web.routing import create_page_router
+from suyton.adapters.features.webhooks.sender import list_hmac_secrets, list_webhook_public_keys
+from suyton.domain.authority import Role
+from suyton.domain.features.webhooks.model import PROCEDURE, REQUESTS, Subscribe
+
+router = create_page_router("/subscriptions")
+
+
+@router.get("")
+def list_webhook_subscriptions(ctx: SignedIn) -> Response:
+    province_ids = ctx.actor.scopes(Role.ADMINISTRATOR, ctx.now)
+    if not province_ids:
+        raise HTTPException(404)
+    return ctx.render_page(
+        "features/webhooks/list.html",
+        subscriptions=ctx.container.database.subscriptions.list_for_provinces(province_ids),
+        forms=[build_act_form(ctx, Subscribe)],
+    )
+
+
+@router.post("/acts/subscribe")
+@form_route(list_webhook_subscriptions)
+async def create_webhook_subscription(ctx: SignedIn, form: Form) -> AnyReceipt:
+    request = parse_act_request(form, Subscribe, ctx.actor)
+    return await ctx.container.acts.subscriptions.create_subscription(ctx.actor, form.idempotency_key, request)
+
+
+@router.get("/{subscription_id}")
+def show_webhook_subscription(subscription_id: str, ctx: SignedIn) -> Response:
+    found = get_administered_subscription(ctx.container.database, ctx.actor, subscription_id, ctx.now)
+    where = {Role.ADMINISTRATOR: found.province_id}
+    acts = PROCEDURE.open_acts(found.stage, ctx.actor, where, ctx.now)
+    case, tag, cursor = (ctx.query_params.get(name, "") for name in ("case", "tag", "cursor"))
+    receiver = ctx.container.database.subscriptions.get_delivery_state(found.id)
+    cipher = ctx.container.secrets
+    return ctx.render_page(
+        "features/webhooks/page.html",
+        subscription=found,
+        keys=list_webhook_public_keys(found, ctx.now),
+        secrets=() if ctx.actor.is_unproved else list_hmac_secrets(receiver, cipher, ctx.now),
+        unsent=ctx.container.database.subscriptions.list_undelivered_events(found.id, case, tag, cursor),
+        entries=ctx.container.records.list_chain_entries(found.chain),
+        forms=build_fillable_act_forms(ctx, [one for one in REQUESTS if one.act in acts], {}),
+    )
+
+
+@router.post("/{subscription_id}/acts/{name}")
+async def submit_subscription_act(subscription_id: str, name: str, ctx: SignedIn) -> Response:
+    again = partial(show_webhook_subscription, subscription_id, ctx)
+    return await submit_act_form(ctx, f"subscription:{subscription_id}", REQUESTS, name, again)

@@ -1,0 +1,47 @@
+"""The JSON form of a subscription, and its examples for OpenAPI."""
+
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+
+from api.schemas.examples import AT, EVENT
+from api.schemas.fields import build_from_attributes
+from suyton.adapters.features.webhooks.sender import list_webhook_public_keys
+from suyton.adapters.features.webhooks.store import Unsent
+from suyton.domain.features.webhooks.model import Subscription, SubscriptionStage
+
+
+@dataclass(frozen=True)
+class SubscriptionShown:
+    """A webhook subscription, without its private keys."""
+
+    id: str
+    """The receiver's endpoint id, for Standard Webhooks."""
+    name: str
+    address: str
+    stage: SubscriptionStage
+    stage_since: datetime
+    keys: tuple[str, ...]
+    """The public keys that verify messages now, newest first."""
+    types: tuple[str, ...]
+    """The subscribed event types; empty means all."""
+
+    @classmethod
+    def from_subscription(cls, subscription: Subscription, at: datetime) -> "SubscriptionShown":
+        return build_from_attributes(cls, subscription, keys=list_webhook_public_keys(subscription, at))
+
+
+SUBSCRIPTION = Subscription(
+    "s-5f0c2b1e9a", "bac-kan", "Phần mềm văn thư", "https://vanthu.example.vn/suyton", "", SubscriptionStage.LIVE, AT
+)
+PENDING_DELIVERY = Unsent(
+    EVENT.place, EVENT.type, AT, EVENT.case, tries=2, due_at=AT + timedelta(minutes=5), answer="503"
+)
+SUBSCRIPTION_DETAILS = SubscriptionShown(
+    SUBSCRIPTION.id,
+    SUBSCRIPTION.name,
+    SUBSCRIPTION.address,
+    SUBSCRIPTION.stage,
+    AT,
+    ("whpk_uWKK13PfwqyOgrqT0OrWKcS2uVD7e89+oUKnkoPjx7w=",),
+    ("decision:nomination:awarded",),
+)

@@ -1,0 +1,53 @@
+"""Acts on webhook subscriptions to a province's events."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from functools import partial
+
+from api.services.acts.callers import find_administered_province, get_actor_key_and_time
+from api.services.acts.openings import derive_id_from_key
+from api.services.visibility import check_visible
+from suyton.adapters.features.webhooks.sender import add_new_webhook_key_pair
+from suyton.adapters.payloads.cipher import Secrets
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Actor, Role
+from suyton.domain.event import check_event_types
+from suyton.domain.features.webhooks.model import ChangeKey, OnSubscription, Subscribe, Subscription
+from suyton.ports import Rulebooks
+
+
+@dataclass
+class SubscriptionActs:
+    database: Database
+    rulebooks: Rulebooks
+    secrets: Secrets
+    wake_subscription_starter: Callable[[], None]
+
+    async def create_subscription(self, actor: Actor, key: str, request: Subscribe) -> Receipt:
+        check_event_types(request.types)
+        _, act_id, now = get_actor_key_and_time(actor, key)
+        id_, province_id = derive_id_from_key(act_id, "s"), find_administered_province(actor, now)
+        return await self._record_act(request.build_subscription(id_, province_id, now), key, request)
+
+    async def perform_subscription_act(self, id_: str, key: str, request: OnSubscription) -> Receipt:
+        find = partial(get_administered_subscription, self.database, request.actor, id_, datetime.now(UTC))
+        return await self._record_act(await run_in_threadpool(find), key, request)
+
+    async def _record_act(self, case: Subscription, key: str, request: OnSubscription) -> Receipt:
+        _, act_id, now = get_actor_key_and_time(request.actor, key)
+        if isinstance(request, Subscribe | ChangeKey):
+            request = add_new_webhook_key_pair(request, self.secrets)
+        rulebook, do = self.rulebooks.packs()[-1], self.database.subscriptions.apply_request
+        receipt = await run_in_threadpool(do, case, request, act_id, now, rulebook)
+        self.wake_subscription_starter()
+        return receipt
+
+
+def get_administered_subscription(database: Database, actor: Actor, subscription_id: str, at: datetime) -> Subscription:
+    found = database.subscriptions.get_subscription(subscription_id)
+    is_administrator = actor.holds(Role.ADMINISTRATOR, found.province_id, at)
+    check_visible(is_administrator, "subscription", subscription_id)
+    return found

@@ -1,0 +1,34 @@
+"""Starts the workflow of each subscription that has events to deliver."""
+
+from temporalio.client import Client
+from temporalio.common import WorkflowIDConflictPolicy
+
+from api.services.periodic_task import PeriodicTask
+from suyton.adapters.features.webhooks.store import Subscriptions
+from suyton.adapters.threads import run_in_threadpool
+from workflows.base.ids import TASK_QUEUE
+from workflows.connection import RPC_LIMIT
+
+
+class SubscriptionStarter(PeriodicTask):
+    """Starts missing subscription workflows, also after a Temporal outage or restore."""
+
+    name = "subscriptions"
+    pause_seconds = 600.0
+    retry_seconds = 8.0
+
+    def __init__(self, subscriptions: Subscriptions, client: Client) -> None:
+        super().__init__()
+        self._subscriptions = subscriptions
+        self._client = client
+
+    async def run_once(self) -> None:
+        for chain in await run_in_threadpool(self._subscriptions.list_active_chains):
+            await self._client.start_workflow(
+                "SubscriptionWorkflow",
+                chain.partition(":")[2],
+                id=chain,
+                task_queue=TASK_QUEUE,
+                id_conflict_policy=WorkflowIDConflictPolicy.USE_EXISTING,
+                rpc_timeout=RPC_LIMIT,
+            )

@@ -1,0 +1,31 @@
+"""The site-wide search."""
+
+from starlette.responses import RedirectResponse, Response
+
+from api.pages.base.context import SignedIn
+from api.pages.base.grouping import group_by
+from api.pages.history.questions import build_answer_url, convert_question_to_filters
+from api.schemas.fields import MAX_SEARCH_LENGTH
+from api.services.queries.history_search import extract_first_year, split_off_decision_number
+from api.web.routing import create_page_router
+from api.web.templating import build_case_url
+
+router = create_page_router()
+
+MAX_RESULTS = 60
+
+
+@router.get("/search")
+def show_search_results(ctx: SignedIn, q: str = "") -> Response:
+    """Show grouped results, best first; redirect a decision number to its page, a question to the audit log."""
+    text = " ".join(q.split())[:MAX_SEARCH_LENGTH]
+    records = ctx.container.records
+    number, rest = split_off_decision_number(text)
+    exact = records.find_decisions_by_number(number, ctx.visibility, extract_first_year(rest)) if number else ()
+    if len(exact) == 1:
+        return RedirectResponse(build_case_url(exact[0].subject), 303)
+    found = records.search_everything(text, ctx.visibility, MAX_RESULTS) if text else ()
+    if text and not found and (question := convert_question_to_filters(ctx, text)):
+        return RedirectResponse(build_answer_url(ctx, text, question), 303)
+    groups = group_by(found, lambda one: one.noun)
+    return ctx.render_page("search.html", q=text, groups=groups, most=MAX_RESULTS, found=found)

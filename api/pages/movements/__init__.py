@@ -1,1 +1,0 @@
-"""Pages of emulation movements and their exemplars."""

@@ -1,1 +1,0 @@
-"""History, search and statistics pages."""

@@ -1,0 +1,82 @@
+"""All routers of the JSON API."""
+
+from api.features.archive import routes as archive
+from api.features.exemplars import routes as exemplars
+from api.features.history_import import routes as history_imports
+from api.features.list_import import routes as list_imports
+from api.features.reports import exceptions_routes as audit_exceptions
+from api.features.reports import routes as statistics
+from api.features.reports.record_routes import honours_router, prospects_router
+from api.features.webhooks import inbox_routes as inbox
+from api.features.webhooks import routes as subscriptions
+from api.routes import (
+    accounts,
+    allowances,
+    assignments,
+    ballots,
+    casework,
+    certificates,
+    decisions,
+    forms,
+    histories,
+    movements,
+    nominations,
+    papers,
+    people,
+    provinces,
+    rounds,
+    rules,
+    sittings,
+    subject_records,
+    units,
+    workflows,
+)
+
+ROUTERS = (
+    forms.router,
+    people.router,
+    accounts.own_router,
+    accounts.router,
+    provinces.organisation_router,
+    provinces.provinces_router,
+    archive.archive_router,
+    papers.router,
+    rounds.router,
+    rounds.files_router,
+    rounds.sheets_router,
+    movements.router,
+    exemplars.router,
+    rules.router,
+    ballots.router,
+    ballots.counts_router,
+    nominations.router,
+    archive.nominations_router,
+    allowances.router,
+    casework.router,
+    workflows.router,
+    histories.router,
+    sittings.minutes_router,
+    papers.rendered_router,
+    sittings.router,
+    decisions.batches_router,
+    decisions.router,
+    archive.decisions_router,
+    assignments.assignments_router,
+    certificates.certificates_router,
+    subject_records.router,
+    units.router,
+    list_imports.router,
+    history_imports.router,
+    inbox.router,
+    papers.verification_router,
+    prospects_router,
+    honours_router,
+    subject_records.what_if_router,
+    people.work_router,
+    audit_exceptions.router,
+    statistics.router,
+    subscriptions.router,
+)
+"""The routers, in the order in which the OpenAPI document lists them."""
+
+ROUTES = [route for router in ROUTERS for route in router.routes]

@@ -1,1 +1,0 @@
-"""Imports of units, people and proposals from spreadsheets, for the pages and the API."""

@@ -1,0 +1,39 @@
+"""Describes the rows of an uploaded spreadsheet that were skipped."""
+
+from collections.abc import Iterator, Sequence
+from typing import Protocol
+
+from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
+from suyton.adapters.spreadsheets.criteria_lists import SkippedRow
+
+MAX_NAMES_SHOWN = 12
+
+
+class Translator(Protocol):
+    """A context that formats messages in the user's language."""
+
+    def say(self, key: str, /, **facts: object) -> str: ...
+
+
+def describe_skipped_rows(ctx: Translator, passed: Sequence[SkippedRow]) -> Iterator[tuple[str, str]]:
+    """Yield preview rows for the skipped spreadsheet rows, grouped by reason."""
+    for why in dict.fromkeys(one.why for one in passed):
+        alike = (one for one in passed if one.why == why)
+        rows = [f"{format_cell_place(ctx, one.place)} “{one.text[:MAX_ROW_CHARS_SHOWN]}”" for one in alike]
+        yield ctx.say(f"passed_as.{why}", count=len(rows)), join_first_names_and_count_rest(ctx, rows, MAX_NAMES_SHOWN)
+
+
+MAX_ROW_CHARS_SHOWN = 60
+
+
+def format_cell_place(ctx: Translator, place: str) -> str:
+    """Format a Word table's cell reference in the user's language; leave a worksheet's unchanged."""
+    title, _, cell = place.rpartition("!")
+    table = WORD_TABLE_TITLE.fullmatch(title)
+    return ctx.say("list.word_cell", table=table[1], cell=cell) if table else place
+
+
+def join_first_names_and_count_rest(ctx: Translator, names: Sequence[str], limit: int) -> str:
+    shown = "; ".join(names[:limit])
+    more = len(names) - limit
+    return ctx.say("page.entry_list.more", names=shown, count=more) if more > 0 else shown

@@ -1,1 +1,0 @@
-"""Exports for inspectors and archives that can be verified without database or network."""

@@ -1,0 +1,290 @@
+"""E-mail users their due tasks, their other tasks and news of their cases.
+
+For each topic a user chooses at once, in the morning or never. Nothing is sent on non-working days.
+An e-mail names cases and links to the service. It never contains a paper, a secret or free text
+about a case, because others may read the mailbox.
+"""
+
+import smtplib
+import ssl
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, replace
+from datetime import UTC, date, datetime, timedelta
+from email import policy
+from email.message import EmailMessage
+from email.utils import format_datetime
+from functools import cache, cached_property, partial
+from pathlib import Path
+from typing import Self, cast
+from urllib.parse import unquote, urlsplit
+
+from suyton.adapters.features.email.store import EMAIL_RETENTION, Letter
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.transactions import iterate_all_items
+from suyton.adapters.rules import RulePacks
+from suyton.domain.audit import hash_user_input
+from suyton.domain.authority import Actor
+from suyton.domain.calendar import is_working_day
+from suyton.domain.email_preferences import EMAIL_ADDRESS_PATTERN, EmailFrequency, EmailPreferences, EmailTopic
+from suyton.domain.task import Task
+from suyton.ports import PostAway
+from suyton.settings import Settings
+from suyton.wording import Wording
+
+MAX_ITEMS_PER_TOPIC = 20
+"""How many items an e-mail lists per topic; the rest are only counted."""
+DUE_SOON_WINDOW = timedelta(days=3)
+TIMEOUT_SECONDS = 30
+SMTP_OK = 250
+SEVEN_BIT_POLICY = policy.SMTP.clone(cte_type="7bit")
+"""7-bit encoding, which also passes servers without 8BITMIME."""
+FREE_TEXT_FACTS = frozenset({"reason", "question", "answer"})
+"""The facts of a notice that hold free text, which e-mails leave out."""
+
+
+@dataclass(frozen=True)
+class SmtpServer:
+    """An SMTP server, given as `smtp://user:password@host:587` or `smtps://…`."""
+
+    url: str
+    sender: str
+    ca_file: Path | None = None
+    """The server's own certificate or its CA, to trust instead of the system's authorities."""
+
+    def send_email(self, message: EmailMessage) -> None:
+        """Send one e-mail. SMTPRecipientsRefused and SMTPDataError concern only it; other errors affect all."""
+        with self._connect() as server:
+            server.send_message(message)
+
+    def check_accepts_sender(self) -> None:
+        """Raise the error that would keep every e-mail from being sent, without sending one."""
+        with self._connect() as server:
+            code, reply = server.mail(self.sender)
+            if code != SMTP_OK:
+                raise smtplib.SMTPSenderRefused(code, reply, self.sender)
+
+    @contextmanager
+    def _connect(self) -> Iterator[smtplib.SMTP]:
+        parts = urlsplit(self.url)
+        host, port = parts.hostname or "", parts.port or 0
+        needs_tls = parts.scheme == "smtps" or bool(parts.username or self.ca_file)
+        tls_context = self._build_tls_context(verifies=needs_tls)
+        with (
+            smtplib.SMTP_SSL(host, port, timeout=TIMEOUT_SECONDS, context=tls_context)
+            if parts.scheme == "smtps"
+            else smtplib.SMTP(host, port, timeout=TIMEOUT_SECONDS)
+        ) as server:
+            server.ehlo()
+            if parts.scheme == "smtp" and (needs_tls or server.has_extn("starttls")):
+                # Never send a password in clear text: this fails if the server lacks TLS.
+                server.starttls(context=tls_context)
+                server.ehlo()
+            if parts.username:
+                server.login(unquote(parts.username), unquote(parts.password or ""))
+            yield server
+
+    def _build_tls_context(self, *, verifies: bool) -> ssl.SSLContext:
+        context = ssl.create_default_context(cafile=self.ca_file)
+        if self.ca_file:  # from Python 3.13 on, the default rejects many self-made certificates
+            context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        if not verifies:  # where clear text would do, any certificate is better (RFC 7435)
+            context.check_hostname = False
+            context.verify_mode = ssl.CERT_NONE
+        return context
+
+
+def _short_hash(*parts: object) -> str:
+    return hash_user_input(*parts)[:16]
+
+
+def _hash_task(topic: EmailTopic, task: Task) -> str:
+    """Hash a task for e-mails, so that it is reported again if it recurs, gets a new deadline or becomes due."""
+    return _short_hash(topic, task.subject, task.act, task.scope_id, task.since, task.until)
+
+
+class SmtpMailer:
+    """Composes, sends and records e-mails. Without an SMTP server they only appear on users' pages."""
+
+    def __init__(
+        self, database: Database, public_url: str = "", mailbox: SmtpServer | None = None, overlay: str = ""
+    ) -> None:
+        """Take as `overlay` the province's rules file, which may have its own calendar."""
+        self._overlay = overlay
+        self._database = database
+        self._wording = Wording.load()
+        self._at = public_url
+        self._mailbox = mailbox
+
+    @classmethod
+    def from_settings(cls, settings: Settings, database: Database) -> Self:
+        smtp_server = (
+            SmtpServer(settings.smtp_url, settings.mail_from, settings.smtp_ca_file) if settings.smtp_url else None
+        )
+        return cls(database, settings.public_url, smtp_server, settings.province_overlay)
+
+    def deliver(self, day: date) -> int:
+        """Send this day's morning e-mails and return how many were accepted; raises PostAway."""
+        return self._send_emails_for_frequency(EmailFrequency.MORNING, day)
+
+    def hurry(self, day: date) -> int:
+        """Retry deferred e-mails, send the immediate ones, and return how many were accepted; raises PostAway."""
+        self._recheck_outage()
+        sent = 0
+        for email, preferences in self._database.letters.list_deferred_emails(day):
+            retried = self._send_email(email, preferences)
+            self._database.letters.record_sent_email(retried)
+            sent += not retried.refusal
+        return sent + self._send_emails_for_frequency(EmailFrequency.AT_ONCE, day)
+
+    def _send_emails_for_frequency(self, frequency: EmailFrequency, day: date) -> int:
+        sent, database = 0, self._database
+        is_workday = cache(partial(self._is_working_day, day))
+        for preferences in database.letters.list_preferences_by_frequency(frequency):
+            if not is_workday(database.people.get_person(preferences.account_id).province_id):
+                continue
+            earlier_emails = self._database.letters.list_sent_emails(preferences.account_id)
+            rhythms_today = {one.rhythm for one in earlier_emails if one.day == day}
+            if frequency is EmailFrequency.MORNING and frequency in rhythms_today:
+                continue
+            if email := self._compose_email(preferences, frequency, day, earlier_emails):
+                email = self._send_email(email, preferences)
+                self._database.letters.record_sent_email(email)
+                sent += not email.refusal
+        return sent
+
+    def _recheck_outage(self) -> None:
+        """End a recorded outage once the server works, even if there is nothing to send."""
+        if self._database.letters.find_outage():
+            with suppress(smtplib.SMTPException, OSError):
+                if self._mailbox:
+                    self._mailbox.check_accepts_sender()
+                self._database.letters.end_outage()
+
+    @cached_property
+    def _rule_packs(self) -> RulePacks:
+        return RulePacks.load(overlay=self._overlay)
+
+    def _is_working_day(self, day: date, province_id: str) -> bool:
+        """Return whether it is a working day in the current calendar, including the province's own days."""
+        own = self._database.rulebooks.get_province_rules(self._database.records.get_province(province_id).id)
+        days = self._rule_packs.calendar.apply_day_overrides(own.days)
+        rulebook = self._rule_packs.packs()[-1]
+        return is_working_day(day, replace(rulebook, days_off=days.days_off, days_worked=days.days_worked))
+
+    def _compose_email(
+        self, preferences: EmailPreferences, rhythm: EmailFrequency, day: date, earlier_emails: Sequence[Letter]
+    ) -> Letter | None:
+        """Compose a user's e-mail, or return None if there is nothing to report."""
+        now = datetime.now(UTC)
+        arrived = [one for one in earlier_emails if one.day == day or not one.is_still_owed]
+        reported = {id_ for one in arrived for id_ in one.reported or ()}
+        older = (one.text.splitlines() for one in arrived if one.reported is None)
+        known_by_text = Counter(line.removeprefix("- ") for lines in older for line in lines)
+        person = self._database.accounts.get_actor(preferences.account_id)
+
+        def iter_ids_to_report(topic: EmailTopic, items: Mapping[str, str]) -> Iterator[str]:
+            """Yield the ids to report: every task in the morning, anything else once."""
+            is_daily = rhythm is EmailFrequency.MORNING and topic is not EmailTopic.NEWS
+            for id_, line in items.items():
+                if is_daily or (id_ not in reported and known_by_text[line] <= 0):
+                    yield id_
+                elif id_ not in reported:
+                    known_by_text[line] -= 1
+
+        news = dict(self._collect_lines_by_topic(preferences, person, preferences.list_topics_sent_at(rhythm), now))
+        ids = {topic: [*iter_ids_to_report(topic, items)] for topic, items in news.items()}
+        parts = {topic: [news[topic][id_] for id_ in new] for topic, new in ids.items()}
+        if not any(parts.values()):
+            return None
+        text = "\n".join(self._format_email_body(preferences, person.name, parts))
+        first, lines = next((topic, lines) for topic, lines in parts.items() if lines)
+        subject = self._wording.format_message(preferences.language, f"mail.subject_{first}", count=len(lines))
+        all_ids = tuple(id_ for new in ids.values() for id_ in new)
+        return Letter(person.account_id, day, subject, text, now, rhythm, reported=all_ids)
+
+    def _collect_lines_by_topic(
+        self, preferences: EmailPreferences, person: Actor, topics: Collection[EmailTopic], now: datetime
+    ) -> Iterator[tuple[EmailTopic, dict[str, str]]]:
+        """Yield each wanted topic with its lines of text, keyed by the id of the task or notice."""
+        records, say = self._database.records, partial(self._wording.format_message, preferences.language)
+        todos = [one.task for one in records.list_todos(person, now) if not one.agencies]
+        soon = {one for one in todos if one.until and one.until < now + DUE_SOON_WINDOW}
+        if EmailTopic.DUE in topics:
+            due = {
+                _hash_task(EmailTopic.DUE, one): say(
+                    "mail.by", act=self._format_task_label(preferences, one), title=one.title, until=one.until
+                )
+                for one in todos
+                if one in soon
+            }
+            yield EmailTopic.DUE, due
+        if EmailTopic.WAITING in topics:
+            waiting = {
+                _hash_task(EmailTopic.WAITING, one): say(
+                    "mail.until", act=self._format_task_label(preferences, one), title=one.title, until=one.until
+                )
+                if one.until
+                else f"{self._format_task_label(preferences, one)}: {one.title}"
+                for one in todos
+                if one not in soon or EmailTopic.DUE not in topics
+                if preferences.waiting is EmailFrequency.MORNING or one.since > preferences.chosen_at
+            }
+            yield EmailTopic.WAITING, waiting
+        if EmailTopic.NEWS in topics:
+            since = max(preferences.chosen_at, now - EMAIL_RETENTION)
+            notices = iterate_all_items(partial(records.list_notices, person, now, since=since))
+            news = {
+                _short_hash(one.key): say(f"notice.{one.code}", **self._redact_free_text(preferences, one.told))
+                for one in notices
+            }
+            yield EmailTopic.NEWS, news
+
+    def _format_email_body(
+        self, preferences: EmailPreferences, name: str, lines_by_topic: Mapping[EmailTopic, Sequence[str]]
+    ) -> Iterator[str]:
+        say = partial(self._wording.format_message, preferences.language)
+        yield say("mail.greeting", name=name)
+        for topic, lines in lines_by_topic.items():
+            if lines:
+                yield from ("", say(f"mail.{topic}"), *(f"- {one}" for one in lines[:MAX_ITEMS_PER_TOPIC]))
+            if len(lines) > MAX_ITEMS_PER_TOPIC:
+                yield say("mail.more", count=len(lines) - MAX_ITEMS_PER_TOPIC)
+        yield from ("", say("mail.open", address=f"{self._at}/tasks"))
+        yield say("mail.change", address=f"{self._at}/account")
+
+    def _format_task_label(self, preferences: EmailPreferences, task: Task) -> str:
+        short = self._wording.get_label(preferences.language, "todo", task.act)
+        return short if short != task.act else self._wording.get_label(preferences.language, "act", task.act)
+
+    def _redact_free_text(self, preferences: EmailPreferences, facts: Mapping[str, str]) -> Mapping[str, str]:
+        placeholder = self._wording.format_message(preferences.language, "mail.inside")
+        return {name: placeholder if name in FREE_TEXT_FACTS else value for name, value in facts.items()}
+
+    def _send_email(self, email: Letter, preferences: EmailPreferences) -> Letter:
+        if self._mailbox is None:
+            return email
+        if not EMAIL_ADDRESS_PATTERN.fullmatch(preferences.address):
+            return replace(email, refusal="553 mailbox name not allowed")
+        message = EmailMessage(SEVEN_BIT_POLICY)
+        message["From"], message["To"] = self._mailbox.sender, preferences.address
+        message["Subject"], message["Date"] = email.subject, format_datetime(email.sent_at)
+        # A stable Message-ID, so that an e-mail that is sent twice is shown once.
+        host, text = urlsplit(self._at).hostname, _short_hash(email.text, email.reported)
+        message["Message-ID"] = f"<{email.day}.{text}.{email.account_id}@{host}>"
+        message["Auto-Submitted"] = "auto-generated"
+        message.set_content(email.text)
+        try:
+            self._mailbox.send_email(message)
+        except smtplib.SMTPRecipientsRefused as refused:
+            (code, reply), *_ = refused.recipients.values()
+        except smtplib.SMTPDataError as refused:
+            code, reply = refused.smtp_code, cast(bytes, refused.smtp_error)
+        except (smtplib.SMTPException, OSError) as error:
+            self._database.letters.record_outage(f"{type(error).__name__}: {error}")
+            raise PostAway(type(error).__name__) from error
+        else:
+            self._database.letters.end_outage()
+            return replace(email, refusal="")
+        return replace(email, refusal=f"{code} {reply.decode(errors='replace')}")

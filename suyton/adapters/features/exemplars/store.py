@@ -1,0 +1,226 @@
+"""Exemplary models. Each act is written with its audit entry, tasks and notices at once."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from datetime import datetime
+from functools import cache, partial
+from typing import Any
+
+from sqlalchemy import delete, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit_log import (
+    AuditFilterKeys,
+    append_audit_entry,
+    find_receipt_by_key,
+    insert_notice,
+    lock_audit_chain,
+    read_chain_entries,
+    replace_tasks,
+)
+from suyton.adapters.persistence.erasure import erase_chain_data
+from suyton.adapters.persistence.movements import find_nomination_movement
+from suyton.adapters.persistence.nomination_queries import Visibility, build_visibility_conditions
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
+from suyton.adapters.persistence.tables.documents import FormDraftRow
+from suyton.adapters.persistence.tables.exemplars import ExemplarRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import SYSTEM_ACTOR, Role
+from suyton.domain.decision.decision import Decision
+from suyton.domain.errors import ConsentPaperShown
+from suyton.domain.features.exemplars import consents, lifecycle
+from suyton.domain.features.exemplars.model import (
+    Exemplar,
+    ExemplarAct,
+    ExemplarAward,
+    ExemplarStage,
+    UptakeStanding,
+    build_exemplar_id,
+    list_open_tasks,
+)
+from suyton.domain.features.exemplars.requests import (
+    OnExemplar,
+    OpenExemplar,
+    PublishExemplar,
+    RecordConsent,
+    WriteExemplar,
+)
+from suyton.domain.features.exemplars.suggestions import ExemplarSuggestion, suggest_exemplar
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Act, Step
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.ports import Notice
+
+MAX_ACTS_SCANNED = 2000
+"""How many of a year's awards are scanned for suggestions: those from blocs, then the latest."""
+
+
+class Exemplars(Queries):
+    """Stores exemplary models (a few dozen a year). Repeating an idempotency key returns the same receipt."""
+
+    def list_exemplars(self, stage: ExemplarStage | None = None) -> tuple[Exemplar, ...]:
+        query = select(ExemplarRow.state).where(*([ExemplarRow.stage == stage] if stage else []))
+        return self._list_values(query.order_by(ExemplarRow.id))
+
+    def suggest_exemplars(self, year: int, visibility: Visibility) -> list[ExemplarSuggestion]:
+        """Suggest the year's outstanding awards that have no model yet, most reasons first.
+
+        Only provincial staff get suggestions, since these reveal how councils voted and agencies
+        answered.
+        """
+        if not visibility.is_provincial_staff:
+            return []
+        row = NominationRow
+        honoured = (
+            select(row.state)
+            .where(row.year == year, row.stage == NominationStage.AWARDED, row.decision_id != "")
+            .where(*build_visibility_conditions(visibility))
+            .order_by(row.round_id == "", row.decided_at.desc())
+            .limit(MAX_ACTS_SCANNED)
+        )
+        found = []
+        with self._transactions.open_read_session() as session:
+            read = cache(partial(_read_case_state, session))
+            existing = set(session.scalars(select(ExemplarRow.id)))
+            for case in session.scalars(honoured).all():
+                if build_exemplar_id(case.id) not in existing and not case.destroyed_at:
+                    round_ = read(RoundRow, case.round_id)
+                    sitting = read(SittingRow, case.sitting_id)
+                    found.append(suggest_exemplar(case, round_, sitting and sitting.tally))
+        return sorted(filter(None, found), key=lambda one: -one.endorsement_count - bool(one.points_ahead))
+
+    def apply_request(self, id_: str, request: OnExemplar, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
+        """Apply an act to the stored exemplar, or create the exemplar."""
+        request = request.with_input_hash()
+        act, chain = request.to_act(key, at), f"exemplar:{id_}"
+        (tag,) = request.possible_audit_tags
+        with self._transactions.open_write_session() as session:
+            if isinstance(request, OpenExemplar):  # so that its award is not cancelled meanwhile
+                lock_audit_chain(session, f"nomination:{request.nomination_id}")
+            head = lock_audit_chain(session, chain)
+            if receipt := find_receipt_by_key(session, chain, tag, act, request.hash_every_input_field()):
+                return receipt
+            model = _read_case_state(session, ExemplarRow, id_)
+            if isinstance(request, OpenExemplar):
+                case = _read_case_state(session, NominationRow, request.nomination_id)
+                award = _read_exemplar_award(session, case)
+                model = replace(model or lifecycle.build_new_exemplar(case, award, at), award=award)
+                request.require_permission(model, at)
+                lifecycle.check_nomination_awarded(case)
+            entries = [one.entry for one in read_chain_entries(session, chain)]
+            # Earlier releases kept withdrawals in the audit log only.
+            model = replace(model, withdrawn=consents.list_withdrawn_consents(entries))
+            step = request.validate_and_apply(model, act, rulebook)
+            request.check_expected_revision(head.length)
+            if isinstance(request, RecordConsent):
+                consents.check_consent_paper_is_new(step.entry, entries)
+            if isinstance(request, WriteExemplar | PublishExemplar):
+                _check_consent_form_not_published(session, step.state)
+            return _save_exemplar_step(session, step, request.get_concerned_unit_id(model))
+
+    def remind_units_of_due_reports(self, at: datetime) -> None:
+        """Notify each unit whose report on applying an exemplary model is due soon. Idempotent."""
+        due = [
+            one
+            for model in self.list_exemplars(ExemplarStage.ON_SHOW)
+            for one in build_unit_report_reminders(model, at)
+        ]
+        with self._transactions.open_write_session() as session:
+            for notice in due:
+                insert_notice(session, notice)
+
+
+def _check_consent_form_not_published(session: Session, model: Exemplar) -> None:
+    """Raise ConsentPaperShown if a file to be published is any exemplar's consent form."""
+    recorded = session.scalars(select(EntryRow.attachments).filter_by(tag=consents.RECORDED))
+    private = {paper.sha256 for papers in recorded for paper in papers}
+    for paper in model.method.papers:
+        if paper.sha256 in private:
+            raise ConsentPaperShown(name=paper.name or paper.sha256)
+
+
+def sync_exemplar_with_nomination(session: Session, step: Step[Nomination]) -> None:
+    """Update an exemplar after an act on its case, or create one for a unit named in a movement's review."""
+    case, id_ = step.state, build_exemplar_id(step.state.id)
+    act = Act(f"process:case:{case.revision}", SYSTEM_ACTOR, step.entry.at)
+    if session.scalar(select(ExemplarRow.id).where(ExemplarRow.id == id_)):
+        _update_exemplar_from_case(session, case, act)
+    elif step.entry.stage_from != case.stage == NominationStage.AWARDED:
+        movement = find_nomination_movement(session, case)
+        if movement and case.unit_id in movement.exemplary:
+            begun = lifecycle.build_new_exemplar(case, _read_exemplar_award(session, case), act.at)
+            named = replace(begun, title=movement.name)
+            _save_exemplar_step(
+                session, lifecycle.build_system_step_on_exemplar(named, ExemplarAct.OPEN, act), case.unit_id
+            )
+
+
+def sync_exemplars_with_decision(session: Session, cases: Iterable[Nomination], step: Step[Decision]) -> None:
+    """Update the exemplars of these cases, which link to their decision only while it is public."""
+    by_model = {build_exemplar_id(case.id): case for case in cases}
+    act = Act(f"process:{step.state.chain}:{step.state.revision}", SYSTEM_ACTOR, step.entry.at)
+    for id_ in session.scalars(select(ExemplarRow.id).where(ExemplarRow.id.in_(by_model))).all():
+        _update_exemplar_from_case(session, by_model[id_], act)
+
+
+def _update_exemplar_from_case(session: Session, case: Nomination, act: Act) -> None:
+    id_ = build_exemplar_id(case.id)
+    lock_audit_chain(session, f"exemplar:{id_}")
+    model = _read_case_state(session, ExemplarRow, id_)
+    if followed := lifecycle.sync_exemplar_with_case(model, case, _read_exemplar_award(session, case), act):
+        _save_exemplar_step(session, followed, case.unit_id)
+
+
+def _read_case_state(session: Session, row_type: type[CaseRow | ExemplarRow], id_: str) -> Any:
+    return session.scalar(select(row_type.state).where(row_type.id == id_))
+
+
+def _read_exemplar_award(session: Session, case: Nomination) -> ExemplarAward:
+    decision = _read_case_state(session, DecisionRow, case.decision_id)
+    return lifecycle.build_exemplar_award(case, decision, _read_case_state(session, RoundRow, case.round_id))
+
+
+def _save_exemplar_step(session: Session, step: Step[Exemplar], unit_id: str) -> Receipt:
+    model = step.state
+    head = lock_audit_chain(session, model.chain)
+    session.merge(ExemplarRow(state=model))
+    replace_tasks(session, model.chain, list_open_tasks(model, step.entry.at))
+    for notice in build_exemplar_notices(step):
+        insert_notice(session, notice)
+    if model.stage is ExemplarStage.FORGOTTEN:
+        erase_chain_data(session, model.chain)
+        session.execute(delete(FormDraftRow).where(FormDraftRow.place.contains(model.id)))
+    return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
+
+
+def build_exemplar_notices(step: Step[Exemplar]) -> Iterator[Notice]:
+    """Yield the notices that an exemplar was published, hidden, taken up or confirmed."""
+    model, entry = step.state, step.entry
+
+    def make_notice(code: str, scope_id: str, role: Role = Role.UNIT_OFFICER) -> Notice:
+        key = f"{model.chain}:{model.revision}:{role}:{scope_id}"
+        return Notice(key, role, scope_id, model.chain, code, entry.at, facts={"title": model.title})
+
+    if model.is_public != (entry.stage_from == ExemplarStage.ON_SHOW):
+        code = "exemplar_shown" if model.is_public else "exemplar_hidden"
+        yield make_notice(code, model.unit_id)
+        if entry.role != Role.STANDING_OFFICER:
+            yield make_notice(code, model.standing_body_id, Role.STANDING_OFFICER)
+        yield from (make_notice(code, one) for one in model.list_units_with_status(UptakeStanding.APPLYING))
+    elif entry.tag == "unit:uptake:begun":
+        yield make_notice("exemplar_taken_up", model.unit_id)
+    elif entry.facts.get("unit") in model.list_units_with_status(UptakeStanding.CONFIRMED):
+        yield make_notice("uptake_confirmed", entry.facts["unit"])
+
+
+def build_unit_report_reminders(model: Exemplar, at: datetime) -> Iterator[Notice]:
+    """Yield a reminder, with a stable key, for each unit whose report is due soon."""
+    for unit_id in model.list_units_with_status(UptakeStanding.APPLYING):
+        uptake = model.uptakes[unit_id]
+        if uptake.remind_at <= at:
+            key = f"{model.chain}:uptake_due:{unit_id}:{uptake.until}"
+            facts = {"title": model.title, "until": uptake.until.isoformat()}
+            yield Notice(key, Role.UNIT_OFFICER, unit_id, model.chain, "uptake_due", at, facts=facts)

@@ -1,0 +1,263 @@
+"""Imports of earlier awards: planning, starting, undoing, and advancing by one batch."""
+
+import gzip
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+from io import BytesIO
+
+from pydantic import TypeAdapter
+from sqlalchemy import func, or_, select
+from sqlalchemy.orm import Session, aliased, undefer
+
+from suyton.adapters.features.history_import.batches import read_facts_not_undone, undo_batch, write_batch
+from suyton.adapters.persistence.audit_log import (
+    NO_FILTER_KEYS,
+    append_audit_entry,
+    find_receipt_by_key,
+    lock_audit_chain,
+    record_document_uses,
+)
+from suyton.adapters.persistence.mapping import from_row
+from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.record_candidates import load_record_candidates
+from suyton.adapters.persistence.record_links import list_possible_duplicates, split_for_queries
+from suyton.adapters.persistence.subject_files import find_copied_honour_ids
+from suyton.adapters.persistence.tables.audit_log import ChainRow
+from suyton.adapters.persistence.tables.bodies import ProvinceRow
+from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow
+from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow
+from suyton.adapters.persistence.transactions import Queries, require_found
+from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.authority import Actor
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import HistoryImportRunning
+from suyton.domain.features.history_import.model import (
+    RUNNING_STAGES,
+    STARTED,
+    UNDO_STARTED,
+    HistoryImport,
+    HistoryProgress,
+    ImportAct,
+    ImportStage,
+    apply_import_act,
+    build_process_act,
+)
+from suyton.domain.features.history_import.plan import (
+    HistoryPlan,
+    HistoryRow,
+    RecordChange,
+    match_rows_to_records,
+    plan_history_import,
+    split_into_batches,
+)
+from suyton.domain.procedure import Act
+from suyton.domain.record.award_names import index_awards_by_name, recognise_honour
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
+from suyton.domain.record.record import FactKind, Honour
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.units.organisation import Province
+from suyton.ports import DocumentStore
+
+_BATCH = TypeAdapter(list[RecordChange])
+
+
+@dataclass(frozen=True)
+class RecordToReview:
+    """A record that an import kept apart from a possible namesake, or for which it found no unit."""
+
+    subject: Subject
+    namesake: Subject | None
+
+
+def encode_batches(changes: Iterable[RecordChange]) -> list[bytes]:
+    """Split changes into batches, and encode each as it is stored. An import without changes has one empty batch."""
+    batches = list(split_into_batches(changes)) or [[]]
+    return [gzip.compress(_BATCH.dump_json(batch, exclude_defaults=True), 1, mtime=0) for batch in batches]
+
+
+def decode_batch(batch: bytes) -> list[RecordChange]:
+    return _BATCH.validate_json(gzip.decompress(batch))
+
+
+class SqlHistoryImports(Queries):
+    def plan_import(
+        self, rows: Sequence[HistoryRow], standing_body_id: str, complete_years: range, awards: Iterable[AwardRule] = ()
+    ) -> HistoryPlan:
+        """Work out what the rows would add to the records. This changes nothing.
+
+        ``awards`` are today's, among which are those that an earlier import kept by name.
+        """
+        with self._transactions.open_read_session() as session:
+            candidates = load_record_candidates(session, {row.identity for row in rows if not row.is_unit})
+            matches = match_rows_to_records(rows, candidates, standing_body_id)
+            stored = {one.subject.id for one in matches if not one.is_new}
+            ids = stored.union(*(one.namesake_ids for one in matches), (one.named.id for one in matches if one.named))
+            recorded, closed = read_facts_not_undone(session, ids), _read_closed_years(session, ids)
+        index = index_awards_by_name(awards)
+
+        def recognise_fact(fact: RecordedFact) -> RecordedFact:
+            content = recognise_honour(fact.content, index) if isinstance(fact.content, Honour) else fact.content
+            return fact if content is fact.content else replace(fact, content=content)
+
+        recognised = {subject_id: list(map(recognise_fact, facts)) for subject_id, facts in recorded.items()}
+        return plan_history_import(rows, matches, recognised, closed, complete_years)
+
+    def start_import(
+        self,
+        import_id: str,
+        province: Province,
+        file: DocumentReference,
+        encoded: Iterable[bytes],
+        documents: DocumentStore,
+        act: Act,
+    ) -> Receipt:
+        """Store the encoded batches, and record the import. Raises NotAuthorised or HistoryImportRunning."""
+        batches = [documents.put(BytesIO(batch), "application/gzip", "batch", "batch") for batch in encoded]
+        hashes = tuple(batch.sha256 for batch in batches)
+        case = HistoryImport(
+            import_id, province.id, province.standing_body_id, file, hashes, act.actor.account_id, act.at
+        )
+        act = replace(act, attachments=(file,))
+        with self._transactions.open_write_session() as session:
+            session.execute(select(ProvinceRow.id).filter_by(id=province.id).with_for_update())
+            head = lock_audit_chain(session, case.chain)
+            if receipt := find_receipt_by_key(session, case.chain, STARTED, act):
+                return receipt
+            step = apply_import_act(case, ImportAct.START, act, {"list_hash": file.sha256})
+            row = HistoryImportRow
+            if session.scalar(select(row.id).where(row.province_id == province.id, row.stage.in_(RUNNING_STAGES))):
+                raise HistoryImportRunning()
+            session.add(HistoryImportRow(state=step.state))
+            record_document_uses(session, case.chain, batches)
+            return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
+
+    def find_start_receipt(self, import_id: str, act: Act) -> Receipt | None:
+        """Find the receipt of a start that is sent again. Raises IdempotencyKeyReused."""
+        with self._transactions.open_read_session() as session:
+            return find_receipt_by_key(session, f"history_import:{import_id}", STARTED, act)
+
+    def start_undo(self, import_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        """Stop an import if it still runs, and begin to take back all that it added."""
+        act = Act(key, actor, at, reason, asked=hash_user_input(reason))
+        with self._transactions.open_write_session() as session:
+            head, row = _lock_import(session, import_id)
+            if receipt := find_receipt_by_key(session, head.chain, UNDO_STARTED, act):
+                return receipt
+            step = apply_import_act(row.state, ImportAct.UNDO, act)
+            row.state, row.next_batch = step.state, 0
+            return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
+
+    def import_batch(self, import_id: str, batch: int, documents: DocumentStore) -> int | None:
+        progress = self.get_progress(import_id)
+        if (due := _find_due_batch(progress, ImportStage.IMPORTING)) != batch:
+            return due
+        with documents.open(progress.case.batches[batch]) as stored:  # before the write lock is taken
+            changes = decode_batch(stored.read())
+        with self._transactions.open_write_session() as session:
+            head, row = _lock_import(session, import_id)
+            if _find_due_batch(_build_progress(row), ImportStage.IMPORTING) == batch:
+                counts = write_batch(session, row.state, batch, changes, datetime.now(UTC))
+                row.facts_added += counts.facts_added
+                row.records_created += counts.records_created
+                totals = {"fact_count": str(row.facts_added), "record_count": str(row.records_created)}
+                _advance_or_finish(session, head, row, ImportAct.FINISH, totals)
+            return _find_due_batch(_build_progress(row), ImportStage.IMPORTING)
+
+    def undo_batch(self, import_id: str, batch: int) -> int | None:
+        with self._transactions.open_write_session() as session:
+            head, row = _lock_import(session, import_id)
+            if _find_due_batch(_build_progress(row), ImportStage.UNDOING) == batch:
+                row.records_removed += undo_batch(session, row.state, batch, datetime.now(UTC)).records_removed
+                totals = {"fact_count": str(row.facts_added), "record_count": str(row.records_removed)}
+                _advance_or_finish(session, head, row, ImportAct.FINISH_UNDO, totals)
+            return _find_due_batch(_build_progress(row), ImportStage.UNDOING)
+
+    def get_progress(self, import_id: str) -> HistoryProgress:
+        with self._transactions.open_read_session() as session:
+            return _build_progress(_get_import_row(session, import_id))
+
+    def list_imports(self, province_id: str) -> list[HistoryProgress]:
+        """List a province's imports, newest first."""
+        query = select(HistoryImportRow).filter_by(province_id=province_id).options(undefer(HistoryImportRow.state))
+        with self._transactions.open_read_session() as session:
+            return [_build_progress(row) for row in session.scalars(query.order_by(HistoryImportRow.started_at.desc()))]
+
+    def list_running_imports(self) -> tuple[HistoryImport, ...]:
+        return self._list_values(select(HistoryImportRow.state).where(HistoryImportRow.stage.in_(RUNNING_STAGES)))
+
+    def list_records_to_review(self, case: HistoryImport, offset: int, limit: int) -> list[RecordToReview]:
+        """List the import's possible namesakes, then its records without a unit, except those joined or moved since."""
+        link, namesake, later = ImportedRecordRow, aliased(SubjectRow), aliased(SubjectRow)
+        query = (
+            select(SubjectRow, namesake)
+            .join(link, link.subject_id == SubjectRow.id)
+            .outerjoin(namesake, namesake.id == link.namesake_id)
+            .where(link.import_id == case.id, SubjectRow.earlier_id == "")
+            .where(or_(namesake.id.is_not(None), SubjectRow.unit_id == case.province_id))
+            .where(~select(later.id).where(later.earlier_id == SubjectRow.id).exists())
+            .order_by(link.namesake_id == "", SubjectRow.workplace, SubjectRow.name, SubjectRow.id)
+        )
+        with self._transactions.open_read_session() as session:
+            found = []
+            for own, other in session.execute(query.offset(offset).limit(limit)).all():
+                record = from_row(own, Subject)
+                namesakes = [from_row(other, Subject)] if other else list_possible_duplicates(session, record)
+                found.append(RecordToReview(record, next(iter(namesakes), None)))
+            return found
+
+    def count_imported_awards(self, year: int, visibility: Visibility, unit_id: str = "") -> dict[str, int]:
+        """Count a year's imported awards on the records that the reader may see, by award id or name, each once."""
+        award = FactRow.content["award_id"].as_string().label("award")
+        where = [
+            FactRow.year == year,
+            FactRow.kind == FactKind.HONOUR,
+            FactRow.standing == FactStanding.CONFIRMED,
+            FactRow.source.in_(select("history_import:" + HistoryImportRow.id)),
+            FactRow.subject_id == SubjectRow.id,
+            *([SubjectRow.unit_id == unit_id] if unit_id else []),
+            *([] if visibility.everything else [SubjectRow.unit_id.in_(visibility.unit_ids + visibility.province_ids)]),
+        ]
+        counting = select(award, func.count()).where(*where).group_by(award)
+        with self._transactions.open_read_session() as session:
+            counts = Counter[str](dict(session.execute(counting).all()))
+            for ids in split_for_queries(find_copied_honour_ids(session, *where) if counts else ()):
+                counts -= Counter(dict(session.execute(counting.where(FactRow.id.in_(ids))).all()))
+        return dict(sorted(counts.items(), key=lambda pair: (-pair[1], pair[0])))
+
+
+def _read_closed_years(session: Session, subject_ids: Iterable[str]) -> dict[str, set[int]]:
+    closed: defaultdict[str, set[int]] = defaultdict(set)
+    for ids in split_for_queries(subject_ids):
+        years = select(ClosedYearRow.subject_id, ClosedYearRow.year).where(ClosedYearRow.subject_id.in_(ids))
+        for subject_id, year in session.execute(years):
+            closed[subject_id].add(year)
+    return closed
+
+
+def _get_import_row(session: Session, import_id: str) -> HistoryImportRow:
+    row = session.get(HistoryImportRow, import_id, options=[undefer(HistoryImportRow.state)])
+    return require_found(row, "history_import", import_id)
+
+
+def _lock_import(session: Session, import_id: str) -> tuple[ChainRow, HistoryImportRow]:
+    return lock_audit_chain(session, f"history_import:{import_id}"), _get_import_row(session, import_id)
+
+
+def _build_progress(row: HistoryImportRow) -> HistoryProgress:
+    return from_row(row, HistoryProgress, case=row.state)
+
+
+def _find_due_batch(progress: HistoryProgress, stage: ImportStage) -> int | None:
+    return progress.next_batch if progress.case.stage is stage else None
+
+
+def _advance_or_finish(
+    session: Session, head: ChainRow, row: HistoryImportRow, finish: ImportAct, totals: dict[str, str]
+) -> None:
+    row.next_batch += 1
+    if row.next_batch == len(row.state.batches):
+        step = apply_import_act(row.state, finish, build_process_act(row.state, finish, datetime.now(UTC)), totals)
+        row.state = step.state
+        append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)

@@ -1,0 +1,1 @@
+"""The import of units, people and proposals from spreadsheets: the adapters."""

@@ -1,0 +1,71 @@
+"""Stores how a unit or a province corrected the reading of its lists."""
+
+from collections.abc import Mapping
+from itertools import islice
+
+from sqlalchemy import select
+
+from suyton.adapters.persistence.audit_log import insert_if_absent
+from suyton.adapters.persistence.tables.documents import ListMappingRow
+from suyton.adapters.persistence.tables.history_imports import HistoryImportRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.features.history_import.model import ImportStage
+
+MAX_SAVED = 1000
+"""The most headings, and the most answers for one field. Beyond it, earlier ones are dropped."""
+
+_HISTORY = "history:"
+
+Texts = Mapping[str, str]
+
+
+class ListMappings(Queries):
+    """Stores users' corrections to list imports: the field of each column heading, and the value of each text."""
+
+    def find_import_corrections(self, kind: str, owner_id: str) -> tuple[Texts, Mapping[str, Texts]]:
+        """Return the saved columns and answers; both are empty if nothing was saved."""
+        with self._transactions.open_read_session() as session:
+            row = session.get(ListMappingRow, (kind, owner_id))
+            return (row.columns, row.answers) if row else ({}, {})
+
+    def save_import_corrections(self, kind: str, owner_id: str, columns: Texts, answers: Mapping[str, Texts]) -> None:
+        """Add corrections to those that are saved, replacing any for the same heading or text."""
+        key = {"kind": kind, "owner_id": owner_id}
+        with self._transactions.open_write_session() as session:
+            insert_if_absent(session, ListMappingRow, **key, columns={}, answers={})
+            row = session.scalars(select(ListMappingRow).filter_by(**key).with_for_update()).one()
+            row.columns = _merge_keeping_newest(row.columns, columns)
+            row.answers = _merge_answers(row.answers, answers)
+
+    def save_history_corrections(
+        self, import_id: str, unit_id: str, columns: Texts, answers: Mapping[str, Texts]
+    ) -> None:
+        """Save the corrections to a unit's list of earlier awards. Each import has its own, which its undo ends."""
+        self.save_import_corrections(_HISTORY + unit_id, import_id, columns, answers)
+
+    def map_history_corrections(
+        self, province_id: str, except_import_id: str = ""
+    ) -> dict[str, tuple[Texts, Mapping[str, Texts]]]:
+        """Return each unit's columns and answers from the imports that were not undone. Later ones prevail."""
+        query = (
+            select(ListMappingRow)
+            .join(HistoryImportRow, HistoryImportRow.id == ListMappingRow.owner_id)
+            .where(ListMappingRow.kind.startswith(_HISTORY), HistoryImportRow.province_id == province_id)
+            .where(HistoryImportRow.stage.in_((ImportStage.IMPORTING, ImportStage.IMPORTED)))
+            .where(HistoryImportRow.id != except_import_id)
+            .order_by(HistoryImportRow.started_at)
+        )
+        found: dict[str, tuple[Texts, Mapping[str, Texts]]] = {}
+        with self._transactions.open_read_session() as session:
+            for row in session.scalars(query):
+                columns, answers = found.get(unit_id := row.kind.removeprefix(_HISTORY), ({}, {}))
+                found[unit_id] = _merge_keeping_newest(columns, row.columns), _merge_answers(answers, row.answers)
+        return found
+
+
+def _merge_answers(saved: Mapping[str, Texts], added: Mapping[str, Texts]) -> dict[str, dict[str, str]]:
+    return {name: _merge_keeping_newest(saved.get(name, {}), added.get(name, {})) for name in {**saved, **added}}
+
+
+def _merge_keeping_newest(saved: Texts, added: Texts) -> dict[str, str]:
+    return dict(islice({**added, **saved, **added}.items(), MAX_SAVED))

@@ -1,0 +1,385 @@
+"""Statistics and metrics: who was honoured, where cases stand, and how long they take."""
+
+from collections import defaultdict
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date, datetime, timedelta
+from itertools import pairwise
+from typing import Any
+
+from sqlalchemy import JSON, ColumnElement, Select, func, literal, select, type_coerce
+from sqlalchemy.orm import InstrumentedAttribute, Session
+
+from suyton.adapters.persistence.nomination_queries import (
+    NominationFilter,
+    Visibility,
+    build_count_table_conditions,
+    build_credited_unit_column,
+    build_nomination_conditions,
+    choose_count_source,
+    choose_current_or_past_table,
+)
+from suyton.adapters.persistence.tables.audit_log import BackupRow, EntryRow, TaskRow
+from suyton.adapters.persistence.tables.ballots import TurnoutRow
+from suyton.adapters.persistence.tables.cases import (
+    DecisionRow,
+    NominationCountRow,
+    NominationRow,
+    RoundRow,
+    SittingRow,
+)
+from suyton.adapters.persistence.tables.personal import SentEmailRow
+from suyton.adapters.persistence.tables.subscriptions import PortalBacklogRow, UnsentEventRow
+from suyton.adapters.persistence.tasks import extract_case_type
+from suyton.adapters.persistence.transactions import Queries
+from suyton.adapters.persistence.unit_histories import read_unit_histories
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.features.reports.timeliness import Arrivals, KindTime, measure_award_processing_times
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
+from suyton.domain.yearly_table import HonourCategory
+
+HONOURED_STAGES = (NominationStage.AWARDED,)
+"""A case that was only forwarded to a higher level does not count as an honour."""
+MONTH, QUARTER = timedelta(days=30), timedelta(days=90)
+MAX_CASES_TIMED = 100
+"""Only this many of the latest cases are timed; timing all years would be too slow."""
+YEARS_COMPARED = 5
+MAX_CASES_LISTED = 10
+
+
+@dataclass(frozen=True)
+class Honoured:
+    """The number of awards of one category that a unit has."""
+
+    bloc_id: str
+    """Empty where the route does not begin in a bloc."""
+    unit_id: str
+    award_id: str
+    kind: CommendationKind
+    subject_kind: SubjectKind
+    cases: int
+
+
+@dataclass(frozen=True)
+class OpenCases:
+    """The open cases at one stage, by how long they have been there."""
+
+    stage: NominationStage
+    under_a_month: int
+    under_three: int
+    """The number of cases that have waited one to three months."""
+    longer: int
+    oldest: datetime
+
+    @property
+    def cases(self) -> int:
+        return self.under_a_month + self.under_three + self.longer
+
+
+@dataclass(frozen=True)
+class Month:
+    """The number of cases that are overdue with a deadline in this month."""
+
+    first: date
+    late: int
+
+
+@dataclass(frozen=True)
+class Pace:
+    """The average number of days that the latest awards spent at each stage."""
+
+    cases: int
+    days: Mapping[NominationStage, float]
+
+
+@dataclass(frozen=True)
+class Working:
+    """How many of a year's recipients have a known occupation, and how many are not managers."""
+
+    year: int
+    people: int
+    workers: int
+
+
+@dataclass(frozen=True)
+class Figures:
+    """The statistics for one year. ``years``, ``open`` and ``late`` cover all years."""
+
+    year: int
+    """The requested year, or else the latest with honours."""
+    honoured: tuple[Honoured, ...]
+    years: Mapping[int, int]
+    """The number of honours by year, latest first."""
+    open: tuple[OpenCases, ...]
+    late: tuple[Month, ...]
+    """Overdue cases by month of deadline, for the last twelve months; the first includes all older ones."""
+    pace: Pace
+    working: tuple[Working, ...] = ()
+    """Recipients by occupation for each of the last few years, latest first."""
+
+
+@dataclass(frozen=True)
+class LyingCase:
+    """An open case, and when it reached its stage."""
+
+    id: str
+    title: str
+    award_id: str
+    kind: CommendationKind
+    stage: NominationStage
+    stage_since: datetime
+
+
+@dataclass(frozen=True)
+class Timeliness:
+    year: int
+    kinds: tuple[KindTime, ...]
+    longest: tuple[LyingCase, ...]
+    """The open cases that have waited longest, from any year."""
+
+
+CountsByLabels = Mapping[tuple[str, ...], int]
+
+
+@dataclass(frozen=True)
+class WorkloadMetrics:
+    """Counts of work in progress, for operators' metrics."""
+
+    cases: CountsByLabels
+    """Open cases, by type and stage."""
+    overdue: CountsByLabels
+    """Overdue cases, by type."""
+    tasks: CountsByLabels
+    """Open tasks, by role."""
+    untold_papers: int
+    """Ballot papers that were cast but not yet signalled to their workflow."""
+    undelivered: CountsByLabels
+    """Undelivered messages, by kind of recipient."""
+    backed_up_at: datetime | None
+
+
+class Statistics(Queries):
+    def count_by_report_category(self, filters: NominationFilter) -> Mapping[HonourCategory, int]:
+        row = choose_current_or_past_table(filters)
+        category = (row.award_id, row.kind, row.subject_kind, row.occupation)
+        counted = select(*category, func.count()).where(*build_nomination_conditions(filters, row)).group_by(*category)
+        return {
+            HonourCategory(award, kind, subject, occupation): cases
+            for award, kind, subject, occupation, cases in self._list_rows(counted)
+        }
+
+    def measure_timeliness(
+        self, year: int, visibility: Visibility, get_rulebook: Callable[[Nomination], Rulebook]
+    ) -> Timeliness:
+        """Time the year's latest awards of each kind, and list the open cases waiting longest."""
+        honoured = NominationFilter(year=year, stages=HONOURED_STAGES, visible_to=visibility)
+        under_way = build_nomination_conditions(NominationFilter(is_open=True, visible_to=visibility))
+        row = NominationRow
+        named = select(row.id, row.title, row.award_id, row.kind, row.stage, row.stage_since)
+        # Materialised first: in ``stage_since`` order, years of closed cases precede them.
+        found = named.where(*under_way).cte().prefix_with("MATERIALIZED")
+        longest = select(found).order_by(found.c.stage_since, found.c.id).limit(MAX_CASES_LISTED)
+        with self._transactions.open_read_session() as session:
+            awarded_kinds = {one.kind for one in _count_honours_by_category(session, honoured)}
+            arrivals_by_kind = {
+                one: _read_stage_histories(session, replace(honoured, kind=one))
+                for one in CommendationKind
+                if one in awarded_kinds
+            }
+            waiting_cases = tuple(LyingCase(*one) for one in session.execute(longest))
+        kinds = (
+            measure_award_processing_times(kind, cases, get_rulebook)
+            for kind, cases in arrivals_by_kind.items()
+            if cases
+        )
+        sudden_first = sorted(kinds, key=lambda one: one.kind is not CommendationKind.SUDDEN)
+        return Timeliness(year, tuple(sudden_first), waiting_cases)
+
+    def collect_metrics(self, now: datetime) -> WorkloadMetrics:
+        """Collect metrics from precomputed counts and tables of open work only, as this runs every few seconds."""
+        late = select(TaskRow.subject).where(TaskRow.until < now).distinct().subquery()
+        refused = SentEmailRow.refusal != "", SentEmailRow.sent_at > now - timedelta(days=1)
+        waiting = {
+            "receiver": select(func.count()).select_from(UnsentEventRow),
+            "portal": select(func.count()).select_from(PortalBacklogRow),
+            "mailbox": select(func.count()).select_from(SentEmailRow).where(*refused),
+        }
+        with self._transactions.open_read_session() as session:
+            return WorkloadMetrics(
+                {
+                    (case_type, stage): cases
+                    for case_type, counted in _OPEN_CASE_QUERIES.items()
+                    for stage, cases in session.execute(counted)
+                },
+                _count_rows_by_column(session, extract_case_type(late.c.subject)),
+                _count_rows_by_column(session, TaskRow.role),
+                session.scalar(select(func.count()).select_from(TurnoutRow)) or 0,
+                {(recipient,): session.scalar(counted) or 0 for recipient, counted in waiting.items()},
+                session.scalar(select(func.max(BackupRow.taken_at))),
+            )
+
+    def compute_statistics(
+        self, filters: NominationFilter, now: datetime, preferred_years: Sequence[int] = ()
+    ) -> Figures:
+        """Compute the statistics for the cases that match a filter, ignoring its stages.
+
+        If the filter has no year, use the first of ``preferred_years`` that has honours, or else the latest.
+        """
+        with self._transactions.open_read_session() as session:
+            units = filters.units if filters.units.by_id else read_unit_histories(session)
+            filters = replace(filters, units=units, is_credited=True)
+            every_year = replace(filters, year=0, stages=())
+            years = _count_cases_by_year(session, replace(every_year, stages=HONOURED_STAGES))
+            usual = (one for one in (*preferred_years, *years) if one in years)
+            year = filters.year or next(usual, min(preferred_years, default=now.astimezone(HANOI).year))
+            honoured = replace(filters, year=year, stages=HONOURED_STAGES)
+            return Figures(
+                year,
+                tuple(_count_honours_by_category(session, honoured)),
+                years,
+                tuple(_count_open_cases_by_age(session, every_year, now)),
+                _count_overdue_by_month(session, every_year, now),
+                _average_days_per_stage(session, honoured),
+                _count_worker_honourees_by_year(session, replace(every_year, stages=HONOURED_STAGES)),
+            )
+
+
+def _count_rows_by_column(
+    session: Session, column: ColumnElement[str] | InstrumentedAttribute[Role]
+) -> dict[tuple[str, ...], int]:
+    counted = select(column, func.count()).group_by(column)
+    return {(str(value),): count for value, count in session.execute(counted)}
+
+
+def _build_open_stage_count_query(row_type: type[RoundRow] | type[SittingRow]) -> Select[str, int]:
+    """Build a count of open rounds or sittings by the stage in their JSON; there are only dozens a year."""
+    stage = type_coerce(row_type.state, JSON)["stage"].as_string()
+    return select(stage, func.count()).where(~row_type.is_closed).group_by(stage)
+
+
+_OPEN_CASE_QUERIES: Mapping[str, Select[Any, int]] = {
+    "nomination": select(NominationCountRow.stage, func.sum(NominationCountRow.cases))
+    .where(*build_count_table_conditions(NominationFilter(is_open=True), NominationCountRow))
+    .group_by(NominationCountRow.stage),
+    "round": _build_open_stage_count_query(RoundRow),
+    "sitting": _build_open_stage_count_query(SittingRow),
+    "decision": select(DecisionRow.stage, func.count()).where(~DecisionRow.is_closed).group_by(DecisionRow.stage),
+}
+
+
+def _count_honours_by_category(session: Session, filters: NominationFilter) -> list[Honoured]:
+    row, cases, wheres = choose_count_source(filters)
+    unit: Any = row.unit_id
+    if filters.credits_successor_units:  # the precomputed counts lack the date of the decision
+        row = choose_current_or_past_table(filters)
+        cases, wheres = func.count(), build_nomination_conditions(filters, row)
+        unit = build_credited_unit_column(filters.units, row)
+    category = (row.bloc_id, unit, row.award_id, row.kind, row.subject_kind)
+    counted = select(*category, cases).where(*wheres).group_by(*category).having(cases > 0)
+    return [Honoured(*found) for found in session.execute(counted.order_by(*category))]
+
+
+def _count_cases_by_year(session: Session, filters: NominationFilter) -> dict[int, int]:
+    row, cases, wheres = choose_count_source(filters)
+    counted = select(row.year, cases).where(*wheres).group_by(row.year)
+    found = session.execute(counted.having(cases > 0).order_by(row.year.desc()))
+    return dict(found.all())
+
+
+def _count_worker_honourees_by_year(session: Session, filters: NominationFilter) -> tuple[Working, ...]:
+    row = choose_current_or_past_table(filters)
+    workers = func.count().filter(row.occupation == Occupation.WORKER)
+    counted = (
+        select(row.year, func.count(), workers)
+        .where(row.occupation.is_not(None), *build_nomination_conditions(filters, row))
+        .group_by(row.year)
+        .order_by(row.year.desc())
+        .limit(YEARS_COMPARED)
+    )
+    return tuple(Working(*found) for found in session.execute(counted))
+
+
+def _count_open_cases_by_age(session: Session, filters: NominationFilter, now: datetime) -> list[OpenCases]:
+    under_way = replace(filters, is_open=True)
+    row = choose_current_or_past_table(under_way)
+    since = row.stage_since
+    month, quarter = now - MONTH, now - QUARTER
+    counted = (
+        select(
+            row.stage,
+            func.count().filter(since > month),
+            func.count().filter(since <= month, since > quarter),
+            func.count().filter(since <= quarter),
+            func.min(since),
+        )
+        .where(*build_nomination_conditions(under_way, row))
+        .group_by(row.stage)
+    )
+    return [OpenCases(*found) for found in session.execute(counted)]
+
+
+def _count_overdue_by_month(session: Session, filters: NominationFilter, now: datetime) -> tuple[Month, ...]:
+    firsts = _list_last_twelve_months(now)
+    starts = [datetime(first.year, first.month, 1, tzinfo=HANOI) for first in firsts]
+    late = replace(filters, is_open=True, late=now)
+    row = choose_current_or_past_table(late)
+    due = row.due_at
+    counts = (
+        func.count().filter(due < end, *([due >= start] if start != starts[0] else []))
+        for start, end in zip(starts, [*starts[1:], now], strict=True)
+    )
+    found = session.execute(select(*counts).where(*build_nomination_conditions(late, row))).one()
+    return tuple(Month(first, count) for first, count in zip(firsts, found, strict=True))
+
+
+def _list_last_twelve_months(now: datetime) -> list[date]:
+    today = now.astimezone(HANOI)
+    last = today.year * 12 + today.month - 1
+    return [date(month // 12, month % 12 + 1, 1) for month in range(last - 11, last + 1)]
+
+
+def _average_days_per_stage(session: Session, filters: NominationFilter) -> Pace:
+    row = choose_current_or_past_table(filters)
+    latest = (
+        select(literal("nomination:").concat(row.id))
+        .where(*build_nomination_conditions(filters, row))
+        .order_by(row.proposed_at.desc())
+        .limit(MAX_CASES_TIMED)
+    )
+    by_then = [EntryRow.at <= end_of_day(filters.on)] if filters.on else []
+    steps = (
+        select(EntryRow.chain, EntryRow.stage_to, EntryRow.at)
+        .where(EntryRow.chain.in_(latest), *by_then)
+        .order_by(EntryRow.chain, EntryRow.sequence)
+    )
+    took: dict[NominationStage, timedelta] = defaultdict(timedelta)
+    chains = set()
+    for (chain, stage, at), (next_chain, _, next_at) in pairwise(session.execute(steps).all()):
+        if chain == next_chain:
+            chains.add(chain)
+            took[NominationStage(stage)] += next_at - at
+    days = {stage: span / timedelta(days=1) / len(chains) for stage, span in took.items() if span}
+    return Pace(len(chains), days)
+
+
+def _read_stage_histories(session: Session, filters: NominationFilter) -> list[tuple[Nomination, Arrivals]]:
+    latest = (
+        select(NominationRow.state)
+        .where(*build_nomination_conditions(filters))
+        .order_by(NominationRow.proposed_at.desc())
+        .limit(MAX_CASES_TIMED)
+    )
+    cases = {one.chain: one for one in session.scalars(latest)}
+    moves = (
+        select(EntryRow.chain, EntryRow.stage_to, EntryRow.at)
+        .where(EntryRow.chain.in_(cases), EntryRow.stage_to != EntryRow.stage_from)
+        .order_by(EntryRow.sequence)
+    )
+    arrivals_by_chain = defaultdict(list)
+    for chain, stage, at in session.execute(moves) if cases else ():
+        arrivals_by_chain[chain].append((NominationStage(stage), at))
+    return [(cases[chain], arrivals) for chain, arrivals in arrivals_by_chain.items()]

@@ -1,0 +1,224 @@
+"""Send events to other systems as Standard Webhooks.
+
+A message says which kind of act was done, when and on which case, and links to the details. It is
+signed for its one receiver. Events of one case arrive in order: an undelivered one holds back the
+later ones, while other cases go on.
+"""
+
+import base64
+import hmac
+import secrets
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from datetime import UTC, datetime
+from typing import Self, TypeVar
+
+from pydantic import TypeAdapter
+from standardwebhooks import Webhook, WebhookAsymmetric, WebhookAsymmetricSigner, WebhookVerificationError
+
+from suyton.adapters.features.webhooks.store import MAX_UNSENT, Receiver
+from suyton.adapters.outbound_http import DeliveryResult, PublicSender
+from suyton.adapters.payloads.cipher import PayloadUnreadable, Secrets
+from suyton.adapters.payloads.keys import read_payload_keys
+from suyton.adapters.persistence.audit_order import OrderedEntries, OrderedEntry
+from suyton.adapters.persistence.audit_queries import HistoryFilter
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
+from suyton.domain.errors import Unknown
+from suyton.domain.event import Event
+from suyton.domain.features.history_import.model import PER_RECORD_TAGS
+from suyton.domain.features.webhooks.model import ChangeKey, Subscribe, Subscription, SubscriptionAct, SubscriptionStage
+from suyton.ports import SendResult
+from suyton.settings import Settings
+
+EVENTS_PER_BATCH = 50
+GONE = "410"
+"""The HTTP status by which a receiver unsubscribes."""
+
+_JSON = TypeAdapter(Event)
+
+
+KeyedT = TypeVar("KeyedT", bound=Subscribe | ChangeKey)
+
+
+def add_new_webhook_key_pair(request: KeyedT, secret_cipher: Secrets) -> KeyedT:
+    """Return the request with a new Ed25519 key pair, the private key encrypted."""
+    signing_key = f"{_PRIVATE_KEY_PREFIX}{base64.b64encode(secrets.token_bytes(32)).decode()}"
+    public = WebhookAsymmetricSigner(signing_key).public_key()
+    return replace(request, fresh_key=public, signing_key=secret_cipher.encrypt(signing_key))
+
+
+_PRIVATE_KEY_PREFIX = "whsk_"
+"""Older subscriptions hold a private key in place of the public one, until rotated."""
+
+
+def list_webhook_public_keys(subscription: Subscription, at: datetime) -> tuple[str, ...]:
+    return tuple(
+        WebhookAsymmetricSigner(one).public_key() if one.startswith(_PRIVATE_KEY_PREFIX) else one
+        for one in subscription.list_valid_keys(at)
+    )
+
+
+def list_hmac_secrets(receiver: Receiver, secret_cipher: Secrets, at: datetime) -> tuple[str, ...]:
+    """List the HMAC secrets for receivers that cannot verify public keys, newest first.
+
+    Each is derived from a signing key. Whoever has it can forge messages to this receiver.
+    """
+    return tuple(_derive_hmac_secret(one) for one in _decrypt_signing_keys(receiver, secret_cipher, at))
+
+
+def _derive_hmac_secret(signing_key: str) -> str:
+    seed = base64.b64decode(signing_key.removeprefix(_PRIVATE_KEY_PREFIX), validate=True)
+    digest = hmac.digest(seed, b"v1", "sha256")
+    return f"whsec_{base64.b64encode(digest).decode()}"
+
+
+def _decrypt_signing_keys(receiver: Receiver, secret_cipher: Secrets, at: datetime) -> Iterator[str]:
+    """Yield the decrypted signing keys, skipping those whose payload key is lost.
+
+    The receiver then rejects the messages, and an administrator rotates the key.
+    """
+    for name in receiver.subscription.list_valid_keys(at):
+        with suppress(PayloadUnreadable):
+            yield secret_cipher.decrypt(receiver.signing_keys.get(name, name))
+
+
+class HttpWebhookSender:
+    def __init__(
+        self, database: Database, public_url: str, http_sender: PublicSender, secret_cipher: Secrets | None = None
+    ) -> None:
+        self._order = database.order
+        self._records = database.records
+        self._subscriptions = database.subscriptions
+        self._at = public_url
+        self._outside = http_sender
+        self._secret_cipher = secret_cipher or Secrets()
+
+    @classmethod
+    def from_settings(cls, settings: Settings, database: Database) -> Self:
+        http_sender, secret_cipher = (
+            PublicSender(inside=settings.webhooks_inside),
+            Secrets(read_payload_keys(settings)),
+        )
+        return cls(database, settings.public_url, http_sender, secret_cipher)
+
+    async def send(self, subscription_id: str) -> SendResult:
+        receiver = await run_in_threadpool(self._load_active_receiver, subscription_id)
+        if receiver is None:
+            return SendResult.OVER
+        if receiver.rests_until and datetime.now(UTC) < receiver.rests_until:
+            return SendResult.NOTHING
+        due_retries = await run_in_threadpool(
+            self._subscriptions.list_events_due_for_retry, subscription_id, datetime.now(UTC)
+        )
+        for unsent in due_retries:
+            answer = await self._deliver_and_record(receiver, unsent)
+            if stop_reason := _find_reason_to_stop_sending(answer):
+                return stop_reason
+        if receiver.subscription.stage is SubscriptionStage.UNPROVED:
+            return SendResult.SOME if due_retries else SendResult.NOTHING
+        new, blocked_chains = await run_in_threadpool(self._find_new_events, receiver)
+        for entry in new.lines:
+            if entry.chain in blocked_chains:
+                now = datetime.now(UTC)
+                await run_in_threadpool(self._subscriptions.queue_behind_failed_event, subscription_id, entry, now)
+                continue
+            answer = await self._deliver_and_record(receiver, entry)
+            if stop_reason := _find_reason_to_stop_sending(answer):
+                return stop_reason
+            if not answer.is_accepted:
+                blocked_chains.add(entry.chain)
+        await run_in_threadpool(self._subscriptions.advance_log_position, subscription_id, new.reached)
+        return SendResult.SOME if due_retries or new.lines else SendResult.NOTHING
+
+    def _load_active_receiver(self, subscription_id: str) -> Receiver | None:
+        """Load an open subscription, re-encrypting its signing keys so that old payload keys can be removed."""
+        try:
+            receiver = self._subscriptions.get_delivery_state(subscription_id)
+        except Unknown:
+            return None
+        if receiver.subscription.is_closed:
+            return None
+        reencrypted: dict[str, str] = {}
+        for name, stored in receiver.signing_keys.items():
+            if not self._secret_cipher.uses_current_key(stored):
+                with suppress(PayloadUnreadable):
+                    reencrypted[name] = self._secret_cipher.encrypt(self._secret_cipher.decrypt(stored))
+        if reencrypted:
+            self._subscriptions.store_reencrypted_keys(subscription_id, reencrypted)
+        return replace(receiver, signing_keys={**receiver.signing_keys, **reencrypted})
+
+    def _find_new_events(self, receiver: Receiver) -> tuple[OrderedEntries, set[str]]:
+        """Return the receiver's next events, and the audit chains with undelivered events."""
+        subscription, reached = receiver.subscription, receiver.reached
+        if reached >= self._order.get_last_public_position():  # fast path: polled every second
+            return OrderedEntries((), reached), set()
+        undelivered = self._subscriptions.count_undelivered(subscription.id)
+        if sum(undelivered.values()) >= MAX_UNSENT:
+            return OrderedEntries((), reached), set(undelivered)
+        visibility = self._records.get_provincial_staff_visibility(subscription.province_id)
+        unwanted = () if subscription.types else PER_RECORD_TAGS
+        filters = HistoryFilter(visible_to=visibility, tags=subscription.types, except_tags=unwanted)
+        return self._order.list_visible_entries_after(reached, filters, EVENTS_PER_BATCH), set(undelivered)
+
+    async def _deliver_and_record(self, receiver: Receiver, entry: OrderedEntry) -> DeliveryResult:
+        id_, is_challenge, now = receiver.subscription.id, entry.place == 0, datetime.now(UTC)
+        answer = await (self._send_challenge(receiver, entry) if is_challenge else self._post_event(receiver, entry))
+        if answer.said == GONE:
+            await run_in_threadpool(self._subscriptions.record_key_proof_or_opt_out, id_, SubscriptionAct.LEAVE, now)
+        elif not answer.is_accepted:
+            now = datetime.now(UTC)
+            note, rest = self._subscriptions.record_failed_delivery, answer.parse_retry_after(now)
+            await run_in_threadpool(note, id_, entry, answer.said, now, rest)
+        elif is_challenge:
+            await run_in_threadpool(self._subscriptions.record_key_proof_or_opt_out, id_, SubscriptionAct.PROVE, now)
+        else:
+            await run_in_threadpool(self._subscriptions.record_delivery, id_, entry.place, now)
+        return answer
+
+    async def _post_event(
+        self, receiver: Receiver, entry: OrderedEntry, extra_headers: Mapping[str, str] | None = None
+    ) -> DeliveryResult:
+        subscription = receiver.subscription
+        body = _JSON.dump_json(entry.build_event(self._at))
+        number, now = f"event-{entry.place}", datetime.now(UTC)
+        signatures = [
+            signature
+            for key in _decrypt_signing_keys(receiver, self._secret_cipher, now)
+            for signature in (
+                WebhookAsymmetricSigner(key).sign(subscription.id, number, now, body),
+                Webhook(_derive_hmac_secret(key)).sign(number, now, body),
+            )
+        ]
+        headers = {
+            "content-type": "application/json",
+            "webhook-id": number,
+            "webhook-timestamp": str(int(now.timestamp())),
+            "webhook-signature": " ".join(signatures),
+        }
+        return await self._outside.post_request(subscription.address, headers | dict(extra_headers or {}), body)
+
+    async def _send_challenge(self, receiver: Receiver, entry: OrderedEntry) -> DeliveryResult:
+        """Send a challenge, and verify that the endpoint answers it with the subscription's key."""
+        challenge = base64.b64encode(secrets.token_bytes(32)).decode()
+        answer = await self._post_event(receiver, entry, {"webhook-challenge": challenge})
+        if not answer.is_accepted:
+            return answer
+        given, now = answer.headers.get("webhook-challenge-response", ""), datetime.now(UTC)
+        subscription = receiver.subscription
+        known: tuple[WebhookAsymmetric | Webhook, ...] = (
+            WebhookAsymmetric(subscription.id, list(list_webhook_public_keys(subscription, now))),
+            *map(Webhook, list_hmac_secrets(receiver, self._secret_cipher, now)),
+        )
+        for one in known:
+            with suppress(WebhookVerificationError):
+                one.verify_endpoint_verification_response(challenge, given)
+                return answer
+        return DeliveryResult("unproved")
+
+
+def _find_reason_to_stop_sending(answer: DeliveryResult) -> SendResult | None:
+    if answer.said == GONE:
+        return SendResult.OVER
+    return SendResult.NOTHING if answer.parse_retry_after(datetime.now(UTC)) else None

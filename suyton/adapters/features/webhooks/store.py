@@ -1,0 +1,245 @@
+"""Webhook subscriptions, their position in the audit log, and their undelivered events."""
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from random import SystemRandom
+
+from sqlalchemy import Delete, delete, func, select, update
+from sqlalchemy.orm import Session, aliased
+
+from suyton.adapters.persistence.audit_log import (
+    NO_FILTER_KEYS,
+    append_audit_entry,
+    find_receipt_by_key,
+    lock_audit_chain,
+    replace_tasks,
+)
+from suyton.adapters.persistence.audit_order import LAST_POSITION, OrderedEntry, PublicPositions
+from suyton.adapters.persistence.mapping import from_row
+from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow, UnsentEventRow
+from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page, require_found
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.features.webhooks.model import (
+    MAX_RETRY_AFTER,
+    PROCEDURE,
+    RETRY_DELAYS,
+    ChangeKey,
+    OnSubscription,
+    SendAgain,
+    Subscribe,
+    Subscription,
+    SubscriptionAct,
+    list_resend_tasks,
+    record_key_proof_or_unsubscribe,
+)
+from suyton.domain.rules.rulebook import Rulebook
+
+MAX_UNSENT = 1_000
+"""The backlog limit per subscription. Beyond it, no new events are read until some are delivered.
+"""
+
+
+UNAVAILABLE_RESULTS = ("unreachable", "502", "503", "504")
+"""Results that mean that the receiver is unavailable, not that it rejects the event."""
+
+_JITTER = SystemRandom()
+"""Adds jitter to retry delays, so that events that failed together are not retried together."""
+
+
+@dataclass(frozen=True)
+class Unsent(OrderedEntry):
+    """An undelivered event: it failed, or is queued behind another of the same case."""
+
+    tries: int = 0
+    due_at: datetime | None = None
+    """The time of the next retry; None once all attempts have failed."""
+    answer: str = ""
+    """The result of the last attempt: an HTTP status, or a word for why there was none."""
+
+
+@dataclass(frozen=True)
+class Receiver:
+    """A subscription with the delivery state that the webhook sender needs."""
+
+    subscription: Subscription
+    reached: int
+    """The public position up to which events were delivered or queued as unsent."""
+    signing_keys: Mapping[str, str]
+    """The encrypted private signing keys, by public key."""
+    rests_until: datetime | None
+
+
+class Subscriptions(Queries):
+    """Stores webhook subscriptions. Repeating an idempotency key returns the same receipt."""
+
+    def list_for_provinces(self, province_ids: Collection[str]) -> tuple[Subscription, ...]:
+        """List the subscriptions of these provinces, the newest first, ended ones included."""
+        row = SubscriptionRow
+        found = self._list_values(select(row.state).where(row.province_id.in_(province_ids)))
+        return tuple(sorted(found, key=lambda one: one.stage_since, reverse=True))
+
+    def get_subscription(self, subscription_id: str) -> Subscription:
+        query = select(SubscriptionRow.state).where(SubscriptionRow.id == subscription_id)
+        return require_found(self._find_first_value(query), "subscription", subscription_id)
+
+    def list_active_chains(self) -> tuple[str, ...]:
+        row = SubscriptionRow
+        found = self._list_values(select(row.state).where(~row.is_closed))
+        return tuple(one.chain for one in found)
+
+    def get_delivery_state(self, subscription_id: str) -> Receiver:
+        row = SubscriptionRow
+        query = select(row.state, row.reached, row.signing_keys, row.rests_until)
+        with self._transactions.open_read_session() as session:
+            values = session.execute(query.where(row.id == subscription_id)).one_or_none()
+            return Receiver(*require_found(values, "subscription", subscription_id))
+
+    def apply_request(
+        self, case: Subscription, request: OnSubscription, key: str, at: datetime, rules: Rulebook
+    ) -> Receipt:
+        """Apply an act to the stored subscription, or to ``case`` if the act creates it."""
+        request = request.with_input_hash()
+        act = request.to_act(key, at)
+        (tag,) = request.possible_audit_tags
+        with self._transactions.open_write_session() as session:
+            head = lock_audit_chain(session, case.chain)
+            if receipt := find_receipt_by_key(session, case.chain, tag, act):
+                return receipt
+            row = session.get(SubscriptionRow, case.id, with_for_update=True)
+            step = request.validate_and_apply(row.state if row else case, act, rules)
+            request.check_expected_revision(head.length)
+            if row is None:
+                # The receiver gets only future events. Earlier ones are in the feed.
+                last = session.scalar(LAST_POSITION) or 0
+                reached = PublicPositions.load_from_database(session).to_public_position(last)
+                row = SubscriptionRow(state=step.state, reached=reached, signing_keys={})
+                challenge = Unsent(0, tag, at, case.chain, due_at=at)
+                session.add_all((row, UnsentEventRow(subscription_id=case.id, **vars(challenge))))
+            row.state = step.state
+            if isinstance(request, Subscribe | ChangeKey):
+                valid_keys = step.state.list_valid_keys(at)
+                still_valid = {key: encrypted for key, encrypted in row.signing_keys.items() if key in valid_keys}
+                row.signing_keys = {request.fresh_key: request.signing_key, **still_valid}
+            if isinstance(request, SendAgain):
+                row.rests_until = None
+                theirs = update(UnsentEventRow).where(UnsentEventRow.subscription_id == case.id)
+                session.execute(theirs.values(tries=0, due_at=at))
+            replace_tasks(session, case.chain, ())
+            return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
+
+    def record_key_proof_or_opt_out(self, subscription_id: str, act: SubscriptionAct, at: datetime) -> None:
+        with self._transactions.open_write_session() as session:
+            head = lock_audit_chain(session, f"subscription:{subscription_id}")
+            row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
+            if act not in PROCEDURE.open_acts(row.state.stage, SYSTEM_ACTOR, {}, at):
+                return  # it was ended meanwhile, or this was entered before
+            step = record_key_proof_or_unsubscribe(row.state, act, at)
+            row.state = step.state
+            session.execute(_build_unsent_event_delete(subscription_id, 0))
+            append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
+
+    def store_reencrypted_keys(self, subscription_id: str, reencrypted: Mapping[str, str]) -> None:
+        """Store re-encrypted signing keys. A key that was created meanwhile stays as it is."""
+        with self._transactions.open_write_session() as session:
+            row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
+            stored = row.signing_keys.items()
+            row.signing_keys = {name: reencrypted.get(name, encrypted) for name, encrypted in stored}
+
+    # --- delivery -------------------------------------------------------------------------------
+
+    def list_events_due_for_retry(self, subscription_id: str, at: datetime) -> tuple[Unsent, ...]:
+        """List, for each case, the first undelivered event if its retry is due."""
+        before = aliased(UnsentEventRow)
+        is_first = ~(
+            select(before.place)
+            .where(before.subscription_id == subscription_id, before.chain == UnsentEventRow.chain)
+            .where(before.place < UnsentEventRow.place)
+            .exists()
+        )
+        query = (
+            select(UnsentEventRow)
+            .where(UnsentEventRow.subscription_id == subscription_id, UnsentEventRow.due_at <= at, is_first)
+            .order_by(UnsentEventRow.place)
+        )
+        return self._list_as_dataclasses(Unsent, query)
+
+    def count_undelivered(self, subscription_id: str) -> Mapping[str, int]:
+        """Count the undelivered events of each case."""
+        theirs = select(UnsentEventRow.chain, func.count()).where(UnsentEventRow.subscription_id == subscription_id)
+        return dict(self._list_rows(theirs.group_by(UnsentEventRow.chain)))
+
+    def list_undelivered_events(
+        self, subscription_id: str, case: str = "", tag: str = "", cursor: str = "", limit: int = 50
+    ) -> Page[Unsent]:
+        filters = {UnsentEventRow.chain: case, UnsentEventRow.tag: tag}
+        query = select(UnsentEventRow).where(
+            UnsentEventRow.subscription_id == subscription_id,
+            *(column == value for column, value in filters.items() if value),
+        )
+        with self._transactions.open_read_session() as session:
+            page = fetch_page(session, query, (SortColumn(UnsentEventRow.place, int),), cursor, limit)
+            return page.map_items(lambda row: from_row(row, Unsent))
+
+    def record_delivery(self, subscription_id: str, position: int, at: datetime) -> None:
+        """Record a delivery, and make events that failed because the receiver was unavailable due at once."""
+        unavailable = UnsentEventRow.answer.in_(UNAVAILABLE_RESULTS), UnsentEventRow.due_at > at
+        theirs = update(UnsentEventRow).where(UnsentEventRow.subscription_id == subscription_id, *unavailable)
+        with self._transactions.open_write_session() as session:
+            session.execute(_build_unsent_event_delete(subscription_id, position))
+            session.execute(theirs.values(due_at=at))
+            _advance_position(session, subscription_id, position)
+
+    def record_failed_delivery(
+        self, subscription_id: str, event: OrderedEntry, result: str, at: datetime, retry_after: timedelta = timedelta()
+    ) -> None:
+        """Record a failed delivery, and schedule its retry.
+
+        Nothing is sent until ``retry_after`` has passed. After the last attempt, the administrators get a task.
+        """
+        retry_after = min(retry_after, MAX_RETRY_AFTER)
+        with self._transactions.open_write_session() as session:
+            row = _get_or_add_unsent_event(session, subscription_id, event, at)
+            row.tries, row.answer = row.tries + 1, result
+            if retry_after:
+                session.get_one(SubscriptionRow, subscription_id).rests_until = at + retry_after
+            if row.tries > len(RETRY_DELAYS):
+                row.due_at = None
+                subscription = session.get_one(SubscriptionRow, subscription_id).state
+                replace_tasks(session, subscription.chain, list_resend_tasks(subscription, at))
+            else:
+                row.due_at = at + max(RETRY_DELAYS[row.tries - 1] * _JITTER.uniform(1, 1.1), retry_after)
+            _advance_position(session, subscription_id, event.place)
+
+    def queue_behind_failed_event(self, subscription_id: str, event: OrderedEntry, at: datetime) -> None:
+        with self._transactions.open_write_session() as session:
+            _get_or_add_unsent_event(session, subscription_id, event, at)
+            _advance_position(session, subscription_id, event.place)
+
+    def advance_log_position(self, subscription_id: str, position: int) -> None:
+        """Advance the subscription to a position up to which nothing is left to send."""
+        with self._transactions.open_write_session() as session:
+            _advance_position(session, subscription_id, position)
+
+
+def _get_or_add_unsent_event(
+    session: Session, subscription_id: str, event: OrderedEntry, at: datetime
+) -> UnsentEventRow:
+    row = session.get(UnsentEventRow, (subscription_id, event.place))
+    if row is None:
+        unsent = Unsent(event.place, event.tag, event.at, event.chain, due_at=at)
+        row = UnsentEventRow(subscription_id=subscription_id, **vars(unsent))
+        session.add(row)
+    return row
+
+
+def _build_unsent_event_delete(subscription_id: str, position: int) -> Delete:
+    row = UnsentEventRow
+    return delete(row).where(row.subscription_id == subscription_id, row.place == position)
+
+
+def _advance_position(session: Session, subscription_id: str, position: int) -> None:
+    row = SubscriptionRow
+    moved = update(row).where(row.id == subscription_id, row.reached < position)
+    session.execute(moved.values(reached=position))

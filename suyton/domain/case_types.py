@@ -1,0 +1,62 @@
+"""Every type of case that has an audit chain, with its state machines and its page."""
+
+from dataclasses import dataclass
+from typing import Any
+
+from suyton.domain import person
+from suyton.domain.decision import assignment, certificates
+from suyton.domain.decision import procedure as decision_procedure
+from suyton.domain.endpoint import EXAMPLE_ID
+from suyton.domain.features.exemplars import model as exemplar
+from suyton.domain.features.history_import import model as history_import
+from suyton.domain.features.webhooks import model as subscription
+from suyton.domain.movement import movement
+from suyton.domain.nomination import casework
+from suyton.domain.nomination import procedure as nomination_procedure
+from suyton.domain.procedure import Procedure
+from suyton.domain.record import fact_acts, linking
+from suyton.domain.round import procedure as round_procedure
+from suyton.domain.sitting import procedure as sitting_procedure
+from suyton.domain.units import blocs, changes, province_settings
+
+
+@dataclass(frozen=True)
+class CaseType:
+    procedures: tuple[Procedure[Any, Any], ...]
+    url: str = ""
+    """The URL of a case's page, with braces for its id; empty if it has no page."""
+    example_id: str = ""
+    """The id in the example receipts of OpenAPI."""
+    has_tasks: bool = False
+    """Whether tasks and notices are grouped under this type."""
+
+
+CASE_TYPES = {
+    "nomination": CaseType((nomination_procedure.PROCEDURE,), "/nominations/{}", EXAMPLE_ID, has_tasks=True),
+    "round": CaseType((round_procedure.PROCEDURE,), "/rounds/{}", "2023.vhxh", has_tasks=True),
+    "ballot": CaseType((), "/ballots/{}", has_tasks=True),
+    "sitting": CaseType((sitting_procedure.PROCEDURE,), "/sittings/{}", "s-0a1b2c3d4e", has_tasks=True),
+    "decision": CaseType((decision_procedure.PROCEDURE,), "/decisions/{}", "d-0a1b2c3d4e", has_tasks=True),
+    "movement": CaseType((movement.PROCEDURE,), "/movements/{}", "chuyen-doi-so-2026-2030", has_tasks=True),
+    "exemplar": CaseType((exemplar.PROCEDURE,), "/exemplars/{}", "e-3f9a1c07d2", has_tasks=True),
+    "subject": CaseType(
+        (fact_acts.PROCEDURE, fact_acts.YEAR_PROCEDURE, linking.PROCEDURE),
+        "/subjects/{}",
+        "ban-dan-toc",
+        has_tasks=True,
+    ),
+    "history_import": CaseType((history_import.PROCEDURE,), "/history-imports/{}"),
+    "unit": CaseType((changes.PROCEDURE,), "/units/{}", "ban-dan-toc"),
+    "bloc": CaseType((blocs.PROCEDURE,), "/blocs/{}", "vhxh"),
+    "province": CaseType((province_settings.PROCEDURE,), "/provinces/{}", "bac-kan"),
+    "account": CaseType((person.PROCEDURE,), "/people/{}", "van-thu"),
+    "assignment": CaseType((assignment.PROCEDURE,), "/assignments#{}"),
+    "certificate": CaseType((certificates.PROCEDURE,)),
+    "subscription": CaseType((subscription.PROCEDURE,), "/subscriptions/{}", "s-5f0c2b1e9a", has_tasks=True),
+    "casework": CaseType((casework.PROCEDURE,), "/nominations/{}", EXAMPLE_ID),
+    "service": CaseType((), "/condition"),
+}
+"""By the first part of a chain's id. `STATE_ROWS` in the persistence layer names their tables."""
+
+PROCEDURES = tuple(one for case_type in CASE_TYPES.values() for one in case_type.procedures)
+"""All procedures, in the order in which their events are documented."""

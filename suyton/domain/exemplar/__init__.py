@@ -1,1 +1,0 @@
-"""Exemplary models (điển hình tiên tiến): honoured work, described so that others can copy it."""

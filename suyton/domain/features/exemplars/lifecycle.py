@@ -1,0 +1,116 @@
+"""Create, correct, withdraw and erase an exemplar as its nomination changes."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import datetime
+from decimal import Decimal
+
+from suyton.domain.decision.decision import Decision
+from suyton.domain.errors import NotAwarded
+from suyton.domain.features.exemplars.model import (
+    PROCEDURE,
+    STAGES_WITH_VALID_AWARD,
+    Exemplar,
+    ExemplarAct,
+    ExemplarAward,
+    ExemplarStage,
+    Gain,
+    Method,
+    ShownPerson,
+    build_exemplar_id,
+)
+from suyton.domain.names import is_same_name
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Act, Step, build_case_step
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.score_table import compute_unit_ranks
+from suyton.domain.rules.terms import SubjectKind
+
+
+def build_exemplar_award(case: Nomination, decision: Decision | None, round_: BlocRound | None) -> ExemplarAward:
+    """Build an exemplar's award details, with score and rank only for the unit itself."""
+    award = ExemplarAward(
+        case.named_award,
+        case.year,
+        case.honoured_name,
+        case.subject_kind is not SubjectKind.COLLECTIVE,
+        case.decision_number,
+        decision.code if decision and decision.is_public else "",
+    )
+    if round_ is None or case.honoured_id != case.unit_id:
+        return award
+    rank = compute_unit_ranks(round_.scores).get(case.unit_id, 0)
+    return replace(award, score=round_.line(case.unit_id).final_score, place=rank)
+
+
+def build_new_exemplar(case: Nomination, award: ExemplarAward, at: datetime) -> Exemplar:
+    owner_ids = case.province_id, case.standing_body_id, case.id, case.unit_id
+    method = Method(tuple(extract_before_after_figures(case.summary)))
+    return Exemplar(build_exemplar_id(case.id), *owner_ids, award, ExemplarStage.NEW, at, method=method)
+
+
+def check_nomination_awarded(case: Nomination) -> None:
+    """Raise NotAwarded unless the nomination is awarded and its dossier still exists."""
+    if case.stage is not NominationStage.AWARDED or case.destroyed_at:
+        raise NotAwarded(nomination=case.id)
+
+
+_NUMBER_PATTERN = r"(\d{1,3}(?:\.\d{3}){1,3}|\d{1,12}(?:,\d{1,2})?)(?![.,]?\d)"
+_GAIN_PATTERN = re.compile(
+    rf"([^.,;:\n]{{3,80}}?) từ {_NUMBER_PATTERN}[^\d.,;]{{0,20}}? (?:lên|xuống còn|xuống|còn) {_NUMBER_PATTERN} ?(%|\w*)"
+)
+
+
+def extract_before_after_figures(summary: str) -> Iterator[Gain]:
+    """Extract before and after figures from text like “Giảm giờ chờ từ 45 xuống 12 phút”."""
+    for description, *figures, measure in _GAIN_PATTERN.findall(summary):
+        before, after = (Decimal(one.replace(".", "").replace(",", ".")) for one in figures)
+        yield Gain(description.strip(), before, after, measure)
+
+
+def sync_exemplar_with_case(
+    exemplar: Exemplar, case: Nomination, award: ExemplarAward, act: Act
+) -> Step[Exemplar] | None:
+    """Return the step that corrects, withdraws or erases the exemplar, if one is needed."""
+    if case.destroyed_at and exemplar.stage is not ExemplarStage.FORGOTTEN:
+        return build_system_step_on_exemplar(erase_exemplar_content(exemplar), ExemplarAct.FORGET, act)
+    if exemplar.stage not in STAGES_WITH_VALID_AWARD:
+        return None
+    if case.stage is not NominationStage.AWARDED:
+        return build_system_step_on_exemplar(exemplar, ExemplarAct.LOSE_AWARD, act)
+    if award == exemplar.award:
+        return None
+    was, now = exemplar.award.honoured_name, award.honoured_name
+    # A consent is for the name that was signed: a corrected name may be another person's.
+    people = tuple(
+        ShownPerson(now, one.consents and is_same_name(was, now)) if is_same_name(one.name, was) else one
+        for one in exemplar.people
+    )
+    after = replace(exemplar, award=award, people=people)
+    hidden = ExemplarStage.TO_WRITE if after.is_public and after.names_without_consent else None
+    return build_system_step_on_exemplar(after, ExemplarAct.FOLLOW_AWARD, act, hidden)
+
+
+def build_system_step_on_exemplar(
+    exemplar: Exemplar, exemplar_act: ExemplarAct, act: Act, next_stage: ExemplarStage | None = None
+) -> Step[Exemplar]:
+    permission = PROCEDURE.permit(exemplar_act, exemplar.stage, act.actor, {}, act.at)
+    return build_case_step(exemplar, exemplar, permission, act, {}, to=next_stage)
+
+
+def erase_exemplar_content(exemplar: Exemplar) -> Exemplar:
+    """Erase all but an allowlist of fields for the yearly report, so that new fields are erased by default."""
+    is_counted = exemplar.stage is not ExemplarStage.AWARD_LOST
+    uptakes = {unit: replace(one, remark="", proof=None) for unit, one in exemplar.uptakes.items()}
+    return Exemplar(
+        *(exemplar.id, exemplar.province_id, exemplar.standing_body_id, exemplar.nomination_id, exemplar.unit_id),
+        replace(exemplar.award, honoured_name=""),
+        exemplar.stage,
+        exemplar.stage_since,
+        sector=exemplar.sector,
+        published_on=exemplar.published_on if is_counted else None,
+        uptakes=uptakes if is_counted else {},
+        revision=exemplar.revision,
+    )

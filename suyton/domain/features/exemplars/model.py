@@ -1,0 +1,335 @@
+"""An exemplary model: based on an honoured case, written by its unit, taken up by others.
+
+Law 06/2022/QH15 requires that such models be found and spread, but not how; the procedure is our
+own. No act waits for another case, so there is no Temporal workflow.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import date, datetime, timedelta
+from decimal import Decimal
+from enum import StrEnum
+from itertools import accumulate
+
+from suyton.domain.audit import EXEMPLAR_FORGOTTEN_TAG, hash_user_input
+from suyton.domain.authority import Role
+from suyton.domain.calendar import end_of_day
+from suyton.domain.departures import CORRECTION, USUAL
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import Unknown
+from suyton.domain.procedure import Procedure, define_transition
+from suyton.domain.task import Task
+
+
+class ExemplarStage(StrEnum):
+    NEW = "new"
+    TO_WRITE = "to_write"
+    TO_PUBLISH = "to_publish"
+    ON_SHOW = "on_show"
+    """Published: the only stage at which the public may read it."""
+    RETIRED = "retired"
+    AWARD_LOST = "award_lost"
+    FORGOTTEN = "forgotten"
+
+
+class ExemplarAct(StrEnum):
+    OPEN = "open_exemplar"
+    WRITE = "write_exemplar"
+    RECORD_CONSENT = "record_consent"
+    WITHDRAW_CONSENT = "withdraw_consent"
+    PUBLISH = "publish_exemplar"
+    CORRECT = "correct_exemplar"
+    RETURN = "return_exemplar"
+    RETIRE = "retire_exemplar"
+    FORGET = "forget_exemplar"
+    TAKE_UP = "take_up_exemplar"
+    GIVE_UP = "give_up_exemplar"
+    REPORT_UPTAKE = "report_uptake"
+    CONFIRM_UPTAKE = "confirm_uptake"
+    FOLLOW_AWARD = "follow_award"
+    LOSE_AWARD = "lose_award"
+
+
+_STANDING, _UNIT, _PROCESS = (Role.STANDING_OFFICER,), (Role.UNIT_OFFICER,), (Role.PROCESS,)
+_DRAFT = {ExemplarStage.TO_WRITE, ExemplarStage.TO_PUBLISH}
+STAGES_WITH_VALID_AWARD = frozenset({*_DRAFT, ExemplarStage.ON_SHOW, ExemplarStage.RETIRED})
+
+# fmt: off
+PROCEDURE: Procedure[ExemplarAct, ExemplarStage] = Procedure(
+    "exemplar",
+    (
+        define_transition(
+            ExemplarAct.OPEN, at={ExemplarStage.NEW, ExemplarStage.AWARD_LOST}, to=ExemplarStage.TO_WRITE,
+            by=_STANDING + _PROCESS,
+            tag="standing:exemplar:opened", undone_by=ExemplarAct.RETIRE, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.WRITE, at=_DRAFT, to=ExemplarStage.TO_PUBLISH, by=_UNIT + _STANDING,
+            tag="unit:exemplar:written", undone_by=ExemplarAct.WRITE, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.RECORD_CONSENT, at=_DRAFT, by=_UNIT + _STANDING,
+            tag="unit:consent:recorded", undone_by=ExemplarAct.WITHDRAW_CONSENT, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.WITHDRAW_CONSENT, at={*_DRAFT, ExemplarStage.ON_SHOW}, to=ExemplarStage.TO_WRITE,
+            by=_UNIT + _STANDING,
+            tag="unit:consent:withdrawn", undone_by=ExemplarAct.RECORD_CONSENT, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.WITHDRAW_CONSENT, at={ExemplarStage.RETIRED, ExemplarStage.AWARD_LOST}, by=_UNIT + _STANDING,
+            tag="unit:consent:withdrawn", undone_by=ExemplarAct.RECORD_CONSENT, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.PUBLISH, at={ExemplarStage.TO_PUBLISH}, to=ExemplarStage.ON_SHOW, by=_STANDING,
+            tag="standing:exemplar:published", undone_by=ExemplarAct.RETURN, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.CORRECT, at={ExemplarStage.ON_SHOW}, by=_STANDING,
+            tag="standing:exemplar:corrected", needs_reason=True, undone_by=ExemplarAct.CORRECT, departure=CORRECTION,
+        ),
+        define_transition(
+            ExemplarAct.RETURN, at={ExemplarStage.TO_PUBLISH, ExemplarStage.ON_SHOW, ExemplarStage.RETIRED},
+            to=ExemplarStage.TO_WRITE, by=_STANDING,
+            tag="standing:exemplar:returned", needs_reason=True, undone_by=ExemplarAct.WRITE, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.RETIRE, at={*_DRAFT, ExemplarStage.ON_SHOW}, to=ExemplarStage.RETIRED, by=_STANDING,
+            tag="standing:exemplar:retired", needs_reason=True, undone_by=ExemplarAct.RETURN, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.FORGET, at={ExemplarStage.RETIRED, ExemplarStage.AWARD_LOST}, to=ExemplarStage.FORGOTTEN,
+            by=_STANDING + _PROCESS,
+            tag=EXEMPLAR_FORGOTTEN_TAG, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.FORGET, at={*_DRAFT, ExemplarStage.ON_SHOW}, to=ExemplarStage.FORGOTTEN, by=_PROCESS,
+            tag=EXEMPLAR_FORGOTTEN_TAG, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.TAKE_UP, at={ExemplarStage.ON_SHOW}, by=_UNIT,
+            tag="unit:uptake:begun", undone_by=ExemplarAct.GIVE_UP, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.GIVE_UP, at={ExemplarStage.ON_SHOW}, by=_UNIT,
+            tag="unit:uptake:given_up", needs_reason=True, undone_by=ExemplarAct.TAKE_UP, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.REPORT_UPTAKE, at={ExemplarStage.ON_SHOW}, by=_UNIT,
+            tag="unit:uptake:reported", undone_by=ExemplarAct.REPORT_UPTAKE, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.CONFIRM_UPTAKE, at={ExemplarStage.ON_SHOW}, by=_STANDING,
+            tag="standing:uptake:judged", undone_by=ExemplarAct.CONFIRM_UPTAKE, departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.FOLLOW_AWARD, at=STAGES_WITH_VALID_AWARD, by=_PROCESS,
+            tag="decision:exemplar:corrected", departure=USUAL,
+        ),
+        define_transition(
+            ExemplarAct.LOSE_AWARD, at=STAGES_WITH_VALID_AWARD, to=ExemplarStage.AWARD_LOST, by=_PROCESS,
+            tag="decision:exemplar:withdrawn", departure=USUAL,
+        ),
+    ),
+)
+# fmt: on
+
+
+class Sector(StrEnum):
+    """The field of work, such as health or education, in which an exemplary model is of use."""
+
+    ADMINISTRATION = "administration"
+    DIGITAL = "digital"
+    HEALTH = "health"
+    EDUCATION = "education"
+    PRODUCTION = "production"
+    ENVIRONMENT = "environment"
+    SOCIETY = "society"
+    SECURITY = "security"
+    OTHER = "other"
+
+
+@dataclass(frozen=True)
+class ExemplarAward:
+    """The award that a model is based on, taken from the dossier, scores and decision."""
+
+    award_id: str
+    year: int
+    honoured_name: str
+    names_a_person: bool
+    decision_number: str
+    decision_code: str = ""
+    """The decision's public verification code; empty unless it is on the province's public list."""
+    score: Decimal | None = None
+    place: int = 0
+    """The unit's rank in its bloc; 0 for none."""
+
+
+@dataclass(frozen=True)
+class Gain:
+    """A figure before and after an exemplar's method: ``what`` is the thing counted, ``measure`` its unit."""
+
+    what: str
+    before: Decimal
+    after: Decimal
+    measure: str = ""
+
+
+@dataclass(frozen=True)
+class MethodStep:
+    """One step of a method, and how many days it took; 0 for an ongoing one."""
+
+    what: str
+    days: int = 0
+
+
+@dataclass(frozen=True)
+class Method:
+    """A description of how the result was achieved, for others to copy."""
+
+    gains: tuple[Gain, ...] = ()
+    """The figures before and after. Units that take up the model measure their result by the first."""
+    steps: tuple[MethodStep, ...] = ()
+    needs: str = ""
+    contact: str = ""
+    papers: tuple[DocumentReference, ...] = ()
+
+    @property
+    def pictures(self) -> tuple[DocumentReference, ...]:
+        return tuple(one for one in self.papers if one.media_type.startswith("image/"))
+
+    def list_step_end_dates(self, start: date) -> tuple[date, ...]:
+        return tuple(start + timedelta(days) for days in accumulate(one.days for one in self.steps))
+
+
+@dataclass(frozen=True)
+class ShownPerson:
+    """Somebody whom an exemplary model names or pictures, and whether they consent to its publication."""
+
+    name: str
+    consents: bool = False
+
+
+class UptakeStanding(StrEnum):
+    APPLYING = "applying"
+    REPORTED = "reported"
+    CONFIRMED = "confirmed"
+    """Only a confirmed result is public and counted."""
+
+
+@dataclass(frozen=True)
+class Uptake:
+    """One unit's adoption of an exemplary model: its baseline, target and result in the model's measure."""
+
+    begun_on: date
+    until: date
+    before: Decimal
+    aim: Decimal
+    remind_at: datetime
+    standing: UptakeStanding = UptakeStanding.APPLYING
+    reached: Decimal | None = None
+    remark: str = ""
+    """The unit's remark on its result, or why the standing body did not confirm it."""
+    proof: DocumentReference | None = None
+    confirmed_on: date | None = None
+
+
+@dataclass(frozen=True)
+class Exemplar:
+    id: str
+    province_id: str
+    standing_body_id: str
+    nomination_id: str
+    unit_id: str
+    award: ExemplarAward
+    stage: ExemplarStage
+    stage_since: datetime
+    title: str = ""
+    sector: Sector = Sector.OTHER
+    method: Method = field(default_factory=Method)
+    people: tuple[ShownPerson, ...] = ()
+    reason: str = ""
+    """Why it was returned or retired."""
+    published_on: date | None = None
+    """The day of first publication."""
+    uptakes: Mapping[str, Uptake] = field(default_factory=dict)
+    """The uptakes by unit id."""
+    revision: int = 0
+    withdrawn: tuple[str, ...] = ()
+    """The people who withdrew consent and have not given it again, even if no longer among ``people``."""
+
+    @property
+    def chain(self) -> str:
+        return f"exemplar:{self.id}"
+
+    @property
+    def is_public(self) -> bool:
+        return self.stage is ExemplarStage.ON_SHOW
+
+    @property
+    def names_without_consent(self) -> tuple[str, ...]:
+        return tuple(one.name for one in self.people if not one.consents)
+
+    def get_unit_uptake(self, unit_id: str) -> Uptake:
+        if unit_id not in self.uptakes:
+            raise Unknown(noun="uptake", id=unit_id)
+        return self.uptakes[unit_id]
+
+    @property
+    def units_awaiting_confirmation(self) -> tuple[str, ...]:
+        return self.list_units_with_status(UptakeStanding.REPORTED)
+
+    def list_units_with_status(self, status: UptakeStanding) -> tuple[str, ...]:
+        return tuple(unit for unit, one in self.uptakes.items() if one.standing is status)
+
+
+def build_exemplar_id(nomination_id: str) -> str:
+    """Derive the exemplar's id as a hash of the nomination's id, since it is public and must show no names."""
+    return f"e-{hash_user_input(nomination_id)[:10]}"
+
+
+def list_open_tasks(case: Exemplar, at: datetime) -> Iterator[Task]:
+    unit, body = (Role.UNIT_OFFICER, case.unit_id), (Role.STANDING_OFFICER, case.standing_body_id)
+
+    def make_task(act: ExemplarAct, assignee: tuple[Role, str], until: date | None = None) -> Task:
+        return Task(case.chain, act.value, *assignee, at, end_of_day(until) if until else None, title=case.title)
+
+    if case.stage is ExemplarStage.TO_WRITE:
+        yield make_task(ExemplarAct.WRITE, unit)
+    elif case.stage is ExemplarStage.TO_PUBLISH:
+        yield (
+            make_task(ExemplarAct.RECORD_CONSENT, unit)
+            if case.names_without_consent
+            else make_task(ExemplarAct.PUBLISH, body)
+        )
+    elif case.is_public:
+        for unit_id in case.list_units_with_status(UptakeStanding.APPLYING):
+            yield make_task(ExemplarAct.REPORT_UPTAKE, (Role.UNIT_OFFICER, unit_id), case.uptakes[unit_id].until)
+        if case.list_units_with_status(UptakeStanding.REPORTED):
+            yield make_task(ExemplarAct.CONFIRM_UPTAKE, body)
+
+
+@dataclass(frozen=True)
+class ExemplarCounts:
+    """Counts for a yearly report: models published, uptakes begun and results confirmed."""
+
+    year: int
+    found: int
+    taken_up: int
+    carried_through: int
+
+
+def count_exemplars_in_year(exemplars: Iterable[Exemplar], year: int, on: date | None = None) -> ExemplarCounts:
+    """Count a year's exemplars and uptakes up to the day ``on``, except those whose award was cancelled."""
+    models = [one for one in exemplars if one.stage is not ExemplarStage.AWARD_LOST]
+    uptakes = [uptake for one in models for uptake in one.uptakes.values()]
+
+    def count_dates_in_year(days: Iterable[date | None]) -> int:
+        return sum(day.year == year and day <= (on or day) for day in days if day)
+
+    return ExemplarCounts(
+        year,
+        count_dates_in_year(one.published_on for one in models),
+        count_dates_in_year(one.begun_on for one in uptakes),
+        count_dates_in_year(one.confirmed_on for one in uptakes),
+    )

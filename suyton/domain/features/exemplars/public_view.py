@@ -1,0 +1,78 @@
+"""The public view of exemplary models, and its search filter."""
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
+
+from suyton.domain.features.exemplars.model import Exemplar, ExemplarAward, Method, Sector
+from suyton.domain.names import fold_for_search
+
+
+@dataclass(frozen=True)
+class ShownUptake:
+    """A unit that applies a model, with its figures once they are confirmed."""
+
+    unit_id: str
+    unit_name: str
+    begun_on: date
+    until: date
+    before: Decimal | None = None
+    reached: Decimal | None = None
+
+
+@dataclass(frozen=True)
+class ShownExemplar:
+    id: str
+    province_id: str
+    unit_id: str
+    unit_name: str
+    title: str
+    sector: Sector
+    award: ExemplarAward
+    method: Method
+    uptakes: tuple[ShownUptake, ...]
+
+
+def build_public_exemplar(exemplar: Exemplar, get_unit_name: Callable[[str], str]) -> ShownExemplar:
+    uptakes = (
+        ShownUptake(
+            *(unit_id, get_unit_name(unit_id), one.begun_on, one.until),
+            *((one.before, one.reached) if one.confirmed_on else (None, None)),
+        )
+        for unit_id, one in exemplar.uptakes.items()
+    )
+    return ShownExemplar(
+        *(exemplar.id, exemplar.province_id, exemplar.unit_id, get_unit_name(exemplar.unit_id)),
+        *(exemplar.title, exemplar.sector, exemplar.award, exemplar.method),
+        tuple(sorted(uptakes, key=lambda one: (one.begun_on, one.unit_id))),
+    )
+
+
+@dataclass(frozen=True)
+class ExemplarFilter:
+    """A search filter. Empty fields match everything; ``q`` matches with or without diacritics."""
+
+    sector: str = ""
+    year: int = 0
+    unit_id: str = ""
+    province_id: str = ""
+    q: str = ""
+
+    def filter_and_sort(self, exemplars: Iterable[ShownExemplar]) -> list[ShownExemplar]:
+        """Return the matching exemplars, sorted by most uptakes, then by latest year."""
+        matching = filter(self._matches, exemplars)
+        return sorted(matching, key=lambda one: (-len(one.uptakes), -one.award.year, one.id))
+
+    def _matches(self, exemplar: ShownExemplar) -> bool:
+        descriptions = [part.what for part in exemplar.method.gains] + [part.what for part in exemplar.method.steps]
+        text = fold_for_search(
+            " ".join((exemplar.title, exemplar.unit_name, exemplar.award.honoured_name, *descriptions))
+        )
+        return (
+            self.sector in {"", exemplar.sector}
+            and self.year in {0, exemplar.award.year}
+            and self.unit_id in {"", exemplar.unit_id}
+            and self.province_id in {"", exemplar.province_id}
+            and all(word in text for word in fold_for_search(self.q).split())
+        )

@@ -1,0 +1,312 @@
+"""The acts on an exemplary model."""
+
+from collections.abc import Iterable
+from dataclasses import field, replace
+from datetime import date, datetime
+
+from suyton.domain import errors
+from suyton.domain.audit import HASHED_IF_SET
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, example_file
+from suyton.domain.features.exemplars.lifecycle import erase_exemplar_content
+from suyton.domain.features.exemplars.model import (
+    PROCEDURE,
+    Exemplar,
+    Gain,
+    Method,
+    MethodStep,
+    Sector,
+    ShownPerson,
+    Uptake,
+    UptakeStanding,
+)
+from suyton.domain.names import canonicalize_name, is_same_name
+from suyton.domain.nomination.limits import compute_reminder_time
+from suyton.domain.procedure import Act, Change, Scopes
+from suyton.domain.request import Figure, File, Files, Reason, Remark, Request, Text, find_requests
+from suyton.domain.rules.rulebook import Rulebook
+
+MAX_METHOD_DAYS = 3650
+
+
+def build_role_scopes(case: Exemplar, unit_id: str) -> Scopes:
+    return {Role.STANDING_OFFICER: case.standing_body_id, Role.UNIT_OFFICER: unit_id}
+
+
+class OnExemplar(Request[Exemplar]):
+    procedure = PROCEDURE
+
+    def get_role_scopes(self, case: Exemplar) -> Scopes:
+        return build_role_scopes(case, self.get_concerned_unit_id(case))
+
+    def get_concerned_unit_id(self, case: Exemplar) -> str:
+        return case.unit_id
+
+
+class OpenExemplar(OnExemplar):
+    """The standing body chooses an honoured case, and asks its unit to write how it was done."""
+
+    nomination_id: str
+    title: str
+    sector: Sector
+    endpoint = Endpoint("", "Make a model of an awarded case")
+    example = {"nomination_id": EXAMPLE_ID, "title": "Nhận hồ sơ tại chợ phiên",
+               "sector": "administration"}  # fmt: skip
+    refusals = "not_awarded"
+
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        return Change(replace(case, title=self.title, sector=self.sector), {"title": self.title})
+
+
+class WriteExemplar(OnExemplar):
+    """The unit describes its results and method, and names everyone in the text or pictures."""
+
+    title: str
+    sector: Sector
+    gains: tuple[Gain, ...]
+    steps: tuple[MethodStep, ...]
+    needs: Text = ""
+    contact: str = ""
+    people: tuple[str, ...] = ()
+    papers: Files = ()
+    endpoint = Endpoint("/method", "Write how it was done")
+    example = {"title": "Nhận hồ sơ tại chợ phiên", "sector": "administration",
+               "gains": [{"what": "Thời gian chờ", "before": "15", "after": "4",
+               "measure": "ngày"}], "steps": [{"what": "Xin lịch chợ của các xã", "days": 7}],
+               "needs": "Hai cán bộ, một gian hàng", "contact": "Văn phòng Ban Dân tộc",
+               "people": ["Triệu Thị Mai"], "papers": [example_file("other", "cach-lam.pdf")]}  # fmt: skip
+    refusals = "method_incomplete consent_paper_shown"
+
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        if not (self.gains and self.steps) or sum(one.days for one in self.steps) > MAX_METHOD_DAYS:
+            raise errors.MethodIncomplete(days=MAX_METHOD_DAYS)
+        after = replace(
+            case,
+            title=self.title,
+            sector=self.sector,
+            method=Method(self.gains, self.steps, self.needs, self.contact, self.papers),
+            people=_list_people_shown_in_exemplar(case, self.people),
+            reason="",
+        )
+        return Change(after, {"title": self.title})
+
+
+def _list_people_shown_in_exemplar(case: Exemplar, names: Iterable[str]) -> tuple[ShownPerson, ...]:
+    """List the people shown, always including an honoured person, and keep existing consents."""
+    honoured = [case.award.honoured_name] if case.award.names_a_person else []
+    consenting = {canonicalize_name(one.name) for one in case.people if one.consents}
+    each = {canonicalize_name(name): name for name in (*honoured, *names)}
+    return tuple(ShownPerson(name, canonical in consenting) for canonical, name in each.items())
+
+
+class CorrectExemplar(WriteExemplar):
+    """The standing body corrects a published model. It cannot add people who have not consented."""
+
+    reason: Reason = ""
+    endpoint = Endpoint("/correction", "Correct a published model")
+    example = {**WriteExemplar.example, "reason": "Sai số liệu."}
+    refusals = "consent_missing"
+
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        change = super().apply_change(case, act, rulebook)
+        _check_all_shown_people_consent(change.state)
+        return change
+
+
+def _check_all_shown_people_consent(case: Exemplar) -> None:
+    if case.names_without_consent:
+        raise errors.ConsentMissing(names=errors.ListFact(case.names_without_consent, "; "))
+
+
+class PublishExemplar(OnExemplar):
+    """The standing body publishes the model as it reviewed it at ``revision``.
+
+    If somebody has withdrawn consent, `remark` must say how it checked that no text or picture
+    shows them.
+    """
+
+    revision: int
+    remark: Remark = field(default="", metadata=HASHED_IF_SET)
+    endpoint = Endpoint("/publication", "Publish a model")
+    example = {"revision": 3}
+    refusals = "consent_missing consent_withdrawn consent_paper_shown exemplar_changed"
+
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        _check_all_shown_people_consent(case)
+        if self.revision != case.revision:
+            raise errors.ExemplarChanged()
+        if case.withdrawn and not self.remark.strip():
+            raise errors.ConsentWithdrawn(names=errors.ListFact(case.withdrawn, "; "))
+        return Change(replace(case, published_on=case.published_on or _to_local_date(act.at)))
+
+
+class OnUptake(OnExemplar):
+    unit_id: str
+
+    def get_concerned_unit_id(self, case: Exemplar) -> str:
+        return self.unit_id
+
+    def check_uptake_unconfirmed(self, case: Exemplar) -> None:
+        if self.unit_id in case.list_units_with_status(UptakeStanding.CONFIRMED):
+            raise errors.UptakeConfirmed()
+
+    def replace_unit_uptake(self, case: Exemplar, uptake: Uptake | None, **facts: str) -> Change[Exemplar]:
+        """Return the change that sets this unit's uptake, or removes it if None."""
+        merged = {**case.uptakes, self.unit_id: uptake}
+        uptakes = {unit: one for unit, one in merged.items() if one}
+        return Change(replace(case, uptakes=uptakes), {"unit": self.unit_id, **facts})
+
+
+class ConfirmUptake(OnUptake):
+    """The standing body confirms a unit's result, or rejects it with a reason so that the unit reports again."""
+
+    is_confirmed: bool
+    reason: Reason = ""
+    is_reviewed_on_own_page = True
+    endpoint = Endpoint("/uptakes/{unit_id}/confirmation", "Confirm a unit's result")
+    example = {"is_confirmed": True, "reason": ""}
+    refusals = "uptake_unreported reason_missing"
+
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        uptake = case.get_unit_uptake(self.unit_id)
+        if uptake.reached is None:
+            raise errors.UptakeUnreported()
+        if self.is_confirmed:
+            day = uptake.confirmed_on or _to_local_date(act.at)
+            after = replace(uptake, standing=UptakeStanding.CONFIRMED, confirmed_on=day)
+            return self.replace_unit_uptake(case, after, reached=str(uptake.reached))
+        if not self.reason.strip():
+            raise errors.ReasonMissing(act=self.act.value)
+        after = replace(uptake, standing=UptakeStanding.APPLYING, confirmed_on=None)
+        return self.replace_unit_uptake(case, replace(after, remark=self.reason))
+
+
+class RecordConsent(OnExemplar):
+    """The unit records a person's signed consent to be named or pictured in the published exemplary model."""
+
+    person: str
+    paper: File = None
+    endpoint = Endpoint("/consents", "Record a person's consent", stage="to_publish")
+    example = {"person": "Triệu Thị Mai", "paper": example_file("consent", "van-ban-dong-y.pdf")}
+    refusals = "dossier_incomplete consent_paper_withdrawn"
+
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        if self.paper is None:
+            raise errors.DossierIncomplete(missing="consent")
+        return _set_consent_to_publication(case, self.person, consents=True)
+
+
+class WithdrawConsent(OnExemplar):
+    """Record that a person withdraws consent to appear in an exemplary model, which is unpublished at once."""
+
+    person: str
+    endpoint = Endpoint("/consents/end", "Record that a person withdraws consent")
+    example = {"person": "Triệu Thị Mai"}
+
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        return _set_consent_to_publication(case, self.person, consents=False)
+
+
+def _set_consent_to_publication(case: Exemplar, name: str, *, consents: bool) -> Change[Exemplar]:
+    known = (*(one.name for one in case.people), *case.withdrawn)
+    matched_name = next((one for one in known if is_same_name(one, name)), None)
+    if matched_name is None:
+        raise errors.Unknown(noun="shown_person", id=name)
+    people = (replace(one, consents=consents) if one.name == matched_name else one for one in case.people)
+    others = tuple(one for one in case.withdrawn if not is_same_name(one, matched_name))
+    withdrawn = others if consents else (*others, matched_name)
+    return Change(replace(case, people=tuple(people), withdrawn=withdrawn), {"person": matched_name})
+
+
+class ReturnExemplar(OnExemplar):
+    """The standing body returns the model to the unit for rewriting. Until then it is not public."""
+
+    reason: Reason
+    endpoint = Endpoint("/return", "Return a model to its unit")
+    example = {"reason": "Cần nêu rõ kinh phí."}
+
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        return Change(replace(case, reason=self.reason))
+
+
+class RetireExemplar(ReturnExemplar):
+    """The standing body ends a model that is no longer to be spread."""
+
+    endpoint = Endpoint("/end", "End a model")
+    example = {"reason": "Thủ tục đã được bãi bỏ."}
+
+
+class ForgetExemplar(OnExemplar):
+    """The standing body permanently erases the text, names and files of a model that has ended."""
+
+    endpoint = Endpoint("/destruction", "Destroy what a model told")
+
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        return Change(erase_exemplar_content(case))
+
+
+# --- others apply it -------------------------------------------------------------------------------
+
+
+class ReportUptake(OnUptake):
+    """The unit reports its result, with evidence."""
+
+    reached: Figure
+    proof: File = None
+    remark: Remark = ""
+    endpoint = Endpoint("/uptakes/{unit_id}/result", "Report a result with a model")
+    example = {"reached": "6", "proof": example_file("uptake_proof", "minh-chung.pdf"), "remark": ""}
+    refusals = "dossier_incomplete uptake_confirmed"
+
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        uptake = replace(case.get_unit_uptake(self.unit_id), standing=UptakeStanding.REPORTED)
+        self.check_uptake_unconfirmed(case)
+        if not (proof := self.proof or uptake.proof):
+            raise errors.DossierIncomplete(missing="uptake_proof")
+        reported = replace(uptake, reached=self.reached, remark=self.remark, proof=proof)
+        return self.replace_unit_uptake(case, reported, reached=str(self.reached))
+
+
+class TakeUpExemplar(OnUptake):
+    """Another unit takes up the model, with its baseline, target and deadline. Resend to change them."""
+
+    before: Figure
+    aim: Figure
+    until: date
+    endpoint = Endpoint("/uptakes", "Take up a model")
+    example = {"unit_id": "so-y-te", "before": "12", "aim": "5", "until": "2027-06-30"}
+    refusals = "own_exemplar exemplar_elsewhere day_passed uptake_confirmed"
+
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        if self.unit_id == case.unit_id:
+            raise errors.OwnExemplar()
+        self.check_uptake_unconfirmed(case)
+        if self.until < _to_local_date(act.at):
+            raise errors.DayPassed(day=self.until.isoformat())
+        earlier = case.uptakes.get(self.unit_id)
+        begun_on = earlier.begun_on if earlier else _to_local_date(act.at)
+        remind_at = compute_reminder_time(end_of_day(self.until), rulebook) or act.at
+        uptake = Uptake(begun_on, self.until, self.before, self.aim, remind_at)
+        return self.replace_unit_uptake(case, uptake, ends_on=self.until.isoformat())
+
+
+class GiveUpExemplar(OnUptake):
+    """A unit stops applying the model."""
+
+    reason: Reason
+    endpoint = Endpoint("/uptakes/{unit_id}/end", "Stop applying a model")
+    example = {"reason": "Chưa bố trí được người."}
+    refusals = "uptake_confirmed"
+
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        case.get_unit_uptake(self.unit_id)
+        self.check_uptake_unconfirmed(case)
+        return self.replace_unit_uptake(case, None)
+
+
+def _to_local_date(at: datetime) -> date:
+    return at.astimezone(HANOI).date()
+
+
+REQUESTS = find_requests(globals(), OnExemplar, exclude=OpenExemplar)

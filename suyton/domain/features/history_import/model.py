@@ -1,0 +1,149 @@
+"""An import of earlier awards, ratings and initiatives: its state, its acts and their audit entries.
+
+The standing body starts and undoes an import. The process then works through its batches, and writes one entry to
+the audit chain of each record that it changes.
+"""
+
+from dataclasses import dataclass, replace
+from datetime import datetime
+from enum import StrEnum
+
+from suyton.domain.authority import SYSTEM_ACTOR, Role
+from suyton.domain.departures import ON_PAPER, UNDO, USUAL
+from suyton.domain.documents import DocumentReference
+from suyton.domain.procedure import Act, Procedure, Step, build_audit_entry, define_transition
+
+
+class ImportStage(StrEnum):
+    NEW = "history_new"
+    IMPORTING = "history_importing"
+    IMPORTED = "history_imported"
+    UNDOING = "history_undoing"
+    UNDONE = "history_undone"
+
+
+class ImportAct(StrEnum):
+    START = "import_history"
+    FINISH = "finish_history_import"
+    UNDO = "undo_history_import"
+    FINISH_UNDO = "finish_history_undo"
+    ADD_TO_RECORD = "add_imported_facts"
+    REMOVE_FROM_RECORD = "remove_imported_facts"
+
+
+_STANDING, _PROCESS = (Role.STANDING_OFFICER,), (Role.PROCESS,)
+STARTED, UNDO_STARTED = "standing:history:started", "standing:history:undone"
+ADDED_TO_RECORD, REMOVED_FROM_RECORD = "process:history:added", "process:history:removed"
+PER_RECORD_TAGS = (ADDED_TO_RECORD, REMOVED_FROM_RECORD)
+"""A long list writes thousands of these entries, so webhooks send them only to receivers that select them."""
+
+PROCEDURE: Procedure[ImportAct, ImportStage] = Procedure(
+    "history_import",
+    (
+        define_transition(
+            ImportAct.START,
+            at={ImportStage.NEW},
+            to=ImportStage.IMPORTING,
+            by=_STANDING,
+            tag=STARTED,
+            undone_by=ImportAct.UNDO,
+            departure=ON_PAPER,
+        ),
+        define_transition(
+            ImportAct.ADD_TO_RECORD,
+            at={ImportStage.IMPORTING},
+            by=_PROCESS,
+            tag=ADDED_TO_RECORD,
+            departure=USUAL,
+        ),
+        define_transition(
+            ImportAct.FINISH,
+            at={ImportStage.IMPORTING},
+            to=ImportStage.IMPORTED,
+            by=_PROCESS,
+            tag="process:history:finished",
+            departure=USUAL,
+        ),
+        define_transition(
+            ImportAct.UNDO,
+            at={ImportStage.IMPORTING, ImportStage.IMPORTED},
+            to=ImportStage.UNDOING,
+            by=_STANDING,
+            tag=UNDO_STARTED,
+            needs_reason=True,
+            departure=UNDO,
+        ),
+        define_transition(
+            ImportAct.REMOVE_FROM_RECORD,
+            at={ImportStage.UNDOING},
+            by=_PROCESS,
+            tag=REMOVED_FROM_RECORD,
+            departure=USUAL,
+        ),
+        define_transition(
+            ImportAct.FINISH_UNDO,
+            at={ImportStage.UNDOING},
+            to=ImportStage.UNDONE,
+            by=_PROCESS,
+            tag="process:history:cleared",
+            departure=USUAL,
+        ),
+    ),
+)
+RUNNING_STAGES = frozenset({ImportStage.IMPORTING, ImportStage.UNDOING})
+
+
+@dataclass(frozen=True)
+class HistoryImport:
+    id: str
+    province_id: str
+    standing_body_id: str
+    file: DocumentReference
+    """The list as it was sent."""
+    batches: tuple[str, ...]
+    """The hashes of the stored documents that hold the planned changes, in order."""
+    started_by: str
+    started_at: datetime
+    stage: ImportStage = ImportStage.NEW
+
+    @property
+    def is_imported(self) -> bool:
+        return self.stage is ImportStage.IMPORTED
+
+    @property
+    def chain(self) -> str:
+        return f"history_import:{self.id}"
+
+    @property
+    def scopes(self) -> dict[Role, str]:
+        return {Role.STANDING_OFFICER: self.standing_body_id}
+
+
+@dataclass(frozen=True)
+class HistoryProgress:
+    """An import, and what its batches have done so far."""
+
+    case: HistoryImport
+    next_batch: int
+    """Starts at 0 again when the import is undone."""
+    facts_added: int
+    records_created: int
+    records_removed: int
+
+    @property
+    def is_running(self) -> bool:
+        return self.case.stage in RUNNING_STAGES
+
+
+def apply_import_act(
+    case: HistoryImport, import_act: ImportAct, act: Act, facts: dict[str, str] | None = None
+) -> Step[HistoryImport]:
+    """Move an import to its next stage. Raises NotAuthorised, WrongStage or ReasonMissing."""
+    permission = PROCEDURE.permit(import_act, case.stage, act.actor, case.scopes, act.at, act.reason)
+    after = replace(case, stage=permission.transition.to or case.stage)
+    return Step(after, build_audit_entry(permission, act, case.chain, case.stage, after.stage, facts))
+
+
+def build_process_act(case: HistoryImport, import_act: ImportAct, at: datetime) -> Act:
+    """Build an act of the process, with a key that occurs once in each audit chain."""
+    return Act(f"{case.chain}:{import_act}", SYSTEM_ACTOR, at)

@@ -1,0 +1,213 @@
+"""Reads the years, ratings, decisions and remarks in lists of earlier awards."""
+
+import re
+from dataclasses import dataclass
+from datetime import date
+from functools import lru_cache
+from itertools import pairwise
+
+from suyton.domain.names import fold_for_search
+from suyton.domain.record.record import FIRST_YEAR, RatingLevel
+from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.text.phrases import (
+    CACHED_TEXTS,
+    find_all,
+    find_key_by_start,
+    match_start,
+    match_whole,
+    normalize_phrase,
+    trim,
+)
+from suyton.domain.text.readings import Empty, Guessed, NotUnderstood, Read, Reading, get_value
+from suyton.domain.text.written_dates import convert_to_day, expand_year, read_day
+
+# --- years ---
+
+_PERIOD = re.compile(r"(\d{4}|\d\d)(?:[.,]0+\b)?(?: ?(?:[-/_]|den\b) ?(\d{4}|\d\d))?")
+_YEAR_WORDS = re.compile(r"\b(nam( hoc)?|nh|giai doan|gd|tu|cac|trong)(?![a-z])[ :.]*|[()]")
+_MONTHS_OF_LATE_DECISIONS = 3
+"""A decision of the first months is often for the year before."""
+_LONGEST_PERIOD = 30
+
+
+def read_years(text: str, today: date) -> Reading:
+    """Read the years of an award as `2023` or `2021, 2022`. A school year counts for the year in which it ends.
+
+    The day of a decision gives a guess. A longer period may mean one award or one in each year.
+    """
+    if day := convert_to_day(get_value(read_day(text, date(FIRST_YEAR, 1, 1), today))):
+        is_early = day.month <= _MONTHS_OF_LATE_DECISIONS
+        return NotUnderstood((str(day.year - 1), str(day.year))) if is_early else Guessed(str(day.year))
+    words = _YEAR_WORDS.sub("", fold_for_search(text[:200])).strip(" .;,:")
+    periods = [
+        _parse_period(part.strip(), today.year)
+        for part in re.split(r"[;\n&+]|,(?!0+\b)| va |(?<=\d{4}) (?=\d{4})", words)
+        if part.strip()
+    ]
+    if not periods or not all(periods):
+        return NotUnderstood()
+    last_years = _join_years([period[-1] for period in periods])
+    if any(len(period) > 2 for period in periods):
+        return NotUnderstood((_join_years([year for period in periods for year in period]), last_years))
+    return Guessed(last_years) if re.fullmatch(r"\d\d", words) else Read(last_years)
+
+
+def _parse_period(text: str, this_year: int) -> range:
+    """Return the years of “2023”, “2022-2023” or “22-23”; none if the text is no such period of the past."""
+    if not (found := _PERIOD.fullmatch(text)):
+        return range(0)
+    start, end = found[1], found[2] or found[1]
+    first = int(start) if len(start) > 2 else expand_year(int(start), this_year)
+    last = int(end) if len(end) > 2 else first + (int(end) - first) % 100
+    is_month = len(end) == 2 and last - first > 1 and int(end) <= 12 < first % 100  # “2021/05”
+    is_past = first >= FIRST_YEAR and last <= this_year and last - first <= _LONGEST_PERIOD
+    return range(first, last + 1) if is_past and not is_month else range(0)
+
+
+def _join_years(years: list[int]) -> str:
+    return ", ".join(map(str, dict.fromkeys(years)))
+
+
+_YEAR = r"(?<![\d/.])(?:19[4-9]\d|20\d\d)(?!\d|/\D|\.\d)"
+_YEAR_LEAD = r"(?:\b(?:(?:các |trong |từ )?n[ăa]m(?: h[ọo]c)?|nh|giai [đd]o[ạa]n|từ)[ :]*)"
+_YEARS = re.compile(
+    rf"{_YEAR_LEAD}?{_YEAR}(?: ?(?:[-–—/,;&_]|v[àa]|[đd][ếe]n) ?{_YEAR_LEAD}?{_YEAR}|[-–/]\d\d\b|, ?\d\d\b(?![/.]| ?[^\W\d]))*",
+    re.IGNORECASE,
+)
+
+
+@lru_cache(CACHED_TEXTS)
+def take_years(text: str) -> tuple[str, str]:
+    """Return the years that a text names, as it writes them, and the rest. Take the decision out first."""
+    return ", ".join(_YEARS.findall(text)), _YEARS.sub(" ", text)
+
+
+def is_day_before_period(day: date, year: int, period: str) -> bool:
+    """Return whether a day precedes a year, or the first year of a period such as “2022-2023” that ends with it."""
+    starts = (
+        re.findall(rf"(\d{{4}}|\d\d)\D{{1,12}}?(?:{year}|{year % 100:02})\b", period)
+        if re.search(r"[-–—/_]|đến", period)
+        else []
+    )
+    return day.year < min([year, *(expand_year(int(start) % 100, year) for start in starts)])
+
+
+# --- decisions ---
+
+_NUMBER = re.compile(
+    r"(?i:(?:\b(?:theo|tại) )?(?:\b(?:quy[ếe]t [đd][ịi]nh|q[đd])\b[ .:]*)?(?:\bs[ốo]\b[ .:]*)?)"
+    r"(?P<full>(?<![\d/])\d+[a-z]?(?:/\d{4})? ?(?:/ ?(?:[A-ZĐ]{2}|[Qq][đd])|- ?Q[ĐD])\w*(?:(?:(?<=Q[ĐD]) ?[-–] ?|[-–/.&])[^\W\d]\w*)*)"
+    r"|(?i:(?:\b(?:theo|tại) )?\b(?:quy[ếe]t [đd][ịi]nh|q[đd])[ .:]*(?:s[ốo][ .:]*)?|^s[ốo][ .:]*)(?P<bare>\d+[a-z]?)(?![\d/])"
+)
+_DAY = re.compile(
+    r"(?:\b(?:k[ýy] )?ng[àa]y[ :]*)?(\d\d? ?th[áa]ng \d\d?,? n[ăa]m \d{4}|(?<![\d/])\d\d? ?([/.-]) ?\d\d? ?\2 ?(?:\d{4}|\d\d)(?![\d/])"
+    r"|\d{4}-\d\d-\d\d|\d\d?[ -][a-z]{3,9}[ -]\d{2,4})",
+    re.IGNORECASE,
+)
+_PURPOSE = re.compile(r"(?i)\b(v/v|về việc|ve viec)\b.*", re.DOTALL)
+
+
+@dataclass(frozen=True)
+class WrittenDecision:
+    """The parts of a text such as “Bằng khen (Quyết định số 12/QĐ-UBND ngày 5/1/2020 của UBND tỉnh)”."""
+
+    before: str
+    number: str = ""
+    day: str = ""
+    after: str = ""
+    """What follows number and day, which is usually the deciding body."""
+
+
+@lru_cache(CACHED_TEXTS)
+def split_decision(text: str) -> WrittenDecision:
+    number = _NUMBER.search(text)
+    day = _DAY.search(text if not number else text[: number.start()] + " " * len(number[0]) + text[number.end() :])
+    found = sorted(filter(None, (number, day)), key=lambda match: match.start())
+    if not found:
+        return WrittenDecision(text)
+    between = text[found[0].end() : found[-1].start()]
+    after = _PURPOSE.sub("", f"{trim(between)} {text[found[-1].end() :]}")
+    written = re.sub(r" ?([-–/]) ?", r"\1", number["full"] or number["bare"]) if number else ""
+    return WrittenDecision(
+        text[: found[0].start()], written, day[1] if day else "", re.sub(r"(?i)^(của|cua|do) ", "", trim(after))
+    )
+
+
+def split_into_decisions(text: str) -> list[str]:
+    """Split a text that has several decisions, or several days, into one text for each."""
+    marks = list(_NUMBER.finditer(text)) or list(_DAY.finditer(text))
+    if len(marks) < 2:
+        return [text] if marks else re.split(r"\n|; ?", text) if re.fullmatch(r"[\d\s;]+", text) else [text]
+    lines = re.split(r"\n|; ?", text)
+    if len(lines) == len(marks) and all(_NUMBER.search(line) or _DAY.search(line) for line in lines):
+        return lines
+    starts = [0, *(mark.start() for mark in marks[1:]), len(text)]
+    return [re.sub(r"[\s,;]+(và )?$", "", text[start:end]) for start, end in pairwise(starts)]
+
+
+def read_decision_symbol(number: str) -> str:
+    """Return the part of a decision's number that names who issued it: `BYT` of “512/QĐ-BYT”."""
+    found = re.search(r"(?i)q[đd][ .–/-]*(?:kt[-–/])?([^\W\d].*)", number)
+    return found[1] if found and found[1].upper() not in {"KT", "TĐKT", "BK"} else ""
+
+
+# --- ratings, initiatives and remarks ---
+
+_RATINGS = {
+    RatingLevel.NOT_COMPLETED.value: r"(không hoàn thành( nhiệm vụ| nv)?|k(hông )?ht(nv)?)$",
+    RatingLevel.EXCELLENT.value: r"((hoàn thành |ht )?xuất sắc( nhiệm vụ| nv)?|ht ?xs( ?nv)?)$",
+    RatingLevel.GOOD.value: r"((hoàn thành |ht )?tốt( nhiệm vụ| nv)?|htt( ?nv)?)$",
+    RatingLevel.COMPLETED.value: r"(hoàn thành( nhiệm vụ| nv)?|ht( ?nv)?)$",
+}
+_SCOPES = {"national": "toàn quốc|quốc gia|nhà nước", "provincial": "tỉnh|thành phố", "grassroots": "cơ sở|huyện"}
+_KINDS = {CommendationKind.SUDDEN.value: "đột xuất", CommendationKind.MOVEMENT.value: "chuyên đề|phong trào"}
+_DISCIPLINE = r"(bị |hình thức |xử lý )*(kỷ luật|khiển trách|cảnh cáo|hạ bậc lương|giáng chức|cách chức|buộc thôi việc)"
+_NO_FACT = (
+    r"(không|chưa|ko|k)( (có|đạt|xét|được|đủ|bình|đề nghị|đăng ký|xếp|đánh giá|tham gia|khen|công nhận|vào|về|tuyển)\b.*)?"
+    r"|(đã |đang |mới )?(nghỉ|thai sản|đi học|chuyển (công tác|đi|đến|về)|tuyển( dụng)?$|tập sự|thôi việc)\b.*"
+)
+_REVOKED = (
+    r"^không (xét|đề nghị)\b.*\d{4}|"
+    r"(?<!không )(?<!không bị )(?<!chưa )(thu hồi|hủy bỏ|hủy|tước)"
+    r"( (theo|tại|quyết định|q[đd]|danh hiệu|bằng khen|giấy khen|khen thưởng|ngày|năm|tháng|do|vì|số|\d+\b(?! (tỷ|triệu|ha)))|$)"
+)
+
+
+@lru_cache(CACHED_TEXTS)
+def guess_rating(text: str) -> str:
+    return find_key_by_start(_RATINGS, normalize_phrase(text))
+
+
+def read_rating(text: str) -> Reading:
+    if level := guess_rating(text):
+        is_abbreviation = text.isupper() and " " not in text
+        return Guessed(level) if text.isascii() and not is_abbreviation else Read(level)
+    return Empty() if says_there_is_none(text) else NotUnderstood()
+
+
+def guess_initiative_scope(text: str) -> str:
+    words = normalize_phrase(text)
+    return next((scope for scope, pattern in _SCOPES.items() if find_all(pattern, words)), "")
+
+
+@lru_cache(CACHED_TEXTS)
+def guess_commendation_kind(text: str) -> str:
+    words = normalize_phrase(text)
+    return next((kind for kind, pattern in _KINDS.items() if find_all(pattern, words)), "")
+
+
+def names_disciplinary_measure(text: str) -> bool:
+    return bool(match_start(_DISCIPLINE, normalize_phrase(text)))
+
+
+@lru_cache(CACHED_TEXTS)
+def says_there_is_none(text: str) -> bool:
+    """Return whether a cell has a remark such as “Không xét” or “Nghỉ thai sản” instead of an award or rating."""
+    return bool(match_whole(_NO_FACT, normalize_phrase(text)))
+
+
+@lru_cache(CACHED_TEXTS)
+def says_revoked(text: str) -> bool:
+    words = normalize_phrase(text)
+    is_name = words.isascii() and len(words.split()) > 1 and text.istitle()  # “Le Van Huy”
+    return bool(find_all(_REVOKED, words)) and not is_name

@@ -1,0 +1,1 @@
+"""Parsers for what offices write: names, dates, abbreviations and the names of awards."""

@@ -1,0 +1,79 @@
+"""Matches Vietnamese phrases with their accents, so that “Trường” (school) is not “Trưởng” (head).
+
+Patterns are written in lower case with accents. Only a text without any accent is matched with the pattern's
+accents removed.
+"""
+
+import re
+import unicodedata
+from collections.abc import Mapping
+from functools import cache, lru_cache
+
+from suyton.domain.names import fold_for_search
+
+MAX_PHRASE_LENGTH = 300
+CACHED_TEXTS = 4096
+"""A long list repeats the same few texts in most of its cells."""
+_TONE_ON_SECOND_VOWEL = re.compile(r"(o(?=[ae])|(?<!q)u(?=y))(.)([\u0300\u0301\u0303\u0309\u0323])(?![a-z])")
+_Y_AFTER_CONSONANT = re.compile(r"(?<=[hklmstv])y(?![\u0300-\u036f]*[a-z])")
+
+
+@lru_cache(CACHED_TEXTS)
+def _unify_spelling(text: str) -> str:
+    """Give “hoà” and “hòa” one spelling, and likewise “sỹ” and “sĩ”."""
+    letters = _TONE_ON_SECOND_VOWEL.sub(r"\1\3\2", unicodedata.normalize("NFD", text.replace("ð", "đ")))
+    return unicodedata.normalize("NFC", _Y_AFTER_CONSONANT.sub("i", letters))
+
+
+def normalize_phrase(text: str, abbreviations: Mapping[str, str] | None = None) -> str:
+    """Reduce a text to lowercase words, and write out the abbreviations, whose keys have no accents."""
+    words = re.findall(r"\w+", _unify_spelling(text[:MAX_PHRASE_LENGTH].casefold()))
+    if not abbreviations:
+        return " ".join(words)
+    long = _unify_spelling(" ".join(abbreviations.get(word.replace("đ", "d"), word) for word in words))
+    return fold_for_search(long) if "".join(words).isascii() else long
+
+
+@cache
+def compile_phrase(pattern: str, *, without_accents: bool = False) -> re.Pattern[str]:
+    unified = _unify_spelling(pattern)
+    if without_accents:  # not `fold_for_search`, which would turn \W into \w
+        unified = re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFD", unified.replace("đ", "d")))
+    return re.compile(unified)
+
+
+def _compile_for(pattern: str, words: str) -> re.Pattern[str]:
+    return compile_phrase(pattern, without_accents=words.isascii())
+
+
+def match_start(pattern: str, words: str) -> re.Match[str] | None:
+    """Match whole words at the beginning of a normalized phrase."""
+    return _compile_for(rf"(?:{pattern})\b", words).match(words)
+
+
+def match_whole(pattern: str, words: str) -> re.Match[str] | None:
+    return _compile_for(pattern, words).fullmatch(words)
+
+
+def find_all(pattern: str, words: str) -> list[re.Match[str]]:
+    """List the places at which whole words of a normalized phrase match."""
+    return list(_compile_for(rf"\b(?:{pattern})\b", words).finditer(words))
+
+
+def strip_start(pattern: str, words: str) -> str:
+    found = match_start(pattern, words)
+    return words[found.end() :].lstrip() if found else words
+
+
+def find_key_by_start(patterns: Mapping[str, str], words: str) -> str:
+    """Return the key of the first pattern that matches the beginning of a normalized phrase, or ""."""
+    return next((str(key) for key, pattern in patterns.items() if match_start(pattern, words)), "")
+
+
+@lru_cache(CACHED_TEXTS)
+def trim(text: str) -> str:
+    """Collapse spaces, and remove the punctuation and brackets that are left when a part is taken out of a text."""
+    text = " ".join(re.sub(r"\([\s,;]*\)", " ", text).split()).strip(' -–—+•*;,.:"“”')
+    if text.count("(") != text.count(")") or re.fullmatch(r"\([^()]*\)", text):
+        return trim(re.sub(r"[()]", " ", text))
+    return text

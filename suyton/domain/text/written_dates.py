@@ -1,0 +1,137 @@
+"""Reads dates as lists write them. The value is `16/04/1975`, or `1975` for a birth of which only the year is known."""
+
+import re
+from collections.abc import Iterable
+from contextlib import suppress
+from datetime import date, timedelta
+from enum import StrEnum
+
+from suyton.domain.names import fold_for_search
+from suyton.domain.text.readings import Empty, Guessed, NotUnderstood, Read, Reading, get_value
+
+_MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
+_MONTH_NAME = re.compile(rf"(?<![a-z])({'|'.join(_MONTHS)})[a-z]*")
+_FILLERS = re.compile(r"[ t]\d\d?:\d\d.*|(?<=\d)(st|nd|rd|th)\b|\b(sinh|sn|ky|ngay|thang|thg|nam)(?![a-z])")
+_SERIAL = re.compile(r"(\d{5})(?:[.,]\d+)?")
+_SERIAL_EPOCH = date(1899, 12, 30)
+_YEAR_ALONE = re.compile(r"\W*(?:(?:0?[1-9]|1[0-2]|00?\W00?)\W+)?(\d{4})(?:[.,]0+)?\W*")
+_NO_DATE = re.compile(r"[\W0_]*|khong( ro| co)?|chua (ro|co)|n/a")
+_EARLIEST_BIRTH = date(1906, 1, 1)
+"""A year that is typed into a cell with a date format shows as a day of 1905."""
+_LEAST_AGE = 6
+"""Decides the century of a birth with a two-digit year."""
+_STRAY_SHARE = 20
+"""If fewer than one in this many dates have the other order, they do not put the rest of their column in doubt."""
+
+
+class DayOrder(StrEnum):
+    """The order of day and month in a column. The value is appended to a date that could be either."""
+
+    DAY_FIRST = ""
+    MONTH_FIRST = " (m/d)"
+    MIXED = " (d/m?)"
+
+
+def _split_numbers(text: str) -> tuple[list[str], int]:
+    """Return a date's numbers, and its month if it has a month's name. Other words leave no numbers."""
+    words = _FILLERS.sub(" ", fold_for_search(text[:100]))
+    name = _MONTH_NAME.search(words)
+    rest = _MONTH_NAME.sub(" ", words, count=1)
+    numbers = [] if re.search("[a-z]", rest) else re.findall(r"[0-9]+", rest)
+    return numbers, _MONTHS.index(name[1]) + 1 if name else 0
+
+
+def _split_day_and_month(text: str) -> tuple[int, int] | None:
+    """Return the first two numbers of a date that has no words and ends with its year."""
+    found = re.match(r"(\d\d?) ?[/.-] ?(\d\d?) ?[/.-] ?\d\d", text)
+    return (int(found[1]), int(found[2])) if found else None
+
+
+def decide_day_order(texts: Iterable[str]) -> DayOrder | None:
+    """Decide the order of day and month by the dates that allow only one; return None if there is no such date."""
+    pairs = list(filter(None, map(_split_day_and_month, texts)))
+    day_first = sum(second <= len(_MONTHS) < first for first, second in pairs)
+    month_first = sum(first <= len(_MONTHS) < second for first, second in pairs)
+    if not (day_first or month_first):
+        return None
+    if _STRAY_SHARE * min(day_first, month_first) >= day_first + month_first:
+        return DayOrder.MIXED
+    return DayOrder.DAY_FIRST if day_first > month_first else DayOrder.MONTH_FIRST
+
+
+def append_day_order(text: str, order: DayOrder) -> str:
+    """Note the order of its column on a date that could be read in both."""
+    pair = _split_day_and_month(text) if order else None
+    return text + order if pair and pair[0] != pair[1] and max(pair) <= len(_MONTHS) else text
+
+
+def read_day(text: str, earliest: date, latest: date) -> Reading:
+    """Read a day between two others. A two-digit year is the last such year up to ``latest``."""
+    order = next((one for one in DayOrder if one and text.endswith(one)), DayOrder.DAY_FIRST)
+    text = text.removesuffix(order).strip()
+    if _NO_DATE.fullmatch(fold_for_search(text)):
+        return Empty()
+    usual, swapped = (
+        _format_day(day) if day and earliest <= day <= latest else "" for day in _list_meanings(text, latest.year)
+    )
+    if order is DayOrder.MIXED:
+        return NotUnderstood(tuple(filter(None, (usual, swapped))))
+    pair = _split_day_and_month(text)
+    if order is DayOrder.MONTH_FIRST or (pair and pair[1] > len(_MONTHS)):
+        return Guessed(swapped) if swapped else NotUnderstood()
+    return Read(usual) if usual else NotUnderstood()
+
+
+def _list_meanings(text: str, last_year: int) -> tuple[date | None, date | None]:
+    """Return the day that a text usually means, and the one that it means if the month comes first."""
+    if serial := _SERIAL.fullmatch(text):
+        return _SERIAL_EPOCH + timedelta(int(serial[1])), None
+    numbers, month = _split_numbers(text)
+    if month:
+        numbers.insert(1, str(month))
+    elif len(numbers) == 1 and (digits := re.fullmatch(r"(\d\d)([01]\d)(\d{4})|(\d{4})(\d\d)(\d\d)", numbers[0])):
+        numbers = list(filter(None, digits.groups()))
+    if len(numbers) != 3:
+        return None, None
+    first, second, year = reversed(numbers) if len(numbers[0]) == 4 else numbers
+    full_year = {2: expand_year(int(year), last_year), 4: int(year)}.get(len(year), 0)
+    return _build_day(full_year, int(second), int(first)), _build_day(full_year, int(first), int(second))
+
+
+def _build_day(year: int, month: int, day: int) -> date | None:
+    with suppress(ValueError, OverflowError):
+        return date(year, month, day)
+    return None
+
+
+def expand_year(two_digits: int, last_year: int) -> int:
+    """Return the last year up to ``last_year`` that ends with these digits."""
+    return last_year - (last_year - two_digits) % 100
+
+
+def read_birth(text: str, today: date) -> Reading:
+    """Read a date of birth, or a year with or without a month, of which only the year is kept."""
+    last_year = today.year - _LEAST_AGE
+    if alone := _YEAR_ALONE.fullmatch(_FILLERS.sub(" ", fold_for_search(text[:100]))):
+        return Read(alone[1]) if _EARLIEST_BIRTH.year <= int(alone[1]) <= last_year else NotUnderstood()
+    if re.fullmatch("[0-9]{2}", text) and int(text):
+        return Guessed(str(expand_year(int(text), last_year)))
+    return read_day(text, _EARLIEST_BIRTH, date(last_year, 12, 31))
+
+
+def is_date_or_year(text: str) -> bool:
+    return bool(_YEAR_ALONE.fullmatch(text) or get_value(read_day(text, date.min, date(2099, 12, 31))))
+
+
+def _format_day(day: date) -> str:
+    return f"{day:%d/%m/%Y}"
+
+
+def convert_to_day(value: str) -> date | None:
+    """Convert a value of `read_day` to a date; return None for ""."""
+    return date(*map(int, reversed(value.split("/")))) if value else None
+
+
+def convert_to_stored_birth(value: str) -> str:
+    """Convert a value of `read_birth` to the form that records have: `1975-04-16` or `1975`."""
+    return "-".join(reversed(value.split("/")))

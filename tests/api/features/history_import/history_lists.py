@@ -1,0 +1,114 @@
+"""Builds lists of earlier awards, and checks them for a small province without the service around it."""
+
+import csv
+from datetime import date
+from io import StringIO
+
+from api.features.history_import.check import HistoryCheck, check_history_list
+from api.features.history_import.setting import HistorySetting
+from api.features.list_import.list_preview import RowFilter
+from suyton.adapters.features.history_import.store import decode_batch
+from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.adapters.spreadsheets.read_process import read_worksheets_to_compressed_json
+from suyton.domain.units.organisation import Province
+from suyton.wording import Wording
+from tests.adapters.spreadsheets.file_builders import build_workbook, save_workbook
+from tests.wording.test_wording import AWARDS
+
+UNITS = {
+    "y-te": "Sở Y tế",
+    "tai-chinh": "Sở Tài chính",
+    "bv": "Bệnh viện Đa khoa tỉnh",
+    "noi-vu": "Sở Nội vụ",
+    "tt": "Thanh tra tỉnh",
+}
+SETTING = HistorySetting(
+    Province("bac-kan", "Tỉnh Bắc Kạn", "noi-vu", "Sở Nội vụ", "hoi-dong"),
+    ["Tỉnh Bắc Kạn"],
+    {id_: [name] for id_, name in UNITS.items()},
+    dict.fromkeys(UNITS, "") | {"bv": "y-te"},
+    AWARDS,
+    date(2026, 12, 1),
+    "en",
+    Wording.load(),
+)
+SHORT_NAMES = {
+    "advanced_worker": "LĐTT",
+    "advanced_labour_collective": "TTLĐTT",
+    "excellent_labour_collective": "TTLĐXS",
+    "grassroots_emulation_fighter": "CSTĐCS",
+    "provincial_emulation_fighter": "CSTĐT",
+    "provincial_certificate_of_merit": "BK",
+    "prime_minister_certificate_of_merit": "BKTTg",
+    "letter_of_praise": "GK",
+}
+
+
+def split_table(text):
+    """Split lines into cells at `|`. In a cell, `¶` is a line break."""
+    lines = text.strip("\n").split("\n")
+    return [[cell.strip().replace("¶", "\n") or None for cell in line.split("|")] for line in lines]
+
+
+def build_book(text, *merged):
+    book = build_workbook(*split_table(text))
+    for area in merged:
+        book.active.merge_cells(area)
+    return book
+
+
+def build_csv(text):
+    out = StringIO()
+    csv.writer(out).writerows(split_table(text))
+    return out.getvalue().encode()
+
+
+def check_list(database, content, answers=None, tables=(), wanted=None):
+    """Check a text for `build_book`, a workbook or a file."""
+    content = build_book(content) if isinstance(content, str) else content
+    worksheets = read_worksheets_to_compressed_json(
+        content if isinstance(content, bytes) else save_workbook(content), True
+    )
+    check = HistoryCheck(SETTING, ListMapping(tables, answers or {}), {}, range(0), wanted or RowFilter())
+    return check_history_list(check, worksheets, database.history_imports, lambda _: None)
+
+
+def list_changes(checked):
+    assert checked.preview.errors == []
+    return [change for batch in checked.batches for change in decode_batch(batch)]
+
+
+def list_awards(checked):
+    """Describe each award that would be stored: the given name, the award, its year, and its decision if it has one."""
+    return [
+        " ".join(
+            map(
+                str,
+                filter(
+                    None,
+                    (
+                        change.subject.name.split()[-1],
+                        SHORT_NAMES.get(one.award_id, one.award_id),
+                        one.year,
+                        one.decision_number,
+                        one.decided_on,
+                    ),
+                ),
+            )
+        )
+        for change in list_changes(checked)
+        for one in change.honours
+    ]
+
+
+def list_records(checked):
+    subjects = (change.subject for change in list_changes(checked))
+    return ["|".join((one.name, one.birth, one.workplace, one.unit_id)) for one in subjects]
+
+
+def list_open_questions(checked):
+    return [(one.field, one.text) for one in checked.preview.questions if one.text and not (one.guess or one.answer)]
+
+
+def list_guesses(checked):
+    return [(one.field, one.text) for one in checked.preview.questions if one.guess and one.field != "name"]

@@ -1,0 +1,153 @@
+"""Dossiers from the public-service portal, and the progress that is reported to it."""
+
+import asyncio
+from copy import copy
+from datetime import timedelta
+from pathlib import Path
+
+import pytest
+
+from api.features.portal.service import PortalIntake
+from suyton.adapters.features.portal.interface import SOURCE, PortalConfig
+from suyton.adapters.features.portal.progress_reporter import PublicServicePortal
+from suyton.adapters.toml_reader import DataFileFault
+from suyton.domain.units.organisation import Unit
+from suyton.ports import PortalAway
+from tests.api.callers import API, KINDS, sign_in_client
+from tests.fixtures.browser import served
+from tests.support.plain_papers import pdf
+from tests.support.small_portal import SmallPortal
+
+UNIT, STANDING = "so-cong-thuong", "so-noi-vu"
+NUMBER = "000.00.00.H03-261224-0017"
+FILE = """
+address = "{address}"
+sign_in = "/login"
+report = "/share"
+unit = "000.00.00.H03"
+user = "bac-kan"
+password_file = "{password}"
+since = 2020-01-01
+
+[procedures]
+provincial_certificate_of_merit = "1.000898"
+
+[units]
+"G22.1" = "so-y-te"
+"G22.2" = "ban-quan-ly"
+"""
+
+
+def access(folder: Path, url: str) -> PortalConfig:
+    password, file = folder / "password", folder / "portal.toml"
+    password.write_text("secret\n", "utf-8")
+    file.write_text(FILE.format(address=url, password=password), "utf-8")
+    return PortalConfig.from_file(file, "https://t.vn")
+
+
+async def report_all(portal: PublicServicePortal, position: int = 0) -> int:
+    """Report progress until nothing is left, and return the position reached."""
+    while (next_ := await asyncio.to_thread(portal.tell, position)) != position:
+        position = next_
+    return position
+
+
+async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ours(
+    service, caller, tmp_path, monkeypatch
+):
+    unit, office = await sign_in_client(caller, UNIT), await sign_in_client(caller, STANDING)
+    filed = {
+        "specversion": "1.0",
+        "source": "dichvucong.gov.vn",
+        "id": NUMBER,
+        "type": "unit:nomination:proposed",
+        "data": await unit.sudden_proposal(UNIT, "Chữa cháy chợ"),
+    }
+    taken = await caller.post(f"{API}/inbox", json=filed, headers=unit.headers)
+    assert taken.status_code == 200, taken.text
+    await unit.do("/nominations", await unit.sudden_proposal(UNIT, "Cứu đập"), 201)
+    case = taken.json()["chain"].removeprefix("nomination:")
+    where = f"/nominations/{case}"
+    held = {"cause": "discipline", "reason": "Đang xem xét kỷ luật."}
+    await office.do(f"{where}/holds", held)
+    small = SmallPortal()
+    async with served(small.app) as url:
+        portal = PublicServicePortal(service.database, access(tmp_path, url))
+        monkeypatch.setattr("suyton.adapters.features.portal.progress_reporter.RETRY_DELAY", timedelta())
+        small.stumbles_over = NUMBER
+        place = await report_all(portal)
+        assert place == service.database.order.assign_and_get_last_position(), "one that is refused holds up no other"
+        assert NUMBER not in small.dossiers
+        (waits,) = service.database.untold.list_items_by_chain().values()
+        assert (waits.chain, waits.reason) == (f"nomination:{case}", "TraCuuHoSo: HTTP 500")
+        small.stumbles_over = ""
+        await report_all(portal, place)
+        assert not service.database.untold.list_items_by_chain()
+        assert small.dossiers[NUMBER]["TrangThaiHoSo"] == "4"
+        assert small.dossiers[NUMBER]["MaTTHC"] == "1.000898"
+        assert small.dossiers[NUMBER]["ChuHoSo"] == "Sở Công Thương"
+        ours = [one for one in small.dossiers.values() if one["ChuHoSo"] == "Sở Công Thương"]
+        assert len(ours) == 2
+        back = {"reason": "Thiếu số liệu về thiệt hại."}
+        await office.do(f"{where}/return", back)
+        await report_all(portal, place)
+        assert small.dossiers[NUMBER]["TrangThaiHoSo"] == "5"
+    received = [one for one in small.progress if one["MaHoSo"] == NUMBER]
+    assert [one["TrangThai"] for one in received] == ["4", "5"]
+    assert "kỷ luật" not in str(received), "what the office notes on the way is not told"
+    assert back["reason"] not in str(received)
+    with pytest.raises(PortalAway):
+        await asyncio.to_thread(portal.tell, place)
+
+
+async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(service, caller, tmp_path):
+    small, container, office = (SmallPortal(), service.app.state.container, await sign_in_client(caller, STANDING))
+    # In no bloc, so that none takes its proposals, whatever other tests have begun.
+    service.database.organisation.save_unit(Unit("ban-quan-ly", "Ban Quản lý dự án", province_id="bac-kan"))
+    small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa")
+    small.file("H03-2", "G22.2", "submission_letter", person="Trần Văn Nam")
+    small.file("H03-3", "G22.2", *KINDS, person="Trần Văn Nam", content=b"MZ\0")
+    small.file("H03-4", "G22.2", *KINDS)
+    small.file("H03-5", "G22.9", *KINDS)
+    small.file("H03-6", "G22.1")
+    small.dossiers["H03-6"]["TaiLieuNop"] = "?"
+    async with served(small.app) as url:
+        portal = PublicServicePortal(service.database, access(tmp_path, url))
+        # As the service has put it together, but for where the portal is.
+        intake = copy(next(one for one in container.background_tasks if isinstance(one, PortalIntake)))
+        intake._access = access(tmp_path, url)
+        place = service.database.order.assign_and_get_last_position()
+        for _ in range(2):
+            await intake.run_once()
+        service.database.order.assign_and_get_last_position()
+        entered = [one.sealed.entry for one in service.database.order.list_entries_after(place, 99)]
+        (entry,) = [one for one in entered if one.account_id.startswith(SOURCE)]
+        assert (entry.tag, entry.on_behalf_of) == ("unit:nomination:proposed", "so-y-te")
+        assert [paper.kind for paper in entry.attachments] == [*KINDS]
+        place = await report_all(portal, place)
+        refused = {one["MaHoSo"]: one["NoiDungXuLy"] for one in small.progress}
+        assert "Báo cáo thành tích" in refused["H03-2"]
+        assert "chương trình" in refused["H03-3"]
+        assert "không nhận đề nghị Bằng khen" in refused["H03-4"]
+        standing = [one["TrangThaiHoSo"] for one in small.dossiers.values()]
+        assert standing == ["4", "3", "3", "3", "1", "1"]
+        waits = {"H03-5": "unknown, noun: unit, id: G22.9", "H03-6": "ValidationError"}
+        assert intake.waiting == waits
+
+        case = entry.chain.removeprefix("nomination:")
+        await office.do(f"/nominations/{case}/return", {"reason": "Thiếu số liệu."})
+        place = await report_all(portal, place)
+        small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa", content=pdf("more"))
+        for _ in range(2):
+            await intake.run_once()
+        await report_all(portal, place)
+    steps = [one["TrangThai"] for one in small.progress if one["MaHoSo"] == "H03-1"]
+    assert steps == ["4", "5", "4"]
+
+
+def test_an_error_in_the_file_is_reported_with_its_key(tmp_path):
+    access(tmp_path, "https://lgsp.example.vn")
+    file = tmp_path / "portal.toml"
+    file.write_text(file.read_text("utf-8").replace("since = 2020-01-01", "since = 2020"), "utf-8")
+    with pytest.raises(DataFileFault, match="since"):
+        PortalConfig.from_file(file, "https://t.vn")

@@ -1,0 +1,209 @@
+"""Signing in through a real OpenID Connect provider that the test starts."""
+
+import subprocess
+import sys
+import time
+from collections.abc import AsyncIterator, Iterator
+from pathlib import Path
+from typing import Any
+from urllib.parse import parse_qs, urlsplit
+
+import httpx
+import pytest
+
+from api.features.single_sign_on import flow as openid
+from suyton.adapters.persistence.database import Database
+from suyton.process import find_free_port
+from tests.fixtures.province import settle
+from tests.support.in_process import build_app, visit
+
+PUBLIC = "http://service.test"
+FILE = """
+[[provider]]
+id = "so"
+name = "Thư mục tỉnh"
+issuer = "{issuer}"
+client_id = "suyton"
+client_secret_file = "{secret}"
+login_claim = "preferred_username"
+
+[[provider.office]]
+claim = "groups"
+value = "van-thu"
+office = "records_clerk/bac-kan"
+
+[[provider]]
+id = "vneid"
+name = "VNeID"
+issuer = "{issuer}"
+client_id = "suyton-vneid"
+client_secret_file = "{secret}"
+"""
+
+
+def _is_responding(url: str) -> bool:
+    try:
+        return httpx.get(url).is_success
+    except httpx.ConnectError:
+        time.sleep(0.1)
+        return False
+
+
+@pytest.fixture(scope="module")
+def issuer() -> Iterator[str]:
+    port = find_free_port()
+    command = [sys.executable, "-m", "oidc_provider_mock", "--port", str(port)]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as server:
+        try:
+            while not _is_responding(url := f"http://localhost:{port}"):
+                assert server.poll() is None
+            yield url
+        finally:
+            server.terminate()
+
+
+@pytest.fixture
+async def visitor(issuer: str, sqlite_database: Database, tmp_path: Path) -> AsyncIterator[httpx.AsyncClient]:
+    """Somebody's browser before a service that knows two providers."""
+    settle(sqlite_database)
+    secret, file = tmp_path / "secret", tmp_path / "providers.toml"
+    secret.write_text("a secret")
+    file.write_text(FILE.format(issuer=issuer, secret=secret))
+    app = await build_app(sqlite_database, tmp_path, sign_in_providers=file, public_url=PUBLIC)
+    async with visit(app, PUBLIC, headers={"accept-language": "vi"}) as browser:
+        yield browser
+
+
+def known(issuer: str, subject: str, **claims: object) -> None:
+    httpx.put(f"{issuer}/users/{subject}", json=claims).raise_for_status()
+
+
+async def sign_in_at_provider(visitor: httpx.AsyncClient, subject: str, through: str = "so", **params: str) -> str:
+    """Sign in at the provider, and return the URL to which it redirects the browser."""
+    answer = await visitor.get(f"/sign-in/with/{through}", params=params)
+    assert answer.status_code == 303, answer.text
+    async with httpx.AsyncClient() as provider:
+        consent = await provider.post(answer.headers["location"], data={"sub": subject})
+    assert consent.status_code == 302, consent.text
+    return str(consent.headers["location"])
+
+
+async def test_the_provinces_own_people_sign_in_and_hold_what_their_directory_says(visitor, issuer, sqlite_database):
+    known(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
+    answer = await visitor.get(await sign_in_at_provider(visitor, "u1", next="/decisions"))
+    assert answer.headers["location"] == "/decisions", answer.text
+    held = {one.role for one in sqlite_database.accounts.get_actor("so-y-te").appointments}
+    assert {"unit_officer", "records_clerk"} <= held
+    home = await visitor.get("/decisions")
+    assert "Lý Thị Hồng Hạnh" in home.text
+
+    known(issuer, "u1", preferred_username="so-y-te", groups=[])
+    visitor.cookies.clear()
+    await visitor.get(await sign_in_at_provider(visitor, "u1"))
+    left = sqlite_database.people.get_person("so-y-te").offices
+    (ended,) = (one for one in left if one.role == "records_clerk")
+    assert ended.valid_to is not None, "it ends with what the directory says"
+
+
+ECHOED = {"preferred_username", "groups"}
+
+
+@pytest.fixture
+def short_tokens(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The ID token says who somebody is and no more, as OpenID Connect Core 5.4 has it."""
+    whole = openid.jwt.decode
+
+    def decode(*given: Any, **named: Any) -> Any:
+        token = whole(*given, **named)
+        token.claims = {name: claim for name, claim in token.claims.items() if name not in ECHOED}
+        return token
+
+    monkeypatch.setattr(openid.jwt, "decode", decode)
+
+
+@pytest.mark.usefixtures("short_tokens")
+async def test_claims_that_the_token_omits_are_fetched(visitor, issuer, sqlite_database):
+    known(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
+    answer = await visitor.get(await sign_in_at_provider(visitor, "u1"))
+    assert answer.status_code == 303, answer.text
+    held = {one.role for one in sqlite_database.accounts.get_actor("so-y-te").appointments}
+    assert "records_clerk" in held
+
+
+@pytest.mark.parametrize(
+    ("claims", "userinfo_answers", "is_kept"),
+    [
+        ({}, True, False),  # Keycloak, after the last group
+        ({"_claim_names": {"groups": "src1"}}, True, True),  # Entra, beyond 200 groups
+        ({"hasgroups": True}, True, True),
+        ({}, False, True),
+    ],
+)
+async def test_an_absent_claim_ends_the_role_unless_it_was_withheld(
+    visitor, issuer, sqlite_database, monkeypatch, claims, userinfo_answers, is_kept
+):
+    ask = openid._fetch_json
+
+    def ask_without_userinfo(address, headers=None):
+        if headers:
+            raise openid.requests.Timeout
+        return ask(address)
+
+    if not userinfo_answers:
+        monkeypatch.setattr(openid, "_fetch_json", ask_without_userinfo)
+    known(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
+    await visitor.get(await sign_in_at_provider(visitor, "u1"))
+    known(issuer, "u1", preferred_username="so-y-te", **claims)
+    visitor.cookies.clear()
+    await visitor.get(await sign_in_at_provider(visitor, "u1"))
+    offices = sqlite_database.people.get_person("so-y-te").offices
+    (clerk_office,) = (one for one in offices if one.role == "records_clerk")
+    assert (clerk_office.valid_to is None) is is_kept
+
+
+async def test_a_key_that_nobody_here_can_read_refuses_nobody(visitor, issuer, monkeypatch):
+    plain = openid._fetch_json
+
+    def with_another(address: str, *more: Any) -> Any:
+        found = plain(address, *more)
+        newer = {"kty": "EC", "crv": "P-999", "x": "AA", "y": "AA", "kid": "new"}
+        return {"keys": [newer, *found["keys"]]} if "keys" in found else found
+
+    monkeypatch.setattr(openid, "_fetch_json", with_another)
+    known(issuer, "u1", preferred_username="so-y-te")
+    answer = await visitor.get(await sign_in_at_provider(visitor, "u1"))
+    assert answer.status_code == 303, answer.text
+
+
+async def test_whoever_may_choose_their_name_there_is_nobody_here_until_they_tie_it(visitor, issuer):
+    known(issuer, "citizen", preferred_username="chu-tich", name="Ai đó")
+    refused = await visitor.get(await sign_in_at_provider(visitor, "citizen", "vneid"))
+    assert refused.status_code == 401
+    assert "chưa liên kết với ai" in refused.text
+
+    known(issuer, "lan", preferred_username="van-thu")
+    await visitor.get(await sign_in_at_provider(visitor, "lan"))
+    page = (await visitor.get("/account")).text
+    ties = page.partition("ties=")[2].partition('"')[0]
+    assert (await visitor.get(await sign_in_at_provider(visitor, "citizen", "vneid", ties=ties))).status_code == 303
+    visitor.cookies.clear()
+    assert (await visitor.get(await sign_in_at_provider(visitor, "citizen", "vneid"))).status_code == 303
+    assert "Triệu Thị Nga" in (await visitor.get("/account")).text
+
+
+async def test_an_answer_for_another_sign_in_admits_nobody(visitor, issuer):
+    known(issuer, "u1", preferred_username="so-y-te")
+    sent = await sign_in_at_provider(visitor, "u1")
+    mine = dict(visitor.cookies)
+
+    visitor.cookies.clear()
+    assert (await visitor.get(sent)).status_code == 401, "a link that somebody else was sent"
+    other = await sign_in_at_provider(visitor, "u1")
+    assert (await visitor.get(sent)).status_code == 401, "the state is another's"
+    assert (await visitor.get(other.replace("/so?", "/vneid?"))).status_code == 401
+    code = parse_qs(urlsplit(sent).query)["code"][0]
+    forged = other.partition("?")[0] + f"?code={code}&state=" + other.partition("state=")[2]
+    assert (await visitor.get(forged)).status_code == 401, "the token was made for another nonce"
+
+    visitor.cookies = httpx.Cookies(mine)
+    assert (await visitor.get(sent)).status_code == 401, "a code opens once"

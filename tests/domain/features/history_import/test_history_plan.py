@@ -1,0 +1,89 @@
+"""What a list of earlier awards adds to the records, and how its phrases are read."""
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+
+from suyton.adapters.persistence.record_candidates import RecordCandidates
+from suyton.domain.audit import hash_user_input
+from suyton.domain.errors import FactInvalid
+from suyton.domain.features.history_import.plan import (
+    HistoryRow,
+    list_complete_years,
+    match_rows_to_records,
+    plan_history_import,
+)
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
+from suyton.domain.record.identity import SubjectIdentity
+from suyton.domain.record.record import Honour, Rating, RatingLevel, check_fact_content
+from suyton.domain.rules.terms import SubjectKind
+
+LAN = Subject("lan", SubjectKind.INDIVIDUAL, "Nguyễn Thị Lan", "so-y-te", "so-noi-vu")
+LISTED = SubjectIdentity("so-y-te", SubjectKind.INDIVIDUAL, "Nguyễn Thị Lan", "")
+MERIT = Honour("provincial_certificate_of_merit", 2022, decision_number="12/QĐ-UBND")
+TODAY = date(2026, 6, 1)
+
+
+def plan(rows, records, *facts):
+    matches = match_rows_to_records(rows, RecordCandidates(records), "so-noi-vu")
+    recorded = {record.id: [fact for fact in facts if fact.subject_id == record.id] for record in records}
+    return plan_history_import(rows, matches, recorded, {}, range(0))
+
+
+@pytest.mark.parametrize(
+    ("on_record", "standing", "listed", "is_new"),
+    [
+        (MERIT, "decided", replace(MERIT, decision_number="Số 012"), False),
+        (MERIT, "decided", replace(MERIT, decision_number=""), False),
+        (MERIT, "annulled", MERIT, False),
+        (MERIT, "declared", MERIT, True),
+        (MERIT, "struck", MERIT, True),
+        (replace(MERIT, imported_from="9f"), "struck", MERIT, False),
+        (MERIT, "decided", replace(MERIT, decision_number="13/QĐ-UBND"), True),
+        (MERIT, "decided", replace(MERIT, year=2021), True),
+        (replace(MERIT, award_id="state_order"), "decided", replace(MERIT, award_id="Huân chương Lao động"), False),
+        (Honour("Nhà giáo Ưu tú", 2020), "confirmed", Honour("NHÀ GIÁO ƯU TÚ", 2020), False),
+    ],
+)
+def test_an_award_on_record_is_not_added_again(on_record, standing, listed, is_new):
+    fact = RecordedFact("f", LAN.id, on_record, FactStanding(standing), "process")
+    assert any(one.facts for one in plan([HistoryRow(LISTED, (listed,))], [LAN], fact).changes) is is_new
+
+
+def test_an_award_of_this_service_makes_no_record_for_a_possible_namesake():
+    granted = RecordedFact("f", LAN.id, MERIT, FactStanding.DECIDED, "process")
+    assert plan([HistoryRow(replace(LISTED, workplace="Trạm A"), (MERIT,))], [LAN], granted).changes == []
+
+
+@pytest.mark.parametrize(
+    ("births", "records"),
+    [
+        (("1985", "1990"), [LAN]),
+        (("", "1985", "1990"), []),
+        (("",), [LAN, replace(LAN, id="other")]),
+    ],
+)
+def test_namesakes_are_kept_apart_and_listed_once(births, records):
+    rows = [HistoryRow(replace(LISTED, birth=birth), (MERIT,)) for birth in births]
+    first = plan(rows, records)
+    assert first.new_record_count == len(births)
+    assert any(change.namesake_id for change in first.changes)
+    imported = replace(MERIT, imported_from="9f")
+    facts = [RecordedFact("f", one.subject.id, imported, FactStanding.CONFIRMED, "x") for one in first.changes]
+    again = plan(rows, [*records, *(one.subject for one in first.changes)], *facts)
+    assert again.new_record_count == 0
+    assert not any(one.facts or one.copies for one in again.changes)
+
+
+@pytest.mark.parametrize(("first", "last"), [(2020, None), (None, 2020), (2021, 2020), (2020, 2026), (2000, 2025)])
+def test_only_a_span_of_past_years_can_be_closed(first, last):
+    with pytest.raises(FactInvalid):
+        list_complete_years(first, last, TODAY)
+
+
+def test_nobody_declares_a_fact_as_imported_and_declarations_keep_their_hash():
+    rating = Rating(2022, RatingLevel.GOOD)
+    with pytest.raises(FactInvalid):
+        check_fact_content(replace(rating, imported_from="9f"), TODAY)
+    assert hash_user_input(rating) == hash_user_input({"year": 2022, "level": "good", "evidence": ""})

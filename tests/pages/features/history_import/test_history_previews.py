@@ -1,0 +1,152 @@
+"""The preview of earlier awards: what it remembers, long lists, and reading an imported file again."""
+
+import asyncio
+import threading
+from dataclasses import replace
+from datetime import UTC, datetime
+from io import BytesIO
+
+from api.features.history_import import review as history_import
+from api.features.history_import import running_checks
+from suyton.adapters.features.history_import.store import encode_batches
+from suyton.domain.features.history_import.plan import HistoryRow
+from suyton.domain.procedure import Act
+from suyton.domain.record.identity import SubjectIdentity
+from suyton.domain.record.record import Honour
+from suyton.domain.rules.terms import SubjectKind
+from tests.factories.history_imports import finish_running_imports
+from tests.pages.features.history_import.test_history_import import paste, site  # noqa: F401 (a fixture)
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import sign_in
+
+PREVIEW = "/history-imports/preview"
+
+
+def paste_list_of(unit):
+    return paste(
+        "Họ tên|Ngày sinh|Đơn vị|Năm|Danh hiệu|Mục", "Lê Văn An|1970|Tổ 1|2021|Loại A|5/QĐ", headings=unit
+    ).replace("5/QĐ", "05")
+
+
+def describe_guesses(preview):
+    return {one["field"]: (one["guess"], one["is_remembered"]) for one in preview["questions"]}
+
+
+async def test_corrections_are_remembered_for_the_same_unit_until_the_import_is_undone(site):  # noqa: F811
+    answers = {"award": {"Loại A": "advanced_worker"}, "unit": {"Sở Y tế": "so-tai-chinh"}}
+    mapping = {"tables": [{"columns": {"B": "-", "F": "decision_number"}}], "answers": answers}
+    status = await site.send(pasted=paste_list_of("SỞ Y TẾ"), mapping=mapping)
+
+    own = await site.office.do(PREVIEW, {"pasted": paste_list_of("SỞ Y TẾ")})
+    assert describe_guesses(own) == {"award": ("advanced_worker", True), "unit": ("so-y-te", False)}
+    columns = {one["letter"]: (one["field"], one["is_remembered"]) for one in own["tables"][0]["columns"]}
+    assert (columns["B"], columns["F"]) == (("birth", False), ("decision_number", True))
+    assert "chosen for an earlier list: F “Mục”" in own["warnings"][0]
+
+    other = await site.office.do(PREVIEW, {"pasted": paste_list_of("SỞ XÂY DỰNG")})
+    assert describe_guesses(other) == {"award": ("", False), "unit": ("so-xay-dung", False)}
+    await site.undo(status)
+    after = await site.office.do(PREVIEW, {"pasted": paste_list_of("SỞ Y TẾ")})
+    assert describe_guesses(after)["award"] == ("", False)
+
+
+def list_long_rows(count):
+    return [f"Hà Văn Tư|{1948 + number % 70}|LĐTT" for number in range(count)]
+
+
+async def test_every_row_of_a_long_list_can_be_found(site):  # noqa: F811
+    rows = [*list_long_rows(150), *["Lê Văn An|2020|Không xét"] * 130]
+    body = {"pasted": paste(*rows, headings="Họ và tên|Năm|Danh hiệu")}
+
+    async def list_numbers(**wanted):
+        return [row["number"] for row in (await site.office.do(PREVIEW, body | wanted))["tables"][0]["rows"]]
+
+    preview = await site.office.do(PREVIEW, body)
+    assert (preview["pages"], preview["row_counts"]["known"], preview["row_counts"]["skipped"]) == (3, 80, 130)
+    assert await list_numbers(show="known") == list(range(72, 152))
+    assert await list_numbers(show="skipped", page=2) == list(range(252, 282))
+    assert await list_numbers(find="tu 1950") == [4, 74, 144]
+    body["pasted"] += "\nHà Văn Tư\t1900\tLĐTT"
+    assert (await list_numbers())[-1] == 282
+
+
+async def test_a_long_list_is_checked_in_another_process_while_its_page_shows_progress(site, monkeypatch):  # noqa: F811
+    may_begin, check = threading.Event(), history_import.check_in_own_process
+    monkeypatch.setattr(running_checks, "WAIT_SECONDS", 0)
+    monkeypatch.setattr(history_import, "check_in_own_process", lambda *args: may_begin.wait() and check(*args))
+    monkeypatch.delattr(history_import, "check_history_list")
+    await sign_in(site.client, "so-noi-vu")
+    form = (await open_page(site.client, "/history-imports")).form("import_history")
+    file = "cu.tsv", paste(*list_long_rows(5000), headings="Họ và tên|Năm|Danh hiệu").encode()
+    try:
+        answer = await site.client.post(
+            form.action, data=form.untouched | {"review": "first"}, files={"paper:history_list": file}
+        )
+        page = await site.client.get(answer.headers["location"])
+    finally:
+        may_begin.set()
+    assert ("<progress" in page.text, "refresh" in page.headers) == (True, True)
+    async with asyncio.timeout(120):
+        while "refresh" in page.headers:
+            await asyncio.sleep(0.5)
+            page = await site.client.get(answer.headers["location"])
+    form = read_page(page.text).form("import_history")
+    assert "Thêm 70 khen thưởng" in form.text
+    assert (await site.client.post(form.action, data=form.untouched)).status_code == 303
+    finish_running_imports(site.database, site.store)
+    assert site.database.history_imports.list_imports("bac-kan")[0].facts_added == 70
+
+
+def import_as_version_1_1_did(site, text):  # noqa: F811
+    """Store two women as one, without their births, as the reader of 1.1.0 did."""
+    imports, province = site.database.history_imports, site.database.records.get_province("bac-kan")
+    lan = SubjectIdentity("so-y-te", SubjectKind.INDIVIDUAL, "Hoàng Thị Lan", "")
+    people = {2023: lan, 2024: lan, 2025: replace(lan, name="Lê Văn An")}
+    rows = [HistoryRow(who, (Honour("advanced_worker", year),)) for year, who in people.items()]
+    batches = encode_batches(imports.plan_import(rows, province.standing_body_id, range(0)).changes)
+    file = site.store.put(BytesIO(text.encode()), "text/plain", "danh-sach.txt", "history_list")
+    act = Act("old", site.database.accounts.get_actor("so-noi-vu"), datetime.now(UTC))
+    imports.start_import("h-old", province, file, batches, site.store, act)
+    finish_running_imports(site.database, site.store)
+
+
+async def test_an_earlier_import_is_read_again_compared_undone_and_imported_again(site):  # noqa: F811
+    people = "Hoàng Thị Lan|16/04/75|Sở Y tế|2023", "Hoàng Thị Lan|15/08/90|Sở Y tế|2024", "Lê Văn An||Sở Y tế|2025"
+    import_as_version_1_1_did(site, paste(*(f"{one}|LĐTT||||" for one in people)))
+    differences = (await site.office.do(PREVIEW, {"again": "h-old"}))["differences"]
+    assert [(one["label"][:4], "1990" in one["names"], one["names"][-4:]) for one in differences] == [
+        ("In t", False, "2023"),
+        ("In t", False, "2024"),
+        ("Read", False, "2023"),
+        ("Read", True, "2024"),
+    ]
+    await sign_in(site.client, "so-noi-vu")
+    again = "/history-imports?again=h-old"
+    assert again in (await site.client.get("/history-imports/h-old")).text
+    assert "hãy hoàn tác lần nhập trước" in (await site.client.get(again)).text
+
+    await site.undo({"id": "h-old"})
+    form = (await open_page(site.client, again)).form("import_history")
+    assert (await site.client.post(form.action, data=form.untouched)).status_code == 303
+    finish_running_imports(site.database, site.store)
+    newest = site.database.history_imports.list_imports("bac-kan")[0]
+    assert newest.records_created == 3
+    assert (await site.office.do(PREVIEW, {"again": newest.case.id}))["differences"] == []
+
+
+async def test_reading_again_starts_from_the_imports_years_and_without_its_choices(site):  # noqa: F811
+    pasted = paste("Lò Thanh Long|16/04/1975|Sở Y tế|2020|LĐTT", headings="Họ tên|Mốc|Đơn vị|Năm|Danh hiệu")
+    mapping = {"tables": [{"columns": {"B": "birth"}}]}
+    status = await site.send(pasted=pasted, mapping=mapping, complete_from=2019, complete_to=2020)
+    differences = (await site.office.do(PREVIEW, {"again": status["id"]}))["differences"]
+    assert ("2019–2020" in differences[0]["names"], "16/04/1975" in differences[1]["names"]) == (True, True)
+    await sign_in(site.client, "so-noi-vu")
+    form = (await open_page(site.client, f"/history-imports?again={status['id']}")).form("import_history")
+    assert (form.untouched["complete_from"], form.untouched["complete_to"]) == (["2019"], ["2020"])
+
+
+async def test_a_text_that_is_answered_as_a_letter_of_praise_is_not_its_deciding_body(site):  # noqa: F811
+    pasted = paste("Lò Thanh Long|2020|Loại Q", "Lò Thanh Hà|2020|Giấy khen của Sở A", headings="Họ tên|Năm|Danh hiệu")
+    body = {"pasted": pasted, "mapping": {"answers": {"award": {"Loại Q": "letter_of_praise"}}}}
+    rows = (await site.office.do(PREVIEW, body))["tables"][0]["rows"][1:]
+    assert [row["entries"][0].get("decided_by") for row in rows] == [None, "Sở A"]

@@ -1,0 +1,223 @@
+"""A list's preview is corrected on the page or through the API, with the same result."""
+
+import docx
+import pytest
+
+from tests.adapters.spreadsheets.file_builders import build_xlsx
+from tests.adapters.spreadsheets.test_formats import save_document, set_xls_flags
+from tests.api.callers import API, code, sign_in_client
+from tests.pages.features.list_import.test_proposal_lists import UNIT, Proposed
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.recorded_acts import with_recorded_acts
+from tests.pages.signing_in import sign_in
+from tests.support.in_process import visit
+from tests.support.plain_papers import pdf
+
+UNITS = "Kê\tGọi là\nSở Ngoại vụ\tNgV\nSở Du lịch\tDL\nSở GDĐT\nTổng cộng: 3"
+
+
+@pytest.fixture
+def told(app):
+    return Proposed(app)
+
+
+@pytest.fixture
+async def clerk(app, told):
+    """A client of the whole application, whose proposals are noted instead of being sent."""
+    container = app.state.container  # monkeypatch would delete it afterwards, not restore it
+    app.state.container = with_recorded_acts(app, told).state.container
+    async with visit(app) as client:
+        yield client
+    app.state.container = container
+
+
+def list_short_names(database):
+    return {unit.name: unit.short_name for unit in database.records.list_units()}
+
+
+async def submit(client, form, changes, **files):
+    answer = await client.post(form.action, data=form.untouched | changes, files=files or None)
+    return answer if answer.is_redirect else read_page(answer.text).form("enter_units")
+
+
+async def test_pasted_cells_are_corrected_on_the_page_and_remembered(without_temporal, sqlite_database):
+    client = without_temporal
+    await sign_in(client, "quan-tri")
+    form = (await open_page(client, "/lists/units")).form("enter_units")
+    form = await submit(client, form, {"pasted": UNITS, "review": "first"})
+    assert form.untouched["table.1.rows"] == ["4", "2", "3"]  # the row with a question comes first
+    assert ("NgV · DL" in form.text, form.untouched["question"]) == (True, ["same_as:Sở GDĐT"])
+    corrections = {"table.1.column.B": "short_name", "table.1.rows": ["2"], "review": "first"}
+    form = await submit(client, form, corrections)
+    before = list_short_names(sqlite_database)
+    assert (await submit(client, form, {})).status_code == 303
+    assert list_short_names(sqlite_database) == before | {"Sở Ngoại vụ": "NgV"}
+
+    # Another file drops the ticks and the pasted cells, and keeps what was learnt of the headings.
+    file = "b.xlsx", build_xlsx(["Gọi là", "Kê"], ["CT", "Sở Cầu treo"], ["TL", "Sở Thủy lợi"])
+    form = await submit(client, form, {"review": "first"}, **{"paper:units_list": file})
+    assert (await submit(client, form, {})).status_code == 303
+    assert list_short_names(sqlite_database).items() >= {("Sở Thủy lợi", "TL")}
+
+
+async def test_the_api_previews_and_imports_with_a_mapping(without_temporal, sqlite_database):
+    admin = await sign_in_client(without_temporal, "quan-tri")
+    assert code(await admin.act("/lists/units", {"pasted": UNITS})) == (422, "list_faulty")
+    table = {"columns": {"B": "short_name"}, "last_row": 3}
+    body = {"pasted": UNITS, "mapping": {"tables": [table]}}
+    preview = (await admin.act("/lists/units/preview", body)).json()
+    rows = preview["tables"][0]["rows"]
+    assert [row["reason"] for row in rows] == ["heading", "", "", "below", "total"]
+    assert rows[1]["entries"] == [{"name": "Sở Ngoại vụ", "short_name": "NgV"}]
+    stale = await admin.act("/lists/units", body | {"confirms": ["0"]})
+    assert code(stale) == (409, "list_changed")
+    assert "Sở Du lịch" not in list_short_names(sqlite_database)
+    done = await admin.act("/lists/units", body | {"confirms": preview["confirms"]})
+    assert (done.json()["is_finished"], list_short_names(sqlite_database)["Sở Du lịch"]) == (True, "DL")
+
+    table["columns"] = {"B": "colour"}
+    assert "colour" in (await admin.act("/lists/units/preview", body)).json()["errors"][0]
+    assert code(await admin.act("/lists/proposals/preview", body)) == (403, "not_authorised")
+    officer = await sign_in_client(without_temporal, UNIT)
+    assert code(await officer.act("/lists/people/preview", body)) == (403, "not_authorised")
+
+
+async def test_a_bloc_that_only_heads_a_group_is_named_and_not_added(without_temporal):
+    admin = await sign_in_client(without_temporal, "quan-tri")
+    body = {"pasted": "STT\tTên đơn vị\nI\tKhối phía Bắc\t01 đơn vị\n1\tUBND xã Nà Pán"}
+    preview = (await admin.act("/lists/units/preview", body)).json()
+    changes = [(change["label"][:15], change["names"]) for change in preview["changes"]]
+    assert changes == [("Add 1 unit", "UBND xã Nà Pán"), ("Blocs not added", "Khối phía Bắc")]
+    assert preview["is_ready"]
+
+
+async def test_answers_given_once_complete_all_proposals(clerk, told):
+    officer = await sign_in_client(clerk, UNIT)
+    rows = ["HÀ VĂN BA\tĐầu bếp\tBan A", "HÀ VĂN BA\tĐầu bếp\tBan B"]
+    rows += ["Tổ bếp\t\tBan A", "Tổ bếp\t\tBan B"]
+    body = {"pasted": "\n".join(["Đề nghị tặng Giấy khen", "Họ tên\tChức vụ\tĐơn vị", *rows])}
+    preview = (await officer.act("/lists/proposals/preview", body)).json()
+    asked = {(one["field"], one["text"], one["rows"]) for one in preview["questions"] if not one["guess"]}
+    assert asked == {("occupation", "Đầu bếp", 2), ("summary", "", 4)}
+    answers = {"occupation": {"Đầu bếp": "worker"}, "summary": {"": "Nấu ăn ngon"}}
+    body["mapping"] = {"answers": answers, "fix_capitals": True}
+    assert code(await officer.act("/lists/proposals", body)) == (422, "dossier_incomplete")
+    files = {"file": ("a.pdf", pdf())}
+    paper = (await clerk.post(f"{API}/documents", files=files, headers=officer.headers)).json()
+    preview = (await officer.act("/lists/proposals/preview", body)).json()
+    body["dossier"] = [paper | {"kind": kind} for kind in preview["missing_papers"]]
+    first, second = [(await officer.act("/lists/proposals", body, key="once")).json() for _ in "12"]
+    assert (len(first["done"]), first, len(told.keys)) == (4, second, 4)
+    assert await officer.read(f"/list-imports/{first['id']}") == first
+    assert sorted(told.sent) == ["Hà Văn Ba", "Tổ bếp"]
+
+
+async def test_a_file_that_was_read_without_its_formatting_says_so(without_temporal):
+    await sign_in(without_temporal, "quan-tri")
+    form = (await open_page(without_temporal, "/lists/units")).form("enter_units")
+    file = "a.xls", set_xls_flags({0xE0: (1, 0x7F)})  # every style names an unknown font
+    form = await submit(without_temporal, form, {"review": "first"}, **{"paper:units_list": file})
+    assert "chỉ đọc được giá trị" in form.text
+
+
+async def test_abbreviated_names_of_known_units_are_asked_about(without_temporal):
+    admin = await sign_in_client(without_temporal, "quan-tri")
+    similar = ["Văn phòng UBND tỉnh", "Thanh tra tỉnh Bắc Kạn", "Đài PT-TH tỉnh", "SYT", "Sở Nông nghiệp & PTNT"]
+    pasted = "\n".join(["Tên đơn vị", *similar, "Sở Tài nguyên", "Sở Thủy lợi", "Thanh tra thành phố Bắc Kạn"])
+    preview = (await admin.act("/lists/units/preview", {"pasted": pasted})).json()
+    assert [one["text"] for one in preview["questions"]] == similar
+
+
+async def test_names_are_corrected_on_the_page(without_temporal):
+    client = without_temporal
+    await sign_in(client, "quan-tri")
+    form = (await open_page(client, "/lists/people")).form("enter_people")
+
+    async def update(changes, **files):
+        answer = await client.post(
+            form.action, data=form.untouched | changes | {"review": "first"}, files=files or None
+        )
+        return read_page(answer.text).form("enter_people")
+
+    document = docx.Document()
+    for cell, text in zip(document.add_table(2, 1).columns[0].cells, ["Họ tên", "Lê An và Lê Ba"], strict=True):
+        cell.text = text
+    form = await update({}, **{"paper:people_list": ("bang.docx", save_document(document))})
+    assert ("Bảng 1, ô A2: “Lê An và Lê Ba”" in form.text, "#1" in form.text) == (True, False)
+
+    form = await update({"pasted": "Họ tên\tVai trò\nLê An và Lê Ba\tỦy viên\nTS. HÀ VĂN TƯ\tỦy viên"})
+    assert ("kept" in form.untouched, "Danh sách ghi “TS. HÀ VĂN TƯ”" in form.text) == (False, True)
+    form = await update({"answer": ["Lê An; Lê Ba" if "Lê Ba" in one else "" for one in form.untouched["question"]]})
+    assert all(name in form.text for name in ("Lê An (le.an)", "Lê Ba (le.ba)", "Hà Văn Tư (ha.van.tu)"))
+    form = await update({"fix_capitals": []})
+    assert "A3: Tên đang viết hoa toàn bộ" in form.text
+
+
+async def test_a_repeated_nominee_is_named_with_the_first_row(clerk):
+    unit = await sign_in_client(clerk, UNIT)
+    rows = ("Tên tập thể, cá nhân\tHình thức đề nghị\tTóm tắt thành tích", *["Khoa Dược\tGiấy khen\tTốt"] * 2)
+    [error] = (await unit.do("/lists/proposals/preview", {"pasted": "\n".join(rows)}))["errors"]
+    assert error.startswith("A3: “Khoa Dược” is already in A2")
+
+
+async def test_list_and_form_choose_the_same_ground_and_the_list_can_change_it(clerk):
+    unit, award = await sign_in_client(clerk, UNIT), "provincial_certificate_of_merit"
+    rows = (f"{name}\tBác sĩ\tBằng khen\tTốt" for name in ("Lò Văn An", "Lò Văn Ba"))
+    body = {"pasted": "\n".join(("Họ tên\tChức vụ\tHình thức đề nghị\tTóm tắt thành tích", *rows))}
+    [question] = [
+        one for one in (await unit.do("/lists/proposals/preview", body))["questions"] if one["field"] == "ground_id"
+    ]
+    await sign_in(clerk, UNIT)
+    form = await open_page(clerk, f"/proposals?unit_id={UNIT}&award_id={award}&subject_kind=individual")
+    assert form.form("propose").untouched["ground_id"] == ["person_achievements"]
+    assert (question["text"].split()[-1], question["rows"]) == ("person_achievements", 2)
+
+    other = question["options"][0]["value"]
+    body["mapping"] = {"answers": {"ground_id": {question["text"]: other}}}
+    preview = await unit.do("/lists/proposals/preview", body)
+    assert [row["entries"][0]["ground_id"] for row in preview["tables"][0]["rows"][1:]] == [
+        question["options"][0]["label"]
+    ] * 2
+    assert other != question["guess"]
+
+
+async def test_births_of_nominees_are_shown_as_they_will_be_stored(clerk):
+    unit = await sign_in_client(clerk, UNIT)
+    births = {"An": "4/16/1975", "Ba": "8/3/1990", "Tư": "16 Apr 1975", "Năm": "27500", "Sáu": "xưa"}
+    rows = (f"Lò Văn {name}\t{birth}\tBác sĩ\tGiấy khen\tTốt" for name, birth in births.items())
+    body = {"pasted": "\n".join(("Họ tên\tNgày sinh\tChức vụ\tHình thức đề nghị\tTóm tắt thành tích", *rows))}
+    *read, unclear = (await unit.do("/lists/proposals/preview", body))["tables"][0]["rows"][1:]
+    assert [row["entries"][0]["birth"] for row in read] == ["16/04/1975", "03/08/1990", "16/04/1975", "16/04/1975"]
+    assert unclear["state"] == "needs_choice"
+
+
+async def test_a_person_whose_login_would_be_anothers_is_asked_for_one(without_temporal):
+    admin, headings = await sign_in_client(without_temporal, "quan-tri"), "Họ tên\tVai trò"
+    await admin.do("/lists/people", {"pasted": f"{headings}\nLèng Thị Thúy\tThành viên Hội đồng"})
+    body = {"pasted": f"{headings}\nLèng Thị Thủy\tThành viên Hội đồng"}
+    preview = await admin.do("/lists/people/preview", body)
+    [question] = preview["questions"]
+    assert not preview["is_ready"]
+    body["mapping"] = {"answers": {question["field"]: {question["text"]: "thuy2"}}}
+    assert "Lèng Thị Thủy (thuy2)" in (await admin.do("/lists/people/preview", body))["changes"][0]["names"]
+
+
+async def test_an_unknown_parent_is_guessed_or_asked_and_a_short_name_that_stays_is_named(without_temporal):
+    admin = await sign_in_client(without_temporal, "quan-tri")
+    rows = "Tên đơn vị\tTên viết tắt\tTrực thuộc", "Trạm Một\t\tSo Y te", "Trạm Hai\t\tSở YT", "Sở Tài chính\tTiền"
+    body = {"pasted": "\n".join(rows)}
+    preview = await admin.do("/lists/units/preview", body)
+    assert [(one["text"], one["guess"]) for one in preview["questions"]] == [("Sở YT", ""), ("So Y te", "so-y-te")]
+    assert "short name is not changed" in preview["tables"][0]["rows"][3]["notes"][0]
+    body["mapping"] = {"answers": {"parent": {"Sở YT": "so-y-te"}}}
+    preview = await admin.do("/lists/units/preview", body)
+    assert (preview["is_ready"], preview["tables"][0]["rows"][2]["entries"][0]["parent"]) == (True, "Sở Y tế")
+
+
+async def test_namesakes_with_different_posts_are_counted_and_marked_as_two(clerk):
+    unit = await sign_in_client(clerk, UNIT)
+    rows = (f"Quàng Thị Oẳn\t{post}\tGiấy khen\tTốt" for post in ("Bác sĩ", "Điều dưỡng"))
+    body = {"pasted": "\n".join(("Họ tên\tChức vụ\tHình thức đề nghị\tTóm tắt thành tích", *rows))}
+    preview = await unit.do("/lists/proposals/preview", body)
+    assert preview["recipients"] == {"people": 2}
+    assert ["Another person" in row["notes"][0] for row in preview["tables"][0]["rows"][1:]] == [True, True]

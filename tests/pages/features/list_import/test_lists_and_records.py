@@ -1,0 +1,238 @@
+"""A list is compared with what is on record: at its preview, and again at its confirmation."""
+
+from dataclasses import replace
+
+import pytest
+
+from api.features.list_import import unit_import
+from api.services.acts.units import UnitActs
+from suyton.domain.errors import StoreAway
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.requests import Propose
+from tests.api.callers import KINDS, code, sign_in_client
+from tests.factories.registrar import PAPER
+from tests.fixtures.province import get_this_year
+from tests.pages.features.list_import.test_proposal_lists import Proposed
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.recorded_acts import with_recorded_acts
+from tests.pages.signing_in import sign_in
+from tests.support.in_process import visit
+from tests.support.plain_papers import pdf
+
+YEAR = get_this_year()
+HEADINGS = "Họ và tên|Chức vụ|Đơn vị công tác|Hình thức|Thành tích"
+LISTS = "/lists/proposals"
+
+
+class Stored(Proposed):
+    """Stores each proposal, as its workflow would."""
+
+    def __init__(self, app, registrar):
+        super().__init__(app)
+        self._registrar = registrar
+
+    async def propose_nomination(self, actor, key, candidature, summary, dossier, **_options):
+        draft = self.build_nomination_case(Propose(actor, summary), candidature).nomination
+        act = self._registrar.act(actor, "", PAPER)
+        self._registrar.moved(replace(draft, summary=summary), NominationAct.PROPOSE, act)
+        return self._record(key, "propose_nomination", actor.account_id, candidature)
+
+
+@pytest.fixture
+def stored(app, populated):
+    return Stored(app, populated)
+
+
+@pytest.fixture
+async def officer(app, stored):
+    original, app.state.container = app.state.container, with_recorded_acts(app, stored).state.container
+    async with visit(app) as client:
+        yield await sign_in_client(client, "so-y-te")
+    app.state.container = original
+
+
+def paste(*rows):
+    return "\n".join((HEADINGS, *rows)).replace("|", "\t")
+
+
+async def build_body(officer, *rows):
+    return {"pasted": paste(*rows), "year": YEAR, "dossier": await officer.dossier()}
+
+
+async def preview(officer, *rows, **fields):
+    return await officer.do(f"{LISTS}/preview", {"pasted": paste(*rows), "year": YEAR} | fields)
+
+
+async def test_a_row_that_somebody_else_proposed_since_the_preview_refuses_the_confirmation(officer, stored):
+    rows = "Kim Văn Một|Bác sĩ||Bằng khen|a", "Kim Văn Hai|Bác sĩ||Bằng khen|a"
+    body = await build_body(officer, *rows) | {"confirms": (await preview(officer, *rows))["confirms"]}
+    await sign_in(officer.client, "so-y-te")
+    form = (await open_page(officer.client, f"/proposals/list?year={YEAR}&kind=merit")).form("propose")
+    files = {f"paper:{kind}": ("a.pdf", pdf()) for kind in KINDS}
+    data = form.untouched | {"pasted": body["pasted"], "review": "first"}
+    form = read_page((await officer.client.post(form.action, data=data, files=files)).text).form("propose")
+
+    await officer.do(LISTS, await build_body(officer, "Kim Văn Hai|Bác sĩ||Bằng khen|b"))
+    assert code(await officer.act(LISTS, body)) == (409, "list_changed")
+    page = read_page((await officer.client.post(form.action, data=form.untouched)).text)
+    assert "khác lần xem trước" in page.text
+    assert list(stored.sent) == ["Kim Văn Hai"]
+
+    answers = [await officer.client.post(form.action, data=page.form("propose").untouched) for _ in "12"]
+    assert answers[0].headers["location"] == answers[1].headers["location"]
+    assert (list(stored.sent), len(stored.keys)) == (["Kim Văn Hai", "Kim Văn Một"], 2)
+
+
+async def test_only_the_steps_that_a_confirmation_did_itself_may_be_missing(without_temporal, monkeypatch):
+    admin = await sign_in_client(without_temporal, "quan-tri")
+    monkeypatch.setattr(unit_import, "FOUNDED_AT_ONCE", 1)
+    create_units, failing = UnitActs.create_units, {"Sở Cầu treo"}
+
+    async def create_or_fail(self, actor, key, units, decision_number):
+        if units[0].name in failing:
+            failing.clear()
+            raise StoreAway()
+        return await create_units(self, actor, key, units, decision_number)
+
+    async def build_confirmation(*names):
+        body = {"pasted": "\n".join(("Tên đơn vị", *names))}
+        return body | {"confirms": (await admin.do("/lists/units/preview", body))["confirms"]}
+
+    monkeypatch.setattr(UnitActs, "create_units", create_or_fail)
+    first = await build_confirmation("Sở Du lịch", "Sở Cầu treo")
+    second = await build_confirmation("Sở Du lịch", "Sở Thủy lợi")
+    statuses = [(await admin.act("/lists/units", first, key="first")).status_code for _ in "123"]
+    assert statuses == [503, 200, 200]
+    assert code(await admin.act("/lists/units", second)) == (409, "list_changed")
+
+
+async def test_a_namesake_with_another_post_or_workplace_is_asked_about_once(officer, stored):
+    nurse, driver = "Triệu Mùi Pham|Điều dưỡng|TTYT Ba Bể", "Triệu Mùi Pham|Lái xe|TTYT Pác Nặm"
+    await officer.do(LISTS, await build_body(officer, f"{nurse}|Bằng khen|a"))
+    rows = f"{driver}|Giấy khen|a", f"{driver}|Bằng khen|a"
+    body = await build_body(officer, *rows)
+    assert code(await officer.act(LISTS, body)) == (422, "list_faulty")
+
+    async def list_questions(*rows):
+        return [one for one in (await preview(officer, *rows))["questions"] if one["field"] == "same_as"]
+
+    [question] = await list_questions(*rows)
+    same, another = question["options"]
+    assert "Điều dưỡng, TTYT Ba Bể" in same["label"]
+    assert len(await list_questions("Triệu Mùi Pham|Lái xe|TTYT Ba Bể|Giấy khen|a")) == 1
+    as_same, as_another = ({"answers": {"same_as": {question["text"]: one["value"]}}} for one in (same, another))
+    assert len((await preview(officer, *rows, mapping=as_same))["confirms"]) == 1
+    await officer.do(LISTS, await build_body(officer, rows[1]) | {"mapping": as_another})
+    records = await officer.read_list("/subjects", unit_id="so-y-te")
+    assert {one["workplace"] for one in records if one["name"] == "Triệu Mùi Pham"} == {"TTYT Ba Bể", "TTYT Pác Nặm"}
+
+    assert not await list_questions(f"{nurse}|Giấy khen|a")
+    assert len((await preview(officer, *rows))["confirms"]) == 1
+
+
+async def test_a_collective_is_not_proposed_on_the_record_of_a_person(officer):
+    await officer.do(LISTS, await build_body(officer, "Lò Ban|Lái xe||Bằng khen|a"))
+    shown = await preview(officer, "Lò Ban|||Tập thể lao động xuất sắc|a")
+    assert "Lò Ban is on record as" in shown["errors"][0]
+
+
+@pytest.mark.parametrize(
+    ("row", "year", "error"),
+    [
+        ("Lò Văn Trượt|Lái xe||Tập thể lao động xuất sắc|a", YEAR, "This award is only for"),
+        ("Khoa Dược|||CSTĐ cấp tỉnh|a", YEAR, "This award is only for"),
+        ("Sở Y tế|||Cờ thi đua|a", YEAR, f"is not accepting nominations for {YEAR}"),
+        ("Sở Y tế|||Bằng khen|a", YEAR, f"is not accepting nominations for {YEAR}"),
+        ("Mã Văn Vòng|Bác sĩ||CSTĐ cấp tỉnh|a", 2024, ""),
+        ("Khoa Dược|||Tập thể lao động xuất sắc|a", 2024, ""),
+    ],
+)
+async def test_a_row_takes_the_route_of_a_single_proposal_or_is_told_why_not(officer, row, year, error):
+    shown = await preview(officer, row, year=year)
+    assert (len(shown["confirms"]), len(shown["errors"])) == ((0, 1) if error else (1, 0)), shown["errors"]
+    assert error in "".join(shown["errors"])
+
+
+async def test_an_award_of_another_kind_of_commendation_is_named_as_such(officer):
+    shown = await preview(officer, "Mã Văn Vòng|Bác sĩ||CSTĐ cấp tỉnh|a", kind="sudden", achievement_name="Cứu người")
+    assert "Choose another type of commendation" in shown["errors"][0]
+
+
+async def test_the_preview_warns_of_another_year_and_of_a_missing_summary(officer):
+    complete = paste("Mã Văn Vòng|Bác sĩ||Giấy khen|a")
+
+    async def list_warnings(title, rows=complete):
+        return (await preview(officer, pasted=f"{title}\n{rows}"))["warnings"]
+
+    assert "2024" in (await list_warnings("DANH SÁCH ĐỀ NGHỊ KHEN THƯỞNG NĂM 2024"))[0]
+    for title in (f"Danh sách năm học {YEAR - 1}-{YEAR}", "Bắc Kạn, ngày 5 tháng 1 năm 2024", "Theo Luật năm 2022"):
+        assert not await list_warnings(title), title
+    assert "one summary" in (await list_warnings("", "Họ và tên\tHình thức\nMã Văn Vòng\tGiấy khen"))[0]
+
+
+async def test_the_api_names_why_a_list_cannot_be_sent(officer):
+    async def send(client, **fields):
+        return await client.act(f"{LISTS}/preview", {"pasted": "a"} | fields)
+
+    closed = await send(officer, year=2019)
+    assert (code(closed), str(YEAR) in closed.json()["detail"]) == ((409, "year_not_open"), True)
+    existing, invented = await send(officer, unit_id="so-xay-dung"), await send(officer, unit_id="nowhere")
+    assert (code(existing), existing.json()["detail"]) == ((403, "not_own_unit"), invented.json()["detail"])
+    assert code(await send(await sign_in_client(officer.client, "quan-tri"))) == (403, "not_authorised")
+
+
+async def preview_table(officer, *lines, **fields):
+    return await preview(officer, pasted="\n".join(lines).replace("|", "\t"), **fields)
+
+
+async def test_the_preview_names_every_filled_column_that_is_not_read(officer):
+    for heading, cell, count in (("Họ và tên", "cư", 1), ("Khác", "La Văn Cư", 1), ("Quê", "Ba Bể", 1), ("Quê", "", 0)):
+        shown = await preview_table(officer, f"{HEADINGS}|{heading}", f"La Văn An|Lái xe||Giấy khen|a|{cell}")
+        assert ["not read: F" in warning for warning in shown["warnings"]] == [True] * count
+
+
+async def test_namesakes_in_a_list_are_told_apart_by_birth_or_post(officer):
+    for heading, first, second, details in (
+        ("Năm sinh|Chức vụ", "1970|Hộ lý", "1992|Hộ lý", ["1970", "1992"]),
+        ("Ngày, tháng, năm sinh|Chức vụ", "01/02/1970|Hộ lý", "3.4.1970|Hộ lý", ["01/02/1970", "03/04/1970"]),
+        ("Nam|Nữ|Chức vụ", "1970||Hộ lý", "|05/06/1992|Hộ lý", ["1970", "05/06/1992"]),
+        ("Mã số cán bộ|Chức vụ", "A1|Hộ lý", "A2|Hộ lý", ["A1", "A2"]),
+        ("Năm sinh|Chức vụ", "|Hộ lý", "|Lái xe", ["Hộ lý", "Lái xe"]),
+        ("Năm sinh|Chức vụ", "1970|Hộ lý", "01/02/1970|Hộ lý", []),
+    ):
+        rows = (f"Lý Thị Hoa|{cells}|Giấy khen|a" for cells in (first, second))
+        shown = await preview_table(officer, f"Họ và tên|{heading}|Hình thức|Thành tích", *rows)
+        names = "; ".join(f"Lý Thị Hoa ({detail})" for detail in details) or "Lý Thị Hoa"
+        assert ([one["names"] for one in shown["changes"]], len(shown["errors"])) == ([names], 0 if details else 1)
+
+
+async def test_a_birth_year_in_the_name_of_an_older_record_still_tells_namesakes_apart(officer):
+    await officer.do(
+        LISTS, await build_body(officer, "Lý Thị Na (1970)|Hộ lý||Bằng khen|a", "Lý Thị Nụ|Hộ lý||Bằng khen|a")
+    )
+
+    async def show(*people, **fields):
+        rows = (f"{person}|Hộ lý|Giấy khen|a" for person in people)
+        shown = await preview_table(officer, "Họ và tên|Năm sinh|Chức vụ|Hình thức|Thành tích", *rows, **fields)
+        return [q for q in shown["questions"] if q["field"] == "same_as"], [one["names"] for one in shown["changes"]]
+
+    assert await show("Lý Thị Na|1970") == ([], ["Lý Thị Na (1970)"])
+    assert await show("Lý Thị Na|1970", "Lý Thị Na|1992") == ([], ["Lý Thị Na (1970); Lý Thị Na"])
+    assert len((await show("Lý Thị Na|"))[0]) == 1
+    assert len((await show("Lý Thị Nụ|1970", "Lý Thị Nụ|1992"))[0]) == 2
+
+
+async def test_sections_of_one_name_in_several_centres_get_a_record_each_and_only_a_true_duplicate_is_named(officer):
+    centres = "Trung tâm Y tế Một", "Trung tâm Y tế Hai", "Sở Y tế"
+    rows = [f"{name}|{centre}|Tập thể lao động tiên tiến" for centre in centres for name in ("Khoa Dược", "Khoa Nội")]
+
+    def build(*rows):
+        text = "\n".join(("Tên tập thể|Đơn vị công tác|Danh hiệu", *rows)).replace("|", "\t")
+        return {"pasted": text, "year": YEAR, "mapping": {"answers": {"summary": {"": "Hoàn thành tốt nhiệm vụ"}}}}
+
+    [error] = (await officer.do(f"{LISTS}/preview", build(*rows, rows[2])))["errors"]
+    assert "A8" in str(error)
+    await officer.do(LISTS, build(*rows) | {"dossier": await officer.dossier()})
+    records = await officer.read_list("/subjects", unit_id="so-y-te")
+    assert sorted(one["workplace"] for one in records if one["name"] == "Khoa Dược") == ["", *sorted(centres[:2])]
+    assert (await officer.do(f"{LISTS}/preview", build(*rows)))["confirms"] == []

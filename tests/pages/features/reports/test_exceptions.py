@@ -1,0 +1,290 @@
+"""An auditor finds what was undone, late or otherwise unusual: by page, export, API and question."""
+
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+from urllib.parse import parse_qsl, urlsplit
+
+import pytest
+from sqlalchemy.orm import Session
+
+from api.features.reports.exceptions_service import find_exceptions
+from suyton.adapters.features.reports.case_names import read_case_names
+from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility
+from suyton.domain.calendar import HANOI
+from suyton.domain.departures import ExceptionKind
+from suyton.domain.nomination.incidents import Lateness
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.requests import PassAppraisal, Refuse, TakeBack, WaiveLateness, Withdraw
+from tests.factories.blanks import FLAG
+from tests.factories.databases import open_test_database
+from tests.factories.registrar import Registrar
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as, sign_in
+from tests.support.not_run import needs_postgresql
+from tests.support.statements import sent_to
+
+YEAR = datetime.now(UTC).year + 2
+"""A year in which only these tests act."""
+AWARD_YEAR = 2023
+UNDONE, IN_TIME, AFTER_HOURS, OVERDUE = "so-giao-duc", "so-khoa-hoc", "so-lao-dong", "so-van-hoa"
+
+
+def on(day, hour=9):
+    return datetime(YEAR, 3, day, hour, tzinfo=HANOI)
+
+
+def record(there, case, request, at, *, facts=(), **changes):
+    """Record a request at a given time, with further audit facts and changes to the case."""
+    act = replace(there.act(request.actor, request.reason_given), at=at)
+    step = request.validate_and_apply(case, act, there.rulebook)
+    entry = replace(step.entry, facts=step.entry.facts | dict(facts))
+    return there.record_and_reload(replace(step, state=replace(step.state, **changes), entry=entry))
+
+
+@pytest.fixture(scope="module", autouse=True)
+def exceptions(populated):
+    record_exceptions(populated, populated.database.records.get_round("2023.vhxh"))
+
+
+def record_exceptions(there, round_):
+    """Bring four dossiers to appraisal, due on 10 March at 17:00, and let each go its own way."""
+    office, cases = there.actor("so-noi-vu"), {}
+    for unit in (UNDONE, IN_TIME, AFTER_HOURS, OVERDUE):
+        case = there.proposed(round_, unit, FLAG)
+        case = there.process(case, NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
+        late = replace(case, lateness=Lateness(on(1), on(2)))
+        changes = {"due_at": on(10, 17)} | ({} if unit == OVERDUE else {"lateness": None})
+        cases[unit] = record(there, late, WaiveLateness(there.actor("chu-tich"), "Bão lũ"), on(2), **changes)
+    refused = record(there, cases[UNDONE], Refuse(office, "Thiếu số liệu"), on(3))
+    restored = record(there, refused, TakeBack(office, "Bấm nhầm", cases[UNDONE]), on(4))
+    unproven = {"verdict": "cannot_tell", "in_place_of": "thu-ky"}
+    passed = record(there, restored, PassAppraisal(office, "Đã xem bản giấy"), on(5), facts=unproven)
+    restored = record(there, passed, TakeBack(office, "", restored), on(6))
+    record(there, restored, PassAppraisal(office), on(13), facts={"verdict": "eligible"})
+    record(there, cases[IN_TIME], PassAppraisal(office), on(10, 16))
+    record(there, cases[AFTER_HOURS], PassAppraisal(office), on(10, 18))
+
+
+def list_late(there, now, *, year=YEAR, visibility=EVERYTHING, unit_id=""):
+    found = find_exceptions(there.database, ExceptionFilter(year, now, visibility, unit_id))
+    return found.load_page(ExceptionKind.LATE, limit=500).items
+
+
+def map_missed_deadlines(late):
+    return {one.chain.split(".")[2]: one for one in late if one.due_at == on(10, 17)}
+
+
+def test_a_step_is_late_if_it_was_done_after_the_hour_or_is_still_open(populated):
+    assert map_missed_deadlines(list_late(populated, on(10, 12))) == {}
+    missed = map_missed_deadlines(list_late(populated, on(20)))
+    ends = {unit: one.ended_on for unit, one in missed.items()}
+    assert ends == {UNDONE: on(13).date(), AFTER_HOURS: on(10).date(), OVERDUE: None}
+    assert [task.act for task in missed[OVERDUE].awaited] == ["pass_appraisal"]
+    assert missed[UNDONE].stage == "in_appraisal"
+
+
+@needs_postgresql
+def test_postgresql_finds_the_same(postgres_url, tmp_path):
+    with open_test_database(tmp_path, postgres_url) as database:
+        there = Registrar.begin(database)
+        record_exceptions(there, there.round("vhxh", 2023, "truong-khoi"))
+        late = list_late(there, on(20), visibility=Visibility(everything=False, province_ids=("bac-kan",)))
+        assert set(map_missed_deadlines(late)) == {UNDONE, AFTER_HOURS, OVERDUE}
+        found = find_exceptions(database, ExceptionFilter(YEAR, on(20), EVERYTHING))
+        acts = [(one.kind, bool(one.undone_by)) for one in found.load_page(None).items if one.entry]
+        assert acts == [("undone", False), ("substitute", True), ("against_record", True), ("undone", False)]
+        assert [one.source for one in late].count("late_dossier") == 1
+
+
+def test_only_what_is_still_overdue_is_carried_into_the_next_year(populated):
+    late = list_late(populated, on(20) + timedelta(days=365), year=YEAR + 1)
+    assert set(map_missed_deadlines(late)) == {OVERDUE}
+
+
+def test_a_late_dossier_names_who_accepted_it(populated):
+    (one,) = (one for one in list_late(populated, on(20)) if one.source == "late_dossier")
+    assert (one.at, one.due_at, one.by, one.reason) == (on(2), on(1), populated.actor("chu-tich").name, "Bão lũ")
+
+
+def test_a_decision_that_was_signed_late_is_listed(there):
+    draft = there.database.records.get_decision("d-1")
+    there.now = draft.due_at + timedelta(days=8)  # the registrar acts five days before
+    signed_at = there.signed(draft).signed_at
+    year = draft.due_at.astimezone(HANOI).year
+    (one,) = (
+        one for one in list_late(there, there.now, year=year) if (one.chain, one.stage) == (draft.chain, draft.stage)
+    )
+    assert (one.due_at, one.ended_on) == (draft.due_at, signed_at.astimezone(HANOI).date())
+
+
+def test_a_reader_sees_only_their_province_even_with_a_unit_in_another(populated):
+    own = Visibility(everything=False, province_ids=("bac-kan",))
+    assert list_late(populated, on(20), visibility=own) == list_late(populated, on(20))
+    elsewhere = Visibility(everything=False, unit_ids=(UNDONE,), round_ids=("2023.vhxh",), province_ids=("cao-bang",))
+    for unit_id in ("", IN_TIME):
+        found = find_exceptions(populated.database, ExceptionFilter(YEAR, on(20), elsewhere, unit_id))
+        assert not any(found.count_by_kind().values())
+    assert set(map_missed_deadlines(list_late(populated, on(20), unit_id=OVERDUE))) == {OVERDUE}
+
+
+def test_pages_hold_every_exception_once_and_cost_the_same_number_of_queries(populated):
+    found = find_exceptions(populated.database, ExceptionFilter(YEAR, on(20), EVERYTHING))
+    with sent_to(populated.database.engine) as for_all:
+        whole = found.load_page(None, limit=500).items
+    with sent_to(populated.database.engine) as for_one:
+        page = found.load_page(None, limit=1)
+    paged = list(page.items)
+    while page.next_cursor:
+        page = found.load_page(None, page.next_cursor, 2)
+        paged += page.items
+    assert paged == list(whole)
+    assert len(whole) == sum(found.count_by_kind().values())
+    assert len(for_all) == len(for_one)
+
+
+def test_more_cases_cost_no_more_queries(there):
+    filters = ExceptionFilter(2023, on(20), EVERYTHING)
+
+    def count_queries():
+        with sent_to(there.database.engine) as sent:
+            find_exceptions(there.database, filters)
+        return len(sent)
+
+    count_queries()  # fills the cache of rulebooks
+    before = count_queries()
+    record_exceptions(there, there.database.records.get_round("2023.vhxh"))
+    assert count_queries() == before
+
+
+async def test_page_export_and_api_say_what_was_undone_and_by_whom(visitor, populated):
+    name, query = populated.actor("so-noi-vu").name, f"?year={YEAR}&kind=undone"
+    page = await open_as(visitor, "kiem-toan", f"/exceptions?year={AWARD_YEAR}&kind=undone")
+    export = (await visitor.get(f"/exceptions.csv?year={AWARD_YEAR}&kind=undone")).text
+    for text in (page.words, export):
+        assert f"Việc bị rút lại: Thẩm định không đạt, do {name} làm" in text
+        assert "Bấm nhầm" in text
+    items = (await visitor.get(f"/api/v1/exceptions{query}")).json()["items"]
+    assert [one["undoes"]["tag"] for one in items] == ["standing:nomination:appraised", "standing:nomination:refused"]
+    assert len(export.splitlines()) == 1 + len(items)
+    counts = (await visitor.get(f"/api/v1/exceptions/counts?year={YEAR}")).json()["counts"]
+    assert (counts["undone"], counts["against_record"], counts["substitute"]) == (2, 1, 1)
+    assert (await visitor.get("/api/v1/exceptions?cursor=x")).status_code == 400
+
+
+@pytest.mark.parametrize("kind", ["against_record", "substitute"])
+async def test_an_exception_that_was_undone_is_marked(visitor, populated, kind):
+    page = await open_as(visitor, "kiem-toan", f"/exceptions?year={AWARD_YEAR}&kind={kind}")
+    assert "Đã xem bản giấy" in page.words
+    assert f"{populated.actor('so-noi-vu').name} đã rút lại lúc" in page.words
+
+
+@pytest.mark.parametrize("login", ["so-giao-duc", "truong-khoi", "quan-tri"])
+async def test_only_the_central_offices_may_read_them(visitor, login):
+    await sign_in(visitor, login)
+    for url in ("/exceptions", "/exceptions.csv", "/api/v1/exceptions", "/api/v1/exceptions/counts"):
+        assert (await visitor.get(url)).status_code == 403
+
+
+async def test_the_audit_log_marks_an_undone_refusal_even_if_the_undo_is_filtered_out(visitor):
+    await sign_in(visitor, "kiem-toan")
+    for url in ("/history", "/history.csv"):
+        assert "đã rút lại lúc" in (await visitor.get(url, params={"act": "refused"})).text
+        assert "Việc bị rút lại: Thẩm định không đạt" in (await visitor.get(url, params={"act": "undone"})).text
+    case = await open_page(visitor, f"/nominations/2023.vhxh.{UNDONE}.{FLAG}/history")
+    assert "Việc bị rút lại: Thẩm định không đạt" in case.words
+
+
+ANSWERS = {
+    "Việc nào đã bị rút lại, do ai?": "/exceptions?kind=undone",
+    "viec nao da bi rut lai": "/exceptions?kind=undone",
+    "What was undone, and by whom?": "/exceptions?kind=undone",
+    "Hồ sơ nào quá hạn?": "/exceptions?kind=late",
+    "ho so nao cua so y te qua han nam 2024": "/exceptions?kind=late&year=2024&unit_id=so-y-te",
+    "Which cases were late?": "/exceptions?kind=late",
+    "Hồ sơ nào quá hạn mức?": "/exceptions?kind=over_allowance",
+    "Ai làm thay?": "/exceptions?kind=substitute",
+    "Ý kiến nào được ghi hộ?": "/exceptions?kind=on_paper",
+    "Hồ sơ nào thẩm định đạt khi chưa đủ căn cứ?": "/exceptions?kind=against_record",
+    "Quyết định nào đã được sửa đổi?": "/exceptions?kind=corrected",
+    "Năm 2023 có ngoại lệ nào?": "/exceptions?year=2023",
+    "Việc nào bị rút lại ngày 4/3/2026?": "/history?since=2026-03-04&until=2026-03-04&act=undone",
+    "Hồ sơ nào bị trả lại để sửa?": "/history?act=returned",
+    "Ai rút hồ sơ?": "/history?act=withdrawn",
+    "Ai ký 1?": "/history?about=signed&chain=decision:d-0",
+}
+UNIT_ANSWERS = {"Việc nào bị rút lại?": "/history?act=undone", "Hồ sơ nào quá hạn?": "/nominations?only=late"}
+
+
+def split_url(url):
+    parts = urlsplit(url)
+    return parts.path, {name: value for name, value in parse_qsl(parts.query) if name != "question"}
+
+
+@pytest.mark.parametrize(("login", "answers"), [("kiem-toan", ANSWERS), ("so-y-te", UNIT_ANSWERS)])
+async def test_a_question_leads_to_the_page_that_answers_it(visitor, login, answers):
+    await sign_in(visitor, login)
+    found = {one: (await visitor.get("/history", params={"q": one})).headers["location"] for one in answers}
+    assert {one: split_url(url) for one, url in found.items()} == {one: split_url(url) for one, url in answers.items()}
+
+
+async def test_an_english_question_is_understood_on_a_vietnamese_page(visitor):
+    page = await open_as(visitor, "kiem-toan", "/exceptions?kind=late&question=what+was+late")
+    assert "Chưa hiểu" not in page.words
+
+
+async def test_a_council_member_reads_only_entries_that_the_audit_log_shows_them(visitor):
+    await sign_in(visitor, "uy-vien-01")
+    items = (await visitor.get(f"/api/v1/exceptions?year={YEAR}")).json()["items"]
+    assert any(one["entry"] for one in items)
+    for one in items:
+        log = (await visitor.get("/api/v1/history", params={"chain": one["chain"]})).json()["items"]
+        assert one["entry"] in log if one["entry"] else log
+
+
+async def test_the_auditors_home_leads_to_the_exceptions(visitor):
+    await sign_in(visitor, "kiem-toan")
+    assert 'href="/exceptions?kind=undone"' in (await visitor.get("/tasks")).text
+
+
+@pytest.mark.parametrize(
+    ("tag", "stage", "facts", "kinds"),
+    [
+        ("decision:nomination:awarded", "in_signing", {}, set()),
+        ("decision:nomination:awarded", "in_signing", {"unmet_conditions": "[{}]"}, {"against_record"}),
+        ("unit:decision:recorded", "awaiting_unit_decision", {"unmet_conditions": "[{}]"}, {"against_record"}),
+        ("standing:complaint:answered", "refused", {"outcome": "complaint_rejected"}, set()),
+        ("standing:complaint:answered", "refused", {"outcome": "complaint_upheld"}, {"corrected"}),
+        ("standing:consultation:closed", "in_appraisal", {}, {"skipped"}),
+        ("office:higher_decision:refused", "forwarded", {}, {"on_paper"}),
+        ("office:higher_decision:refused", "awarded", {}, {"on_paper", "corrected"}),
+    ],
+)
+def test_an_act_is_listed_under_the_kinds_that_it_declares(there, tag, stage, facts, kinds):
+    case = there.proposed(there.database.records.get_round("2023.vhxh"), UNDONE, FLAG)
+    request = Withdraw(there.actor(UNDONE), "Rút")
+    step = request.validate_and_apply(case, replace(there.act(request.actor, "Rút"), at=on(1)), there.rulebook)
+    there.record_and_reload(replace(step, entry=replace(step.entry, tag=tag, stage_from=stage, facts=facts)))
+    found = find_exceptions(there.database, ExceptionFilter(YEAR, on(2), EVERYTHING)).load_page(None).items
+    listed = [one for one in found if one.entry]
+    assert {one.kind for one in listed} == kinds
+    assert all(one.details == facts and one.name == case.honoured_name for one in listed)
+
+
+def test_a_movements_name_is_read_for_its_row(populated):
+    (movement,) = populated.database.movements.list_movements()
+    with Session(populated.database.engine) as session:
+        assert read_case_names(session, [movement.chain]) == {movement.chain: "Chuyển đổi số 2026-2030"}
+
+
+@pytest.mark.parametrize("path", ["/exceptions?kind=undone&", "/history?act=undone&"])
+async def test_a_year_on_a_page_is_that_of_the_cases_and_not_that_of_the_acts(visitor, path):
+    assert "Bấm nhầm" in (await open_as(visitor, "kiem-toan", f"{path}year={AWARD_YEAR}")).words
+    assert "Bấm nhầm" not in (await open_page(visitor, f"{path}year={YEAR}")).words
+
+
+async def test_an_award_year_has_its_sittings_ballots_and_decisions(visitor):
+    log = (await open_as(visitor, "kiem-toan", f"/history?year={AWARD_YEAR}&act=signed")).words
+    assert "Quyết định 01/QĐ-UBND" in log
+    assert "Kỳ xét 2024" not in (await open_page(visitor, f"/history?year={AWARD_YEAR}&act=voted")).words
+    assert "Quyết định 01/QĐ-UBND" not in (await open_page(visitor, f"/history?year={YEAR - 2}&act=signed")).words

@@ -1,0 +1,141 @@
+"""E-mail passes a relay that has its own certificate, and the service's status says when it does not pass."""
+
+import ssl
+from contextlib import contextmanager
+from dataclasses import replace
+from datetime import UTC, date, datetime, timedelta
+
+import pytest
+from aiosmtpd.controller import Controller
+from aiosmtpd.smtp import AuthResult
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec
+
+from api.services.background.service_health import REFUSALS_IN_A_ROW, ServiceHealth
+from suyton.adapters.features.email.sender import SmtpMailer, SmtpServer
+from suyton.adapters.features.email.store import Letter
+from suyton.domain.email_preferences import EmailFrequency
+from suyton.ports import PostAway
+from suyton.process import find_free_port
+from tests.fixtures.province import settle
+from tests.fixtures.service import NO_SERVER, settings_for
+from tests.workflows.features.email.test_emails import PUBLIC, UNIT, Received, waits_for
+from workflows.connection import connect
+
+TODAY = date(2026, 3, 5)
+
+
+@pytest.fixture
+def database(sqlite_database):
+    settle(sqlite_database)
+    waits_for(sqlite_database, UNIT, "lan@example.vn")
+    return sqlite_database
+
+
+@pytest.fixture
+def certificate(tmp_path):
+    """A self-signed certificate with its key, as a newly installed Postfix has."""
+    key, name = ec.generate_private_key(ec.SECP256R1()), x509.Name.from_rfc4514_string("CN=localhost")
+    now, pem = datetime.now(UTC), serialization.Encoding.PEM
+    builder = x509.CertificateBuilder(name, name, key.public_key(), 1, now - timedelta(1), now + timedelta(1))
+    signed = builder.add_extension(x509.SubjectAlternativeName([x509.DNSName("localhost")]), False)
+    private = key.private_bytes(pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
+    file = tmp_path / "relay.pem"
+    file.write_bytes(signed.sign(key, hashes.SHA256()).public_bytes(pem) + private)
+    return file
+
+
+@contextmanager
+def run_relay(certificate=None, refusals=()):
+    """Yield a relay's port and what it receives. With a certificate it insists on STARTTLS."""
+    tls, received = None, Received(refusals=dict(refusals))
+    if certificate:
+        tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+        tls.load_cert_chain(certificate)
+    server = Controller(
+        received,
+        hostname="127.0.0.1",
+        port=find_free_port(),
+        tls_context=tls,
+        require_starttls=bool(tls),
+        authenticator=lambda *_: AuthResult(success=True),
+    )
+    server.start()
+    try:
+        yield server.port, received.letters
+    finally:
+        server.stop()
+
+
+def build_mailer(database, url, ca_file=None):
+    return SmtpMailer(database, PUBLIC, SmtpServer(url, "thidua@example.vn", ca_file))
+
+
+async def list_mail_troubles(database, tmp_path):
+    health = ServiceHealth(settings_for(tmp_path), database, await connect(NO_SERVER, lazy=True))
+    return {one.code: one.named for one in health.check_mail()}
+
+
+def test_without_a_password_mail_is_encrypted_for_any_certificate(database, certificate):
+    with run_relay(certificate) as (port, letters):
+        build_mailer(database, f"smtp://127.0.0.1:{port}").deliver(TODAY)
+    assert len(letters) == 1
+
+
+@pytest.mark.filterwarnings("ignore:Session.login_data:DeprecationWarning")  # aiosmtpd's own use of it
+async def test_a_password_goes_only_to_a_trusted_relay_and_the_status_says_so(database, certificate, tmp_path):
+    with run_relay(certificate) as (port, letters):
+        url = f"smtp://thidua:secret@localhost:{port}"
+        with pytest.raises(PostAway):
+            build_mailer(database, url).deliver(TODAY)
+        build_mailer(database, url).hurry(TODAY)  # has nothing to send, and must not end the outage
+        (reason,) = (await list_mail_troubles(database, tmp_path))["mail_away"]
+        assert "certificate verify failed" in reason
+        assert build_mailer(database, url, certificate).deliver(TODAY) == len(letters) == 1
+    assert await list_mail_troubles(database, tmp_path) == {}
+
+
+def test_with_a_ca_file_nothing_is_sent_in_clear_text_and_an_outage_ends_without_new_mail(database, certificate):
+    with run_relay() as (port, letters):
+        url = f"smtp://localhost:{port}"
+        with pytest.raises(PostAway):
+            build_mailer(database, url, certificate).deliver(TODAY)
+        assert database.letters.find_outage()
+        assert build_mailer(database, url).hurry(TODAY) == len(letters) == 0
+    assert database.letters.find_outage() is None
+
+
+async def test_the_status_names_a_relay_that_refuses_everybody_but_no_address(sqlite_database, tmp_path):
+    def record(refusal):
+        now = datetime.now(UTC)
+        sqlite_database.letters.record_sent_email(Letter(UNIT, TODAY, "", "", now, EmailFrequency.MORNING, refusal))
+
+    for _ in range(REFUSALS_IN_A_ROW):
+        assert await list_mail_troubles(sqlite_database, tmp_path) == {}
+        record("550 <lan@example.vn>: User unknown")
+    assert await list_mail_troubles(sqlite_database, tmp_path) == {"mail_refused": ("550 … User unknown",)}
+    record("")
+    assert await list_mail_troubles(sqlite_database, tmp_path) == {}
+    settings = replace(settings_for(tmp_path), smtp_url="smtp://localhost:25")
+    health = ServiceHealth(settings, sqlite_database, await connect(NO_SERVER, lazy=True))
+    assert health.count_recent_emails() == {"accepted": 1, "refused": REFUSALS_IN_A_ROW}
+
+
+@pytest.mark.parametrize(
+    ("refusal", "is_servers_fault"),
+    [
+        ("554 5.7.1 <lan@example.vn>: Relay access denied", True),
+        ("550 relay not permitted", True),
+        ("550 5.7.54 SMTP; Unable to relay recipient in non-accepted domain", True),
+        ("530 Authentication required", True),
+        ("550 5.1.1 <lan@example.vn>: User unknown in relay recipient table", False),
+    ],
+)
+async def test_a_refusal_to_relay_shows_at_once_and_loses_no_news(database, tmp_path, refusal, is_servers_fault):
+    with run_relay(refusals={"lan@example.vn": refusal}) as (port, _):
+        assert build_mailer(database, f"smtp://127.0.0.1:{port}").deliver(TODAY) == 0
+    assert ("mail_refused" in await list_mail_troubles(database, tmp_path)) is is_servers_fault
+    with run_relay() as (port, _):
+        assert build_mailer(database, f"smtp://127.0.0.1:{port}").deliver(TODAY + timedelta(1)) == is_servers_fault
+    assert await list_mail_troubles(database, tmp_path) == {}

@@ -1,0 +1,111 @@
+"""An import of earlier awards outlives its worker, and writes each batch once."""
+
+from datetime import UTC, datetime
+from io import BytesIO
+from threading import Event
+
+import pytest
+from sqlalchemy import func, select, update
+
+from api.features.history_import.starter import HistoryImportStarter
+from suyton.adapters.features.history_import.store import encode_batches
+from suyton.adapters.persistence.nomination_queries import EVERYTHING
+from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
+from suyton.demo.earlier_years import invent_history
+from suyton.domain.features.history_import import plan as history_plan
+from suyton.domain.procedure import Act
+from tests.factories.held_files import HeldFiles
+from tests.factories.history_imports import finish_running_imports
+from tests.fixtures.province import actor, province_file, settle
+from tests.support.invariants import list_violations
+from tests.support.plain_papers import plain_paperwork
+from tests.support.waiting import until
+from worker import build_worker
+from workflows.base import options
+
+BATCHES = 6
+
+
+@pytest.fixture(autouse=True)
+def one_record_per_batch(monkeypatch):
+    monkeypatch.setattr(history_plan, "ROWS_PER_BATCH", 1)
+
+
+def start_import(database, store, import_id):
+    """Start an import of three units with one person each, and return the number of its facts."""
+    demo, imports = province_file(), database.history_imports
+    rows = invent_history(demo.units[:3], 2022, 1)
+    plan = imports.plan_import(rows, demo.province.standing_body_id, range(2020, 2023))
+    file = store.put(BytesIO(b"list"), "text/csv", "list.csv", "history_list")
+    act = Act(import_id, actor("so-noi-vu"), datetime.now(UTC))
+    imports.start_import(import_id, demo.province, file, encode_batches(plan.changes), store, act)
+    return sum(len(row.facts) for row in rows)
+
+
+def count_rows(database, row, *conditions):
+    with database.engine.connect() as connection:
+        return connection.scalar(select(func.count()).select_from(row).where(*conditions))
+
+
+async def test_another_worker_finishes_an_import_and_its_undo(dev_server, sqlite_database, monkeypatch):
+    database, store, client, queue = sqlite_database, HeldFiles(), dev_server.client, "history-restart"
+    settle(database)
+    facts, imports = start_import(database, store, "h-restart"), database.history_imports
+    monkeypatch.setattr("api.features.history_import.starter.TASK_QUEUE", queue)
+    monkeypatch.setattr(options, "HISTORY_BATCHES_PER_RUN", 3)
+    starter, import_batch, stopped = HistoryImportStarter(imports, client), imports.import_batch, Event()
+
+    def lose_answers_from_second_batch(import_id, batch, documents):
+        due = import_batch(import_id, batch, documents)
+        if batch == 1:
+            stopped.set()
+            raise ConnectionError("written, but Temporal never hears of it")
+        return due
+
+    with monkeypatch.context() as patch:
+        patch.setattr(imports, "import_batch", lose_answers_from_second_batch)
+        async with build_worker(client, database, plain_paperwork(store), task_queue=queue, cached_cases=0):
+            await starter.run_once()
+            await until(stopped.is_set)
+    assert imports.get_progress("h-restart").next_batch == 2
+
+    async with build_worker(client, database, plain_paperwork(store), task_queue=queue):
+        await starter.run_once()
+        handle = client.get_workflow_handle("history_import:h-restart")
+        await handle.result()
+        done = imports.get_progress("h-restart")
+        assert (done.case.stage, done.facts_added, count_rows(database, FactRow)) == ("history_imported", facts, facts)
+        [started, *_] = (await handle.fetch_history()).events
+        assert started.workflow_execution_started_event_attributes.continued_execution_run_id
+
+        imports.start_undo("h-restart", "Gửi nhầm", actor("so-noi-vu"), "undo", datetime.now(UTC))
+        await starter.run_once()
+        await client.get_workflow_handle("history_import:h-restart:undo").result()
+    assert count_rows(database, FactRow, FactRow.standing != "struck") == 0
+
+
+def test_an_import_is_undone_halfway_and_late_batches_write_nothing(database):
+    store, imports = HeldFiles(), database.history_imports
+    settle(database)
+    start_import(database, store, "h-1")
+    assert [imports.import_batch("h-1", number, store) for number in (0, 0, 4, 1)] == [1, 1, 1, 2]
+    imports.start_undo("h-1", "Gửi nhầm", actor("so-noi-vu"), "undo", datetime.now(UTC))
+    assert imports.import_batch("h-1", 2, store) is None
+    finish_running_imports(database, store)
+    undone = imports.get_progress("h-1")
+    assert (undone.next_batch, undone.records_created, undone.records_removed) == (BATCHES, 1, 1)
+    assert count_rows(database, SubjectRow, SubjectRow.id != SubjectRow.unit_id) == 0
+
+    facts = start_import(database, store, "h-2")
+    finish_running_imports(database, store)
+    assert count_rows(database, FactRow, FactRow.standing == "confirmed") == facts
+    unit = database.subject_records.record(province_file().units[0].id)
+    assert (len(unit.member_honours), unit.known_years) == (10, {2020, 2021, 2022})
+    assert sum(imports.count_imported_awards(2022, EVERYTHING).values()) == BATCHES
+    assert imports.list_records_to_review(imports.get_progress("h-2").case, 0, 9) == []
+    assert list(database.verifications.verify_log_and_record_heads(store)) == []
+
+    assert list_violations(database) == []
+    with database.engine.begin() as connection:
+        connection.execute(update(FactRow).filter_by(source="history_import:h-1").values(standing="confirmed"))
+    assert [violation.subject for violation in list_violations(database)] == ["history_import:h-1"]

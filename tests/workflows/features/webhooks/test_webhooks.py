@@ -1,0 +1,246 @@
+"""Whatever a receiver does, it gets every event at least once, and those of one case in their order."""
+
+from collections.abc import AsyncIterator
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime, timedelta
+from functools import partial
+from uuid import uuid4
+
+import pytest
+from standardwebhooks import Webhook
+from temporalio.client import WorkflowHandle
+from temporalio.service import RPCError
+from temporalio.testing import WorkflowEnvironment
+
+from suyton.adapters import outbound_http
+from suyton.adapters.features.webhooks import store as subscriptions
+from suyton.adapters.features.webhooks.sender import HttpWebhookSender, add_new_webhook_key_pair, list_hmac_secrets
+from suyton.adapters.features.webhooks.store import Unsent
+from suyton.adapters.outbound_http import PublicSender
+from suyton.adapters.payloads.cipher import Secrets
+from suyton.adapters.payloads.keys import PayloadKeys
+from suyton.adapters.persistence.database import Database
+from suyton.domain.authority import Role
+from suyton.domain.features.webhooks.model import ChangeKey, OnSubscription, SendAgain, Subscribe, Subscription
+from suyton.ports import SendResult
+from tests.adapters.persistence import samples
+from tests.factories.held_files import HeldFiles
+from tests.factories.history_imports import finish_running_imports
+from tests.fixtures.browser import served
+from tests.fixtures.province import rule_packs, settle
+from tests.support.plain_papers import plain_paperwork
+from tests.support.receiver import Receiver
+from tests.support.waiting import until
+from tests.workflows.features.history_import.test_history_import import start_import
+from worker import build_worker
+from workflows.features.webhooks import SubscriptionWorkflow
+
+CLOSING = Secrets(PayloadKeys({"k1": b"1" * 32}))
+ADMINISTRATOR = samples.someone("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
+
+
+@dataclass
+class Subscribed:
+    """A province whose administrator has subscribed a receiver."""
+
+    database: Database
+    receiver: Receiver
+    case: Subscription
+    running: WorkflowHandle[SubscriptionWorkflow, None]
+
+    def do(self, request: OnSubscription) -> None:
+        """What the administrator does."""
+        rulebook, now = rule_packs().packs()[-1], datetime.now(UTC)
+        self.database.subscriptions.apply_request(self.case, request, uuid4().hex, now, rulebook)
+
+    async def refused(self) -> Unsent:
+        """The first event that its receiver has not taken."""
+        unsent = partial(self.database.subscriptions.list_undelivered_events, self.case.id)
+        return await until(lambda: next((one for one in unsent().items if one.answer), None))
+
+    @property
+    def now(self) -> Subscription:
+        return self.database.subscriptions.get_subscription(self.case.id)
+
+    def happens(self, unit_id: str) -> str:
+        return happens(self.database, unit_id)
+
+
+def happens(database: Database, unit_id: str) -> str:
+    """Two acts on one case, which is named."""
+    return samples.send_back(database, samples.propose(database, unit_id)).chain
+
+
+@pytest.fixture
+async def subscribed(dev_server: WorkflowEnvironment, sqlite_database: Database) -> AsyncIterator[Subscribed]:
+    settle(sqlite_database)
+    client, queue, receiver = dev_server.client, f"webhooks-{uuid4().hex}", Receiver()
+    sender = HttpWebhookSender(sqlite_database, "https://thidua.example.vn", PublicSender(inside=True), CLOSING)
+    worker = build_worker(client, sqlite_database, plain_paperwork(), courier=sender, task_queue=queue)
+    async with served(receiver.app) as url, worker:
+        request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url), CLOSING)
+        case = request.build_subscription(f"s-{uuid4().hex[:10]}", "bac-kan", datetime.now(UTC))
+        running = await client.start_workflow(SubscriptionWorkflow.run, case.id, id=case.chain, task_queue=queue)
+        province = Subscribed(sqlite_database, receiver, case, running)
+        province.do(request)
+        yield province
+        with suppress(RPCError):  # it has ended by itself
+            await running.terminate()
+
+
+async def test_a_receiver_is_notified_once_it_has_shown_that_it_holds_the_key(subscribed):
+    subscribed.receiver.learn(subscribed.now)
+    await subscribed.receiver.has(subscribed.happens("so-y-te"), 2)
+    subscribed.receiver.check_order()
+    assert subscribed.now.stage == "live"
+
+
+async def test_a_receiver_may_know_a_shared_secret_alone(subscribed):
+    """As the libraries of most languages do: `v1` of Standard Webhooks."""
+    stored = subscribed.database.subscriptions.get_delivery_state(subscribed.case.id)
+    (secret,) = list_hmac_secrets(stored, CLOSING, datetime.now(UTC))
+    subscribed.receiver.known = Webhook(secret)
+    await subscribed.receiver.has(subscribed.happens("so-y-te"), 2)
+
+
+@pytest.fixture
+def soon(monkeypatch: pytest.MonkeyPatch) -> None:
+    """What failed is tried again after a second, and then for as long as it takes."""
+    monkeypatch.setattr(subscriptions, "RETRY_DELAYS", (timedelta(seconds=1),) * 100)
+
+
+async def test_a_receiver_that_fails_on_one_case_gets_the_others_meanwhile(subscribed, soon):
+    receiver = subscribed.receiver
+    receiver.learn(subscribed.now)
+    receiver.mood = lambda event: 500 if "so-y-te" in event["case"] else 204
+    faulty, well = subscribed.happens("so-y-te"), subscribed.happens("ban-dan-toc")
+    await receiver.has(well, 2)
+    assert (await subscribed.refused()).answer == "500"
+    held_up = subscribed.database.subscriptions.list_undelivered_events(subscribed.case.id).items
+    assert [one.chain for one in held_up] == [faulty] * 2
+
+    receiver.mood = lambda event: 204
+    await receiver.has(faulty, 2)
+    receiver.check_order()
+
+
+async def test_a_receiver_that_lost_its_key_gets_all_once_it_has_the_new_one(subscribed, soon):
+    receiver = subscribed.receiver
+    receiver.learn(subscribed.now)
+    await receiver.has(subscribed.happens("so-y-te"), 2)
+
+    subscribed.do(add_new_webhook_key_pair(ChangeKey(ADMINISTRATOR), CLOSING))
+    # For a week the key of before will do.
+    await receiver.has(subscribed.happens("so-tu-phap"), 2)
+
+    receiver.known = None
+    missed = subscribed.happens("ban-dan-toc")
+    assert (await subscribed.refused()).answer == "401"
+    receiver.learn(subscribed.now)
+    subscribed.do(SendAgain(ADMINISTRATOR))
+    await receiver.has(missed, 2)
+    receiver.check_order()
+
+
+async def test_a_receiver_that_is_slow_or_unavailable_misses_nothing(subscribed, soon, monkeypatch):
+    receiver = subscribed.receiver
+    receiver.learn(subscribed.now)
+    await receiver.has(subscribed.case.chain, 1)
+    monkeypatch.setattr(outbound_http, "TIMEOUT_SECONDS", 1)
+    receiver.pause = 3
+    late = subscribed.happens("so-y-te")
+    assert (await subscribed.refused()).answer == "slow"
+    receiver.pause = 0
+    monkeypatch.setattr(outbound_http, "TIMEOUT_SECONDS", 20)
+    await receiver.has(late, 2)
+    receiver.check_order()
+
+
+async def test_a_receiver_that_wants_no_more_is_left_alone(subscribed):
+    subscribed.receiver.learn(subscribed.now)
+    subscribed.receiver.mood = lambda event: 410
+    subscribed.happens("so-y-te")
+    await subscribed.running.result()
+    assert subscribed.now.is_closed
+    assert len(subscribed.receiver.seen) == 1
+    assert list(subscribed.database.records.find_broken_audit_links()) == []
+
+
+async def test_a_receiver_gets_what_it_chose_when_it_wants_to_by_a_key_that_nobody_reads(sqlite_database):
+    settle(sqlite_database)
+    subscription_store, receiver = sqlite_database.subscriptions, Receiver()
+    rulebook, now = rule_packs().packs()[-1], datetime.now(UTC)
+    async with served(receiver.app) as url:
+        request = Subscribe(ADMINISTRATOR, "Văn thư", url, ("unit:nomination:proposed",))
+        request = add_new_webhook_key_pair(request, CLOSING)
+        case = request.build_subscription("s-choosy", "bac-kan", now)
+        subscription_store.apply_request(case, request, "subscribe", now, rulebook)
+        receiver.learn(subscription_store.get_subscription(case.id))
+
+        async def sent(cipher: Secrets = CLOSING) -> SendResult:
+            sender = HttpWebhookSender(sqlite_database, "https://t.vn", PublicSender(inside=True), cipher)
+            while (came := await sender.send(case.id)) is SendResult.SOME:
+                pass
+            return came
+
+        happens(sqlite_database, "so-y-te")
+        await sent()
+        assert [one["type"] for one in receiver.taken] == ["unit:nomination:proposed"]
+
+        receiver.mood, receiver.rest = lambda event: 429, "7200"
+        late = happens(sqlite_database, "ban-dan-toc")
+        await sent()
+        receiver.mood = lambda event: 204
+        happens(sqlite_database, "so-tu-phap")
+        await sent()
+        assert len(receiver.seen) == 2, "it asked to be left in peace"
+        (waiting,) = subscription_store.list_undelivered_events(case.id).items
+        assert waiting.due_at is not None
+        assert waiting.due_at > now + timedelta(hours=2)
+
+        subscription_store.apply_request(case, SendAgain(ADMINISTRATOR), "again", datetime.now(UTC), rulebook)
+        await sent(Secrets(PayloadKeys({"k2": b"2" * 32, "k1": b"1" * 32})))
+        assert [one["case"] for one in receiver.taken][1] == late
+        assert len(receiver.taken) == 3
+
+        happens(sqlite_database, "so-tai-chinh")
+        await sent(Secrets(PayloadKeys({"k3": b"3" * 32})))
+        (unsigned,) = subscription_store.list_undelivered_events(case.id).items
+        assert unsigned.answer == "401", "nothing signs once the key file is lost"
+    (signing_key,) = subscription_store.get_delivery_state(case.id).signing_keys.values()
+    assert signing_key.startswith("k2 "), "the payload key of before may leave its file"
+    assert "whsk_" not in f"{signing_key}{subscription_store.get_subscription(case.id)}"
+
+
+async def test_whoever_holds_no_key_is_sent_nothing(subscribed):
+    """Anybody may enter somebody else's URL."""
+    subscribed.receiver.learn(replace(subscribed.now, id="s-another"))
+    subscribed.happens("so-y-te")
+    attempt = await subscribed.refused()
+    assert (attempt.place, attempt.answer) == (0, "unproved")
+    assert subscribed.receiver.seen == []
+
+
+@pytest.mark.parametrize(
+    ("types", "expected"),
+    [
+        ((), ["standing:history:started", "process:history:finished"]),
+        (("process:history:added",), ["process:history:added"] * 6),
+    ],
+)
+async def test_an_import_is_announced_for_each_record_only_on_request(sqlite_database, types, expected):
+    settle(sqlite_database)
+    subscription_store, receiver, store = sqlite_database.subscriptions, Receiver(), HeldFiles()
+    now = datetime.now(UTC)
+    async with served(receiver.app) as url:
+        request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url, types), CLOSING)
+        case = request.build_subscription("s-imports", "bac-kan", now)
+        subscription_store.apply_request(case, request, "subscribe", now, rule_packs().packs()[-1])
+        receiver.learn(subscription_store.get_subscription(case.id))
+        start_import(sqlite_database, store, "h-1")
+        finish_running_imports(sqlite_database, store)
+        sender = HttpWebhookSender(sqlite_database, "https://t.vn", PublicSender(inside=True), CLOSING)
+        while await sender.send(case.id) is SendResult.SOME:
+            pass
+    assert [one["type"] for one in receiver.taken if ":history:" in one["type"]] == expected

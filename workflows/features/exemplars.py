@@ -1,0 +1,17 @@
+"""The workflow that reminds units of their own deadline for applying an exemplary model."""
+
+from temporalio import workflow
+
+from activities.features.exemplars import ReminderActivities
+from workflows.base import options
+
+
+@workflow.defn
+class RemindersWorkflow:
+    """Creates one morning's reminders. Scheduled in `workflows/schedules.py`."""
+
+    @workflow.run
+    async def run(self) -> None:
+        await workflow.execute_activity_method(
+            ReminderActivities.remind_of_uptakes, workflow.now(), **options.LONG_ACTIVITY_OPTIONS
+        )

@@ -1,0 +1,30 @@
+"""The workflow that reports the progress of dossiers to the public-service portal."""
+
+from temporalio import workflow
+
+from activities.features.portal import PortalActivities
+from workflows.base import options
+
+
+@workflow.defn
+class PortalWorkflow:
+    """Reports the audit entries added since the last run. Scheduled in `workflows/schedules.py`.
+
+    It returns the audit log position that it reached, and the next run starts from that last
+    completion result. While the portal is unavailable this run waits and no other starts, so
+    nothing is skipped or reordered. A dossier that the portal rejects goes to a backlog and is
+    retried later.
+    """
+
+    @workflow.run
+    async def run(self) -> int:
+        reported = workflow.get_last_completion_result(int) or 0
+        while True:
+            reached = await workflow.execute_activity_method(
+                PortalActivities.tell_portal, reported, **options.PORTAL_ACTIVITY_OPTIONS
+            )
+            if reached == reported:
+                return reported
+            reported = reached
+            if workflow.info().is_continue_as_new_suggested():
+                return reported
