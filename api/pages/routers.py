@@ -17,7 +17,7 @@ from api.pages import movements, paper_counts, sittings
 from api.pages.accounts import accounts, invitations, passkeys, sign_in
 from api.pages.admin import certificates, province_papers, province_signing, provinces, rules, service_health, units
 from api.pages.base import bulk_acts
-from api.pages.decisions import citations, decisions, papers, signing, signing_trials
+from api.pages.decisions import citations, decision_list, decisions, drafting, papers, signing, signing_trials
 from api.pages.history import history, recent, search
 from api.pages.home import api_docs, demo, home, live_events, personal
 from api.pages.nominations import (
@@ -77,7 +77,9 @@ ROUTERS = (
     sittings.router,
     signing_trials.router,
     signing.router,
-    decisions.files_router,
+    decision_list.files_router,
+    decision_list.router,
+    drafting.router,
     decisions.router,
     citations.router,
     history.router,

@@ -21,6 +21,7 @@ from api.web.openapi import build_list_route_openapi_args, build_route_openapi_a
 from api.web.routing import create_json_router
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.units.organisation import Bloc, Council, Province
+from suyton.domain.units.own_rule_requests import OWN_RULE_REQUESTS
 from suyton.domain.units.province_settings import REQUESTS, FoundProvince
 
 organisation_router = create_json_router(tags=["organisation"])
@@ -115,7 +116,7 @@ def get_provincial_rules(province_id: str, caller: SignedIn, container: AppConta
 add_case_creation_route(
     provinces_router, FoundProvince, "NewProvince", service=lambda acts: acts.province.create_province, location=""
 )
-add_act_routes(provinces_router, REQUESTS)
+add_act_routes(provinces_router, (*REQUESTS, *OWN_RULE_REQUESTS))
 
 
 @organisation_router.get("/blocs", name="blocs", **build_list_route_openapi_args("The blocs", examples.BLOC))

@@ -93,51 +93,17 @@ class Container:
         cls, settings: Settings, database: Database, paperwork: Paperwork, rulebooks: Rulebooks, client: Client
     ) -> Self:
         repairs = WorkflowRepairer(client, database, rulebooks)
-        relay = TurnoutRelay(database.outbox, client, repairs.restart_if_lost)
         file_access = FileAccess(paperwork.store, database)
         uploads = build_upload_service(settings, paperwork.store)
         wording = Wording.load().copy_with_extra_terms(collect_award_labels(rulebooks.packs()))
-        papers = PaperSources(
-            database.records,
-            database.subject_records,
-            rulebooks,
-            TypstRenderer(settings.templates_dir),
-            paperwork.papers,
-            WordDraftRenderer(settings.templates_dir),
-            IssuingOffices(settings.templates_dir, database.centres.find_province_and_settings),
-            paperwork.store,
-            wording,
-            database.register.recipients_on,
-            database.accounts,
-            settings.public_url,
-            database.paper_entries,
-            database.personal,
-        )
-        subscription_starter = SubscriptionStarter(database.subscriptions, client)
-        triggers = relay.trigger_run_now, subscription_starter.trigger_run_now
+        papers = _build_paper_sources(settings, database, paperwork, rulebooks, wording)
         secrets = Secrets(read_payload_keys(settings))
         uploaded_folder = MirroredFiles(paperwork.store, database.centres.list_uploaded_files).sync_folder
-        trust = TrustFolder(settings.trust_dir, uploaded_folder, database.revocations)
-        binder = CertificateBinder(trust, database.certificates, database.revocations)
-        refresher = RevocationRefresher(trust, database)
         examiner = SandboxedExaminer(settings.trust_dir, uploaded_folder, database.revocations)
-        acts = Acts(
-            client,
-            database,
-            paperwork,
-            rulebooks,
-            file_access,
-            repairs,
-            papers,
-            *triggers,
-            secrets,
-            binder,
-            trust,
-            refresher.trigger_run_now,
+        trust = TrustFolder(settings.trust_dir, uploaded_folder, database.revocations)
+        acts, woken_by_acts = _build_acts(
+            client, database, paperwork, rulebooks, file_access, repairs, papers, secrets, trust
         )
-        lost_updates = LostUpdateRecovery(database.records, client, repairs.restart_if_lost)
-        draft_refresher = DraftTaskRefresher(database.laid_drafts)
-        departures = DepartureWatch(database.records, client)
         changes = ChangeWatcher(database.watching)
         audit_log_watcher = AuditLogWatcher(database.order)
         portal_intake = PortalIntake(PortalConfig.from_settings(settings), acts, database, uploads, wording)
@@ -162,19 +128,14 @@ class Container:
             audit_log_watcher=audit_log_watcher,
             health=health,
             background_tasks=(
-                *(
-                    relay,
-                    subscription_starter,
-                    lost_updates,
-                    draft_refresher,
-                    departures,
-                    changes,
-                    audit_log_watcher,
-                    portal_intake,
-                ),
+                *woken_by_acts,
+                LostUpdateRecovery(database.records, client, repairs.restart_if_lost),
+                DraftTaskRefresher(database.laid_drafts),
+                DepartureWatch(database.records, client),
+                changes,
+                audit_log_watcher,
+                portal_intake,
                 AwardLabelRefresher(wording, database, rulebooks),
-                acts.history.starter,
-                refresher,
                 health,
                 AdministratorNotifier(health, database.jobs),
             ),
@@ -209,6 +170,61 @@ class Container:
         """End event streams and long polls, so that the server can shut down."""
         self.changes.close_streams()
         self.audit_log_watcher.release_waiters()
+
+
+def _build_paper_sources(
+    settings: Settings, database: Database, paperwork: Paperwork, rulebooks: Rulebooks, wording: Wording
+) -> PaperSources:
+    return PaperSources(
+        database.records,
+        database.subject_records,
+        rulebooks,
+        TypstRenderer(settings.templates_dir),
+        paperwork.papers,
+        WordDraftRenderer(settings.templates_dir),
+        IssuingOffices(settings.templates_dir, database.centres.find_province_and_settings),
+        paperwork.store,
+        wording,
+        database.register.recipients_on,
+        database.accounts,
+        settings.public_url,
+        database.paper_entries,
+        database.personal,
+    )
+
+
+def _build_acts(
+    client: Client,
+    database: Database,
+    paperwork: Paperwork,
+    rulebooks: Rulebooks,
+    file_access: FileAccess,
+    repairs: WorkflowRepairer,
+    papers: PaperSources,
+    secrets: Secrets,
+    trust: TrustFolder,
+) -> tuple[Acts, tuple[PeriodicTask, ...]]:
+    """Build the services that perform acts, and the background tasks that they wake."""
+    relay = TurnoutRelay(database.outbox, client, repairs.restart_if_lost)
+    subscription_starter = SubscriptionStarter(database.subscriptions, client)
+    triggers = relay.trigger_run_now, subscription_starter.trigger_run_now
+    binder = CertificateBinder(trust, database.certificates, database.revocations)
+    refresher = RevocationRefresher(trust, database)
+    acts = Acts(
+        client,
+        database,
+        paperwork,
+        rulebooks,
+        file_access,
+        repairs,
+        papers,
+        *triggers,
+        secrets,
+        binder,
+        trust,
+        refresher.trigger_run_now,
+    )
+    return acts, (relay, subscription_starter, acts.history.starter, refresher)
 
 
 def get_app_container(request: Request) -> Container:

@@ -16,6 +16,7 @@ from pathlib import Path
 import click
 import uvicorn
 import uvloop
+from fastapi import FastAPI
 from temporalio.service import RPCError
 
 from api.app import create_app, warm_up
@@ -139,24 +140,29 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
             client=client,
             demonstration=describe_demonstration(demonstration),
         )
-        config = uvicorn.Config(
-            app, options.host, options.port, log_config=None, access_log=False, timeout_keep_alive=KEEP_ALIVE_SECONDS
-        )
-        server = ApiServer(config)
-        await server.start()
-        stack.push_async_callback(server.stop)
-        warming = asyncio.create_task(warm_up(app))
-        stack.callback(warming.cancel)
-        repairing = asyncio.create_task(_restart_lost_workflows(app.state.container.repairs))
-        stack.callback(repairing.cancel)
-        # Open event streams would keep the server from shutting down.
-        stack.callback(app.state.container.close_streams)
+        server = await _start_api(stack, app, options)
         pages = _build_page_urls(options, temporal, is_encrypted=keys is not None)
         if demonstration:
             print_intro = partial(_play_story_and_print_guide, options, instance, pages, demonstration, stop.is_set)
         else:
             print_intro = partial(_print_first_run_help, options, pages, database)
         return await _serve_until_stopped(stop, options, print_intro, {"worker": working, "api": server.serving})
+
+
+async def _start_api(stack: contextlib.AsyncExitStack, app: FastAPI, options: ServeOptions) -> "ApiServer":
+    config = uvicorn.Config(
+        app, options.host, options.port, log_config=None, access_log=False, timeout_keep_alive=KEEP_ALIVE_SECONDS
+    )
+    server = ApiServer(config)
+    await server.start()
+    stack.push_async_callback(server.stop)
+    warming = asyncio.create_task(warm_up(app))
+    stack.callback(warming.cancel)
+    repairing = asyncio.create_task(_restart_lost_workflows(app.state.container.repairs))
+    stack.callback(repairing.cancel)
+    # Open event streams would keep the server from shutting down.
+    stack.callback(app.state.container.close_streams)
+    return server
 
 
 async def _serve_until_stopped(

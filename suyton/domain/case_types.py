@@ -17,7 +17,8 @@ from suyton.domain.procedure import Procedure
 from suyton.domain.record import fact_acts, linking
 from suyton.domain.round import procedure as round_procedure
 from suyton.domain.sitting import procedure as sitting_procedure
-from suyton.domain.units import blocs, changes, province_settings
+from suyton.domain.units import blocs, changes
+from suyton.domain.units import province_procedure as units_province_procedure
 
 
 @dataclass(frozen=True)
@@ -48,7 +49,7 @@ CASE_TYPES = {
     "history_import": CaseType((history_import.PROCEDURE,), "/history-imports/{}"),
     "unit": CaseType((changes.PROCEDURE,), "/units/{}", "ban-dan-toc"),
     "bloc": CaseType((blocs.PROCEDURE,), "/blocs/{}", "vhxh"),
-    "province": CaseType((province_settings.PROCEDURE,), "/provinces/{}", "bac-kan"),
+    "province": CaseType((units_province_procedure.PROCEDURE,), "/provinces/{}", "bac-kan"),
     "account": CaseType((person.PROCEDURE,), "/people/{}", "van-thu"),
     "assignment": CaseType((assignment.PROCEDURE,), "/assignments#{}"),
     "certificate": CaseType((certificates.PROCEDURE,)),

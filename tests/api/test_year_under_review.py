@@ -14,7 +14,7 @@ from suyton.domain.rules.allowance import AllowanceScope, IfExceeded
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.units.organisation import BlocYear
-from suyton.domain.units.province_settings import SetAllowance
+from suyton.domain.units.own_rule_requests import SetAllowance
 from tests.api.callers import MERIT, fresh_key, sign_in_client
 from tests.factories.people_office import PeopleOffice
 from tests.fixtures.province import rule_packs

@@ -26,7 +26,7 @@ from suyton.domain.record.record import Fact
 from suyton.domain.rules.allowance import IfExceeded
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
-from suyton.domain.units.province_settings import SetAllowance
+from suyton.domain.units.own_rule_requests import SetAllowance
 from tests.factories.blanks import MERIT, blank_nomination, pack_of
 from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports

@@ -13,7 +13,7 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.redaction import redact_for_other_units
 from suyton.domain.procedure import Change
 from suyton.domain.rules.terms import SubjectKind
-from suyton.domain.units.province_settings import SetAward
+from suyton.domain.units.own_rule_requests import SetAward
 from tests.api.callers import code, sign_in_client
 from tests.factories.registrar import PAPER
 from tests.pages.features.history_import.test_history_import import Site, paste

@@ -190,6 +190,11 @@ class HistoryFormat:
                 ),
                 shown_under="award",
             ),
+            *self._list_initiative_columns(),
+        ]
+
+    def _list_initiative_columns(self) -> list[Column]:
+        return [
             Column(
                 "initiative",
                 self._heading("initiative"),

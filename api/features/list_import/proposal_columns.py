@@ -1,7 +1,7 @@
 """The columns of a list of proposals, and the ways in which offices write them."""
 
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import date
 from functools import partial
@@ -184,6 +184,21 @@ def list_proposal_columns(
         ),
         Column("initiatives", ctx.say("list.initiatives"), 40, shown_under="summary"),
         Column("ground_id", ctx.say("list.ground_id"), 44, grounds, shown_under="award_id"),
+        *_list_particulars_columns(ctx, rules, label),
+    ]
+    has_people = any(SubjectKind.INDIVIDUAL in rule.subjects for rule in rules)
+    is_used = dict.fromkeys((*INDIVIDUAL_ONLY_FIELDS, "occupation"), has_people) | {
+        "initiatives": any(rule.asks_for_initiatives(kind) for rule in rules),
+        "ground_id": bool(grounds),
+        "state_order": any(map(requires_state_order, rules)),
+    }
+    return [column for column in columns if is_used.get(column.id, True)]
+
+
+def _list_particulars_columns(
+    ctx: ImportContext, rules: Collection[AwardRule], label: Callable[[str, Iterable[str]], dict[str, str]]
+) -> list[Column]:
+    return [
         build_honorific_column(ctx, label("honorific", Honorific), NAME),
         Column("post", ctx.say("field.post"), 24, clues=POST_CLUES, shown_under=NAME),
         Column(
@@ -214,13 +229,6 @@ def list_proposal_columns(
             asks_if_empty=True,
         ),
     ]
-    has_people = any(SubjectKind.INDIVIDUAL in rule.subjects for rule in rules)
-    is_used = dict.fromkeys((*INDIVIDUAL_ONLY_FIELDS, "occupation"), has_people) | {
-        "initiatives": any(rule.asks_for_initiatives(kind) for rule in rules),
-        "ground_id": bool(grounds),
-        "state_order": any(map(requires_state_order, rules)),
-    }
-    return [column for column in columns if is_used.get(column.id, True)]
 
 
 def build_proposal_spreadsheet_format(

@@ -231,9 +231,6 @@ def prepare_proposal_import(
 
     def plan(filled: FilledList) -> ListPlan:
         faults = _find_count_or_achievement_errors(offer, shared, filled.rows) if source.is_given else []
-        listed: dict[str, ListedProposal] = {}
-        rows_by_id: dict[str, ListEntry] = {}
-        results_by_id: dict[str, RowResult] = {}
         rows = [] if faults else filled.rows
         results = {position: RowResult() for position in range(len(rows))}
         typed = [_find_row_errors(row) or _read_row_nominee(ctx, offer, awards, shared, row) for row in rows]
@@ -241,38 +238,8 @@ def prepare_proposal_import(
         nominees = [nominee for nominee in typed if isinstance(nominee, TypedNominee)]
         matcher = RowMatcher(ctx, finder, nominees, mapping.answers.get(SAME_AS, {}))
         grounds = ListGrounds(ctx, mapping.answers.get(GROUND, {}), dossier)
-        for row, nominee, result in zip(rows, typed, results.values(), strict=True):
-            if isinstance(nominee, list):
-                faults += nominee
-                continue
-            asked = len(matcher.questions)
-            candidature = matcher.match_row(nominee)
-            result.similar_names = list(matcher.questions)[asked:]
-            if not candidature:
-                continue
-            choose_ground = partial(grounds.choose_ground, result)
-            found = _parse_proposal_row(ctx, offer, awards[candidature.award_id], candidature, row, choose_ground)
-            if isinstance(found, list):
-                faults += found
-            elif listed.setdefault(found.candidature.nomination_id, found) is not found:
-                first = rows_by_id[found.candidature.nomination_id].places["subject_name"]
-                name = found.candidature.subject_name or ctx.name_lookup.get_unit_name(offer.unit_id)
-                faults.append(row.build_cell_error("subject_name", "fault.listed_twice", name=name, first=first))
-            else:
-                rows_by_id[found.candidature.nomination_id], results_by_id[found.candidature.nomination_id] = (
-                    row,
-                    result,
-                )
-                result.is_known = found.answer is None
-                result.note = (
-                    ctx.get_label("answer", found.answer) if found.answer else ctx.say("page.proposal_list.there")
-                )
-        labels = label_nominees([proposal.candidature for proposal in listed.values()])
-        listed = {
-            id_: replace(proposal, label=labels[proposal.candidature.subject_id]) for id_, proposal in listed.items()
-        }
-        for id_ in (id_ for id_, one in listed.items() if one.label != one.candidature.subject_name):
-            results_by_id[id_].note = f"{ctx.say('list.has_namesake')} {results_by_id[id_].note}"
+        read = zip(rows, typed, results.values(), strict=True)
+        listed, rows_by_id = _read_proposals(ctx, offer, awards, read, matcher, grounds, faults)
         places = ListAllowances.count(ctx, [one.draft for one in listed.values() if one.draft], allowance_reason)
         for id_, refusal in places.list_refusals():
             faults.append(convert_refusal_to_cell_error(ctx, rows_by_id[id_], "subject_name", refusal))
@@ -294,6 +261,50 @@ def prepare_proposal_import(
 
     list_format = build_proposal_spreadsheet_format(ctx, offer.unit_id, awards, offer.kind, mapping)
     return ListImport("proposals", offer.unit_id, source, mapping, list_format, plan)
+
+
+def _read_proposals(
+    ctx: ImportContext,
+    offer: BulkProposalOffer,
+    awards: Mapping[str, AwardRule],
+    rows: Iterable[tuple[ListEntry, TypedNominee | list[CellError], RowResult]],
+    matcher: RowMatcher,
+    grounds: ListGrounds,
+    faults: list[CellError],
+) -> tuple[dict[str, ListedProposal], dict[str, ListEntry]]:
+    """Return the proposals and their rows by nomination id. Fill in each row's result, and add to ``faults``."""
+    listed: dict[str, ListedProposal] = {}
+    rows_by_id: dict[str, ListEntry] = {}
+    results_by_id: dict[str, RowResult] = {}
+    for row, nominee, result in rows:
+        if isinstance(nominee, list):
+            faults += nominee
+            continue
+        asked = len(matcher.questions)
+        candidature = matcher.match_row(nominee)
+        result.similar_names = list(matcher.questions)[asked:]
+        if not candidature:
+            continue
+        choose_ground = partial(grounds.choose_ground, result)
+        found = _parse_proposal_row(ctx, offer, awards[candidature.award_id], candidature, row, choose_ground)
+        if isinstance(found, list):
+            faults += found
+        elif listed.setdefault(found.candidature.nomination_id, found) is not found:
+            first = rows_by_id[found.candidature.nomination_id].places["subject_name"]
+            name = found.candidature.subject_name or ctx.name_lookup.get_unit_name(offer.unit_id)
+            faults.append(row.build_cell_error("subject_name", "fault.listed_twice", name=name, first=first))
+        else:
+            rows_by_id[found.candidature.nomination_id], results_by_id[found.candidature.nomination_id] = (
+                row,
+                result,
+            )
+            result.is_known = found.answer is None
+            result.note = ctx.get_label("answer", found.answer) if found.answer else ctx.say("page.proposal_list.there")
+    labels = label_nominees([proposal.candidature for proposal in listed.values()])
+    listed = {id_: replace(proposal, label=labels[proposal.candidature.subject_id]) for id_, proposal in listed.items()}
+    for id_ in (id_ for id_, one in listed.items() if one.label != one.candidature.subject_name):
+        results_by_id[id_].note = f"{ctx.say('list.has_namesake')} {results_by_id[id_].note}"
+    return listed, rows_by_id
 
 
 def _find_count_or_achievement_errors(

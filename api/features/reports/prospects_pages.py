@@ -18,7 +18,7 @@ from api.services.queries.finding_text import (
 from api.services.visibility import select_units_to_search
 from api.web.routing import create_page_router
 from suyton.domain.authority import Role
-from suyton.domain.record.eligibility import mark_each_import_once
+from suyton.domain.record.claim_facts import mark_each_import_once
 from suyton.domain.record.prospects import Gap, Prospect, ProspectFinder
 from suyton.domain.record.record import SubjectRecord
 from suyton.domain.rules.rulebook import AwardRule, Rulebook

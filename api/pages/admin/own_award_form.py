@@ -9,7 +9,7 @@ from suyton.adapters.rules.own_awards import OWN_AWARD_CONDITIONS
 from suyton.domain.rules.edition import Edition
 from suyton.domain.rules.own import AwardAdviser, OwnAward
 from suyton.domain.rules.terms import AwardCategory, CommendationKind, SubjectKind
-from suyton.domain.units.province_settings import SetAward
+from suyton.domain.units.own_rule_requests import SetAward
 
 _FIELD_ORDER = (
     *("award_id", "name_vi", "name_en", "category", "subjects", "kinds", "begins_in_bloc", "advised_by"),

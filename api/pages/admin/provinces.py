@@ -36,12 +36,10 @@ from suyton.domain.person import Office, Person
 from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.units.document_settings import OwnOffice
 from suyton.domain.units.organisation import Province
+from suyton.domain.units.province_procedure import PROCEDURE, CentreAct, CentreStage
 from suyton.domain.units.province_settings import (
     PASSKEY_ROLES,
-    PROCEDURE,
     REQUIRED_ROLES,
-    CentreAct,
-    CentreStage,
     DemandKeys,
     FoundProvince,
     SeatCouncil,

@@ -37,7 +37,7 @@ from suyton.domain.calendar import is_working_day
 from suyton.domain.request import get_request_name
 from suyton.domain.rules.edition import Edition, Origin, Stated, find_edition_in_force, list_edition_differences
 from suyton.domain.rules.own import BASE_WAGE_RULE, BLOC_SCALE_PREFIX
-from suyton.domain.units.province_settings import (
+from suyton.domain.units.own_rule_requests import (
     OWN_RULE_REQUESTS,
     OnOwnRules,
     SetAllowance,

@@ -1,13 +1,11 @@
 """Decision pages: listing, drafting, signing, issuing, correcting and cancelling."""
 
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import datetime, time
 from functools import partial
-from typing import Annotated, Any
+from typing import Any
 from urllib.parse import quote
 
-from fastapi import Query
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
@@ -23,7 +21,6 @@ from api.pages.base.act_forms import (
 )
 from api.pages.base.case_page import ProgressStep, StepStatus, Tab, build_progress_steps
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
-from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.formatting import Options
 from api.pages.base.forms import (
@@ -32,13 +29,15 @@ from api.pages.base.forms import (
     Form,
     Review,
     check_not_all_caps,
-    find_choice,
-    parse_year,
     read_key_password_or_pin,
 )
-from api.pages.base.grouping import group_by
-from api.pages.base.nomination_filter import list_cases_with_selected
 from api.pages.base.reviews import require_review_confirmed
+from api.pages.decisions.drafting import (
+    SignerChoices,
+    list_provinces_user_may_draft_in,
+    list_ready_and_barred_signers,
+    read_decision_title,
+)
 from api.pages.decisions.higher_decisions import build_url_to_record_higher_award, find_forwarded_nominations
 from api.pages.decisions.paper_entries import (
     PAPER_ENTRY_REQUESTS,
@@ -65,17 +64,12 @@ from api.services.papers.sources import Reader
 from api.services.queries.briefings import load_briefings
 from api.services.queries.history_search import matches_search_query
 from api.services.queries.retention import find_handover_status
-from api.services.shared_rules import list_case_rules
 from api.services.visibility import may_read_unit_data
 from api.web.files import build_page_image_response
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
 from suyton.adapters.documents.page_pictures import render_page_png
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
-from suyton.adapters.persistence.decision_queries import DecisionFilter
-from suyton.adapters.persistence.nomination_queries import CaseListRow, CaseOrder, NominationFilter, sort_urgent_first
-from suyton.adapters.persistence.transactions import iterate_pages
-from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import requests as of_decision
@@ -84,15 +78,11 @@ from suyton.domain.decision.decision import NO_CORRECTIONS, CorrectedDetails, De
 from suyton.domain.decision.issue import PaperStage, map_files_by_stage
 from suyton.domain.decision.procedure import PROCEDURE, DecisionAct, DecisionStage
 from suyton.domain.errors import DomainError, NotAScan
-from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.openings import Cancellation, Correction, Granting
-from suyton.domain.record.record import Finding
+from suyton.domain.openings import Cancellation, Correction
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.sharing import list_decision_refusals
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
 from suyton.domain.units.organisation import Province
-from suyton.papers.decision import format_cancellation_title, format_correction_title, format_grant_title
-from suyton.papers.years import format_shared_award_year
+from suyton.papers.decision import format_cancellation_title, format_correction_title
 
 router = create_page_router("/decisions")
 NAME_FIELD_PREFIX = "name:"
@@ -210,89 +200,6 @@ _SIGNER_OR_CHAIRMAN_ACTS = {DecisionAct.STRIKE_RECIPIENT, DecisionAct.SEND_BACK}
 """Acts that the Chairman, as the competent authority, may do on any draft."""
 
 
-def list_provinces_user_may_draft_in(ctx: PageContext) -> tuple[Province, ...]:
-    found = ctx.list_provinces_allowing_act(PROCEDURE, DecisionAct.DRAFT, DecisionStage.NEW)
-    return tuple(one for one in found if not one.merged_into)
-
-
-@router.get("")
-def list_decisions(ctx: SignedInAsOfDay, cursor: str = "") -> Response:
-    params, records = ctx.query_params, ctx.queries_as_of_day
-    page = records.list_decision_rows(_parse_decision_filter(ctx), cursor)
-    drafts = records.find_decisions_by_id(one.id for one in page.items if one.stage is DecisionStage.IN_SIGNING)
-    return ctx.render_page(
-        "decision/list.html",
-        decisions=page.items,
-        foreseen={one.id: one for one in add_expected_prizes(ctx.container.papers, drafts.values(), ctx.as_of_time)},
-        next_cursor=page.next_cursor,
-        asked={name: params[name] for name in ("stage", "year", "award_id") if params.get(name)},
-        years=[str(ctx.paper_numbering_year - back) for back in range(YEARS_IN_FILTER)],
-        awards=records.list_award_ids_with_decisions(ctx.visibility),
-        stages=LISTED_STAGES if ctx.visibility.is_provincial_staff else (),
-        may_draft=bool(list_provinces_user_may_draft_in(ctx)),
-        untold=records.count_cases_without_snapshot("decision", ctx.visibility)
-        if ctx.visibility.is_provincial_staff
-        else 0,
-    )
-
-
-def _parse_decision_filter(ctx: PageContext) -> DecisionFilter:
-    params = ctx.query_params
-    stage, year = find_choice(LISTED_STAGES, params.get("stage")), parse_year(params.get("year", ""))
-    return DecisionFilter(params.get("award_id", ""), stage, year, ctx.visibility)
-
-
-files_router = create_page_router()
-
-
-@files_router.get("/decisions.{kind}")
-def export_decisions(kind: FileKind, ctx: SignedInAsOfDay) -> Response:
-    columns = (
-        "honoured",
-        "unit",
-        "award",
-        "number",
-        "dated",
-        "stage",
-        "signer",
-        "prize",
-        "decision_kind",
-        "to_recover",
-    )
-    filters = _parse_decision_filter(ctx)
-    pages = iterate_pages(lambda cursor: ctx.queries_as_of_day.list_decisions(cursor, 200, filters))
-    decisions = (one for page in pages for one in add_expected_prizes(ctx.container.papers, page, ctx.as_of_time))
-    rows = (row for one in decisions for row in _build_recipient_export_rows(ctx, one))
-    return export_rows_as_file(ctx, kind, f"quyet-dinh-{ctx.on or ctx.today:%Y-%m-%d}", columns, rows)
-
-
-def _build_recipient_export_rows(ctx: PageContext, decision: Decision) -> Iterator[tuple[Value, ...]]:
-    is_cancellation = decision.kind is DecisionKind.CANCEL
-    for one in decision.standing:
-        yield (
-            one.honoured_name,
-            one.unit_name,
-            ctx.get_label("award", decision.award_id),
-            decision.number,
-            decision.dated_on,
-            ctx.get_label("stage.decision", decision.stage),
-            decision.signer_name,
-            None if is_cancellation else one.prize_vnd or None,
-            ctx.get_label("decision_kind", decision.kind),
-            one.prize_vnd or None if is_cancellation else None,
-        )
-
-
-LISTED_STAGES = (
-    DecisionStage.IN_SIGNING,
-    DecisionStage.SIGNED,
-    DecisionStage.NUMBERED,
-    DecisionStage.ISSUED,
-    DecisionStage.SENT_BACK,
-)
-YEARS_IN_FILTER = 4
-
-
 def build_decision_preview(ctx: PageContext, decision: Decision) -> dict[str, Any]:
     """Return template variables to preview the decision's latest file; on failure `paper_fault` says why."""
     papers_url = f"/decisions/{quote(decision.id)}/papers"
@@ -334,133 +241,6 @@ def build_decision_preview(ctx: PageContext, decision: Decision) -> dict[str, An
 def _find_base_wage_change(ctx: PageContext, decision: Decision) -> tuple[int, int] | None:
     before, now = ctx.get_visible_decision(decision.id).wage_vnd, decision.wage_vnd
     return (before, now) if before and before != now and not ctx.on else None
-
-
-@router.get("/new")
-def show_draft_form(
-    ctx: SignedIn, award_id: str = "", nomination_id: Annotated[tuple[str, ...], Query()] = (), sent_back: str = ""
-) -> Response:
-    """Show the nominations awaiting a decision by award, and the draft form for one award.
-
-    `nomination_id` preselects nominations; `sent_back` prefills from a draft that was sent back.
-    """
-    provinces, chosen = list_provinces_user_may_draft_in(ctx), nomination_id
-    before = ctx.get_visible_decision(sent_back) if sent_back else None
-    if before:
-        award_id, chosen = before.award_id, tuple(one.nomination_id for one in before.standing)
-    lines = sort_urgent_first(_list_awaiting_decision(ctx, chosen))
-    listed = (one for one in lines if not chosen or one.id in chosen or award_id)
-    awards = group_by(listed, lambda one: one.award_id)
-    if len(awards) == 1 and (chosen or not award_id):
-        award_id = next(iter(awards))
-    nominations = [one for one in lines if one.award_id == award_id]
-    ticked = [one.id for one in nominations if one.id in chosen] or _list_alike_first(ctx, nominations)
-    return ctx.render_page(
-        "decision/new.html",
-        sent_back=before,
-        subject=before.title if before else _build_default_grant_title(ctx, ticked),
-        ticked=ticked,
-        may_draft=bool(provinces),
-        award_id=award_id,
-        awards=awards,
-        chosen=chosen,
-        nominations=nominations,
-        unmet=_map_unmet_conditions(ctx, nominations),
-        titles=ctx.container.records.label_nominees({one.id: one.title for one in nominations}),
-        signers=_list_ready_and_barred_signers(ctx, provinces, _get_award_rule(ctx, nominations[0].id))
-        if nominations
-        else None,
-    )
-
-
-def _list_alike_first(ctx: PageContext, rows: Sequence[CaseListRow]) -> list[str]:
-    """List the cases of the first one's year whose rules let one decision name them."""
-    cases = ctx.queries_as_of_day.find_nominations_by_id(one.id for one in rows)
-    of_year = [cases[one.id] for one in rows if one.year == rows[0].year]
-    refusals = list_decision_refusals(list_case_rules(ctx.container.rulebooks, of_year))
-    return [one.id for one, refusal in zip(of_year, refusals, strict=True) if not refusal]
-
-
-def _map_unmet_conditions(ctx: PageContext, rows: Sequence[CaseListRow]) -> dict[str, tuple[Finding, ...]]:
-    cases = ctx.container.records.find_nominations_by_id(one.id for one in rows).values()
-    readable = [one for one in cases if ctx.visibility.can_read_whole_province(one.province_id)]
-    return ctx.container.database.final_checks.map_findings(readable, ctx.now)
-
-
-def _list_awaiting_decision(ctx: PageContext, selected_ids: tuple[str, ...]) -> tuple[CaseListRow, ...]:
-    stages = (NominationStage.AWAITING_DECISION,)
-    filters = NominationFilter(stages=stages, is_free=True, visible_to=ctx.visibility)
-    return list_cases_with_selected(
-        partial(ctx.queries_as_of_day.list_nomination_rows, order=CaseOrder.NAME), filters, selected_ids
-    )
-
-
-def read_decision_title(form: Form) -> str:
-    return " ".join(form.get_text("title").split())
-
-
-def _build_default_grant_title(ctx: PageContext, nomination_ids: Sequence[str]) -> str:
-    found = ctx.queries_as_of_day.find_nominations_by_id(nomination_ids).values()
-    nominations = [one for one in found if ctx.visibility.can_read_whole_province(one.province_id)]
-    if not nominations:
-        return ""
-    return format_grant_title(
-        _get_award_rule(ctx, nominations[0].id), format_shared_award_year(nominations), nominations
-    )
-
-
-def _get_award_rule(ctx: PageContext, nomination_id: str) -> AwardRule:
-    nomination = ctx.queries_as_of_day.get_nomination(nomination_id)
-    return ctx.container.rulebooks.of(nomination).award(nomination.award_id)
-
-
-@dataclass(frozen=True)
-class SignerChoices:
-    """The signers who can receive a draft today, and those who cannot, each with the reason."""
-
-    ready: Options
-    barred: tuple[str, ...]
-
-
-def _list_ready_and_barred_signers(
-    ctx: PageContext, provinces: tuple[Province, ...], award: AwardRule
-) -> SignerChoices:
-    offices = Role.CHAIRMAN, Role.VICE_CHAIRMAN
-    database, ready, barred = ctx.container.database, [], []
-    for province in provinces:
-        holders = database.accounts.list_role_holders(offices, province.id, ctx.now)
-        for account, role in sorted(holders, key=lambda one: one[1] is Role.CHAIRMAN):  # a vice-chairman usually signs
-            label = ctx.format_name_and_role(account.id, role)
-            assignment = database.register.assignment_for(account.id, province.id, ctx.now)
-            if role is Role.CHAIRMAN:
-                ready.append((account.id, label))
-            elif role not in award.signed_for_by:
-                barred.append(f"{label}: " + ctx.say("page.signer.chairman_alone"))
-            elif assignment is None:
-                barred.append(f"{label}: " + ctx.say("page.signer.unassigned"))
-            elif assignment.valid_to is None:
-                ready.append((account.id, label))
-            else:
-                last = ctx.format_day(ctx.to_hanoi_date(assignment.valid_to))
-                until = ctx.say("page.signer.assigned_to", day=last)
-                ready.append((account.id, f"{label}, {until}"))
-    return SignerChoices(ready, tuple(barred))
-
-
-def _redisplay_draft_form(ctx: PageContext) -> Response:
-    return show_draft_form(
-        ctx, ctx.get_form_or_query_value("award_id"), sent_back=ctx.get_form_or_query_value("sent_back")
-    )
-
-
-@router.post("/new")
-@form_route(_redisplay_draft_form)
-async def draft_decision(ctx: SignedIn, form: Form) -> AnyReceipt:
-    title, ticked, before = read_decision_title(form), form.get_all_values("nomination_id"), form.get_text("sent_back")
-    if title == form.get_text("standard_title"):  # not reworded, so it follows the cases that are ticked now
-        title = await run_in_threadpool(_build_default_grant_title, ctx, ticked) or title
-    opening = parse_case_opening_request(form, Granting, title=title, nomination_ids=ticked, sent_back=before)
-    return await ctx.container.acts.openings.open_case(ctx.actor, form.idempotency_key, opening)
 
 
 @router.get("/{decision_id}")
@@ -642,7 +422,7 @@ def _get_decision_award(ctx: PageContext, decision: Decision) -> AwardRule:
 
 
 def _list_decision_signers(ctx: PageContext, decision: Decision) -> SignerChoices:
-    return _list_ready_and_barred_signers(
+    return list_ready_and_barred_signers(
         ctx, (_get_province_or_successor(ctx, decision),), _get_decision_award(ctx, decision)
     )
 

@@ -4,8 +4,9 @@ from api.pages.base.concurrent_changes import find_last_stage_change
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form, FormError, parse_count_or_none
-from api.pages.nominations.nominations import NominationView, show_nomination_papers
+from api.pages.nominations.nominations import show_nomination_papers
 from api.pages.nominations.proposal_facts import choose_evidence, parse_form_facts
+from api.pages.nominations.view import NominationView
 from api.services.acts.openings import derive_id_from_key, derive_part_act_id
 from api.services.visibility import check_visible
 from api.web.routing import create_page_router

@@ -1,9 +1,8 @@
 """Pages for proposing: the open awards, the form for one award, and its review."""
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
-from datetime import date
+from dataclasses import replace
 from functools import partial
 from secrets import token_hex
 from typing import Any
@@ -16,84 +15,65 @@ from starlette.responses import RedirectResponse, Response
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form, save_form_draft, store_uploaded_files
 from api.pages.base.forms import (
-    PAPER_FIELD_PREFIX,
     AnyReceipt,
     ConfirmationNeeded,
     Form,
-    FormError,
-    FormErrors,
     RedisplayedForm,
-    Review,
-    parse_year,
     read_fields_collecting_errors,
     read_posted_form,
 )
 from api.pages.base.reviews import require_review_confirmed
 from api.pages.nominations import proposal_facts
+from api.pages.nominations.proposal_input import (
+    check_namesake_answered,
+    check_required_papers,
+    check_subject_name,
+    format_printed_name,
+    list_namesake_options,
+    parse_candidature,
+    require_individual_occupation,
+    require_state_order_field,
+    validate_and_build_review,
+)
+from api.pages.nominations.proposal_requirements import (
+    gather_award_requirements,
+    get_award_rule,
+    get_first_reviewing_body_name,
+)
 from api.pages.nominations.proposal_start import format_opening_year, render_proposal_start
-from api.services.acts.openings import build_initial_nomination, choose_nomination_rulebook
-from api.services.acts.printable_text import check_printable
-from api.services.nominees import NomineeFinder, NomineeMatch, TypedNominee
 from api.services.papers.of_nominations import NominationPaper, render_paper_for_draft_nomination
 from api.services.papers.sources import Ending, Reader
-from api.services.queries.allowances import AllowanceStatus, list_draft_allowances
-from api.services.queries.explanations import EligibilityShown, build_eligibility_response, judge_eligibility_for_reader
 from api.services.queries.open_awards import (
     AwardOpening,
     can_unit_still_propose,
     list_awards_open_to_unit_kind,
     list_awards_proposable_today,
 )
-from api.services.typed_proposals import (
-    check_movement_and_year,
-    fill_candidature_from_form,
-    is_state_order_name_missing,
-    lacks_occupation,
-    suggest_fix_for_all_caps_name,
-)
-from api.services.visibility import check_visible, log_verdict_read, may_read_unit_data
+from api.services.visibility import check_visible, may_read_unit_data
 from api.web.files import build_paper_or_page_response
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
 from api.web.templating import build_case_url
 from suyton.domain.authority import Role
-from suyton.domain.decision.issue import calculate_prize
-from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import DomainError, DossierIncomplete, PrizeUncertain, Unknown
-from suyton.domain.merit import normalize_merit
+from suyton.domain.errors import DomainError, Unknown
 from suyton.domain.names import slugify_name
-from suyton.domain.nomination.appraisal import Evidence, Judgement, judge_nomination_eligibility
 from suyton.domain.nomination.candidature import (
-    Achievement,
     Candidature,
-    check_candidature_dates,
     derive_achievement_year,
-    fill_in_year,
     has_merit_year_just_begun,
-    match_or_create_achievement_id,
-    validate_candidature_get_route,
 )
-from suyton.domain.nomination.nomination import Nomination, build_nomination_id, check_dossier_complete
+from suyton.domain.nomination.nomination import build_nomination_id
 from suyton.domain.nomination.particulars import Honorific, requires_state_order
-from suyton.domain.nomination.requests import Propose
 from suyton.domain.record.eligibility import parse_needed_fact_code
-from suyton.domain.record.fact_acts import Subject
-from suyton.domain.record.identity import check_personal_details, describe_record, format_birth
-from suyton.domain.record.record import INITIATIVE_SCOPES, Claim, Fact, Initiative, RatingLevel, SubjectRecord
-from suyton.domain.record.suggestions import choose_ground_id
+from suyton.domain.record.record import INITIATIVE_SCOPES, RatingLevel
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import (
-    NON_UNIT_SUBJECT_KINDS,
     CommendationKind,
-    Ground,
     Measure,
     Occupation,
-    Station,
-    SubjectKind,
 )
-from suyton.domain.units.organisation import Province
-from suyton.papers.merits import format_merit_citation, format_movement_summary
+from suyton.papers.merits import format_movement_summary
 
 router = create_page_router()
 
@@ -123,128 +103,6 @@ def list_proposable_awards(ctx: PageContext) -> list[OpenAwards]:
         ctx.container.records, ctx.container.rulebooks, ctx.name_lookup, ctx.visibility, ctx.actor, ctx.now
     )
     return [OpenAwards(**vars(opening)) for opening in found]
-
-
-# --- the form of one award -----------------------------------------------------------------------
-
-
-@dataclass(frozen=True)
-class AwardRequirements:
-    """The requirements of an award on the chosen ground, and how the record meets them."""
-
-    wanted: Candidature
-    rule: AwardRule
-    rulebook: Rulebook
-    subjects: tuple[SubjectKind, ...]
-    is_named: bool
-    """True if the nominee's name is required, because the nominee cannot be the unit itself."""
-    grounds: tuple[Ground, ...]
-    papers: tuple[str, ...]
-    people: tuple[Subject, ...]
-    """The unit's subjects that have a record, to choose from."""
-    initiatives: tuple[Initiative, ...]
-    """The initiatives in the chosen subject's record."""
-    achievements: tuple[Achievement, ...]
-    """The unit's achievements from earlier nominations; empty for a commendation for merit."""
-    eligibility: EligibilityShown
-    prize_vnd: int
-    allowances: Sequence[AllowanceStatus]
-    facts: proposal_facts.FactQuestions
-    standard_merit: str
-    """The citation unless the unit writes its own; empty if the unit decides and prints the award itself."""
-
-
-def _gather_award_requirements(
-    ctx: PageContext, round_: BlocRound | None, candidature: Candidature, form: Form
-) -> AwardRequirements:
-    """Gather the award's requirements; raise AwardUnknown or RouteUnknown if the rules lack award or route."""
-    venue, rulebook = _get_venue_and_rulebook(ctx, round_, candidature)
-    rule = rulebook.award(candidature.award_id)
-    subjects = rule.subjects_for(candidature.kind)
-    if round_ is not None:  # a bloc ranks its units, and nobody within them
-        subjects = tuple(one for one in subjects if one not in NON_UNIT_SUBJECT_KINDS)
-    if candidature.subject_kind not in subjects:
-        candidature = replace(candidature, subject_kind=subjects[0])
-    fitting = tuple(
-        one for one in rule.grounds if candidature.kind in one.kinds and candidature.subject_kind in one.subjects
-    )
-    records = ctx.container.database.subject_records
-    people = records.subjects_of(candidature.unit_id)
-    is_at_child = candidature.home_unit_id and may_read_unit_data(ctx.visibility, candidature.home_unit_id)
-    at_home = records.subjects_of(candidature.home_unit_id) if is_at_child else people
-    known = next((one for one in at_home if one.id == (candidature.subject_id or candidature.unit_id)), None)
-    is_named = _needs_subject_name(rule, candidature)
-
-    def judge(ground_id: str) -> tuple[Nomination, Judgement]:
-        case = build_initial_nomination(replace(candidature, ground_id=ground_id), venue, rulebook, ctx.now)
-        if is_named and not candidature.subject_name:  # nobody is named yet, and the unit's own record does not count
-            nobody = SubjectRecord("", candidature.subject_kind, "", candidature.unit_id)
-            return case, judge_nomination_eligibility(case, Evidence(nobody), rulebook, ctx.now)
-        return case, judge_eligibility_for_reader(records, case, rulebook, ctx.now, ctx.visibility)
-
-    if candidature.ground_id not in {one.id for one in fitting}:
-        claim = Claim(rule.id, candidature.year, candidature.kind, on=ctx.today)
-        candidature = replace(candidature, ground_id=choose_ground_id(judge("")[1].evidence.record, claim, rulebook))
-    case, judgement = judge(candidature.ground_id)
-    log_verdict_read(ctx.container.database, judgement.evidence.record, ctx.actor, ctx.now)
-    unit_kind = ctx.name_lookup.unit_histories.get_history(candidature.unit_id).kind
-    unworded = replace(case, merit="", is_school_year=rulebook.counts_school_years(candidature.kind, unit_kind))
-    return AwardRequirements(
-        candidature,
-        rule,
-        rulebook,
-        subjects,
-        is_named,
-        fitting,
-        rule.papers(candidature.kind, candidature.ground_id),
-        people,
-        records.record(known.id).initiatives if known else (),
-        ()
-        if candidature.kind is CommendationKind.MERIT
-        else ctx.container.records.list_unit_achievements(candidature.unit_id),
-        build_eligibility_response(case, judgement, ctx.container.wording, ctx.language),
-        _estimate_prize_vnd(ctx, rule, rulebook, candidature),
-        list_draft_allowances(ctx.container.database, _set_achievement_id(ctx, case)),
-        proposal_facts.build_fact_questions(ctx, case, judgement, rulebook, form)
-        if proposal_facts.may_declare_facts(ctx, candidature)
-        else proposal_facts.FactQuestions(),
-        "" if Station.UNIT_DECISION in rule.route(candidature.kind) else format_merit_citation(unworded),
-    )
-
-
-def _get_venue_and_rulebook(
-    ctx: PageContext, round_: BlocRound | None, candidature: Candidature
-) -> tuple[BlocRound | Province, Rulebook]:
-    """Return the round or province in which the case would open, and its rulebook."""
-    venue = round_ or ctx.container.records.get_province_of_unit(candidature.unit_id)
-    return venue, choose_nomination_rulebook(ctx.container.rulebooks, candidature, venue, ctx.today)
-
-
-def _needs_subject_name(rule: AwardRule, candidature: Candidature) -> bool:
-    """Return whether the proposal must name a subject. Raises RouteUnknown.
-
-    Outside its bloc, a unit cannot propose itself for an award that the bloc gives.
-    """
-    in_bloc = rule.route(candidature.kind)[0] is Station.BLOC
-    return candidature.subject_kind in NON_UNIT_SUBJECT_KINDS or (in_bloc and not candidature.round_id)
-
-
-def _set_achievement_id(ctx: PageContext, case: Nomination) -> Nomination:
-    """Identify the typed achievement as proposing would, since a movement has allowances of its own."""
-    if not case.achievement_name:
-        return case
-    typed = Candidature(case.unit_id, case.award_id, case.year, achievement_name=case.achievement_name)
-    known = ctx.container.records.list_unit_achievements(case.unit_id)
-    return replace(case, achievement_id=match_or_create_achievement_id(typed, known).achievement_id)
-
-
-def _estimate_prize_vnd(ctx: PageContext, rule: AwardRule, rulebook: Rulebook, candidature: Candidature) -> int:
-    """Estimate the prize at today's base wage; return 0 if it is uncertain."""
-    try:
-        order = candidature.particulars.state_order
-        return calculate_prize(rule, candidature.subject_kind, rulebook, ctx.today, order)
-    except PrizeUncertain:
-        return 0
 
 
 @router.get("/proposals")
@@ -325,7 +183,7 @@ def _is_officer_of_active_unit(ctx: PageContext, unit_id: str) -> bool:
 
 
 def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Candidature, draft_id: str) -> Response:
-    requirements = _gather_award_requirements(ctx, round_, wanted, ctx.submitted_form)
+    requirements = gather_award_requirements(ctx, round_, wanted, ctx.submitted_form)
     unit_kind = ctx.name_lookup.unit_histories.get_history(wanted.unit_id).kind
     cut_off = requirements.rule.cut_off_for(wanted.kind, unit_kind)
     movement = replace(wanted, achievement_id=slugify_name(wanted.achievement_name) or wanted.achievement_id)
@@ -351,9 +209,9 @@ def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Ca
         is_year_just_begun=has_merit_year_just_begun(wanted.kind, wanted.achievement_period[1], ctx.today),
         asks_for_order=requires_state_order(requirements.rule),
         state_orders=[(one, one) for one in requirements.rule.orders],
-        namesakes=_list_namesake_options(ctx, round_, wanted),
+        namesakes=list_namesake_options(ctx, round_, wanted),
         reads_record=may_read_unit_data(ctx.visibility, wanted.record_unit_id),
-        printed=_format_printed_name(ctx, wanted),
+        printed=format_printed_name(ctx, wanted),
         last_day=cut_off.day_of(wanted.year) if cut_off else ctx.container.database.movements.find_last_day(movement),
         year_name=ctx.format_award_year(wanted.year, requirements.rulebook.counts_school_years(wanted.kind, unit_kind)),
         within=_build_member_proposal_url(requirements.rule, wanted) if round_ else "",
@@ -481,22 +339,22 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
             raise ConfirmationNeeded
         is_sudden = candidature.kind is CommendationKind.SUDDEN
         readers: dict[str, Callable[[], Any]] = {
-            "subject_name": lambda: _check_subject_name(ctx, round_, candidature, form),
-            "same_as": lambda: _check_namesake_answered(ctx, round_, candidature, form),
+            "subject_name": lambda: check_subject_name(ctx, round_, candidature, form),
+            "same_as": lambda: check_namesake_answered(ctx, round_, candidature, form),
             "achievement": lambda: is_sudden and form.require_text("achievement"),
             "occupation": lambda: require_individual_occupation(candidature),
-            "state_order": lambda: require_state_order_field(candidature, _get_award_rule(ctx, round_, candidature)),
+            "state_order": lambda: require_state_order_field(candidature, get_award_rule(ctx, round_, candidature)),
             "achieved_from": lambda: form.parse_optional_date("achieved_from"),
             "achieved_to": lambda: form.parse_optional_date("achieved_to"),
             "summary": lambda: form.require_text("summary"),
             "facts": lambda: proposal_facts.read_declared_facts(ctx, form, candidature),
         }
         if form.asks_for_review:
-            readers["papers"] = lambda: _check_required_papers(ctx, round_, papers, candidature)
+            readers["papers"] = lambda: check_required_papers(ctx, round_, papers, candidature)
         values = await run_in_threadpool(read_fields_collecting_errors, readers)
         facts = values["facts"]
         wanted = proposal_facts.add_declared_initiatives(candidature, facts)
-        await require_review_confirmed(ctx, form, partial(_validate_and_build_review, ctx, round_, wanted, form, facts))
+        await require_review_confirmed(ctx, form, partial(validate_and_build_review, ctx, round_, wanted, form, facts))
         return await ctx.container.acts.openings.propose_nomination(
             ctx.actor,
             form.idempotency_key,
@@ -516,36 +374,6 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
     )
 
 
-def _validate_and_build_review(
-    ctx: PageContext, round_: BlocRound | None, wanted: Candidature, form: Form, facts: Mapping[str, Fact]
-) -> Review:
-    """Build the proposal's review; raise the DomainError that submitting it would raise, if any."""
-    summary = form.get_text("summary")
-    check_printable(ctx.container.papers.renderer.check_printable, Propose(ctx.actor, summary), wanted)
-    requirements = _gather_award_requirements(ctx, round_, wanted, form)
-    check_candidature_dates(wanted, ctx.today)
-    check_personal_details(wanted.subject_kind, wanted.birth, wanted.staff_number, ctx.today)
-    validate_candidature_get_route(wanted, requirements.rule)
-    check_movement_and_year(ctx.container.database, wanted, requirements.rule, ctx.today)
-    return Review(tuple(_list_review_rows(ctx, round_, wanted, requirements, summary, facts)))
-
-
-def _check_required_papers(
-    ctx: PageContext, round_: BlocRound | None, papers: tuple[DocumentReference, ...], candidature: Candidature
-) -> None:
-    rule = _get_award_rule(ctx, round_, candidature)
-    try:
-        check_dossier_complete(rule, papers, candidature.kind, candidature.ground_id)
-    except DossierIncomplete as error:
-        kinds = error.facts["missing"].split(", ")
-        raise FormErrors([FormError("paper_missing", PAPER_FIELD_PREFIX + one) for one in kinds]) from None
-
-
-def require_state_order_field(candidature: Candidature, rule: AwardRule) -> None:
-    if is_state_order_name_missing(candidature, rule):
-        raise FormError("missing", "state_order")
-
-
 def _set_form_draft_url_and_title(
     ctx: PageContext, round_: BlocRound | None, candidature: Candidature, draft_id: str
 ) -> None:
@@ -553,160 +381,3 @@ def _set_form_draft_url_and_title(
     nominee = candidature.subject_name or ctx.name_lookup.get_unit_name(candidature.unit_id)
     ctx.form_draft_path = build_draft_url(round_, candidature, draft_id)
     ctx.about = f"{ctx.get_label('award_short', candidature.award_id)}, {nominee}"
-
-
-def _list_review_rows(
-    ctx: PageContext,
-    round_: BlocRound | None,
-    candidature: Candidature,
-    requirements: AwardRequirements,
-    summary: str,
-    facts: Mapping[str, Fact],
-) -> Iterator[tuple[str, str]]:
-    ground = next((one for one in requirements.grounds if one.id == candidature.ground_id), None)
-    yield ctx.say("page.proposal.whom"), _format_printed_name(ctx, candidature)
-    award = candidature.particulars.state_order or ctx.get_label("award", candidature.award_id)
-    yield ctx.say("page.award"), award
-    yield ctx.say("page.year"), str(candidature.year)
-    if ground:
-        yield ctx.say("page.proposal.ground"), ctx.get_localized_name(ground)
-    yield from _list_optional_review_rows(ctx, candidature, requirements)
-    yield ctx.say("page.nomination.summary"), summary
-    if requirements.standard_merit:
-        yield ctx.get_label("field", "merit"), candidature.merit or requirements.standard_merit
-    for fact in facts.values():
-        yield ctx.say("page.declare.declared"), proposal_facts.describe_fact(ctx, fact)
-    if answer := requirements.facts.answer_if_confirmed:
-        yield ctx.say("page.declare.if_confirmed"), ctx.get_label("answer", answer)
-    else:
-        yield ctx.say("page.proposal.verdict"), ctx.get_label("answer", requirements.eligibility.answer)
-    if requirements.prize_vnd:
-        yield ctx.say("page.proposal.prize"), ctx.say("page.proposal.vnd", vnd=requirements.prize_vnd)
-    yield ctx.say("page.proposal.goes_to"), get_first_reviewing_body_name(ctx, round_, requirements)
-
-
-def _list_optional_review_rows(
-    ctx: PageContext, candidature: Candidature, requirements: AwardRequirements
-) -> Iterator[tuple[str, str]]:
-    if candidature.home_unit_id:
-        yield ctx.say("page.identity.home_unit"), ctx.name_lookup.get_unit_name(candidature.home_unit_id)
-    for field, value in (("birth", format_birth(candidature.birth)), ("staff_number", candidature.staff_number)):
-        if value:
-            yield ctx.get_label("field", field), value
-    if candidature.occupation:
-        yield ctx.say("page.proposal.occupation"), ctx.get_label("occupation", candidature.occupation)
-    if candidature.achievement_name:
-        yield ctx.say("page.proposal.achievement"), candidature.achievement_name
-    if candidature.achieved_from:
-        days = dict.fromkeys(filter(None, candidature.achievement_period))
-        yield ctx.say("page.proposal.period"), " – ".join(map(ctx.format_day, days))
-    if used := [one.name for one in requirements.initiatives if one.id in candidature.initiatives]:
-        yield ctx.say("page.proposal.initiatives"), "; ".join(used)
-
-
-def _format_printed_name(ctx: PageContext, candidature: Candidature) -> str:
-    unit = ctx.name_lookup.get_unit_name(candidature.unit_id)
-    return candidature.particulars.line(candidature.subject_name, unit)
-
-
-def get_first_reviewing_body_name(ctx: PageContext, round_: BlocRound | None, requirements: AwardRequirements) -> str:
-    if round_ is not None:
-        return ctx.name_lookup.get_bloc_name(round_.bloc_id)
-    first = requirements.rule.route(requirements.wanted.kind, within=requirements.is_named)[0]
-    if first is Station.APPRAISAL:
-        return ctx.container.records.get_province_of_unit(requirements.wanted.unit_id).standing_body_name
-    return ctx.get_label("station", first)
-
-
-def _get_award_rule(ctx: PageContext, round_: BlocRound | None, candidature: Candidature) -> AwardRule:
-    return _get_venue_and_rulebook(ctx, round_, candidature)[1].award(candidature.award_id)
-
-
-def _check_subject_name(ctx: PageContext, round_: BlocRound | None, candidature: Candidature, form: Form) -> None:
-    check_name_not_all_caps(candidature, form)
-    if not candidature.subject_name and _needs_subject_name(_get_award_rule(ctx, round_, candidature), candidature):
-        raise FormError("missing", "subject_name")
-
-
-def check_name_not_all_caps(candidature: Candidature, form: Form) -> None:
-    """Raise FormError for a name in capitals, unless a record supplies its spelling."""
-    if better := suggest_fix_for_all_caps_name(candidature, form.get_text("subject_name")):
-        raise FormError("in_capitals", "subject_name", better=better)
-
-
-def require_individual_occupation(candidature: Candidature) -> None:
-    """Raise FormError if an individual has no occupation: the yearly statistics need it."""
-    if lacks_occupation(candidature):
-        raise FormError("missing", "occupation")
-
-
-def parse_candidature(
-    ctx: PageContext, form: Form, round_: BlocRound | None, unit_id: str, award_id: str
-) -> Candidature:
-    """Build a candidature from a possibly incomplete form, with defaults for unrecognised choices.
-
-    Raises Unknown if the user may not read the unit's record, which the form would reveal.
-    """
-    check_visible(may_read_unit_data(ctx.visibility, unit_id), "unit", unit_id)
-    base = Candidature(
-        unit_id=unit_id,
-        award_id=award_id,
-        year=round_.year if round_ else parse_year(form.get_text("year")),
-        round_id=round_.id if round_ else "",
-        initiatives=form.get_all_values("initiatives"),
-        achieved_from=_read_day_if_valid(form, "achieved_from"),
-        achieved_to=_read_day_if_valid(form, "achieved_to"),
-        merit=_read_own_merit(form),
-    )
-    match = _match_nominee(ctx, round_, base, form.get_fields_with_prefix(""))
-    return match.apply_answer(form.get_text("same_as")) or match.as_new
-
-
-def _read_day_if_valid(form: Form, field: str) -> date | None:
-    with suppress(FormError):  # submitting the form reports it
-        return form.parse_optional_date(field)
-    return None
-
-
-def _read_own_merit(form: Form) -> str:
-    """Return the citation if the user changed it. The standard one keeps following the other fields."""
-    merit = normalize_merit(form.get_text("merit"))
-    return "" if merit == form.get_text("standard_merit") else merit
-
-
-def _match_nominee(
-    ctx: PageContext, round_: BlocRound | None, base: Candidature, fields: Mapping[str, str]
-) -> NomineeMatch:
-    database = ctx.container.database
-    typed = fill_candidature_from_form(database, replace(base, subject_id="", home_unit_id=""), fields)
-    typed = fill_in_year(typed, ctx.today, ctx.year)
-    if not typed.subject_name:
-        return NomineeMatch(typed)
-    finder = NomineeFinder(
-        database,
-        ctx.name_lookup.unit_histories,
-        ctx.actor,
-        base.unit_id,
-        {base.award_id: _get_award_rule(ctx, round_, typed)},
-        ctx.now,
-    )
-    return finder.find_one(TypedNominee(typed, states_workplace=False))
-
-
-def _list_namesake_options(
-    ctx: PageContext, round_: BlocRound | None, candidature: Candidature
-) -> list[tuple[str, str]]:
-    """List the answers to “Who is meant?”, if the typed name is on record.
-
-    “Somebody else” is the id of the new record, so that sending the form twice creates only one.
-    """
-    fields = ctx.refusal.form.get_fields_with_prefix("") if ctx.refusal else ctx.query_params
-    match = _match_nominee(ctx, round_, candidature, fields)
-    options = [(record.id, describe_record(record)) for record in match.namesakes]
-    return options and [*options, (match.as_new.subject_id, ctx.say("page.identity.somebody_else"))]
-
-
-def _check_namesake_answered(ctx: PageContext, round_: BlocRound | None, candidature: Candidature, form: Form) -> None:
-    match = _match_nominee(ctx, round_, candidature, form.get_fields_with_prefix(""))
-    if match.apply_answer(form.get_text("same_as")) is None:
-        raise FormError("namesake_unanswered", "same_as")

@@ -26,10 +26,11 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import KeyFirst, StaleRevision, Unknown
 from suyton.domain.rules.edition import Edition, find_edition_in_force
 from suyton.domain.rules.own import BLOC_SCALE_PREFIX
+from suyton.domain.units.own_rule_requests import OnOwnRules, SetAllowance, SetRule
+from suyton.domain.units.province_procedure import CentreStage
 from suyton.domain.units.province_settings import (
     AuthorityPart,
     Centre,
-    CentreStage,
     ChooseSigningMode,
     ContinueNumbers,
     DemandKeys,
@@ -40,9 +41,6 @@ from suyton.domain.units.province_settings import (
     FoundProvince,
     HandOver,
     OnCentre,
-    OnOwnRules,
-    SetAllowance,
-    SetRule,
     UsePicture,
     UseTemplate,
 )

@@ -12,7 +12,7 @@ from suyton.adapters.persistence.tables.signing import CertificateRow
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.signing_mode import AllowedSigningMethods, SigningMode, SigningPolicy
-from suyton.domain.units.province_settings import SIGNING_MODE_CHOSEN
+from suyton.domain.units.province_procedure import SIGNING_MODE_CHOSEN
 
 
 @dataclass(frozen=True)

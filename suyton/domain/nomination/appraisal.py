@@ -24,7 +24,8 @@ from suyton.domain.nomination.procedure import (
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts
 from suyton.domain.record.award_names import find_award_id, index_awards_by_name
-from suyton.domain.record.eligibility import combine_answers_with_and, judge_eligibility
+from suyton.domain.record.claim_facts import combine_answers_with_and
+from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.record import Answer, Claim, Finding, Honour, SubjectRecord, Verdict
 from suyton.domain.rules.rulebook import Rulebook

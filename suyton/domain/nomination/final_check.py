@@ -22,7 +22,7 @@ from suyton.domain.nomination.candidature import has_merit_year_just_begun
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.award_names import recognise_imported_awards
-from suyton.domain.record.eligibility import is_discipline_in_year
+from suyton.domain.record.claim_facts import is_discipline_in_year
 from suyton.domain.record.record import Answer, Finding, Honour, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import AwardCategory, CommendationKind, GeneralRuleId, Measure

@@ -32,7 +32,7 @@ from suyton.domain.record.record import Honour
 from suyton.domain.rules.allowance import AllowanceScope, IfExceeded, RecipientGroup, ShareBase
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
-from suyton.domain.units.province_settings import SetAllowance
+from suyton.domain.units.own_rule_requests import SetAllowance
 from tests.factories.blanks import blank_nomination, pack_of
 from tests.factories.registrar import FILE, PAPER, Registrar
 

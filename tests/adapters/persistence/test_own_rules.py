@@ -16,7 +16,9 @@ from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Ratio
 from suyton.domain.units.organisation import Council, Province
-from suyton.domain.units.province_settings import Centre, CentreStage, OnOwnRules, SetDay, SetRule, TakeBackRule
+from suyton.domain.units.own_rule_requests import OnOwnRules, SetDay, SetRule, TakeBackRule
+from suyton.domain.units.province_procedure import CentreStage
+from suyton.domain.units.province_settings import Centre
 from tests.adapters.persistence.samples import NOW, store
 from tests.adapters.persistence.test_certificates import ADMINISTRATOR
 from tests.factories.blanks import MERIT, pack_of

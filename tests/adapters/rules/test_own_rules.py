@@ -21,7 +21,7 @@ from suyton.domain.rules.edition import Origin, list_edition_differences
 from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation, PaperForm, Ratio, SubjectKind, TieRule
-from suyton.domain.units.province_settings import SetRule
+from suyton.domain.units.own_rule_requests import SetRule
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.persistence.samples import STANDING
 from tests.factories.blanks import FLAG, MERIT

@@ -1,0 +1,97 @@
+"""The list of decisions and its export."""
+
+from collections.abc import Iterator
+
+from starlette.responses import Response
+
+from api.pages.base.context import PageContext, SignedInAsOfDay
+from api.pages.base.exports import FileKind, export_rows_as_file
+from api.pages.base.forms import find_choice, parse_year
+from api.pages.decisions.drafting import list_provinces_user_may_draft_in
+from api.services.papers.of_decisions import add_expected_prizes
+from api.web.routing import create_page_router
+from suyton.adapters.persistence.decision_queries import DecisionFilter
+from suyton.adapters.persistence.transactions import iterate_pages
+from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.procedure import DecisionStage
+
+router = create_page_router("/decisions")
+
+
+@router.get("")
+def list_decisions(ctx: SignedInAsOfDay, cursor: str = "") -> Response:
+    params, records = ctx.query_params, ctx.queries_as_of_day
+    page = records.list_decision_rows(_parse_decision_filter(ctx), cursor)
+    drafts = records.find_decisions_by_id(one.id for one in page.items if one.stage is DecisionStage.IN_SIGNING)
+    return ctx.render_page(
+        "decision/list.html",
+        decisions=page.items,
+        foreseen={one.id: one for one in add_expected_prizes(ctx.container.papers, drafts.values(), ctx.as_of_time)},
+        next_cursor=page.next_cursor,
+        asked={name: params[name] for name in ("stage", "year", "award_id") if params.get(name)},
+        years=[str(ctx.paper_numbering_year - back) for back in range(YEARS_IN_FILTER)],
+        awards=records.list_award_ids_with_decisions(ctx.visibility),
+        stages=LISTED_STAGES if ctx.visibility.is_provincial_staff else (),
+        may_draft=bool(list_provinces_user_may_draft_in(ctx)),
+        untold=records.count_cases_without_snapshot("decision", ctx.visibility)
+        if ctx.visibility.is_provincial_staff
+        else 0,
+    )
+
+
+def _parse_decision_filter(ctx: PageContext) -> DecisionFilter:
+    params = ctx.query_params
+    stage, year = find_choice(LISTED_STAGES, params.get("stage")), parse_year(params.get("year", ""))
+    return DecisionFilter(params.get("award_id", ""), stage, year, ctx.visibility)
+
+
+files_router = create_page_router()
+
+
+@files_router.get("/decisions.{kind}")
+def export_decisions(kind: FileKind, ctx: SignedInAsOfDay) -> Response:
+    columns = (
+        "honoured",
+        "unit",
+        "award",
+        "number",
+        "dated",
+        "stage",
+        "signer",
+        "prize",
+        "decision_kind",
+        "to_recover",
+    )
+    filters = _parse_decision_filter(ctx)
+    pages = iterate_pages(lambda cursor: ctx.queries_as_of_day.list_decisions(cursor, 200, filters))
+    decisions = (one for page in pages for one in add_expected_prizes(ctx.container.papers, page, ctx.as_of_time))
+    rows = (row for one in decisions for row in _build_recipient_export_rows(ctx, one))
+    return export_rows_as_file(ctx, kind, f"quyet-dinh-{ctx.on or ctx.today:%Y-%m-%d}", columns, rows)
+
+
+def _build_recipient_export_rows(ctx: PageContext, decision: Decision) -> Iterator[tuple[Value, ...]]:
+    is_cancellation = decision.kind is DecisionKind.CANCEL
+    for one in decision.standing:
+        yield (
+            one.honoured_name,
+            one.unit_name,
+            ctx.get_label("award", decision.award_id),
+            decision.number,
+            decision.dated_on,
+            ctx.get_label("stage.decision", decision.stage),
+            decision.signer_name,
+            None if is_cancellation else one.prize_vnd or None,
+            ctx.get_label("decision_kind", decision.kind),
+            one.prize_vnd or None if is_cancellation else None,
+        )
+
+
+LISTED_STAGES = (
+    DecisionStage.IN_SIGNING,
+    DecisionStage.SIGNED,
+    DecisionStage.NUMBERED,
+    DecisionStage.ISSUED,
+    DecisionStage.SENT_BACK,
+)
+YEARS_IN_FILTER = 4

@@ -1,0 +1,118 @@
+"""The choices and defaults of the forms on a nomination's page."""
+
+from collections.abc import Collection
+
+from api.pages.base.act_forms import (
+    FileField,
+    FormOptions,
+    FormOptionsByRequest,
+    list_agency_options,
+    list_recent_reasons,
+)
+from api.pages.base.context import PageContext
+from api.pages.nominations.view import NominationView
+from suyton.domain.authority import Role
+from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination.incidents import HoldCause
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.record.record import Answer
+from suyton.domain.request import Request
+from suyton.domain.rules.terms import SubjectKind, Unproven
+
+
+def _build_appraisal_form_options(
+    ctx: PageContext, case: NominationView, suggested_remarks: tuple[str, ...]
+) -> FormOptions:
+    """Build the options. A pass despite unclear conditions needs a remark, for which no phrase is offered."""
+    papers = [FileField("appraisal", is_rare=True)]
+    if case.eligibility and case.eligibility.answer is Answer.NOT_ELIGIBLE:
+        return FormOptions(papers=papers, lead=[ctx.say("page.eligibility.unmet")])
+    if case.eligibility is None or case.eligibility.answer is not Answer.CANNOT_TELL:
+        return FormOptions(papers=papers, phrases={"remark": suggested_remarks})
+    may_pass = case.rulebook.unproven is Unproven.NOTE
+    unclear = len(case.findings_by_answer[Answer.CANNOT_TELL])
+    lead = [ctx.say("page.eligibility.open", count=unclear)] if may_pass else []
+    return FormOptions(papers=papers, lead=lead, required={"remark": may_pass})
+
+
+def build_act_form_options(
+    ctx: PageContext, case: NominationView, offered: Collection[type[Request[Nomination]]]
+) -> FormOptionsByRequest:
+    say, term, nomination = ctx.say, ctx.get_label, case.nomination
+    file_names = {paper.kind: paper.name for paper in case.dossier.current}
+    causes = [one for one in HoldCause if one not in {HoldCause.CONSULTATION, HoldCause.UNSAID}]
+    holds = [(one.id, f"{term('hold_cause', one.cause)}: {one.note or one.reason}") for one in nomination.open_holds]
+    due = nomination.recovery.money_left_vnd if nomination.recovery else None
+    requested_papers = nomination.to_bring
+    needed = case.award_rule.papers(nomination.kind, nomination.ground_id)
+    particulars, is_person = (nomination.particulars, nomination.subject_kind is SubjectKind.INDIVIDUAL)
+    publication = nomination.publication
+    objections = [(one.id, one.text) for one in publication.open_objections] if publication else []
+
+    def list_reasons_if_offered(kind: type[Request[Nomination]]) -> tuple[str, ...]:
+        return list_recent_reasons(ctx, kind) if kind in offered else ()
+
+    return {
+        of_nomination.PassAppraisal: _build_appraisal_form_options(
+            ctx, case, list_reasons_if_offered(of_nomination.PassAppraisal)
+        ),
+        of_nomination.Resubmit: FormOptions(
+            defaults={
+                "summary": nomination.summary,
+                "merit": nomination.merit,
+                "honorific": particulars.honorific or "",
+                "post": particulars.post,
+                "address": particulars.address,
+            },
+            hidden=() if is_person else ("honorific", "post", "address"),
+            papers=[
+                FileField(kind, kind in requested_papers, "" if kind in requested_papers else file_names.get(kind, ""))
+                for kind in dict.fromkeys(
+                    (*requested_papers, *needed, *(one.kind for one in case.dossier.sent_by_unit))
+                )
+            ],
+        ),
+        of_nomination.RecordUnitDecision: FormOptions(papers=[FileField("award_decision")]),
+        of_nomination.ReturnForSupplement: FormOptions(
+            {"to_bring": ctx.build_select_options("paper", dict.fromkeys((*needed, "confirmation")))},
+            required={"reason": False},
+            phrases={"reason": list_reasons_if_offered(of_nomination.ReturnForSupplement)},
+            takes_more=["to_bring"],
+        ),
+        of_nomination.Refuse: FormOptions(required={"ground": True}, is_grave=True),
+        of_nomination.AnnulPaperVote: FormOptions(is_grave=True),
+        of_nomination.Withdraw: FormOptions(is_grave=True),
+        of_nomination.OpenHold: FormOptions({"cause": ctx.build_select_options("hold_cause", causes)}, is_grave=True),
+        of_nomination.CloseHold: FormOptions({"hold_id": holds}),
+        **_build_consultation_form_options(ctx, nomination, offered),
+        of_nomination.AnswerObjection: FormOptions({"objection_id": objections}),
+        of_nomination.RecordRecovery: FormOptions(
+            lead=[] if due is None else [say("page.incident.money_due", due=due)]
+        ),
+    }
+
+
+def _build_consultation_form_options(
+    ctx: PageContext, nomination: Nomination, offered: Collection[type[Request[Nomination]]]
+) -> FormOptionsByRequest:
+    open_questions, body = nomination.open_consultations, nomination.standing_body_id
+    consultations = [(one.id, ": ".join(filter(None, (one.agency_name, one.question)))) for one in open_questions]
+    required_ids = {one.id for one in open_questions if one.is_required}
+    answerable_ids = {
+        one.id
+        for one in open_questions
+        if ctx.actor.holds(Role.AGENCY_OFFICER, one.agency_id, ctx.now)
+        or (one.is_on_paper and ctx.actor.holds(Role.STANDING_OFFICER, body, ctx.now))
+    }
+    answers = ("yes", ctx.get_label("agency_answer", "positive")), ("no", ctx.get_label("agency_answer", "negative"))
+    agencies = list_agency_options(ctx, nomination.unit_id) if of_nomination.Consult in offered else ()
+    return {
+        of_nomination.Consult: FormOptions({"agency_id": agencies}, takes_more=["agency_id"]),
+        of_nomination.AnswerConsultation: FormOptions(
+            {"consultation_id": [one for one in consultations if one[0] in answerable_ids], "agrees": answers},
+            papers=[FileField("agency_answer", needed=bool(answerable_ids) and answerable_ids <= required_ids)],
+        ),
+        of_nomination.CloseConsultation: FormOptions(
+            {"consultation_id": [one for one in consultations if one[0] not in required_ids]}
+        ),
+    }

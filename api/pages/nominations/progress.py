@@ -1,0 +1,80 @@
+"""The steps of a nomination's route as its page shows them, and who has the case."""
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from api.pages.base.case_page import ProgressStep, StepStatus
+from api.pages.base.context import PageContext
+from api.pages.nominations.view import NominationView
+from api.web.templating import PendingAct
+from suyton.domain.authority import Role
+from suyton.domain.nomination.explanation import (
+    ROUTE_COMPLETED_STAGES,
+    map_station_exit_times,
+)
+from suyton.domain.nomination.explanation import StationStanding as Stand
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.rules.terms import Station
+from suyton.domain.sitting.procedure import SittingStage
+
+
+def build_progress_steps(case: NominationView, ctx: PageContext) -> Iterator[ProgressStep]:
+    """Yield the steps to the case's end, with the date of a past one and the deadline of the current."""
+    nomination = case.nomination
+    left_at = map_station_exit_times(nomination, (sealed.entry for sealed in case.audit_entries))
+    if nomination.proposed_at:
+        yield _make_done_step(ctx, "proposed", nomination.proposed_at)
+    for stop in case.stage_explanation.route:
+        if stop.standing is Stand.DONE:
+            yield _make_done_step(ctx, stop.station, left_at.get(stop.station))
+        elif stop.standing is Stand.HERE:
+            yield _make_current_step(case, ctx, stop.station)
+        elif stop.standing is Stand.ENDED_HERE:
+            ended = ctx.build_deadline_view(nomination.stage_since).day
+            yield ProgressStep(ctx.get_label("step", stop.station), StepStatus.ENDED, ended)
+        elif stop.standing is Stand.TO_COME:
+            yield ProgressStep(ctx.get_label("step", stop.station), StepStatus.TO_COME)
+    if nomination.stage is NominationStage.FORWARDED:
+        awaited = ctx.say("page.nomination.decided_above")
+        yield ProgressStep(ctx.get_label("step", "awarded"), StepStatus.NOW, awaited)
+    elif nomination.stage in ROUTE_COMPLETED_STAGES:
+        is_above = nomination.is_decided_above
+        at = nomination.decided_at if is_above else left_at.get(nomination.route[-1])
+        yield _make_done_step(ctx, "awarded", at)
+    elif not nomination.is_closed:
+        yield ProgressStep(ctx.get_label("step", "awarded"), StepStatus.TO_COME)
+
+
+def _make_done_step(ctx: PageContext, name: str, at: datetime | None) -> ProgressStep:
+    return ProgressStep(ctx.get_label("step", name), StepStatus.DONE, ctx.build_deadline_view(at).day if at else "")
+
+
+def _make_current_step(case: NominationView, ctx: PageContext, station: Station) -> ProgressStep:
+    name, agency_role = ctx.get_label("step", station), Role.AGENCY_OFFICER
+    limits = [one.until for one in case.open_tasks if one.until and one.role != agency_role]
+    if case.nomination.is_held:
+        return ProgressStep(name, StepStatus.NOW, ctx.say("page.nomination.held"))
+    if case.sitting and case.sitting.stage is SittingStage.CONVENED:
+        meets = ctx.build_deadline_view(case.sitting.meets_at).day
+        return ProgressStep(name, StepStatus.NOW, ctx.say("page.nomination.meets", day=meets))
+    until = min(limits, default=None)
+    if until is None:
+        return ProgressStep(name, StepStatus.NOW)
+    return ProgressStep(
+        name, StepStatus.NOW, ctx.format_days_to_deadline(until), ctx.build_deadline_view(until).is_late
+    )
+
+
+def describe_who_has_case(case: NominationView, ctx: PageContext, awaited: list[PendingAct]) -> str:
+    people = [who for one in awaited for who in one.people]
+    if case.nomination.is_closed or not people:
+        return ""
+    day = ctx.format_day_or_today(min(one.since for one in awaited))
+    if case.own_tasks:
+        officer = case.casework.officer if all(one.role is Role.STANDING_OFFICER for one in case.own_tasks) else None
+        if officer and ctx.actor.account_id not in {officer.account_id, *officer.substitute_ids}:
+            return ctx.say("page.held_by", who=ctx.name_lookup.names_by_account_id[officer.account_id], day=day)
+        return ctx.say("page.nomination.with_you", day=day)
+    if len(people) > 1:
+        return ctx.say("page.nomination.with_many", count=len(people), day=day)
+    return ctx.say("page.held_by", who=people[0], day=day)

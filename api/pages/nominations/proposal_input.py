@@ -1,0 +1,223 @@
+"""Reads and checks the proposal form, and builds its review page."""
+
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from datetime import date
+
+from api.pages.base.context import PageContext
+from api.pages.base.forms import (
+    PAPER_FIELD_PREFIX,
+    Form,
+    FormError,
+    FormErrors,
+    Review,
+    parse_year,
+)
+from api.pages.nominations import proposal_facts
+from api.pages.nominations.proposal_requirements import (
+    AwardRequirements,
+    gather_award_requirements,
+    get_award_rule,
+    get_first_reviewing_body_name,
+    needs_subject_name,
+)
+from api.services.acts.printable_text import check_printable
+from api.services.nominees import NomineeFinder, NomineeMatch, TypedNominee
+from api.services.typed_proposals import (
+    check_movement_and_year,
+    fill_candidature_from_form,
+    is_state_order_name_missing,
+    lacks_occupation,
+    suggest_fix_for_all_caps_name,
+)
+from api.services.visibility import check_visible, may_read_unit_data
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import DossierIncomplete
+from suyton.domain.merit import normalize_merit
+from suyton.domain.nomination.candidature import (
+    Candidature,
+    check_candidature_dates,
+    fill_in_year,
+    validate_candidature_get_route,
+)
+from suyton.domain.nomination.nomination import check_dossier_complete
+from suyton.domain.nomination.requests import Propose
+from suyton.domain.record.identity import check_personal_details, describe_record, format_birth
+from suyton.domain.record.record import Fact
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.rules.rulebook import AwardRule
+
+
+def validate_and_build_review(
+    ctx: PageContext, round_: BlocRound | None, wanted: Candidature, form: Form, facts: Mapping[str, Fact]
+) -> Review:
+    """Build the proposal's review; raise the DomainError that submitting it would raise, if any."""
+    summary = form.get_text("summary")
+    check_printable(ctx.container.papers.renderer.check_printable, Propose(ctx.actor, summary), wanted)
+    requirements = gather_award_requirements(ctx, round_, wanted, form)
+    check_candidature_dates(wanted, ctx.today)
+    check_personal_details(wanted.subject_kind, wanted.birth, wanted.staff_number, ctx.today)
+    validate_candidature_get_route(wanted, requirements.rule)
+    check_movement_and_year(ctx.container.database, wanted, requirements.rule, ctx.today)
+    return Review(tuple(_list_review_rows(ctx, round_, wanted, requirements, summary, facts)))
+
+
+def check_required_papers(
+    ctx: PageContext, round_: BlocRound | None, papers: tuple[DocumentReference, ...], candidature: Candidature
+) -> None:
+    rule = get_award_rule(ctx, round_, candidature)
+    try:
+        check_dossier_complete(rule, papers, candidature.kind, candidature.ground_id)
+    except DossierIncomplete as error:
+        kinds = error.facts["missing"].split(", ")
+        raise FormErrors([FormError("paper_missing", PAPER_FIELD_PREFIX + one) for one in kinds]) from None
+
+
+def require_state_order_field(candidature: Candidature, rule: AwardRule) -> None:
+    if is_state_order_name_missing(candidature, rule):
+        raise FormError("missing", "state_order")
+
+
+def _list_review_rows(
+    ctx: PageContext,
+    round_: BlocRound | None,
+    candidature: Candidature,
+    requirements: AwardRequirements,
+    summary: str,
+    facts: Mapping[str, Fact],
+) -> Iterator[tuple[str, str]]:
+    ground = next((one for one in requirements.grounds if one.id == candidature.ground_id), None)
+    yield ctx.say("page.proposal.whom"), format_printed_name(ctx, candidature)
+    award = candidature.particulars.state_order or ctx.get_label("award", candidature.award_id)
+    yield ctx.say("page.award"), award
+    yield ctx.say("page.year"), str(candidature.year)
+    if ground:
+        yield ctx.say("page.proposal.ground"), ctx.get_localized_name(ground)
+    yield from _list_optional_review_rows(ctx, candidature, requirements)
+    yield ctx.say("page.nomination.summary"), summary
+    if requirements.standard_merit:
+        yield ctx.get_label("field", "merit"), candidature.merit or requirements.standard_merit
+    for fact in facts.values():
+        yield ctx.say("page.declare.declared"), proposal_facts.describe_fact(ctx, fact)
+    if answer := requirements.facts.answer_if_confirmed:
+        yield ctx.say("page.declare.if_confirmed"), ctx.get_label("answer", answer)
+    else:
+        yield ctx.say("page.proposal.verdict"), ctx.get_label("answer", requirements.eligibility.answer)
+    if requirements.prize_vnd:
+        yield ctx.say("page.proposal.prize"), ctx.say("page.proposal.vnd", vnd=requirements.prize_vnd)
+    yield ctx.say("page.proposal.goes_to"), get_first_reviewing_body_name(ctx, round_, requirements)
+
+
+def _list_optional_review_rows(
+    ctx: PageContext, candidature: Candidature, requirements: AwardRequirements
+) -> Iterator[tuple[str, str]]:
+    if candidature.home_unit_id:
+        yield ctx.say("page.identity.home_unit"), ctx.name_lookup.get_unit_name(candidature.home_unit_id)
+    for field, value in (("birth", format_birth(candidature.birth)), ("staff_number", candidature.staff_number)):
+        if value:
+            yield ctx.get_label("field", field), value
+    if candidature.occupation:
+        yield ctx.say("page.proposal.occupation"), ctx.get_label("occupation", candidature.occupation)
+    if candidature.achievement_name:
+        yield ctx.say("page.proposal.achievement"), candidature.achievement_name
+    if candidature.achieved_from:
+        days = dict.fromkeys(filter(None, candidature.achievement_period))
+        yield ctx.say("page.proposal.period"), " – ".join(map(ctx.format_day, days))
+    if used := [one.name for one in requirements.initiatives if one.id in candidature.initiatives]:
+        yield ctx.say("page.proposal.initiatives"), "; ".join(used)
+
+
+def format_printed_name(ctx: PageContext, candidature: Candidature) -> str:
+    unit = ctx.name_lookup.get_unit_name(candidature.unit_id)
+    return candidature.particulars.line(candidature.subject_name, unit)
+
+
+def check_subject_name(ctx: PageContext, round_: BlocRound | None, candidature: Candidature, form: Form) -> None:
+    check_name_not_all_caps(candidature, form)
+    if not candidature.subject_name and needs_subject_name(get_award_rule(ctx, round_, candidature), candidature):
+        raise FormError("missing", "subject_name")
+
+
+def check_name_not_all_caps(candidature: Candidature, form: Form) -> None:
+    """Raise FormError for a name in capitals, unless a record supplies its spelling."""
+    if better := suggest_fix_for_all_caps_name(candidature, form.get_text("subject_name")):
+        raise FormError("in_capitals", "subject_name", better=better)
+
+
+def require_individual_occupation(candidature: Candidature) -> None:
+    """Raise FormError if an individual has no occupation: the yearly statistics need it."""
+    if lacks_occupation(candidature):
+        raise FormError("missing", "occupation")
+
+
+def parse_candidature(
+    ctx: PageContext, form: Form, round_: BlocRound | None, unit_id: str, award_id: str
+) -> Candidature:
+    """Build a candidature from a possibly incomplete form, with defaults for unrecognised choices.
+
+    Raises Unknown if the user may not read the unit's record, which the form would reveal.
+    """
+    check_visible(may_read_unit_data(ctx.visibility, unit_id), "unit", unit_id)
+    base = Candidature(
+        unit_id=unit_id,
+        award_id=award_id,
+        year=round_.year if round_ else parse_year(form.get_text("year")),
+        round_id=round_.id if round_ else "",
+        initiatives=form.get_all_values("initiatives"),
+        achieved_from=_read_day_if_valid(form, "achieved_from"),
+        achieved_to=_read_day_if_valid(form, "achieved_to"),
+        merit=_read_own_merit(form),
+    )
+    match = _match_nominee(ctx, round_, base, form.get_fields_with_prefix(""))
+    return match.apply_answer(form.get_text("same_as")) or match.as_new
+
+
+def _read_day_if_valid(form: Form, field: str) -> date | None:
+    with suppress(FormError):  # submitting the form reports it
+        return form.parse_optional_date(field)
+    return None
+
+
+def _read_own_merit(form: Form) -> str:
+    """Return the citation if the user changed it. The standard one keeps following the other fields."""
+    merit = normalize_merit(form.get_text("merit"))
+    return "" if merit == form.get_text("standard_merit") else merit
+
+
+def _match_nominee(
+    ctx: PageContext, round_: BlocRound | None, base: Candidature, fields: Mapping[str, str]
+) -> NomineeMatch:
+    database = ctx.container.database
+    typed = fill_candidature_from_form(database, replace(base, subject_id="", home_unit_id=""), fields)
+    typed = fill_in_year(typed, ctx.today, ctx.year)
+    if not typed.subject_name:
+        return NomineeMatch(typed)
+    finder = NomineeFinder(
+        database,
+        ctx.name_lookup.unit_histories,
+        ctx.actor,
+        base.unit_id,
+        {base.award_id: get_award_rule(ctx, round_, typed)},
+        ctx.now,
+    )
+    return finder.find_one(TypedNominee(typed, states_workplace=False))
+
+
+def list_namesake_options(
+    ctx: PageContext, round_: BlocRound | None, candidature: Candidature
+) -> list[tuple[str, str]]:
+    """List the answers to “Who is meant?”, if the typed name is on record.
+
+    “Somebody else” is the id of the new record, so that sending the form twice creates only one.
+    """
+    fields = ctx.refusal.form.get_fields_with_prefix("") if ctx.refusal else ctx.query_params
+    match = _match_nominee(ctx, round_, candidature, fields)
+    options = [(record.id, describe_record(record)) for record in match.namesakes]
+    return options and [*options, (match.as_new.subject_id, ctx.say("page.identity.somebody_else"))]
+
+
+def check_namesake_answered(ctx: PageContext, round_: BlocRound | None, candidature: Candidature, form: Form) -> None:
+    match = _match_nominee(ctx, round_, candidature, form.get_fields_with_prefix(""))
+    if match.apply_answer(form.get_text("same_as")) is None:
+        raise FormError("namesake_unanswered", "same_as")

@@ -1,0 +1,159 @@
+"""What a proposal for an award needs, and who reviews it first."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from api.pages.base.context import PageContext
+from api.pages.base.forms import (
+    Form,
+)
+from api.pages.nominations import proposal_facts
+from api.services.acts.openings import build_initial_nomination, choose_nomination_rulebook
+from api.services.queries.allowances import AllowanceStatus, list_draft_allowances
+from api.services.queries.explanations import EligibilityShown, build_eligibility_response, judge_eligibility_for_reader
+from api.services.visibility import log_verdict_read, may_read_unit_data
+from suyton.domain.decision.issue import calculate_prize
+from suyton.domain.errors import PrizeUncertain
+from suyton.domain.nomination.appraisal import Evidence, Judgement, judge_nomination_eligibility
+from suyton.domain.nomination.candidature import Achievement, Candidature, match_or_create_achievement_id
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.record import Claim, Initiative, SubjectRecord
+from suyton.domain.record.suggestions import choose_ground_id
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Ground, Station, SubjectKind
+from suyton.domain.units.organisation import Province
+from suyton.papers.merits import format_merit_citation
+
+
+@dataclass(frozen=True)
+class AwardRequirements:
+    """The requirements of an award on the chosen ground, and how the record meets them."""
+
+    wanted: Candidature
+    rule: AwardRule
+    rulebook: Rulebook
+    subjects: tuple[SubjectKind, ...]
+    is_named: bool
+    """True if the nominee's name is required, because the nominee cannot be the unit itself."""
+    grounds: tuple[Ground, ...]
+    papers: tuple[str, ...]
+    people: tuple[Subject, ...]
+    """The unit's subjects that have a record, to choose from."""
+    initiatives: tuple[Initiative, ...]
+    """The initiatives in the chosen subject's record."""
+    achievements: tuple[Achievement, ...]
+    """The unit's achievements from earlier nominations; empty for a commendation for merit."""
+    eligibility: EligibilityShown
+    prize_vnd: int
+    allowances: Sequence[AllowanceStatus]
+    facts: proposal_facts.FactQuestions
+    standard_merit: str
+    """The citation unless the unit writes its own; empty if the unit decides and prints the award itself."""
+
+
+def gather_award_requirements(
+    ctx: PageContext, round_: BlocRound | None, candidature: Candidature, form: Form
+) -> AwardRequirements:
+    """Gather the award's requirements; raise AwardUnknown or RouteUnknown if the rules lack award or route."""
+    venue, rulebook = _get_venue_and_rulebook(ctx, round_, candidature)
+    rule = rulebook.award(candidature.award_id)
+    subjects = rule.subjects_for(candidature.kind)
+    if round_ is not None:  # a bloc ranks its units, and nobody within them
+        subjects = tuple(one for one in subjects if one not in NON_UNIT_SUBJECT_KINDS)
+    if candidature.subject_kind not in subjects:
+        candidature = replace(candidature, subject_kind=subjects[0])
+    fitting = tuple(
+        one for one in rule.grounds if candidature.kind in one.kinds and candidature.subject_kind in one.subjects
+    )
+    records = ctx.container.database.subject_records
+    people = records.subjects_of(candidature.unit_id)
+    is_at_child = candidature.home_unit_id and may_read_unit_data(ctx.visibility, candidature.home_unit_id)
+    at_home = records.subjects_of(candidature.home_unit_id) if is_at_child else people
+    known = next((one for one in at_home if one.id == (candidature.subject_id or candidature.unit_id)), None)
+    is_named = needs_subject_name(rule, candidature)
+
+    def judge(ground_id: str) -> tuple[Nomination, Judgement]:
+        case = build_initial_nomination(replace(candidature, ground_id=ground_id), venue, rulebook, ctx.now)
+        if is_named and not candidature.subject_name:  # nobody is named yet, and the unit's own record does not count
+            nobody = SubjectRecord("", candidature.subject_kind, "", candidature.unit_id)
+            return case, judge_nomination_eligibility(case, Evidence(nobody), rulebook, ctx.now)
+        return case, judge_eligibility_for_reader(records, case, rulebook, ctx.now, ctx.visibility)
+
+    if candidature.ground_id not in {one.id for one in fitting}:
+        claim = Claim(rule.id, candidature.year, candidature.kind, on=ctx.today)
+        candidature = replace(candidature, ground_id=choose_ground_id(judge("")[1].evidence.record, claim, rulebook))
+    case, judgement = judge(candidature.ground_id)
+    log_verdict_read(ctx.container.database, judgement.evidence.record, ctx.actor, ctx.now)
+    unit_kind = ctx.name_lookup.unit_histories.get_history(candidature.unit_id).kind
+    unworded = replace(case, merit="", is_school_year=rulebook.counts_school_years(candidature.kind, unit_kind))
+    return AwardRequirements(
+        candidature,
+        rule,
+        rulebook,
+        subjects,
+        is_named,
+        fitting,
+        rule.papers(candidature.kind, candidature.ground_id),
+        people,
+        records.record(known.id).initiatives if known else (),
+        ()
+        if candidature.kind is CommendationKind.MERIT
+        else ctx.container.records.list_unit_achievements(candidature.unit_id),
+        build_eligibility_response(case, judgement, ctx.container.wording, ctx.language),
+        _estimate_prize_vnd(ctx, rule, rulebook, candidature),
+        list_draft_allowances(ctx.container.database, _set_achievement_id(ctx, case)),
+        proposal_facts.build_fact_questions(ctx, case, judgement, rulebook, form)
+        if proposal_facts.may_declare_facts(ctx, candidature)
+        else proposal_facts.FactQuestions(),
+        "" if Station.UNIT_DECISION in rule.route(candidature.kind) else format_merit_citation(unworded),
+    )
+
+
+def _get_venue_and_rulebook(
+    ctx: PageContext, round_: BlocRound | None, candidature: Candidature
+) -> tuple[BlocRound | Province, Rulebook]:
+    """Return the round or province in which the case would open, and its rulebook."""
+    venue = round_ or ctx.container.records.get_province_of_unit(candidature.unit_id)
+    return venue, choose_nomination_rulebook(ctx.container.rulebooks, candidature, venue, ctx.today)
+
+
+def needs_subject_name(rule: AwardRule, candidature: Candidature) -> bool:
+    """Return whether the proposal must name a subject. Raises RouteUnknown.
+
+    Outside its bloc, a unit cannot propose itself for an award that the bloc gives.
+    """
+    in_bloc = rule.route(candidature.kind)[0] is Station.BLOC
+    return candidature.subject_kind in NON_UNIT_SUBJECT_KINDS or (in_bloc and not candidature.round_id)
+
+
+def _set_achievement_id(ctx: PageContext, case: Nomination) -> Nomination:
+    """Identify the typed achievement as proposing would, since a movement has allowances of its own."""
+    if not case.achievement_name:
+        return case
+    typed = Candidature(case.unit_id, case.award_id, case.year, achievement_name=case.achievement_name)
+    known = ctx.container.records.list_unit_achievements(case.unit_id)
+    return replace(case, achievement_id=match_or_create_achievement_id(typed, known).achievement_id)
+
+
+def _estimate_prize_vnd(ctx: PageContext, rule: AwardRule, rulebook: Rulebook, candidature: Candidature) -> int:
+    """Estimate the prize at today's base wage; return 0 if it is uncertain."""
+    try:
+        order = candidature.particulars.state_order
+        return calculate_prize(rule, candidature.subject_kind, rulebook, ctx.today, order)
+    except PrizeUncertain:
+        return 0
+
+
+def get_first_reviewing_body_name(ctx: PageContext, round_: BlocRound | None, requirements: AwardRequirements) -> str:
+    if round_ is not None:
+        return ctx.name_lookup.get_bloc_name(round_.bloc_id)
+    first = requirements.rule.route(requirements.wanted.kind, within=requirements.is_named)[0]
+    if first is Station.APPRAISAL:
+        return ctx.container.records.get_province_of_unit(requirements.wanted.unit_id).standing_body_name
+    return ctx.get_label("station", first)
+
+
+def get_award_rule(ctx: PageContext, round_: BlocRound | None, candidature: Candidature) -> AwardRule:
+    return _get_venue_and_rulebook(ctx, round_, candidature)[1].award(candidature.award_id)

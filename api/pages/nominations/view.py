@@ -1,0 +1,387 @@
+"""A nomination as one user sees it, with the data that its tabs load on demand."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from functools import cached_property
+
+from api.pages.base.context import PageContext
+from api.pages.base.grouping import group_by
+from api.pages.nominations.proposal_facts import describe_fact, load_nominee_facts, load_unconfirmed_facts
+from api.services.annulled_votes import mark_annulled_results
+from api.services.queries.allowances import AllowanceStatus, list_case_allowances
+from api.services.queries.casework import CaseworkStatus, get_casework_status
+from api.services.queries.explanations import (
+    EligibilityShown,
+    FindingShown,
+    build_eligibility_response,
+    find_rulebook,
+    judge_eligibility_for_reader,
+    list_nomination_and_parent_tasks,
+)
+from api.services.queries.retention import HandoverStatus, find_handover_status, list_missing_papers
+from api.services.visibility import (
+    get_visible_nomination,
+    log_verdict_read,
+    may_read_round,
+    may_read_unit_data,
+)
+from api.web.templating import build_case_url
+from suyton.adapters.rules.retention import load_retention_periods
+from suyton.domain.audit import SealedEntry
+from suyton.domain.authority import Role
+from suyton.domain.ballot.paper_count import PaperCount, PaperCounts, find_paper_count
+from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination.allowance_use import LIVE_STAGES
+from suyton.domain.nomination.appraisal import Judgement
+from suyton.domain.nomination.casework import build_casework_chain
+from suyton.domain.nomination.copies import PossibleCopy
+from suyton.domain.nomination.dossier_versions import DossierVersions, sort_dossier_versions
+from suyton.domain.nomination.explanation import Explanation, explain_case_status, find_last_station_stage
+from suyton.domain.nomination.incidents import Outcome
+from suyton.domain.nomination.nomination import Nomination, build_role_scopes
+from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage
+from suyton.domain.nomination.summary import CaseSummary, VoteResult
+from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.record.eligibility import parse_needed_fact_code
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact
+from suyton.domain.record.record import Answer, FactKind, build_fact_code
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundAct, RoundStage
+from suyton.domain.round.score_table import ScoreLine, compute_unit_ranks
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.rules.terms import Station
+from suyton.domain.sitting.minutes import MinutesData, RoundMinutes, build_round_minutes, build_sitting_minutes
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.sitting import COUNTED_STAGES
+from suyton.domain.sitting.state import Sitting
+from suyton.domain.task import Task
+from suyton.papers.merits import format_merit_citation
+
+OUTCOMES_SHOWN_ELSEWHERE = frozenset(
+    {
+        *(Outcome.HELD, Outcome.HOLD_CONFIRMED, Outcome.LATE, Outcome.LATENESS_WAIVED),
+        *(Outcome.AGENCY_AGREED, Outcome.AGENCY_OBJECTED, Outcome.AGENCY_SILENT),
+        *(Outcome.AGENCY_SILENCE_CONSENTS, Outcome.AGENCY_DISPENSED, Outcome.COMPLAINT_UPHELD),
+    }
+)
+"""Outcomes that the page already shows with the hold, consultation, lateness or complaint."""
+
+
+class NominationView:
+    """A nomination as the user may read it; related data is loaded lazily."""
+
+    def __init__(self, ctx: PageContext, nomination_id: str) -> None:
+        """Load the nomination, or raise `Unknown` if the user may not read it."""
+        self._ctx = ctx
+        self._records = ctx.container.records
+        self.nomination = get_visible_nomination(self._records, ctx.visibility, nomination_id, ctx.on)
+        self.address = build_case_url(self.nomination.chain)
+        self.is_own = ctx.actor.holds(Role.UNIT_OFFICER, self.nomination.unit_id, ctx.now)
+        # A record may hold a disciplinary measure, so the unit and central offices read it, not the
+        # bloc.
+        self.reads_record = may_read_unit_data(ctx.visibility, self.nomination.record_unit_id)
+        self.is_central = ctx.visibility.can_read_whole_province(self.nomination.province_id)
+
+    @cached_property
+    def rulebook(self) -> Rulebook:
+        return self._ctx.container.rulebooks.of(self.nomination)
+
+    @cached_property
+    def award_rule(self) -> AwardRule:
+        return self.rulebook.award(self.nomination.award_id)
+
+    @cached_property
+    def audit_entries(self) -> tuple[SealedEntry, ...]:
+        return self._records.list_chain_entries(self.nomination.chain, self._ctx.visibility)
+
+    @cached_property
+    def dossier(self) -> DossierVersions:
+        return sort_dossier_versions(self.nomination, self.audit_entries)
+
+    @cached_property
+    def casework(self) -> CaseworkStatus:
+        if not self.is_central:
+            return CaseworkStatus(None, ())
+        return get_casework_status(self._ctx.container.database, self.nomination, self._ctx.actor, self._ctx.now)
+
+    @cached_property
+    def casework_entries(self) -> tuple[SealedEntry, ...]:
+        chain = build_casework_chain(self.nomination.id)
+        return self._records.list_chain_entries(chain, self._ctx.visibility) if self.is_central else ()
+
+    @cached_property
+    def possible_copies(self) -> list[PossibleCopy]:
+        if not is_appraising(self._ctx, self.nomination):
+            return []
+        return self._ctx.container.database.copies.list_possible_copies(self.nomination, self._ctx.visibility)
+
+    @cached_property
+    def open_tasks(self) -> tuple[Task, ...]:
+        """The tasks on the case and its round or sitting; a unit sees no other unit's."""
+        found = list_nomination_and_parent_tasks(self._records, self.nomination, self._ctx.visibility)
+        if not self.is_own:
+            return found
+        return tuple(one for one in found if one.role != Role.UNIT_OFFICER or self._is_nominating_units_task(one))
+
+    def _is_nominating_units_task(self, task: Task) -> bool:
+        """Return whether the task is the nominating unit's own work, not its cross-check of another unit."""
+        return task.scope_id == self.nomination.unit_id and task.act != RoundAct.CROSS_CHECK_SCORE
+
+    @property
+    def own_tasks(self) -> list[Task]:
+        """The user's own tasks; those of the round only if they fall to the case's unit."""
+        return [
+            task
+            for task in self._ctx.list_tasks_for_same_acts(*dict.fromkeys(one.subject for one in self.open_tasks))
+            if task in self.open_tasks
+            and (not task.subject.startswith("round:") or (self.is_own and self._is_nominating_units_task(task)))
+        ]
+
+    @cached_property
+    def stage_explanation(self) -> Explanation:
+        entries = [sealed.entry for sealed in self.audit_entries]
+        left_at = find_last_station_stage(entries)
+        return explain_case_status(self.nomination, self.rulebook, self.open_tasks, self._ctx.as_of_time, left_at)
+
+    @cached_property
+    def bloc_round(self) -> BlocRound | None:
+        """The case's round, if it has one and the user may read it."""
+        if not self.nomination.round_id:
+            return None
+        round_ = self._records.get_round(self.nomination.round_id)
+        return mark_annulled_results(self._records, round_) if may_read_round(self._ctx.visibility, round_) else None
+
+    @cached_property
+    def sitting(self) -> Sitting | None:
+        """The sitting that reviews or reviewed the case; only for the central offices."""
+        if not self.nomination.sitting_id or not self.is_central:
+            return None
+        return self._records.get_sitting(self.nomination.sitting_id)
+
+    @cached_property
+    def _judgement(self) -> Judgement | None:
+        """Today's eligibility; None for a closed case, whose verdict is in the audit log."""
+        if self.nomination.is_closed or not self.reads_record:
+            return None
+        ctx = self._ctx
+        subject_records = ctx.container.database.subject_records
+        judgement = judge_eligibility_for_reader(
+            subject_records, self.nomination, self.rulebook, ctx.now, ctx.visibility
+        )
+        log_verdict_read(ctx.container.database, judgement.evidence.record, ctx.actor, ctx.now)
+        return judgement
+
+    @cached_property
+    def eligibility(self) -> EligibilityShown | None:
+        ctx, judgement = self._ctx, self._judgement
+        if judgement is None:
+            return None
+        return build_eligibility_response(self.nomination, judgement, ctx.container.wording, ctx.language)
+
+    def list_facts_to_settle(self, finding: FindingShown) -> Iterator[tuple[str, dict[str, str], str]]:
+        """Yield kind, parts and code of each fact with which the appraiser can settle a condition in place.
+
+        An award or an initiative needs its decision's details, so it is entered on the nominee's record.
+        """
+        for code in self._list_needed_codes(finding):
+            kind, parts = parse_needed_fact_code(code)
+            if (
+                kind in {FactKind.ATTESTATION, FactKind.RATING, FactKind.SHARE, FactKind.MEMBER_HONOURS}
+                and code not in self._entered_facts
+            ):
+                yield kind, parts, code
+
+    def list_entered_facts(self, finding: FindingShown) -> list[RecordedFact]:
+        """List the facts on record that leave a condition unclear: they are unconfirmed, or contradict each other."""
+        return [one for code in self._list_needed_codes(finding) for one in self._entered_facts.get(code, ())]
+
+    def _list_needed_codes(self, finding: FindingShown) -> tuple[str, ...]:
+        if not (self._judgement and self.eligibility and is_appraising(self._ctx, self.nomination)):
+            return ()
+        judged = self._judgement.verdict.findings[self.eligibility.findings.index(finding)]
+        return judged.would_change if judged.answer is Answer.CANNOT_TELL else ()
+
+    @cached_property
+    def _entered_facts(self) -> Mapping[str, Sequence[RecordedFact]]:
+        facts = load_nominee_facts(self._ctx, self.nomination)
+        live = (one for one in facts if one.standing in {FactStanding.DECLARED, FactStanding.CONFIRMED})
+        return group_by(live, lambda one: build_fact_code(one.content))
+
+    @cached_property
+    def summary(self) -> CaseSummary:
+        """The summary. Before the appraisal, its citation follows the ground that is nearest to being met today."""
+        case, ctx = self.nomination, self._ctx
+        summary = ctx.load_case_summaries([case])[case.id]
+        if summary.merit or ctx.on or case.decision_id or Station.UNIT_DECISION in case.route or not self.eligibility:
+            return summary
+        return replace(summary, merit=format_merit_citation(case, self.eligibility.ground))
+
+    @cached_property
+    def facts_to_confirm(self) -> list[tuple[RecordedFact, str]]:
+        """The nominee's declared facts with their descriptions, if the user is appraising the case."""
+        facts = load_unconfirmed_facts(self._ctx, self.nomination) if is_appraising(self._ctx, self.nomination) else []
+        return [(one, describe_fact(self._ctx, one.content)) for one in facts]
+
+    @cached_property
+    def allowances(self) -> list[AllowanceStatus]:
+        """Today's use of its allowances; nothing on a past day, or once the case has ended without an award."""
+        if self._ctx.on or self.nomination.stage not in {*LIVE_STAGES, NominationStage.IN_RECOVERY}:
+            return []
+        return list_case_allowances(self._ctx.container.database, self._ctx.visibility, self.nomination)
+
+    @property
+    def may_justify_excess(self) -> bool:
+        """True if an allowance needs a reason that this user can give."""
+        case, ctx = self.nomination, self._ctx
+        acts = PROCEDURE.open_acts(case.stage, ctx.actor, build_role_scopes(case), ctx.now)
+        return NominationAct.JUSTIFY_EXCESS in acts and any(one.needs_reason for one in self.allowances)
+
+    @cached_property
+    def findings_by_answer(self) -> Mapping[Answer, list[FindingShown]]:
+        """The findings for the ground that is closest to being met."""
+        found = self.eligibility.findings if self.eligibility else ()
+        ground = self.eligibility.ground if self.eligibility else ""
+        near = [one for one in found if one.ground in {"", ground}]
+        return {answer: [one for one in near if one.answer is answer] for answer in Answer}
+
+    @property
+    def is_past_retention(self) -> bool:
+        until = load_retention_periods().compute_last_retention_day(self.nomination, self.award_rule.decided_by)
+        return until is not None and until < self._ctx.today
+
+    @property
+    def archive_status(self) -> HandoverStatus | None:
+        """The dossier's handover to the archive; None unless the user is in the province's central offices."""
+        if not self.is_central:
+            return None
+        return find_handover_status(self._ctx.container.database, self._ctx.container.rulebooks, self.nomination)
+
+    @property
+    def missing_paper_kinds(self) -> list[str]:
+        lacking = list_missing_papers(self.nomination, self._ctx.container.rulebooks)
+        return list(dict.fromkeys((*self.nomination.to_bring, *lacking)))
+
+    @property
+    def latest_outcome(self) -> str:
+        """The outcome of the last act; empty if the case is closed or the page shows it elsewhere."""
+        is_shown_elsewhere = self.nomination.is_closed or self.nomination.outcome in OUTCOMES_SHOWN_ELSEWHERE
+        return "" if is_shown_elsewhere else self.nomination.outcome
+
+    @cached_property
+    def may_resubmit(self) -> bool:
+        return of_nomination.Resubmit in of_nomination.list_available_requests(
+            self.nomination, self._ctx.actor, self._ctx.now
+        )
+
+    @property
+    def has_missed_deadline(self) -> bool:
+        return any(party.late for party in self.stage_explanation.awaited)
+
+    @property
+    def may_add_subject_facts(self) -> bool:
+        body, now = self.nomination.standing_body_id, self._ctx.now
+        return self.is_own or self._ctx.actor.holds(Role.STANDING_OFFICER, body, now)
+
+    @cached_property
+    def unit_scores(self) -> ScoreLine | None:
+        """The unit's scores in the round; None for a person, whom blocs do not score."""
+        if self.bloc_round is None or self.nomination.subject_id:
+            return None
+        return self.bloc_round.line(self.nomination.unit_id)
+
+    @property
+    def rank_in_bloc(self) -> int:
+        """The unit's rank, or 0 before the scores are adopted."""
+        if self.bloc_round is None or self.unit_scores is None or self.unit_scores.final_score is None:
+            return 0
+        return compute_unit_ranks(self.bloc_round.scores)[self.unit_scores.unit_id]
+
+    @cached_property
+    def bloc_and_council_votes(self) -> list["BodyVote"]:
+        found = [self._build_bloc_vote(self.bloc_round)] if self.bloc_round else []
+        if self.nomination.review_body:
+            found.append(self._build_council_vote())
+        return found
+
+    def _build_bloc_vote(self, round_: BlocRound) -> "BodyVote":
+        second_ballot, nomination_id = round_.second, self.nomination.id
+        is_on_latest = second_ballot is None or nomination_id in {one.nomination_id for one in second_ballot.slate}
+        is_open = round_.stage is RoundStage.BALLOTING and is_on_latest
+        minutes = build_round_minutes(round_, find_rulebook(self._ctx.container.rulebooks, round_))
+        return BodyVote(
+            body=round_.bloc_name,
+            is_secret=self.award_rule.bloc_ballot.secret,
+            is_open=is_open,
+            ballot_id=round_.ballot_id if second_ballot is None or is_on_latest else second_ballot.first.ballot_id,
+            paper_counts=round_.paper_counts,
+            counted=None if is_open else self._find_vote_totals(round_.chain, minutes),
+        )
+
+    def _build_council_vote(self) -> "BodyVote":
+        is_secret, sitting = self.award_rule.council_ballot.secret, self.sitting
+        if sitting is None:
+            body = self._ctx.get_label("station", self.nomination.review_body)
+            return BodyVote(body=body, is_secret=is_secret, is_hidden=not self.is_central)
+        is_counted = sitting.stage in COUNTED_STAGES
+        revoted = {one.nomination_id for one in sitting.second.slate} if sitting.second else set()
+        is_first_count = bool(sitting.paper_counts) and self.nomination.id not in revoted
+        return BodyVote(
+            body=sitting.council_name,
+            is_secret=is_secret,
+            meets_at=sitting.meets_at,
+            is_open=sitting.stage is SittingStage.VOTING,
+            ballot_id=sitting.second.first.ballot_id if is_first_count and sitting.second else sitting.ballot_id,
+            paper_counts=sitting.paper_counts,
+            counted=self._find_vote_totals(sitting.chain, build_sitting_minutes(sitting)) if is_counted else None,
+        )
+
+    def _find_vote_totals(self, chain: str, minutes: RoundMinutes | MinutesData | None) -> "VoteTotals | None":
+        result = next((one for one in self.summary.votes if one.chain == chain), None)
+        if result is None or minutes is None:
+            return None
+        needed = next(one.needed for one in minutes.lines if one.nomination_id == self.nomination.id)
+        return VoteTotals(result, needed, minutes.quorum_needed)
+
+
+class PastNominationView(NominationView):
+    """A read-only view of a nomination as it was at the end of a past day."""
+
+    @cached_property
+    def audit_entries(self) -> tuple[SealedEntry, ...]:
+        return tuple(one for one in super().audit_entries if one.entry.at <= self._ctx.as_of_time)
+
+    @cached_property
+    def open_tasks(self) -> tuple[Task, ...]:
+        return list_open_tasks(self.nomination)
+
+    own_tasks: list[Task] = []  # noqa: RUF012
+    sitting: Sitting | None = None
+
+
+@dataclass(frozen=True)
+class VoteTotals:
+    line: VoteResult
+    needed: int
+    quorum: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class BodyVote:
+    body: str
+    is_secret: bool
+    meets_at: datetime | None = None
+    is_open: bool = False
+    is_hidden: bool = False
+    ballot_id: str = ""
+    counted: VoteTotals | None = None
+    paper_counts: PaperCounts = ()
+
+    @property
+    def paper_count(self) -> PaperCount | None:
+        return find_paper_count(self.paper_counts, self.ballot_id)
+
+
+def is_appraising(ctx: PageContext, case: Nomination) -> bool:
+    is_officer = ctx.actor.holds(Role.STANDING_OFFICER, case.standing_body_id, ctx.now)
+    return is_officer and case.stage is NominationStage.IN_APPRAISAL

@@ -1,0 +1,61 @@
+"""The base class of the acts on a decision, and what both ways of signing share."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from suyton.domain.decision.decision import (
+    Decision,
+    DecisionKind,
+    Recipient,
+    build_role_scopes,
+)
+from suyton.domain.decision.procedure import PROCEDURE
+from suyton.domain.documents import DocumentReference
+from suyton.domain.procedure import Act, Change, Scopes
+from suyton.domain.request import Request
+
+FINAL_CHECK_REFUSALS = """award_already_held award_repeated prize_already_paid allowance_used_up allowance_reason_needed
+    movement_not_entered"""
+
+
+class OnDecision(Request[Decision]):
+    """Base class of the acts on a decision."""
+
+    procedure = PROCEDURE
+
+    def get_role_scopes(self, case: Decision) -> Scopes:
+        return build_role_scopes(case)
+
+
+# --- the paper -----------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class DrawnPaper:
+    """A rendered paper, the draft that it was rendered from, and the recipients as printed."""
+
+    draft: Decision
+    recipients: Sequence[Recipient]
+    paper: DocumentReference
+
+
+def build_prize_audit_facts(case: Decision) -> dict[str, str]:
+    return {"total_vnd": str(case.total_vnd), "fund": case.fund} if case.total_vnd else {}
+
+
+def mark_issued_and_maybe_published(
+    case: Decision, facts: dict[str, str], act: Act, *, publish: bool
+) -> Change[Decision]:
+    """Mark the decision as issued. A submission to a higher level is never published."""
+    is_published = publish and case.kind is not DecisionKind.FORWARD
+    published_at = act.at if is_published else None
+    after = replace(case, issued_at=act.at, published_at=published_at, due_at=None)
+    return Change(after, facts | {"published": act.at.isoformat()} if is_published else facts)
+
+
+def with_first_golden_number(decision: Decision, golden_number: int | None) -> Decision:
+    if not golden_number or decision.kind is not DecisionKind.GRANT:
+        return decision
+    first = replace(decision.standing[0], golden_number=golden_number)
+    others = (first if one is decision.standing[0] else one for one in decision.recipients)
+    return replace(decision, recipients=tuple(others))

@@ -1,0 +1,228 @@
+"""The acts that enter a decision signed by hand, and correct or annul that entry."""
+
+from dataclasses import field, replace
+from datetime import date, datetime
+from typing import Annotated
+
+from suyton.domain import errors
+from suyton.domain.audit import HASHED_IF_SET
+from suyton.domain.authority import Assignment, Role
+from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.decision.annulment import revert_entry_to_draft
+from suyton.domain.decision.decision import (
+    AnnulmentRequest,
+    Decision,
+    Signer,
+    check_role_may_sign,
+    format_decision_number,
+)
+from suyton.domain.decision.issue import with_calculated_prizes, with_paper_signer_and_capacity, with_recipients
+from suyton.domain.decision.requests.base import (
+    DrawnPaper,
+    OnDecision,
+    build_prize_audit_facts,
+    mark_issued_and_maybe_published,
+    with_first_golden_number,
+)
+from suyton.domain.endpoint import Endpoint, example_file
+from suyton.domain.procedure import Act, Change, Step, build_case_step
+from suyton.domain.request import File, Files, LookedUp, Reason, Remark
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import BaseWage
+
+PAPER_ORIGINAL_KIND = "paper_original"
+"""The file kind of the scan of a decision signed by hand."""
+
+
+class OnPaper(OnDecision):
+    """The details that the records clerk enters from a paper signed by hand and stamped."""
+
+    number: int
+    signed_on: date
+    """The date on the paper."""
+    signer_id: str = ""
+    """Who signed; empty for the signer to whom the draft was sent."""
+    scan: File = None
+    signer: Annotated[Signer | None, LookedUp] = None
+    """The signer, in the role that they held on that date."""
+    assignment: Annotated[Assignment | None, LookedUp] = None
+    """The assignment under which they signed for the Chairman on that date."""
+    photos: Files = field(default=(), kw_only=True, metadata=HASHED_IF_SET)
+    """One photo per page, in place of ``scan``. The API turns them into a PDF."""
+    refusals = """day_ahead day_before_draft no_live_assignment chairman_alone number_taken
+        number_invalid document_missing not_a_scan scan_in_parts scan_is_draft scan_taken
+        scan_of_other_decision scan_of_other_print file_too_hard checker_busy prize_uncertain
+        drafter_cannot_sign"""
+
+    def check_before_accepting(self, case: Decision, at: datetime) -> None:
+        if self.number < 1:
+            raise errors.NumberInvalid()
+
+    def validate_and_apply(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
+        permission = self.require_permission(case, act.at)
+        change = self.apply_change(case, act, rulebook)
+        assignment = self.assignment if change.state.assignment_id else None
+        chairman = assignment.chairman_id if assignment else ""
+        facts = dict(change.facts)
+        return build_case_step(case, change.state, permission, act, facts, on_behalf_of=chairman)
+
+    def enter(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        """Record the paper's details, after checking that its signer had authority on its date."""
+        if self.signed_on > act.at.astimezone(HANOI).date():
+            raise errors.DayAhead(day=f"{self.signed_on:%d/%m/%Y}")
+        signer = self.signer or Signer(case.signer_id, case.signer_name, case.signer_role)
+        check_role_may_sign(signer.role, case.award_id, rulebook)
+        after = replace(
+            with_paper_signer_and_capacity(case, signer, self.assignment, self.signed_on),
+            is_on_paper=True,
+            number=format_decision_number(self.number, case.symbol),
+            dated_on=self.signed_on,
+            signed_at=min(act.at, end_of_day(self.signed_on)),
+            issued_paper=self.scan or case.issued_paper,
+        )
+        if after.issued_paper is None:
+            raise errors.DossierIncomplete(missing=PAPER_ORIGINAL_KIND)
+        facts = {
+            "dated_on": self.signed_on.isoformat(),
+            "signer": signer.name,
+            "signer_id": signer.account_id,
+            "capacity": after.capacity,
+            "assignment": after.assignment_id,
+            "sha256": after.issued_paper.sha256,
+        }
+        return Change(after, facts)
+
+
+class IssueOnPaper(OnPaper):
+    """The records clerk issues a decision that was signed by hand. The issued file is its scan.
+
+    The entry is refused if the draft has changed since the print named by `print_version`; without
+    one, since the print that the scan shows, or else the last one.
+    """
+
+    golden_number: int | None = None
+    """The first recipient's number in the golden book; by default the next free one."""
+    publish: bool = False
+    """Whether to put it on the public list. A submission to a higher level is never listed."""
+    base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
+    drawn: Annotated[DrawnPaper | None, LookedUp] = None
+    """The draft with the names and prizes as of the date on the sheet."""
+    print_version: int | None = field(default=None, kw_only=True, metadata=HASHED_IF_SET)
+    endpoint = Endpoint("/paper-original", "Issue a decision signed by hand")
+    example = {"number": 3128, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
+               "scan": example_file("paper_original", "quyet-dinh.pdf"), "publish": True,
+               "print_version": 1}  # fmt: skip
+    refusals = """signs_digitally dossier_incomplete already_cancelled draft_changed print_unknown
+        authority_ended_before_print drafter_cannot_issue"""
+
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        if self.drawn is not None:
+            if case.revision != self.drawn.draft.revision:
+                raise errors.DocumentNotPrepared(title=case.title)
+            named = with_recipients(self.drawn.draft, self.drawn.recipients)
+            case = replace(named, paper=self.drawn.paper)
+        entered = self.enter(case, act, rulebook)
+        after = replace(entered.state, print_version=self.print_version or 0)
+        after = with_first_golden_number(after, self.golden_number)
+        return mark_issued_and_maybe_published(
+            after, {**entered.facts, **build_prize_audit_facts(after)}, act, publish=self.publish
+        )
+
+
+class CorrectEntry(OnPaper):
+    """The records clerk corrects a paper entry: its number, date, signer or scan.
+
+    Without a new scan the existing one stays. Prizes are recalculated if the date changes.
+    """
+
+    reason: Reason = field(kw_only=True)
+    base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = field(default=(), kw_only=True)
+    """The base wages known now; empty in older workflow histories, where a new date changed no prize."""
+    endpoint = Endpoint("/paper-original/correction", "Correct what was entered of a decision on paper")
+    example = {"number": 3129, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
+               "scan": example_file("paper_original", "quyet-dinh.pdf"), "reason": "Gõ nhầm số."}  # fmt: skip
+    refusals = "not_on_paper day_after_change day_after_answer"
+
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        _check_signed_on_paper(case)
+        entered = self.enter(case, act, rulebook)
+        after = entered.state
+        if (after.number, after.dated_on) != (case.number, case.dated_on):
+            after = replace(after, numbers_before=(*case.numbers_before, case.number))
+        if self.base_wages and self.signed_on != case.dated_on:
+            rules = replace(rulebook, base_wages=self.base_wages)
+            after = with_calculated_prizes(after, rules, end_of_day(self.signed_on))
+        return Change(after, {**entered.facts, "number_before": case.number})
+
+
+def _check_is_signer_or_has_role(decision: Decision, act: Act, *roles: Role) -> None:
+    has_role = any(act.actor.holds(role, decision.province_id, act.at) for role in roles)
+    if not has_role and act.actor.account_id != decision.signer_id:
+        raise errors.EntryOfOtherSigner(signer=decision.signer_name)
+
+
+def _check_signed_on_paper(case: Decision) -> None:
+    if not case.is_on_paper:
+        raise errors.NotOnPaper(number=case.number)
+
+
+class RequestAnnulment(OnDecision):
+    """The records clerk asks the signer or the Chairman to annul a paper entry made on the wrong draft.
+
+    The decision stays issued until one of them confirms.
+    """
+
+    reason: Reason
+    endpoint = Endpoint("/paper-original/annulment-request", "Ask the signer to annul a paper entry")
+    example = {"reason": "Ghi nhầm vào dự thảo khác."}
+    refusals = """not_on_paper changed_since_entry nomination_not_ready nomination_built_on_entry
+        annulment_pending"""
+
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        _check_signed_on_paper(case)
+        if case.annulment_request is not None:
+            raise errors.AnnulmentPending(signer=case.signer_name)
+        request = AnnulmentRequest(act.actor.name, self.reason, act.at)
+        return Change(replace(case, annulment_request=request), {"number": case.number})
+
+
+class AnnulEntry(OnDecision):
+    """The signer or the Chairman annuls a paper entry.
+
+    The decision becomes a draft again, its number is released, and its nominations return to their
+    previous stage. The reason may be left out to confirm the records clerk's request.
+    """
+
+    reason: Remark = ""
+    endpoint = Endpoint("/paper-original/annulment", "Annul a paper entry")
+    example = {"reason": "Tôi chưa ký dự thảo này."}
+    refusals = """not_on_paper changed_since_entry nomination_not_ready nomination_built_on_entry
+        entry_of_other_signer reason_missing"""
+
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        _check_is_signer_or_has_role(case, act, Role.CHAIRMAN)
+        _check_signed_on_paper(case)
+        request = case.annulment_request
+        reason = self.reason.strip() or (request.reason if request else "")
+        if not reason:
+            raise errors.ReasonMissing(act=self.act.value)
+        return Change(revert_entry_to_draft(case, reason, act.at, rulebook), {"number": case.number})
+
+    def validate_and_apply(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
+        step = super().validate_and_apply(case, act, rulebook)
+        return Step(step.state, replace(step.entry, reason=step.state.annulled_entries[-1].reason))
+
+
+class DeclineAnnulment(OnDecision):
+    """The signer or the Chairman keeps a paper entry, or the records clerk withdraws her request."""
+
+    reason: Reason
+    endpoint = Endpoint("/paper-original/annulment-refusal", "Keep a paper entry whose annulment was requested")
+    example = {"reason": "Đã đối chiếu bản gốc: ghi đúng."}
+    refusals = "entry_of_other_signer no_annulment_pending"
+
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        _check_is_signer_or_has_role(case, act, Role.CHAIRMAN, Role.RECORDS_CLERK)
+        if case.annulment_request is None:
+            raise errors.NoAnnulmentPending()
+        return Change(replace(case, annulment_request=None), {"number": case.number})

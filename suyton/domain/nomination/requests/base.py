@@ -1,0 +1,69 @@
+"""The base class of the acts on a nomination."""
+
+from collections.abc import Mapping
+
+from suyton.domain.authority import Role
+from suyton.domain.nomination import opinions
+from suyton.domain.nomination.limits import (
+    compute_clock_after_act,
+)
+from suyton.domain.nomination.nomination import (
+    Nomination,
+    apply_nomination_act,
+    build_role_scopes,
+)
+from suyton.domain.nomination.procedure import (
+    PROCEDURE,
+    NominationAct,
+    NominationStage,
+)
+from suyton.domain.procedure import Act, Scopes, Step
+from suyton.domain.request import Request
+from suyton.domain.rules.rulebook import Rulebook
+
+UNIT, STANDING_BODY, AGENCY = Role.UNIT_OFFICER, Role.STANDING_OFFICER, Role.AGENCY_OFFICER
+
+
+class OnNomination(Request[Nomination]):
+    """Base class of the acts on a nomination."""
+
+    procedure = PROCEDURE
+
+    @property
+    def outcome(self) -> str:
+        """The outcome code if the input determines it; empty for the act's default."""
+        return ""
+
+    def get_role_scopes(self, case: Nomination) -> Scopes:
+        return build_role_scopes(case)
+
+    def build_notice_facts(self, case: Nomination) -> Mapping[str, str]:
+        return {"reason": self.reason_given}
+
+    def leads_to(self, case: Nomination) -> NominationStage | None:
+        """Return the next stage if the input determines it, else None."""
+        return None
+
+    def what(self, case: Nomination) -> NominationAct:
+        """Return the act to record. Overridden where the input chooses between two acts."""
+        return NominationAct(self.act)
+
+    def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+        nomination_act = self.what(case)
+        return apply_nomination_act(
+            case,
+            nomination_act,
+            act,
+            to=self.leads_to(case),
+            outcome=self.outcome,
+            clock=compute_clock_after_act(case, nomination_act, act.at, rulebook),
+            apply_effects=lambda moved: opinions.advance_opinions(
+                case.stage, self.apply_change(moved, act, rulebook), act.at, rulebook
+            ),
+            role_scopes=self.get_role_scopes(case),
+        )
+
+    @staticmethod
+    def is_called_for(case: Nomination) -> bool:
+        """Return whether the act is relevant to the case, so that it should be offered."""
+        return True

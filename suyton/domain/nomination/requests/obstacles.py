@@ -1,0 +1,387 @@
+"""The acts that clear what stands in the way of an appraisal."""
+
+from collections.abc import Mapping
+from dataclasses import replace
+from datetime import date, datetime
+from typing import Annotated
+
+from suyton.domain import errors
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI, deadline_in_working_days, end_of_day
+from suyton.domain.endpoint import Endpoint
+from suyton.domain.nomination import opinions, receipt
+from suyton.domain.nomination.bodies import record_consultation_answer
+from suyton.domain.nomination.incidents import (
+    AgencyAnswer,
+    AllowanceReason,
+    Consultation,
+    HoldCause,
+    HoldConclusion,
+    Objection,
+    Outcome,
+)
+from suyton.domain.nomination.limits import (
+    consultation_deadline,
+    pause_clock,
+    recompute_clock,
+    resume_clock,
+)
+from suyton.domain.nomination.nomination import (
+    Nomination,
+    build_role_scopes,
+)
+from suyton.domain.nomination.procedure import (
+    STAGES_AFTER_VOTE,
+    NominationAct,
+    NominationStage,
+)
+from suyton.domain.nomination.requests.base import AGENCY, STANDING_BODY, UNIT, OnNomination
+from suyton.domain.procedure import Act, Change, Scopes, Step
+from suyton.domain.request import File, LookedUp, Reason, Remark, Text
+from suyton.domain.rules.rulebook import Rulebook
+
+
+class Consult(OnNomination):
+    """The standing body asks an agency for its opinion by a deadline."""
+
+    agency_id: str
+    """The agency's id, or the name of an agency outside the system that is asked by letter."""
+    question: Reason
+    agency_name: Annotated[str, LookedUp] = ""
+    letter: str = ""
+    """The letter's number and date, if the request goes on paper."""
+    answer_by: date | None = None
+    """The deadline for the answer; by default the rule pack's limit."""
+    notice = (AGENCY, "agency_asked")
+    endpoint = Endpoint("/consultations", "Consult an agency")
+    example = {"agency_id": "so-tai-chinh", "question": "Đề nghị cho ý kiến về thuế."}
+    refusals = "already_consulted nobody_answers"
+
+    def check_before_accepting(self, case: Nomination, at: datetime) -> None:
+        if self.answer_by is not None and end_of_day(self.answer_by) <= at:
+            raise errors.DeadlineInPast(given=end_of_day(self.answer_by).isoformat())
+
+    def get_notice(self, case: Nomination) -> tuple[Role, str] | None:
+        return None if self.letter else self.notice
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        if any(one.agency_id == self.agency_id for one in case.open_consultations):
+            raise errors.AlreadyConsulted(agency=self.agency_name)
+        # Asking such a body again replaces its opinion, which is how a wrong entry is put right later.
+        required = {one.agency_name for one in case.consultations if one.is_required}
+        consultation = Consultation(
+            id=f"c{len(case.consultations) + 1}",
+            agency_id=self.agency_id,
+            agency_name=self.agency_name,
+            question=self.question,
+            asked_at=act.at,
+            due_at=end_of_day(self.answer_by) if self.answer_by else consultation_deadline(act.at, rulebook),
+            letter=self.letter,
+            is_required=case.stage is NominationStage.AWAITING_OPINIONS and self.agency_name in required,
+        )
+        facts = {"agency": self.agency_name, "until": consultation.due_at.isoformat()}
+        facts |= {"letter": self.letter} if self.letter else {}
+        return Change(replace(case, consultations=(*case.consultations, consultation)), facts)
+
+    def get_role_scopes(self, case: Nomination) -> Scopes:
+        return build_role_scopes(case, self.agency_id)
+
+    def build_notice_facts(self, case: Nomination) -> Mapping[str, str]:
+        until = case.consultations[-1].due_at
+        return {"question": self.question, "until": until.isoformat()}
+
+
+class AnswerConsultation(OnNomination):
+    """The agency agrees or objects. An objection puts the case on hold.
+
+    If the agency was asked by letter, the standing body enters its answer. An opinion that the rules require after the
+    council needs its scan; after an objection, that body is asked again once the hold is cleared.
+    """
+
+    consultation_id: str
+    """The id of the consultation or of the agency, so that one letter can answer many cases."""
+    agrees: bool
+    remark: Remark = ""
+    paper: File = None
+    """The agency's letter."""
+    scan_uses: Annotated[tuple[opinions.ScanUse, ...], LookedUp] = ()
+    """The answers for which the same file was entered before, even if they were undone."""
+    notice = (STANDING_BODY, "agency_answered")
+    endpoint = Endpoint("/consultations/{consultation_id}/answer", "Answer for an agency", stage="in_appraisal")
+    example = {"agrees": True, "remark": "Đã hoàn thành nghĩa vụ thuế."}
+    refusals = "paper_not_attached scan_of_another_answer scan_of_another_body"
+
+    @property
+    def outcome(self) -> str:
+        return Outcome.AGENCY_AGREED if self.agrees else Outcome.AGENCY_OBJECTED
+
+    @property
+    def answer(self) -> AgencyAnswer:
+        return AgencyAnswer.POSITIVE if self.agrees else AgencyAnswer.NEGATIVE
+
+    def check_before_accepting(self, case: Nomination, at: datetime) -> None:
+        entered = opinions.ScanUse(case.chain, self._get_consultation(case).agency_name, self.answer)
+        opinions.check_scan_fits_earlier_uses(entered, self.scan_uses)
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        consultation = self._get_consultation(case)
+        if not (consultation.is_on_paper or act.actor.holds(AGENCY, consultation.agency_id, act.at)):
+            raise errors.NotAuthorised(act=self.act.value, roles=AGENCY.value)
+        if consultation.is_required and self.paper is None:
+            raise errors.PaperNotAttached(paper="agency_answer")
+        change = record_consultation_answer(case, consultation.id, self.answer, act)
+        if self.agrees:
+            return change
+        held = change.state.held(HoldCause.CONSULTATION, act)
+        return Change(held.with_clock(pause_clock(case.clock, act.at, rulebook)), change.facts)
+
+    def get_role_scopes(self, case: Nomination) -> Scopes:
+        return build_role_scopes(case, self._get_consultation(case).agency_id)
+
+    def get_notice(self, case: Nomination) -> tuple[Role, str] | None:
+        return None if self._get_consultation(case).is_on_paper else self.notice
+
+    def _get_consultation(self, case: Nomination) -> Consultation:
+        for consultation in reversed(case.consultations):
+            if self.consultation_id in (consultation.id, consultation.agency_id):
+                return consultation
+        raise errors.Unknown(noun="consultation", id=self.consultation_id)
+
+
+class CloseConsultation(OnNomination):
+    """The standing body goes on without an agency's answer, and says why."""
+
+    consultation_id: str
+    reason: Reason
+    endpoint = Endpoint(
+        "/consultations/{consultation_id}/closing", "Continue without an agency's answer", stage="in_appraisal"
+    )
+    example = {"reason": "Đã hết thời hạn và không có dấu hiệu vi phạm."}
+    refusals = "opinion_required"
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        for awaited in opinions.list_awaited_opinions(case):
+            if awaited.id == self.consultation_id:
+                raise errors.OpinionRequired(agency=awaited.agency_name)
+        return record_consultation_answer(case, self.consultation_id, AgencyAnswer.DISPENSED, act)
+
+    @staticmethod
+    def is_called_for(case: Nomination) -> bool:
+        return any(not one.is_required for one in case.open_consultations)
+
+
+class InviteObjections(OnNomination):
+    """The standing body publishes the nominee's name, opening the period for objections to the award."""
+
+    notice = (UNIT, "objections_invited")
+    endpoint = Endpoint("/publication", "Publish a name for objections")
+    refusals = "opinion_required"
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        if awaited := opinions.list_awaited_opinions(case):
+            raise errors.OpinionRequired(agency=awaited[0].agency_name)
+        if case.publication is None:
+            raise errors.NotCalledFor(why="no_publication")
+        if not opinions.is_publication_due(case):
+            raise errors.NotCalledFor(why="published" if case.publication.until else "publication_not_due")
+        until = deadline_in_working_days(act.at, case.publication.working_days, rulebook)
+        published = replace(case.publication, until=until)
+        return Change(replace(case, publication=published), {"until": until.isoformat()})
+
+    def build_notice_facts(self, case: Nomination) -> Mapping[str, str]:
+        until = case.publication and case.publication.until
+        return {"until": until.isoformat()} if until else {}
+
+    @staticmethod
+    def is_called_for(case: Nomination) -> bool:
+        return opinions.is_publication_due(case)
+
+
+class RecordObjection(OnNomination):
+    """The standing body records an objection to the award. Only the central offices can read it."""
+
+    text: Text
+    endpoint = Endpoint("/objections", "Record an objection")
+    example = {"text": "Ông Nguyễn Văn A: thành tích năm 2024 không đúng số liệu."}
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        publication = case.publication
+        if publication is None:
+            raise errors.NotCalledFor(why="no_publication")
+        if publication.until is None:
+            raise errors.StepMissing(act=NominationAct.INVITE_OBJECTIONS, role=Role.STANDING_OFFICER)
+        objection = Objection(f"o{len(publication.objections) + 1}", self.text, act.at)
+        updated = replace(publication, objections=(*publication.objections, objection))
+        return Change(replace(case, publication=updated), {"objection": objection.id})
+
+    @staticmethod
+    def is_called_for(case: Nomination) -> bool:
+        return case.publication is not None and case.publication.until is not None
+
+
+class AnswerObjection(OnNomination):
+    """The standing body answers an objection. Holding or refusing the case is a separate act."""
+
+    objection_id: str
+    answer: Text
+    endpoint = Endpoint("/objections/{objection_id}/answer", "Answer an objection")
+    example = {"answer": "Đã đối chiếu với báo cáo thống kê; số liệu đúng."}
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        publication = case.publication
+        unanswered = publication.open_objections if publication else ()
+        found = next((one for one in unanswered if one.id == self.objection_id), None)
+        if publication is None or found is None:
+            raise errors.Unknown(noun="objection", id=self.objection_id)
+        answered = replace(found, answer=self.answer, answered_at=act.at)
+        objections = tuple(answered if one is found else one for one in publication.objections)
+        after = replace(case, publication=replace(publication, objections=objections))
+        return Change(after, {"objection": found.id})
+
+    @staticmethod
+    def is_called_for(case: Nomination) -> bool:
+        return case.publication is not None and bool(case.publication.open_objections)
+
+
+class CloseHold(OnNomination):
+    """The standing body closes a hold. The case goes on or, if at fault, can only be refused or withdrawn."""
+
+    hold_id: str
+    conclusion: HoldConclusion
+    reason: Reason
+    notice = (UNIT, "nomination_hold_closed")
+    endpoint = Endpoint("/holds/{hold_id}/conclusion", "End a hold", stage="in_appraisal")
+    example = {"conclusion": "no_fault", "reason": "Kết luận thanh tra: không có vi phạm."}
+    refusals = "case_held"
+
+    @property
+    def outcome(self) -> str:
+        is_cleared = self.conclusion is HoldConclusion.NO_FAULT
+        return Outcome.HOLD_CLEARED if is_cleared else Outcome.HOLD_CONFIRMED
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        found = next((one for one in case.open_holds if one.id == self.hold_id), None)
+        if found is None:
+            raise errors.Unknown(noun="hold", id=self.hold_id)
+        closed = replace(found, closed_at=act.at, conclusion=self.conclusion, closing_reason=self.reason)
+        after = replace(case, holds=tuple(closed if hold is found else hold for hold in case.holds))
+        if not after.is_held:
+            after = after.with_clock(resume_clock(case.clock, act.at, rulebook))
+        return Change(after, {"hold": self.hold_id, "conclusion": self.conclusion.value})
+
+    @staticmethod
+    def is_called_for(case: Nomination) -> bool:
+        return bool(case.open_holds)
+
+
+class WaiveLateness(OnNomination):
+    """The body named by the rule pack accepts a late dossier, with a reason."""
+
+    reason: Reason
+    endpoint = Endpoint("/lateness-waiver", "Accept a late dossier")
+    example = {"reason": "Bưu điện chuyển chậm."}
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        late = case.lateness
+        if late is None or late.waived_by:
+            raise errors.NotCalledFor(why="not_late")
+        role = rulebook.lateness_waived_by
+        if not act.actor.holds(role, build_role_scopes(case)[role], act.at):
+            raise errors.NotAuthorised(act=self.act.value, roles=role.value)
+        waived = replace(late, waived_by=act.actor.name, reason=self.reason)
+        return Change(replace(case, lateness=waived), {"last_day": late.last_day.isoformat()})
+
+    @staticmethod
+    def is_called_for(case: Nomination) -> bool:
+        return case.lateness is not None and not case.lateness.waived_by
+
+
+# --- what happened on paper ----------------------------------------------------------------------
+
+
+class SetDayOfReceipt(OnNomination):
+    """The standing body enters the day on which it really received the dossier, and says why.
+
+    The day decides whether the dossier is late, when the appraisal is due and, outside a bloc's round, which national
+    rules apply. The province's own rules stay those under which the case began.
+    """
+
+    received_on: date
+    """The day on which the complete dossier reached the standing body."""
+    reason: Reason
+    rules: Annotated[Rulebook | None, LookedUp] = None
+    """The rules for a dossier of that day; None if the case follows its round's."""
+    beginning: Annotated[receipt.Beginning | None, LookedUp] = None
+    """None in older workflow histories, where the deadline stayed as it was."""
+    notice = (UNIT, "day_of_receipt_set")
+    endpoint = Endpoint("/day-of-receipt", "Enter the real day of receipt", stage="in_appraisal")
+    example = {"received_on": "2023-12-08", "reason": "Hồ sơ giấy đến trước khi dùng hệ thống, số đến 412."}
+    refusals = "day_ahead day_too_early other_rules_do_not_fit own_rules_not_kept"
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        receipt.check_day_of_receipt(case, self.received_on, act.at)
+        ground_id = (self.beginning or case).ground_id
+        after = receipt.with_rulebook(case, self.rules, ground_id) if self.rules else case
+        after = receipt.with_day_of_receipt(after, self.received_on, self.rules or rulebook)
+        facts = {"day_of_receipt": self.received_on.isoformat()}
+        if case.received_at:
+            facts["day_of_receipt_before"] = case.received_at.astimezone(HANOI).date().isoformat()
+        if after.pack_sha256 != case.pack_sha256:
+            facts |= {"rule_pack": after.pack_id, "rule_pack_before": case.pack_id, "rules_sha256": after.pack_sha256}
+        if case.ground_id and not after.ground_id:
+            facts["ground_before"] = case.ground_id
+        if self.beginning:
+            since = receipt.get_limit_start(after, self.beginning)
+            after = after.with_clock(recompute_clock(after, since, self.rules or rulebook))
+            facts[receipt.LIMIT_FROM_FACT] = since.astimezone(HANOI).date().isoformat()
+        return Change(after, facts)
+
+    def build_notice_facts(self, case: Nomination) -> Mapping[str, str]:
+        return {"day": self.received_on.isoformat(), "reason": self.reason}
+
+
+class AnnulPaperVote(OnNomination):
+    """The standing body annuls a result that was wrongly entered from paper, and confirmed.
+
+    The case goes back to its bloc or the council, where the count is entered or the vote held again.
+    """
+
+    reason: Reason
+    notice = (UNIT, "paper_vote_annulled")
+    endpoint = Endpoint("/paper-vote-annulment", "Cancel a result that was entered from paper")
+    example = {"reason": "Nhập nhầm số phiếu của dòng bên cạnh."}
+    refusals = "not_voted_on_paper"
+
+    def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+        self.require_permission(case, act.at)
+        if not self.is_called_for(case):
+            raise errors.NotVotedOnPaper()
+        return super().validate_and_apply(case, act, rulebook)
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        return Change(replace(case.settle_complaints(), sitting_id=""))
+
+    @staticmethod
+    def is_called_for(case: Nomination) -> bool:
+        return case.paper_vote is not None and case.stage in STAGES_AFTER_VOTE[case.paper_vote]
+
+
+class JustifyExcess(OnNomination):
+    """The standing body, or a unit that decides for itself, says why the case may go over an allowance.
+
+    It replaces an earlier reason. No reason helps against an allowance that refuses.
+    """
+
+    reason: Reason
+    endpoint = Endpoint("/allowance-reason", "Give the reason for going over an allowance", stage="in_appraisal")
+    example = {"reason": "Khối bỏ phiếu lại sau khiếu nại; hai đơn vị cùng dẫn đầu."}
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        is_from_standing_body = act.actor.holds(STANDING_BODY, case.standing_body_id, act.at)
+        reason = AllowanceReason(self.reason, act.actor.name, act.at, is_from_standing_body)
+        return Change(replace(case, allowance_reason=reason))
+
+    @staticmethod
+    def is_called_for(case: Nomination) -> bool:
+        """Return whether there is a reason to replace. Only other cases show whether a first one is needed."""
+        return case.allowance_reason is not None and not case.is_closed

@@ -1,0 +1,171 @@
+"""The acts that move a nomination along its route."""
+
+from dataclasses import field, replace
+from datetime import datetime
+from typing import Annotated
+
+from suyton.domain import errors
+from suyton.domain.audit import HASHED_IF_SET
+from suyton.domain.calendar import HANOI
+from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
+from suyton.domain.merit import check_merit_length, normalize_merit
+from suyton.domain.nomination import appraisal, opinions
+from suyton.domain.nomination.appraisal import Judgement
+from suyton.domain.nomination.bodies import record_dossier_arrival
+from suyton.domain.nomination.incidents import AllowanceReason
+from suyton.domain.nomination.nomination import (
+    Nomination,
+    check_dossier_complete,
+    is_refused_for_papers,
+)
+from suyton.domain.nomination.particulars import Honorific, Particulars
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.requests.base import UNIT, OnNomination
+from suyton.domain.procedure import Act, Change, Step, drop_empty_values
+from suyton.domain.request import Files, LookedUp, Reason, Remark, Text
+from suyton.domain.rules.rulebook import Rulebook
+
+
+class Propose(OnNomination):
+    """The unit nominates its subject. After a withdrawal it may do so again in the same round."""
+
+    summary: Text = ""
+    dossier: Files = ()
+    allowance_reason: Text = field(default="", kw_only=True, metadata=HASHED_IF_SET)
+    """Why it is proposed although an allowance is used up."""
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        check_dossier_complete(rulebook.award(case.award_id), self.dossier, case.kind, case.ground_id)
+        if case.stage is NominationStage.IN_APPRAISAL:
+            case = record_dossier_arrival(case, rulebook, act.at)
+        text = self.allowance_reason.strip()
+        reason = AllowanceReason(text, act.actor.name, act.at) if text else None
+        facts = drop_empty_values({"allowance_reason": text}) | {"rules_sha256": case.pack_sha256}
+        return Change(replace(case, summary=self.summary, allowance_reason=reason), facts)
+
+    def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+        try:
+            return super().validate_and_apply(case, act, rulebook)
+        except errors.WrongStage as refusal:
+            raise build_already_proposed_error(case) from refusal
+
+
+def build_already_proposed_error(case: Nomination) -> errors.AlreadyProposed:
+    variant = "another" if case.subject_id else "ended" if case.is_closed else "itself"
+    return errors.AlreadyProposed(unit=case.unit_name, name=case.honoured_name, nomination=case.id, whom=variant)
+
+
+class PassAppraisal(OnNomination):
+    """The standing body passes the dossier on to those who review or decide.
+
+    Lateness, consultations and objections must be settled first, and the subject's record must not
+    contradict the claim.
+    """
+
+    remark: Remark = ""
+    papers: Files = ()
+    judgement: Annotated[Judgement | None, LookedUp] = None
+    endpoint = Endpoint("/appraisal", "Pass a dossier at appraisal", stage="awaiting_council")
+    example = {"remark": "Hồ sơ đủ điều kiện trình Hội đồng.", "papers": []}
+    refusals = """case_held consultation_open late_unwaived achievement_rewarded initiative_used award_held_once
+        not_eligible eligibility_unproven pass_unexplained publication_needed publication_runs
+        objection_open allowance_used_up allowance_reason_needed award_repeated movement_not_entered"""
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        late = case.lateness
+        if late is not None and not late.waived_by:
+            raise errors.LateUnwaived(last_day=late.last_day.astimezone(HANOI).date().isoformat())
+        opinions.check_opinions_and_objections_settled(case, act.at, is_after_council=False)
+        if self.judgement is None:
+            return Change(case)
+        appraisal.check_eligible_to_pass_appraisal(self.judgement.verdict, rulebook, self.remark)
+        return Change(case, appraisal.build_verdict_audit_facts(self.judgement.verdict, self.actor.name))
+
+
+class ConcludeOpinions(OnNomination):
+    """The standing body passes the case on to the decision, after the opinions and objections that follow the council."""
+
+    remark: Remark = ""
+    notice = (UNIT, "opinions_concluded")
+    endpoint = Endpoint("/opinions-conclusion", "Conclude the opinions after the council", stage="awaiting_decision")
+    example = {"remark": "Ban Thường vụ Tỉnh ủy đã nhất trí."}
+    refusals = "case_held opinion_required consultation_open publication_needed publication_runs objection_open"
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        opinions.check_opinions_and_objections_settled(case, act.at, is_after_council=True)
+        return Change(case)
+
+
+class Resubmit(OnNomination):
+    """The unit resubmits a dossier that was returned, or refused because of its papers."""
+
+    summary: Text = ""
+    dossier: Files = ()
+    remark: Remark = ""
+    honorific: Honorific | None = None
+    post: str = ""
+    address: str = ""
+    """Details printed besides the name. Empty ones stay unchanged."""
+    merit: Text = field(default="", kw_only=True, metadata=HASHED_IF_SET)
+    """The citation for the decision and the certificate. Empty: unchanged."""
+    endpoint = Endpoint("/resubmission", "Send the updated dossier", stage="in_bloc")
+    example = {"summary": "", "dossier": [EXAMPLE_FILE], "remark": "Đã bổ sung số liệu"}
+    refusals = "nothing_changed allowance_used_up merit_too_long"
+
+    def check_before_accepting(self, case: Nomination, at: datetime) -> None:
+        """Raise NothingChanged or DossierIncomplete unless it has a remark, or a change and all requested papers."""
+        if self.remark.strip():
+            return
+        known = {(paper.kind, paper.sha256) for paper in case.dossier}
+        new_kinds = {one.kind for one in self.dossier if (one.kind, one.sha256) not in known}
+        if lacking := [one for one in case.to_bring if one not in new_kinds]:
+            raise errors.DossierIncomplete(missing=", ".join(lacking))
+        is_same_summary = self.summary.split() in ([], case.summary.split())
+        is_same_text = is_same_summary and normalize_merit(self.merit) in {"", case.merit}
+        if not new_kinds and is_same_text and self._merge_honorific_post_address(case) == case.particulars:
+            raise errors.NothingChanged()
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        particulars = self._merge_honorific_post_address(case)
+        if particulars != case.particulars:
+            particulars.check(case.subject_kind, rulebook.award(case.award_id))
+        merit = normalize_merit(self.merit) or case.merit
+        check_merit_length(merit)
+        after = replace(case, summary=self.summary or case.summary, particulars=particulars, merit=merit)
+        is_changed = {
+            "summary": after.summary.split() != case.summary.split(),
+            "merit": merit != case.merit,
+            "particulars": particulars != case.particulars,
+        }
+        changed = ", ".join(name for name, differs in is_changed.items() if differs)
+        return Change(after, {"changed_texts": changed} if changed else {})
+
+    def _merge_honorific_post_address(self, case: Nomination) -> Particulars:
+        before = case.particulars
+        return replace(
+            before,
+            honorific=self.honorific or before.honorific,
+            post=self.post or before.post,
+            address=self.address or before.address,
+        )
+
+    @staticmethod
+    def is_called_for(case: Nomination) -> bool:
+        return case.stage is NominationStage.RETURNED or is_refused_for_papers(case)
+
+
+class ReturnForSupplement(OnNomination):
+    """The bloc leader or the standing body returns the dossier to the unit, which stops its time limit."""
+
+    reason: Reason
+    to_bring: tuple[str, ...] = ()
+    """The papers to supply or redo, by kind or by name."""
+    notice = (UNIT, "nomination_returned")
+    endpoint = Endpoint("/return", "Return a dossier for changes")
+    example = {"reason": "Báo cáo thành tích thiếu số liệu; đề nghị bổ sung."}
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        named = (name.strip() for one in self.to_bring for name in one.split(","))
+        papers = tuple(dict.fromkeys(filter(None, named)))
+        facts = {"to_bring": ", ".join(papers)} if papers else {}
+        return Change(replace(case, to_bring=papers), facts)

@@ -1,0 +1,116 @@
+"""The acts that stop a nomination, undo its last act, or archive it."""
+
+from dataclasses import replace
+from datetime import date, datetime
+from typing import Annotated
+
+from suyton.domain import errors
+from suyton.domain.calendar import HANOI
+from suyton.domain.endpoint import Endpoint
+from suyton.domain.nomination import appraisal
+from suyton.domain.nomination.appraisal import Judgement
+from suyton.domain.nomination.incidents import HoldCause, RefusalGround
+from suyton.domain.nomination.nomination import Nomination, build_role_scopes, without_personal_data
+from suyton.domain.nomination.requests.base import UNIT, OnNomination
+from suyton.domain.nomination.tasks import list_complaint_tasks
+from suyton.domain.procedure import Act, Change, Scopes, Step, undo_last_act
+from suyton.domain.request import LookedUp, Reason, Remark, Text
+from suyton.domain.rules.rulebook import Rulebook
+
+
+class OpenHold(OnNomination):
+    """The standing body puts the case on hold until a matter is concluded. Its clock pauses."""
+
+    cause: HoldCause
+    reason: Reason
+    """The reason shown to the unit."""
+    note: Text = ""
+    """An internal note, hidden from the unit."""
+    notice = (UNIT, "nomination_held")
+    endpoint = Endpoint("/holds", "Put on hold", stage="in_appraisal")
+    example = {"cause": "inspection", "reason": "Đang thanh tra theo Quyết định số 12."}
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        held = replace(case.held(self.cause, act, self.note), decision_id="")
+        return Change(held, {"hold": held.holds[-1].id, "cause": self.cause.value})
+
+
+class Refuse(OnNomination):
+    """The standing body refuses, on one of the four grounds and with a reason."""
+
+    reason: Reason
+    ground: RefusalGround | None = None
+    judgement: Annotated[Judgement | None, LookedUp] = None
+    """The verdict on the record, which may identify the missed standard."""
+    endpoint = Endpoint("/refusal", "Refuse a nomination")
+    example = {"reason": "Chưa đủ hai năm liên tục.", "ground": "standards"}
+
+    @property
+    def outcome(self) -> str:
+        return appraisal.choose_refusal_outcome(self.ground, self.judgement)
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        return Change(case, {} if self.ground is None else {"ground": self.ground.value})
+
+
+class Withdraw(OnNomination):
+    """The unit takes its nomination back, at any stage before signature."""
+
+    reason: Reason
+    endpoint = Endpoint("/withdrawal", "Withdraw a nomination")
+    example = {"reason": "Đơn vị xin rút để hoàn thiện thành tích."}
+    refusals = "already_signed"
+
+
+class TakeBack(OnNomination):
+    """Whoever acted last on the case undoes that act, provided nobody has acted since."""
+
+    remark: Remark = ""
+    before: Annotated[Nomination | None, LookedUp] = None
+    """The case as it was before that act."""
+    endpoint = Endpoint("/taking-back", "Undo the last step", stage="in_appraisal")
+    example = {"remark": "Bấm nhầm hồ sơ."}
+    refusals = "acted_on_since allowance_used_up allowance_reason_needed"
+
+    def get_role_scopes(self, case: Nomination) -> Scopes:
+        last = {case.last_act.role: case.last_act.scope_id} if case.last_act else {}
+        return {**build_role_scopes(case), **last}
+
+    def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+        return undo_last_act(case, self.before, self.require_permission(case, act.at), act)
+
+
+class KeepDossier(OnNomination):
+    """The office extends the dossier's retention, so that it is not destroyed before a date."""
+
+    until: date
+    reason: Reason
+    endpoint = Endpoint("/keeping", "Keep a dossier longer", stage="awarded")
+    example = {"until": "2050-12-31", "reason": "Đang phục vụ thanh tra."}
+    refusals = "dossier_destroyed"
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        return Change(replace(case, kept_until=self.until), {"until": self.until.isoformat()})
+
+
+class DestroyDossier(OnNomination):
+    """The records clerk destroys the dossier's personal data after its retention period."""
+
+    reason: Reason
+    keep_until: Annotated[date | None, LookedUp] = None
+    """The last day of the retention period by the rules; None if it is permanent."""
+    endpoint = Endpoint("/destruction", "Destroy a dossier whose time is over", stage="awarded")
+    example = {"reason": "Quyết định tiêu hủy tài liệu hết giá trị số 12/QĐ-SNV."}
+    refusals = "still_kept kept_for_good dossier_destroyed complaint_unsettled"
+
+    def check_before_accepting(self, case: Nomination, at: datetime) -> None:
+        if any(list_complaint_tasks(case)):
+            raise errors.ComplaintUnsettled()
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        if self.keep_until is None:
+            raise errors.KeptForGood()
+        until = max(self.keep_until, case.kept_until or self.keep_until)
+        if act.at.astimezone(HANOI).date() <= until:
+            raise errors.StillKept(until=f"{until:%d/%m/%Y}")
+        return Change(without_personal_data(case, act.at))

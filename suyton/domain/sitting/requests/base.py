@@ -1,0 +1,42 @@
+"""The base class of the acts on a sitting, and the checks that they share."""
+
+from dataclasses import replace
+from datetime import datetime
+
+from suyton.domain import errors
+from suyton.domain.calendar import check_deadline_in_future
+from suyton.domain.procedure import Act, Change, Scopes
+from suyton.domain.request import Request
+from suyton.domain.sitting.procedure import PROCEDURE
+from suyton.domain.sitting.state import Sitting, build_role_scopes
+from suyton.domain.units.organisation import Seat
+
+
+class OnSitting(Request[Sitting]):
+    """Base class of the acts on a sitting."""
+
+    procedure = PROCEDURE
+
+    def get_role_scopes(self, case: Sitting) -> Scopes:
+        return build_role_scopes(case)
+
+
+def postpone_sitting(sitting: Sitting, meets_at: datetime, act: Act) -> Change[Sitting]:
+    check_deadline_in_future(meets_at, act.at)
+    after = replace(sitting, meets_at=meets_at, times_postponed=sitting.times_postponed + 1, stage_since=act.at)
+    return Change(after, {"meets_at": meets_at.isoformat()})
+
+
+# --- who is there --------------------------------------------------------------------------------
+
+
+def get_voting_seat(sitting: Sitting, account_id: str, name: str) -> Seat:
+    seat = sitting.seat_of(account_id)
+    if seat is None or not seat.votes:
+        raise errors.NotASeat(names=errors.ListFact([name]))
+    return seat
+
+
+def check_voting_open(sitting: Sitting, at: datetime) -> None:
+    if sitting.closes_at is not None and at >= sitting.closes_at:
+        raise errors.BallotClosed()

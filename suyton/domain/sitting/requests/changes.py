@@ -1,0 +1,191 @@
+"""The acts that change, postpone or cancel a sitting, or undo its last act."""
+
+from dataclasses import replace
+from datetime import date, datetime
+from typing import Annotated
+
+from suyton.domain import errors
+from suyton.domain.calendar import check_deadline_extension
+from suyton.domain.endpoint import Endpoint, example_file
+from suyton.domain.nomination.incidents import HoldCause
+from suyton.domain.procedure import Act, Change, Step, undo_last_act
+from suyton.domain.request import File, LookedUp, Reason, Remark, Text
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import StandIns
+from suyton.domain.sitting import items as sitting_items
+from suyton.domain.sitting.procedure import SittingAct, SittingStage
+from suyton.domain.sitting.requests.base import OnSitting, get_voting_seat, postpone_sitting
+from suyton.domain.sitting.state import Aside, DifferingOpinion, SetAside, Sitting, StandIn
+
+
+class RecordStandIn(OnSitting):
+    """The office records a member's stand-in, appointed in writing, replacing any earlier one."""
+
+    member_id: str
+    account_id: str
+    number: str
+    """The number of the written appointment."""
+    dated_on: date
+    paper: File = None
+    name: Annotated[str, LookedUp] = ""
+    endpoint = Endpoint("/stand-ins", "Record a stand-in")
+    example = {"member_id": "uy-vien-09", "account_id": "pho-giam-doc-so-y-te",
+               "number": "12/GUQ-SYT", "dated_on": "2024-01-12",
+               "paper": example_file("stand_in_appointment", "giay-cu.pdf")}  # fmt: skip
+    refusals = """stand_ins_not_allowed own_substitute not_a_seat stand_in_has_seat
+        stand_in_incomplete stand_in_not_appointed"""
+
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        super().check_before_accepting(case, at)
+        if self.account_id in self.name_author(case, at).people:
+            raise errors.OwnSubstitute()
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        if rulebook.stand_ins is not StandIns.ALLOWED:
+            raise errors.StandInsNotAllowed(pack=rulebook.pack_id)
+        member = get_voting_seat(case, self.member_id, name=self.member_id)
+        others = tuple(one for one in case.stand_ins if one.member_id != self.member_id)
+        taken = {seat.account_id for seat in case.seats} | {one.account_id for one in others}
+        if self.account_id in taken:
+            raise errors.StandInHasSeat(name=self.name, member=member.name)
+        if not self.number.strip() or self.paper is None:
+            raise errors.StandInIncomplete()
+        sent = StandIn(self.member_id, self.account_id, self.name, self.number, self.dated_on, self.paper)
+        facts = {
+            "member": member.name,
+            "stand_in": self.name,
+            "number": self.number,
+            "dated_on": self.dated_on.isoformat(),
+        }
+        return Change(replace(case, stand_ins=(*others, sent)), facts)
+
+
+class RecordDiffering(OnSitting):
+    """A member records a differing opinion on one item or on the whole agenda.
+
+    It is not secret, appears in the minutes and does not affect the count. Source: 86/2025/QĐ-UBND
+    of Bắc Ninh Art. 8.4 (differing opinions are reported to the Chairman).
+    """
+
+    text: Text
+    nomination_id: str = ""
+    endpoint = Endpoint("/differing-opinions", "Record a differing opinion", stage="voting")
+    example = {"text": "Đề nghị xem lại tiêu chí về sáng kiến.", "nomination_id": ""}
+    refusals = "not_a_seat text_missing item_unknown"
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        who = act.actor.account_id
+        names = {voter.id: voter.name for voter in case.roll}
+        names |= {seat.account_id: seat.name for seat in case.voting}
+        if who not in names:
+            raise errors.NotASeat(names=errors.ListFact([act.actor.name]))
+        if not self.text.strip():
+            raise errors.TextMissing()
+        if self.nomination_id:
+            sitting_items.get_agenda_item(case, self.nomination_id)
+        opinion = DifferingOpinion(who, names[who], self.text.strip(), act.at, self.nomination_id)
+        facts = {"text": opinion.text}
+        if self.nomination_id:
+            facts["nomination"] = self.nomination_id
+        return Change(replace(case, differing=(*case.differing, opinion)), facts)
+
+
+class SetAsideItem(OnSitting):
+    """The office puts off, sends back or holds one item, with a reason. The others go on.
+
+    An open vote on the item ends without a count. For a held item, ``cause`` defaults to an
+    inspection.
+    """
+
+    nomination_id: str
+    way: Aside
+    reason: Reason
+    cause: HoldCause | None = None
+    counting: Annotated[bool, LookedUp] = False
+    """Whether the ballot boxes are closed and being counted."""
+    endpoint = Endpoint("/items/{nomination_id}/set-aside", "Set aside an item")
+    example = {"way": "put_off", "reason": "Chờ bổ sung báo cáo.", "cause": None}
+    refusals = "item_unknown item_counted only_unit_withdraws"
+
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        """Raise OnlyUnitWithdraws if the office tries to mark an item as withdrawn."""
+        if self.way is Aside.WITHDRAWN:
+            raise errors.OnlyUnitWithdraws()
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        item = sitting_items.get_agenda_item(case, self.nomination_id)
+        if self.counting or item not in sitting_items.list_items_without_closed_vote(case):
+            raise errors.ItemCounted(name=item.unit_name)
+        held = (self.cause or HoldCause.INSPECTION) if self.way is Aside.HELD else None
+        after = sitting_items.set_item_aside(case, SetAside(item, self.way, self.reason, act.at, held))
+        return Change(after, {"nomination": self.nomination_id, "way": self.way.value})
+
+
+class ExtendSitting(OnSitting):
+    """The office extends the deadline for votes and written opinions, with a reason."""
+
+    until: datetime
+    reason: Reason
+    endpoint = Endpoint("/extension", "Extend the council's voting")
+    example = {"until": "2023-12-15T17:00:00+07:00", "reason": "Chờ hai đơn vị"}
+    refusals = "ballot_closed deadline_in_past deadline_not_later"
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        check_deadline_extension(self.until, case.closes_at, act.at)
+        return Change(replace(case, closes_at=self.until), {"until": self.until.isoformat()})
+
+
+class Postpone(OnSitting):
+    """The office moves the sitting to another time, with a reason."""
+
+    meets_at: datetime
+    reason: Reason
+    endpoint = Endpoint("/postponement", "Postpone a sitting")
+    example = {"meets_at": "2024-01-18T08:00:00+07:00", "reason": "Trùng kỳ họp HĐND"}
+    refusals = "deadline_in_past"
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        return postpone_sitting(case, self.meets_at, act)
+
+
+class Cancel(OnSitting):
+    """The office cancels the sitting. Its items await another one."""
+
+    reason: Reason
+    endpoint = Endpoint("/cancellation", "Cancel a sitting")
+    example = {"reason": "Chưa đủ hồ sơ để xét."}
+
+
+class TakeBackSittingAct(OnSitting):
+    """The office undoes its last act on the sitting, provided nobody has acted since.
+
+    Undoing the convening cancels the sitting. The opening of a vote can be undone only before a
+    ballot paper is cast.
+    """
+
+    remark: Remark = ""
+    before: Annotated[Sitting | None, LookedUp] = None
+    """The sitting as it was before that act."""
+    endpoint = Endpoint("/taking-back", "Undo the last step at a sitting")
+    example = {"remark": "Bấm nhầm."}
+    refusals = "acted_on_since ballot_closed"
+
+    def validate_and_apply(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
+        permission, before = self.require_permission(case, act.at), self.before
+        if case.last_act is not None and case.last_act.act == SittingAct.CONVENE:
+            before = replace(case, stage=SittingStage.CANCELLED, stage_since=act.at, revision=case.revision - 1)
+        elif before is not None:
+            # Keep the counters, so that no item number or ballot id is used twice.
+            before = replace(
+                before,
+                times_postponed=case.times_postponed + (before.stage is not case.stage),
+                items_opened=case.items_opened,
+                numbered=case.numbered,
+                returned=case.returned,
+                # An earlier release may have stored ``before`` without these.
+                asks_absent_only=case.asks_absent_only,
+                item_votes=tuple(
+                    sitting_items.find_item_vote(case, one.nomination_id) or one for one in before.item_votes
+                ),
+            )
+        return undo_last_act(case, before, permission, act)

@@ -1,0 +1,220 @@
+"""The acts that convene a sitting, list its items and record who is present."""
+
+from collections.abc import Mapping
+from dataclasses import replace
+from datetime import datetime, time, timedelta
+from typing import Annotated
+
+from suyton.domain import errors
+from suyton.domain.ballot import paper_count
+from suyton.domain.ballot.ballot import (
+    build_meeting_audit_facts,
+    build_meeting_place_and_tellers,
+)
+from suyton.domain.calendar import HANOI, check_deadline_in_future
+from suyton.domain.decision import decision
+from suyton.domain.endpoint import EXAMPLE_ID, Endpoint
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.procedure import Act, Change, Step, build_case_step
+from suyton.domain.request import LookedUp
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.sharing import CaseRules, check_can_share_sitting
+from suyton.domain.rules.terms import VoteBy
+from suyton.domain.sitting import items as sitting_items
+from suyton.domain.sitting import people as sitting_people
+from suyton.domain.sitting import vote_entitlement
+from suyton.domain.sitting.procedure import PROCEDURE, SittingAct
+from suyton.domain.sitting.requests.base import OnSitting, check_voting_open, postpone_sitting
+from suyton.domain.sitting.sitting import compute_attendance_quorum
+from suyton.domain.sitting.state import (
+    Guest,
+    Sitting,
+    require_permission,
+)
+from suyton.domain.units.organisation import Seat
+
+
+class Convene(OnSitting):
+    """The office convenes the sitting, with its agenda and the current membership."""
+
+    nominations: Annotated[tuple[Nomination, ...] | None, LookedUp] = None
+    """The nominations on the agenda; None until the handler has loaded them."""
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        if not case.voting:
+            raise errors.NoSeats(body=case.body.value)
+        if not case.agenda:
+            raise errors.NoCandidates()
+        check_deadline_in_future(case.meets_at, act.at)
+        if self.nominations is not None:
+            decision.check_ready_for_sitting(self.nominations, case.body)
+        facts = {
+            "meets_at": case.meets_at.isoformat(),
+            "members": str(case.members),
+            "founding_decision": case.founding_decision,
+            "body": case.body.value,
+        }
+        numbered = tuple(one.nomination_id for one in case.agenda)
+        return Change(replace(case, numbered=numbered), facts)
+
+
+class AddItems(OnSitting):
+    """The office adds nominations to the end of the agenda. No item's number changes.
+
+    This is possible until the vote opens or, if the council votes item by item, until the first
+    written opinion. An item that was set aside gets its old number back.
+    """
+
+    nomination_ids: tuple[str, ...]
+    nominations: Annotated[tuple[Nomination, ...] | None, LookedUp] = None
+    """The nominations with these ids; None until the handler has loaded them."""
+    rulebook: Annotated[Rulebook | None, LookedUp] = None
+    """The rules of these nominations' awards. None in older workflow histories, where the editions had to be equal."""
+    endpoint = Endpoint("/items", "Add items to an agenda")
+    example = {"nomination_ids": [EXAMPLE_ID]}
+    refusals = "list_voted_on no_candidates nomination_not_ready not_for_this_body mixed_rules"
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        if not sitting_items.can_add_items(case):
+            raise errors.ListVotedOn()
+        if not self.nomination_ids:
+            raise errors.NoCandidates()
+        added = self.nominations or ()
+        decision.check_ready_for_sitting(added, case.body)
+        if self.rulebook is not None:
+            listed = CaseRules.for_awards(rulebook, (one.award_id for one in case.all_items))
+            check_can_share_sitting([*listed, *CaseRules.for_awards(self.rulebook, (one.award_id for one in added))])
+        elif len(packs := {case.pack_id, *(one.pack_id for one in added)}) > 1:
+            raise errors.MixedRules(packs=", ".join(sorted(packs)))
+        after = sitting_items.add_agenda_items(case, tuple(map(decision.build_ballot_candidate, added)))
+        numbers = (f"{after.numbers[one.id]}: {one.id}" for one in added)
+        return Change(after, {"added": ", ".join(numbers)})
+
+
+EARLY_OPENING_MARGIN = timedelta(hours=1)
+"""How long before its day begins a sitting may be opened, for one convened just after midnight."""
+
+
+def has_sitting_day_come(sitting: Sitting, at: datetime) -> bool:
+    """Return whether the sitting may be opened, so that nobody is marked absent before its day."""
+    return sitting.meets_at < compute_first_time_too_early_to_open(at)
+
+
+def compute_first_time_too_early_to_open(at: datetime) -> datetime:
+    """Return the start of the first day whose sittings cannot be opened yet."""
+    today = (at + EARLY_OPENING_MARGIN).astimezone(HANOI).date()
+    return datetime.combine(today + timedelta(days=1), time(), HANOI)
+
+
+class RecordPresence(OnSitting):
+    """The secretary records attendance. With a quorum the vote opens.
+
+    Members present and stand-ins cast ballot papers, and absent members answer in writing, all
+    until ``closes_at``. Without a quorum the sitting is postponed to ``postpone_to``, which is
+    required only then.
+    """
+
+    present: tuple[str, ...]
+    closes_at: datetime
+    postpone_to: datetime | None = None
+    guests: tuple[Guest, ...] = ()
+    """The guests who attend without a vote."""
+    place: str = ""
+    tellers: tuple[str, ...] = ()
+    """The counting team: its head, then its secretary, then its members."""
+    places_left: Annotated[Mapping[str, int] | None, LookedUp] = None
+    """See ``Sitting.places_left``. None in older workflow histories."""
+    endpoint = Endpoint("/presence", "Record who is present")
+    example = {"present": ["uy-vien-01", "uy-vien-02"], "closes_at": "2024-01-15T11:00:00+07:00",
+               "postpone_to": "2024-01-18T08:00:00+07:00",
+               "place": "Hội trường Sở Giáo dục và Đào tạo",
+               "tellers": ["Nguyễn Văn Đếm", "Trần Thị Ghi", "Lê Văn Xem"]}  # fmt: skip
+    refusals = """paper_count_pending sitting_not_yet not_a_seat member_came no_candidates new_time_missing
+        deadline_in_past"""
+
+    @property
+    def possible_audit_tags(self) -> frozenset[str]:
+        missed = (row.tag for row in PROCEDURE.transitions if row.act is SittingAct.MISS_QUORUM)
+        return super().possible_audit_tags | frozenset(missed)
+
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        paper_count.check_no_count_pending(case.paper_counts)
+        if not has_sitting_day_come(case, at):
+            raise errors.SittingNotYet(meets_at=case.meets_at.isoformat())
+
+    def validate_and_apply(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
+        permission = self.require_permission(case, act.at)
+        present = tuple(dict.fromkeys(self.present))  # a name given twice is one member
+        after = sitting_people.record_attendance(case, present)
+        attendance = len(after.roll)
+        if not case.agenda:
+            raise errors.NoCandidates()
+        needed = compute_attendance_quorum(case, rulebook)
+        facts = {"present": str(attendance), "quorum": str(needed), "members": str(case.members)}
+        if attendance < needed:
+            if self.postpone_to is None:
+                raise errors.NewTimeMissing(present=attendance, quorum=needed)
+            permission = require_permission(case, SittingAct.MISS_QUORUM, act)
+            postponed = postpone_sitting(case, self.postpone_to, act)
+            return build_case_step(case, postponed.state, permission, act, facts | dict(postponed.facts))
+        check_deadline_in_future(self.closes_at, act.at)
+        one_paper = case.vote_by is VoteBy.ONE_PAPER
+        ballot_id = f"{case.id}.b{case.times_postponed + 1}" if one_paper else ""
+        meeting = build_meeting_place_and_tellers(self.place, self.tellers)
+        after = replace(
+            after,
+            guests=self.guests,
+            meeting=meeting,
+            closes_at=self.closes_at,
+            ballot_id=ballot_id,
+            opinions=(),
+            tally=None,
+            places_left=self.places_left or {},
+        )
+        facts |= {"ballot": ballot_id} if ballot_id else {}
+        facts |= sitting_people.build_guest_and_stand_in_facts(after)
+        return build_case_step(case, after, permission, act, facts | build_meeting_audit_facts(meeting))
+
+
+class CorrectPresence(OnSitting):
+    """The office corrects the attendance during the vote, for a late arrival or a mistake.
+
+    Those present cast ballot papers. Members answer in writing the items that they miss, before
+    they come or after they leave. An opinion that the office entered for a member who then comes is
+    removed.
+    """
+
+    present: tuple[str, ...]
+    """Everyone who is present now."""
+    asks_absent_only: Annotated[bool, LookedUp] = False
+    """True in the workflow histories of earlier releases; see ``Sitting.asks_absent_only``."""
+    endpoint = Endpoint("/presence-correction", "Correct who is present")
+    example = {"present": ["uy-vien-01", "uy-vien-02", "uy-vien-03"]}
+    refusals = "not_a_seat member_came already_voted ballot_closed quorum_lost"
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        check_voting_open(case, act.at)
+        after = sitting_people.record_attendance(
+            vote_entitlement.freeze_closed_vote_rolls(case), tuple(dict.fromkeys(self.present))
+        )
+        attendance, needed = len(after.roll), compute_attendance_quorum(case, rulebook)
+        if attendance < needed:
+            raise errors.QuorumLost(present=attendance, quorum=needed)
+        arrived = [seat for seat in case.absent if seat not in after.absent]
+        after = vote_entitlement.remove_scanned_opinions(after, *arrived)
+        for seat in arrived:
+            _check_no_opinion_on_open_items(after, seat)
+        after = replace(after, asks_absent_only=self.asks_absent_only)
+        came = (one.name for one in after.roll if one not in case.roll)
+        left = (one.name for one in case.roll if one not in after.roll)
+        facts = {"present": str(attendance), "came": ", ".join(came), "left": ", ".join(left)}
+        return Change(after, {name: value for name, value in facts.items() if value})
+
+
+def _check_no_opinion_on_open_items(sitting: Sitting, seat: Seat) -> None:
+    """Raise AlreadyVoted if the member has answered in writing an item that is not closed."""
+    closed = {vote.nomination_id for vote in vote_entitlement.list_closed_item_votes(sitting)}
+    set_aside_ids = {one.item.nomination_id for one in sitting.set_aside} if closed else set()
+    for opinion in vote_entitlement.list_member_opinions(sitting, seat.account_id):
+        if opinion.choices.keys() - closed - set_aside_ids:
+            raise errors.AlreadyVoted(voter=seat.name)

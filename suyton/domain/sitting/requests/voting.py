@@ -1,0 +1,354 @@
+"""The acts of the vote: items, written opinions, ties, and counts from paper."""
+
+from collections.abc import Mapping
+from dataclasses import field, replace
+from datetime import datetime
+from typing import Annotated, Self
+
+from suyton.domain import errors
+from suyton.domain.ballot import paper_count, ties
+from suyton.domain.ballot.ballot import (
+    REVEALS_VOTE,
+    Choice,
+    validate_ballot_paper,
+)
+from suyton.domain.ballot.paper_count import PaperCount, PaperVotes
+from suyton.domain.calendar import check_deadline_in_future
+from suyton.domain.documents import DocumentReference
+from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, example_file
+from suyton.domain.procedure import Act, Change, Step
+from suyton.domain.request import File, LookedUp, Reason, Text
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import VoteBy
+from suyton.domain.sitting import items as sitting_items
+from suyton.domain.sitting import paper_vote, vote_entitlement
+from suyton.domain.sitting.ballot import build_council_ballot_rule, list_opinion_items_and_rules
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.requests.base import OnSitting, check_voting_open, get_voting_seat
+from suyton.domain.sitting.sitting import require_chair_seat
+from suyton.domain.sitting.state import (
+    ItemVote,
+    Opinion,
+    Sitting,
+    TieBreak,
+)
+from suyton.domain.units.organisation import Seat
+
+
+class OpenItem(OnSitting):
+    """The office opens the vote on one item; each has a ballot of its own."""
+
+    nomination_id: str
+    endpoint = Endpoint("/items/{nomination_id}/vote", "Open the vote on one item")
+    refusals = "not_by_item item_open item_unknown item_counted ballot_closed"
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        if case.vote_by is not VoteBy.ITEM_BY_ITEM:
+            raise errors.NotByItem()
+        check_voting_open(case, act.at)
+        item = sitting_items.get_agenda_item(case, self.nomination_id)
+        under_way = sitting_items.find_open_item_vote(case)
+        if under_way is not None:
+            voted_on = sitting_items.get_agenda_item(case, under_way.nomination_id)
+            raise errors.ItemOpen(name=voted_on.unit_name)
+        if sitting_items.find_item_vote(case, self.nomination_id) is not None:
+            raise errors.ItemCounted(name=item.unit_name)
+        number = case.items_opened + 1
+        vote = ItemVote(self.nomination_id, f"{case.id}.i{number}", act.at)
+        after = replace(case, item_votes=(*case.item_votes, vote), items_opened=number, ballot_id=vote.ballot_id)
+        return Change(after, {"nomination": self.nomination_id, "ballot": vote.ballot_id})
+
+
+class CloseItem(OnSitting):
+    """The office closes the vote on the open item, even if someone present has not voted."""
+
+    ballot_id: str
+    endpoint = Endpoint("/item-votes/{ballot_id}/end", "End the vote on an item")
+    refusals = "item_unknown"
+
+    def validate_and_apply(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
+        return sitting_items.close_item_vote(case, self.ballot_id, act)
+
+
+class GiveOpinion(OnSitting):
+    """A member gives a written opinion on the items that they missed.
+
+    It is not secret and is part of the minutes. It replaces any opinion that the office entered for
+    them. Answers on other items are ignored.
+    """
+
+    choices: Mapping[str, Choice] = field(metadata=REVEALS_VOTE)
+    remark: Text = field(default="", metadata=REVEALS_VOTE)
+    """Written to the audit log only with the count, because the log is readable during the vote."""
+    rest: Choice | None = field(default=None, metadata=REVEALS_VOTE)
+    """The answer on each item that ``choices`` leaves out."""
+    endpoint = Endpoint("/opinions", "Give a written opinion")
+    example = {"choices": {EXAMPLE_ID: "yes"}, "remark": ""}
+    refusals = """not_a_seat not_absent already_voted ballot_closed paper_incomplete paper_foreign
+        not_a_mark too_many_marks"""
+
+    def with_input_hash(self, *besides: object) -> Self:
+        """Return the request without a content hash, which could reveal the opinion too early."""
+        return self
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        seat = get_voting_seat(case, act.actor.account_id, name=act.actor.name)
+        cleared = vote_entitlement.remove_scanned_opinions(case, seat)
+        after = _add_written_opinion(cleared, seat, self, act, rulebook)
+        return Change(after, {} if cleared == case else {"replaces_opinion_of": seat.name})
+
+
+class RecordOpinion(OnSitting):
+    """The office enters an absent member's opinion from paper, with the scan.
+
+    The minutes and the audit log say that it came on paper. The opinion and its scan stay hidden
+    until the count. The member is notified.
+    """
+
+    member_id: str
+    choices: Mapping[str, Choice] = field(metadata=REVEALS_VOTE)
+    paper: File = field(default=None, metadata=REVEALS_VOTE)
+    remark: Text = field(default="", metadata=REVEALS_VOTE)
+    rest: Choice | None = field(default=None, metadata=REVEALS_VOTE)
+    """The answer on each item that ``choices`` leaves out."""
+    endpoint = Endpoint("/paper-opinions", "Record a written opinion that came on paper")
+    example = {"member_id": "uy-vien-14", "choices": {}, "rest": "yes",
+               "paper": example_file("written_opinion", "phieu-y-kien.pdf")}  # fmt: skip
+    refusals = """not_a_seat not_absent already_voted ballot_closed paper_incomplete paper_foreign
+        not_a_mark too_many_marks scan_missing scan_of_another_member"""
+
+    def with_input_hash(self, *besides: object) -> Self:
+        """Return the request without a content hash, which could reveal the opinion too early."""
+        return self
+
+    def to_act(self, key: str, at: datetime) -> Act:
+        """Build the act without the scan, which the audit log records only with the count."""
+        return replace(super().to_act(key, at), attachments=())
+
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        """Raise ScanOfAnotherMember if the scan was entered for somebody else."""
+        for one in (*case.first_opinions, *case.opinions):
+            is_same = one.paper and self.paper and one.paper.sha256 == self.paper.sha256
+            if is_same and one.account_id != self.member_id:
+                raise errors.ScanOfAnotherMember(member=one.name)
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        seat = get_voting_seat(case, self.member_id, name=self.member_id)
+        if self.paper is None:
+            raise errors.ScanMissing(member=seat.name)
+        after = _add_written_opinion(case, seat, self, act, rulebook, self.paper)
+        return Change(after, {"member": seat.name})
+
+
+def _add_written_opinion(
+    case: Sitting,
+    seat: Seat,
+    request: GiveOpinion | RecordOpinion,
+    act: Act,
+    rulebook: Rulebook,
+    paper: DocumentReference | None = None,
+) -> Sitting:
+    """Add a member's written opinion on the items on which they have not voted."""
+    slate, rules = list_opinion_items_and_rules(case, seat, rulebook)
+    if seat not in vote_entitlement.list_seats_owing_opinion(case):
+        has_answered = vote_entitlement.list_member_opinions(case, seat.account_id)
+        if has_answered or seat in case.absent:
+            raise errors.AlreadyVoted(voter=seat.name)
+        raise errors.NotAbsent()
+    check_voting_open(case, act.at)
+    # A signed paper, or a client's request, may answer the whole list.
+    not_asked = {one.nomination_id for one in sitting_items.list_agenda_or_revote_items(case)}
+    not_asked -= {one.nomination_id for one in slate}
+    relevant = {name: choice for name, choice in request.choices.items() if name not in not_asked}
+    choices = validate_ballot_paper(slate, rules, relevant, default_choice=request.rest)
+    opinion = Opinion(seat.account_id, seat.name, choices, act.at, request.remark, paper)
+    return replace(case, opinions=(*case.opinions, opinion))
+
+
+class RemoveOpinion(OnSitting):
+    """The office removes an opinion that it entered, before the count. The member is notified."""
+
+    member_id: str
+    reason: Reason
+    endpoint = Endpoint("/paper-opinions/{member_id}/removal", "Remove an opinion that was entered from paper")
+    example = {"reason": "Ghi nhầm thành viên."}
+    refusals = "not_a_seat no_opinion_entered ballot_closed"
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        seat = get_voting_seat(case, self.member_id, name=self.member_id)
+        if seat not in vote_entitlement.list_seats_with_scanned_opinion(case):
+            raise errors.NoOpinionEntered(member=seat.name)
+        return Change(vote_entitlement.remove_scanned_opinions(case, seat), {"member": seat.name})
+
+
+# --- a tie at the last place ---------------------------------------------------------------------
+
+
+class BreakTie(OnSitting):
+    """The chair decides, with a reason, which of the tied nominations are recommended."""
+
+    nomination_ids: tuple[str, ...]
+    reason: Reason
+    gone: Annotated[tuple[str, ...], LookedUp] = ()
+    """Nominations withdrawn since the count. They do not use up the quota."""
+    endpoint = Endpoint("/tie", "Break a tie at a sitting", defaults={"nomination_ids": ()})
+    example = {"nomination_ids": ["2023.vhxh.ban-dan-toc.provincial_certificate_of_merit"],
+               "reason": "Thành tích nổi trội hơn trong phong trào chung"}  # fmt: skip
+    refusals = "paper_count_pending tie_break_wrong second_ballot_due not_in_the_chair"
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        seat = require_chair_seat(case, act.actor)
+        rules = {rule.id: build_council_ballot_rule(case, rule) for rule in rulebook.awards}
+        tally = ties.apply_chairs_tie_choice(case.tally, self.nomination_ids, rules, self.gone)
+        broken = TieBreak(seat.account_id, seat.name, seat.post, self.reason, act.at)
+        after = replace(case, tally=tally, tie_break=broken)
+        return Change(after, {"post": seat.post, **tally.facts()})
+
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        paper_count.check_no_count_pending(case.paper_counts)
+
+
+class HoldSecondBallot(OnSitting):
+    """The chair opens a second ballot on the tied nominations, if the rule pack allows one.
+
+    Those present vote again. Absent members are asked in writing again, because their opinions on
+    the whole agenda do not rank the tied nominations.
+    """
+
+    closes_at: datetime
+    gone: Annotated[tuple[str, ...], LookedUp] = ()
+    """Nominations withdrawn since the count."""
+    holds_again: Annotated[bool, LookedUp] = True
+    """Whether a void second ballot is held again. False in older workflow histories."""
+    endpoint = Endpoint("/second-ballot", "Hold a second ballot at a sitting")
+    example = {"closes_at": "2023-12-20T17:00:00+07:00"}
+    refusals = "paper_count_pending not_in_the_chair no_second_ballot deadline_in_past"
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        seat = require_chair_seat(case, act.actor)
+        rules = {rule.id: build_council_ballot_rule(case, rule) for rule in rulebook.awards}
+        second = ties.build_next_second_ballot(case.tally, case.agenda, rules, case.second, self.gone)
+        check_deadline_in_future(self.closes_at, act.at)
+        second = replace(second, holds_again=self.holds_again)
+        after = replace(
+            case,
+            ballot_id=f"{case.id}.again{second.number}",
+            closes_at=self.closes_at,
+            second=second,
+            opinions=(),
+            first_opinions=(*case.first_opinions, *case.opinions),
+        )
+        facts = {"post": seat.post, "ballot": after.ballot_id, **second.facts(self.closes_at)}
+        return Change(after, facts)
+
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        paper_count.check_no_count_pending(case.paper_counts)
+
+
+# --- a vote that was held on paper ----------------------------------------------------------------
+
+
+class EnterPaperCount(OnSitting):
+    """The office enters, from its minutes, the count of a vote that the council held on paper.
+
+    It stands for the ballot that is due: on the agenda, or a second one. It counts once another account has confirmed
+    it; until then, entering it again corrects it. It never replaces a vote that is open here.
+    """
+
+    held_at: datetime
+    """When the vote was held, which may be before the sitting was created here."""
+    ballot_papers: int
+    """The number of valid ballot papers."""
+    votes: tuple[PaperVotes, ...]
+    """The votes on every candidate."""
+    present: tuple[str, ...]
+    """The accounts of the members and stand-ins who attended."""
+    written_opinions: int = 0
+    """How many absent members answered in writing."""
+    minutes: File = None
+    """The scan of the signed minutes. A correction may leave it out."""
+    gone: Annotated[tuple[str, ...], LookedUp] = ()
+    """Nominations withdrawn since the first count."""
+    places_left: Annotated[Mapping[str, int] | None, LookedUp] = None
+    """See ``Sitting.places_left``."""
+    earliest: Annotated[datetime | None, LookedUp] = None
+    """The latest event that must precede the vote on an item of the agenda."""
+    earliest_cause: Annotated[str, LookedUp] = ""
+    """See ``EarliestDay.cause``."""
+    endpoint = Endpoint("/paper-counts", "Enter a council's vote that was held on paper")
+    example = {"held_at": "2024-01-15T09:00:00+07:00", "ballot_papers": 2, "present": ["uy-vien-01", "uy-vien-02"],
+               "votes": [{"nomination_id": EXAMPLE_ID, "yes": 2}],
+               "minutes": example_file("ballot_minutes", "bien-ban-kiem-phieu.pdf")}  # fmt: skip
+    refusals = f"not_a_seat member_came quorum_lost {paper_count.ENTRY_REFUSALS}"
+    prefers_own_role = True
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        if case.stage is SittingStage.TIED:
+            paper_count.check_time_of_vote(self.held_at, case.meets_at, act.at)
+        else:
+            paper_count.check_time_of_vote(self.held_at, self.earliest, act.at, self.earliest_cause)
+        count = PaperCount(
+            f"{case.id}.paper{case.revision}",
+            self.held_at,
+            self.ballot_papers,
+            self.votes,
+            paper_count.choose_minutes_scan(case.paper_counts, self.minutes),
+            act.actor.account_id,
+            act.actor.name,
+            act.at,
+            self.require_permission(case, act.at).capacity.role,
+            self.present,
+            self.written_opinions,
+        ).with_author(self.name_author(case, act.at), act.actor, self.get_role_scopes(case))
+        case = paper_vote.with_places_left(case, self.places_left)
+        voting = paper_vote.with_paper_meeting(paper_vote.with_paper_ballot(case, rulebook, act.at, self.gone), count)
+        ballot = paper_vote.build_paper_ballot(voting, count, rulebook)
+        paper_count.check_only_candidates_listed(ballot, count)
+        paper_vote.check_council_paper_count(voting, count, rulebook)
+        after = replace(case, paper_counts=(*paper_count.list_confirmed_counts(case.paper_counts), count))
+        return Change(after, count.facts() | paper_count.tally_paper_count(ballot, count).facts())
+
+
+class ConfirmPaperCount(OnSitting):
+    """A second person confirms that the pending count matches the minutes. It is checked again, and then counts."""
+
+    ballot_id: str
+    """The `ballot_id` of the pending entry in `paper_counts`."""
+    gone: Annotated[tuple[str, ...], LookedUp] = ()
+    """Nominations withdrawn since the first count."""
+    places_left: Annotated[Mapping[str, int] | None, LookedUp] = None
+    """See ``Sitting.places_left``."""
+    earliest: Annotated[datetime | None, LookedUp] = None
+    """See ``EnterPaperCount.earliest``. The agenda may have changed since the entry."""
+    earliest_cause: Annotated[str, LookedUp] = ""
+    endpoint = Endpoint("/paper-counts/{ballot_id}/confirmation", "Confirm a sitting's count from paper")
+    refusals = f"own_paper_count not_a_seat quorum_lost {paper_count.ENTRY_REFUSALS}"
+    prefers_own_role = True
+
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        pending = paper_count.get_pending_count(case.paper_counts, self.ballot_id)
+        paper_count.check_second_person(pending, self.name_author(case, at))
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        count = paper_count.confirm_count(paper_count.get_pending_count(case.paper_counts, self.ballot_id), act)
+        if self.earliest and case.stage is not SittingStage.TIED:
+            paper_count.check_time_of_vote(count.held_at, self.earliest, act.at, self.earliest_cause)
+        case = paper_vote.with_places_left(case, self.places_left)
+        voting = paper_vote.with_paper_meeting(paper_vote.with_paper_ballot(case, rulebook, act.at, self.gone), count)
+        paper_vote.check_council_paper_count(voting, count, rulebook)
+        counts = (*paper_count.list_confirmed_counts(case.paper_counts), count)
+        return Change(replace(voting, paper_counts=counts), count.facts() | {"present": str(len(voting.roll))})
+
+
+class RefusePaperCount(OnSitting):
+    """Whoever may enter a count from paper discards the pending one, and says why."""
+
+    ballot_id: str
+    """The `ballot_id` of the pending entry in `paper_counts`."""
+    reason: Reason
+    endpoint = Endpoint("/paper-counts/{ballot_id}/refusal", "Refuse a sitting's count from paper")
+    example = {"reason": "Số phiếu không khớp biên bản."}
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        pending = paper_count.get_pending_count(case.paper_counts, self.ballot_id)
+        return Change(replace(case, paper_counts=paper_count.list_confirmed_counts(case.paper_counts)), pending.facts())

@@ -1,0 +1,225 @@
+"""The acts by which a province sets its own rules, allowances, awards and working days."""
+
+from abc import abstractmethod
+from dataclasses import field, replace
+from datetime import date
+from typing import Annotated
+
+from suyton.domain.endpoint import Endpoint
+from suyton.domain.names import slugify_name
+from suyton.domain.procedure import Act, Change, drop_empty_values
+from suyton.domain.request import LookedUp, Remark, find_requests
+from suyton.domain.rules.allowance import Allowance, AllowanceTerms, check_allowance
+from suyton.domain.rules.own import (
+    ALLOWANCE_RULE,
+    AwardAdviser,
+    OwnAward,
+    OwnDay,
+    OwnRule,
+    OwnRules,
+    move_wage_date_to_path,
+)
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import AwardCategory, Citation
+from suyton.domain.units.province_settings import Centre, OnCentre
+
+
+class OnOwnRules(OnCentre):
+    """An act that makes a new edition of the province's own rules. Running cases keep theirs."""
+
+    editions: Annotated[tuple[str, str], LookedUp] = field(default=("", ""), kw_only=True)
+    """The editions for new cases before and after this act."""
+
+    @abstractmethod
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]: ...
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        change = self.change_rules(case.rules)
+        facts = {**change.facts, "edition_before": self.editions[0], "edition": self.editions[1]}
+        return Change(replace(case, rules=change.state), drop_empty_values(facts))
+
+
+def _build_legal_source_facts(source: str, *, is_checked: bool) -> dict[str, str]:
+    return {"source": source, "checked": "confirmed" if is_checked else "unconfirmed"}
+
+
+class SetRule(OnOwnRules):
+    """Set a rule of the province's own, for one award or for all, citing its legal source.
+
+    `rule` is the provision's path in a rule pack, without the award. `value` is one text, the
+    stations of a route, or empty for no limit.
+    """
+
+    rule: str
+    value: tuple[str, ...]
+    source: str
+    is_checked: bool
+    """Whether somebody checked the rule against its source."""
+    award_id: str = ""
+    remark: Remark = ""
+    endpoint = Endpoint("/rules", "Set a provincial rule")
+    example = {"rule": "council_ballot.quorum", "value": ["3/4"],
+               "source": "Quyết định 12/2026/QĐ-UBND Điều 5", "is_checked": True, "award_id": "",
+               "remark": ""}  # fmt: skip
+    refusals = "rule_value_wrong rule_below_law rule_unfounded rule_conflict award_unknown already_so"
+
+    @property
+    def own(self) -> OwnRule:
+        citation = Citation(self.source, self.is_checked)
+        rule, value = move_wage_date_to_path(self.rule, self.value)
+        return OwnRule(rule, self.award_id, value, citation, self.remark)
+
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+        facts = {"own_rule": self.rule, "award": self.award_id, "own_value": ", ".join(self.value)}
+        return Change(
+            own_rules.with_override(self.own),
+            facts | _build_legal_source_facts(self.source, is_checked=self.is_checked),
+        )
+
+
+class SetAllowance(AllowanceTerms, OnOwnRules):
+    """Limit how many of an award a unit, bloc, movement, sitting or year may have.
+
+    It replaces the award's allowance of the same name. To remove it, take back the rule `allowance.<id>`.
+    """
+
+    name: str
+    """Tells the award's allowances apart."""
+    award_id: str
+    """The award that is limited."""
+    source: str
+    """The regulation and article that set it."""
+    is_checked: bool
+    """Whether somebody checked the allowance against its source."""
+    endpoint = Endpoint("/allowances", "Set a provincial allowance")
+    example = {"name": "Mỗi năm", "award_id": "provincial_emulation_fighter", "per": "year", "number": 10,
+               "other_units": False, "if_exceeded": "refuse", "source": "Quyết định 12/2026/QĐ-UBND Điều 3",
+               "is_checked": True}  # fmt: skip
+    refusals = "allowance_invalid rule_value_wrong rule_below_law rule_conflict award_unknown already_so"
+
+    @property
+    def rule(self) -> str:
+        return f"{ALLOWANCE_RULE}.{slugify_name(self.name)}"
+
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+        check_allowance(
+            Allowance(id=slugify_name(self.name), award_id=self.award_id, source=self.source, **self.get_terms())
+        )
+        as_rule = SetRule(self.actor, self.rule, self.list_term_texts(), self.source, self.is_checked, self.award_id)
+        return as_rule.change_rules(own_rules)
+
+
+class TakeBackRule(OnOwnRules):
+    """Remove a rule of the province's own, so that the common rule applies again."""
+
+    rule: str
+    award_id: str = ""
+    remark: Remark = ""
+    endpoint = Endpoint("/rules/end", "Use the common rule again")
+    example = {"rule": "council_ballot.quorum", "award_id": "",
+               "remark": "Quy chế mới không còn quy định"}  # fmt: skip
+    refusals = "rule_unfounded rule_conflict"
+
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+        after = own_rules.without_override(own_rules.get_rule(self.rule, self.award_id))
+        return Change(after, {"own_rule": self.rule, "award": self.award_id})
+
+
+class SetAward(OnOwnRules):
+    """Create an award of the province's own or, with `award_id`, change one. The Chairman decides it.
+
+    Its ballots, last day and other rules are set like those of any award. The rule `retired` ends it.
+    """
+
+    name_vi: str
+    category: AwardCategory
+    subjects: tuple[str, ...]
+    """Who may receive it: `collective`, `enterprise`, `individual`, `household`."""
+    kinds: tuple[str, ...]
+    """The kinds of commendation that it is given for, such as `merit` or `external`."""
+    advised_by: AwardAdviser
+    dossier: tuple[str, ...]
+    """The kinds of paper that a nomination needs."""
+    source: str
+    is_checked: bool
+    name_en: str = ""
+    """The English name; by default the Vietnamese one."""
+    begins_in_bloc: bool = False
+    """Whether a bloc first votes on the units that are nominated for yearly merit."""
+    conditions: tuple[str, ...] = ()
+    """Any of `never_held`, `not_posthumous`, `never_disciplined` and `foreigner`."""
+    standards: tuple[str, ...] = ()
+    """Further conditions in the province's own words. Each must be attested on the nominee's record."""
+    prize_multiple: str = ""
+    """The prize as a multiple of the base wage, such as `1.5`."""
+    prize_vnd: str = ""
+    """The prize as a fixed sum, instead of a multiple."""
+    award_id: str = ""
+    endpoint = Endpoint("/awards", "Create or change a provincial award")
+    example = {"name_vi": "Công dân ưu tú", "category": "emulation_title", "subjects": ["individual"],
+               "kinds": ["merit"], "advised_by": "council", "dossier": ["submission_letter", "achievement_report"],
+               "source": "Quyết định 71/2026/QĐ-UBND Điều 3", "is_checked": True, "name_en": "Outstanding citizen",
+               "begins_in_bloc": False, "conditions": ["never_held", "not_posthumous"], "standards": [],
+               "prize_multiple": "", "prize_vnd": "20000000", "award_id": ""}  # fmt: skip
+    refusals = "own_award_invalid rule_conflict name_taken already_so"
+
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+        name = " ".join(self.name_vi.split())
+        award = OwnAward(
+            own_rules.get_award(self.award_id).id if self.award_id else own_rules.choose_new_award_id(name),
+            name,
+            " ".join(self.name_en.split()) or name,
+            self.category,
+            self.subjects,
+            self.kinds,
+            self.begins_in_bloc,
+            self.advised_by,
+            self.conditions,
+            self.standards,
+            self.dossier,
+            self.prize_multiple,
+            self.prize_vnd,
+            Citation(self.source, self.is_checked),
+        )
+        facts = {"award": award.id, "new_name": name}
+        return Change(
+            own_rules.with_award(award), facts | _build_legal_source_facts(self.source, is_checked=self.is_checked)
+        )
+
+
+class SetDay(OnOwnRules):
+    """Make a day a working day, or a day off, in this province only."""
+
+    day: date
+    is_worked: bool
+    occasion: str
+    source: str
+    is_checked: bool
+    endpoint = Endpoint("/days", "Set a provincial day off or working day")
+    example = {"day": "2026-06-12", "is_worked": False, "occasion": "Ngày thành lập tỉnh",
+               "source": "Quyết định 40/QĐ-UBND", "is_checked": True}  # fmt: skip
+    refusals = "already_so"
+
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+        citation = Citation(self.source, self.is_checked)
+        after = own_rules.with_override(OwnDay(self.day, self.is_worked, self.occasion, citation))
+        kind = "day_worked" if self.is_worked else "day_off"
+        facts = {kind: self.day.isoformat(), "occasion": self.occasion}
+        return Change(after, facts | _build_legal_source_facts(self.source, is_checked=self.is_checked))
+
+
+class TakeBackDay(OnOwnRules):
+    """Remove the province's own setting for a day, so that the common calendar applies again."""
+
+    day: date
+    remark: Remark = ""
+    endpoint = Endpoint("/days/end", "Withdraw a provincial day off or working day")
+    example = {"day": "2026-06-12", "remark": ""}
+
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+        return Change(
+            own_rules.without_override(own_rules.get_day_override(self.day)), {"day_taken_back": self.day.isoformat()}
+        )
+
+
+OWN_RULE_REQUESTS = find_requests(globals(), OnCentre)
