@@ -17,10 +17,10 @@ from threading import Barrier
 
 import uvloop
 
-from bench.bare import Workload
 from bench.measuring import row, temporary_home
 from bench.whole import SERVICE, Run, count_rows, describe, signed_in, statement_rows
 from suyton.process import PROJECT_ROOT
+from tests.factories.workload import Workload
 
 
 @contextmanager

@@ -9,7 +9,6 @@ from pathlib import Path
 import psycopg
 from sqlalchemy import Connection, Engine, text
 
-from bench.postgres_cluster import Cluster
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.bodies import AccountRow, UnitRow
 from suyton.adapters.persistence.transactions import Transactions
@@ -18,6 +17,7 @@ from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.names import fold_for_search
 from tests.factories.databases import open_test_database
 from tests.factories.populated import populate
+from tests.factories.postgres_cluster import Cluster
 
 FIRST_YEAR = 2017
 YEARS = 10

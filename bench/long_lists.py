@@ -3,39 +3,33 @@
 import asyncio
 import logging
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, replace
-from datetime import UTC, datetime, timedelta
+from dataclasses import dataclass
+from datetime import timedelta
 
 import uvloop
 from sqlalchemy import Engine, create_engine, func, select
 
-from api.services.temporal.repairs import CaseGap, Gap, WorkflowRepairer
+from api.services.temporal.repairs import WorkflowRepairer
 from bench import world
-from bench.bare import Workload
-from bench.load import PASSWORD, units_of
 from bench.measuring import MACHINE, temporary_home
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks
 from suyton.client import Json
-from suyton.demo import council_story
-from suyton.demo.council_story import COUNCIL, RECORDS_CLERK, SECRETARY, STANDING_OFFICER
 from suyton.demo.player import StoryPlayer, extract_case_id, format_time_from_now
 from suyton.demo.site import Site
+from suyton.demo.stories import council_story
+from suyton.demo.stories.council_story import COUNCIL, RECORDS_CLERK, SECRETARY, STANDING_OFFICER
 from suyton.demo.story_file import SittingScript
-from suyton.domain.nomination import nomination
-from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.procedure import Act
-from suyton.domain.rules.terms import SubjectKind
-from suyton.ports import Rulebooks
-from tests.factories.blanks import MERIT, blank_nomination, pack_of
+from tests.factories.blanks import MERIT
+from tests.factories.long_lists import enter_appraised
+from tests.factories.workload import PASSWORD, Workload, prepare, settings, units_of
 from workflows.connection import connect
 
 SHAPE = Workload(blocs=1, units=10, members=15)
-YEAR = 2023
 
 
 @dataclass(frozen=True)
@@ -46,38 +40,6 @@ class Timing:
     request_to_answer: float
     commit_to_answer: float
     commit_to_last_placed: float
-
-
-async def enter_appraised(
-    database: Database, rulebooks: Rulebooks, repairs: WorkflowRepairer, units: Sequence[str], count: int
-) -> list[str]:
-    """Record nominations that await the council, start their workflows, and return their ids."""
-    province = database.records.get_province_of_unit(units[0])
-    rulebook = rulebooks.in_force(province.id).select_rulebook_for_year(YEAR)
-    logins = {one.login: one.id for one in database.accounts.list_accounts()}
-    officers = {unit: database.accounts.get_actor(logins[unit]) for unit in units}
-    now, ids = datetime.now(UTC), []
-    for number in range(count):
-        unit, person = units[number % len(units)], f"p{now:%H%M%S%f}-{number:04}"
-        case = blank_nomination(
-            f"{YEAR}.",
-            unit,
-            MERIT,
-            now,
-            id=f"{YEAR}.{unit}.{MERIT}.{person}",
-            round_id="",
-            province_id=province.id,
-            subject_kind=SubjectKind.INDIVIDUAL,
-            subject_id=person,
-            subject_name=f"Nguyễn Văn An {number}",
-            **pack_of(rulebook),
-        )
-        step = nomination.apply_nomination_act(case, NominationAct.PROPOSE, Act(person, officers[unit], now))
-        appraised = replace(step.state, stage=NominationStage.AWAITING_COUNCIL)
-        database.register.record_nomination(replace(step, state=appraised))
-        ids.append(case.id)
-    await repairs.restart_workflows(CaseGap(f"nomination:{one}", Gap.GONE, 1) for one in ids)
-    return ids
 
 
 class Stopwatch:
@@ -137,9 +99,9 @@ def _play(watch: Stopwatch, ids: list[str]) -> None:
 
 async def _measure(count: int) -> list[Timing]:
     with temporary_home() as home:
-        environ = world.settings(home)
+        environ = settings(home)
         url = environ["SUYTON_DATABASE_URL"]
-        world.prepare(home, SHAPE, url)
+        prepare(home, SHAPE, url)
         async with world.running_temporal(home) as temporal:
             environ["SUYTON_TEMPORAL_ADDRESS"] = temporal.address
             async with world.serving(home, environ, ("worker", "api"), "/health/ready") as served:

@@ -16,17 +16,17 @@ from sqlalchemy import text
 from bench.crowd import ENTRIES_EACH, begin_province, fill
 from bench.measuring import temporary_home
 from bench.pages import start_processor_clock
-from bench.postgres_cluster import QUICK, running_cluster
-from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.decision_queries import DecisionFilter
-from suyton.adapters.persistence.nomination_queries import Facet, NominationFilter
+from suyton.adapters.persistence.decisions.queries import DecisionFilter
+from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.adapters.persistence.queries.nomination_queries import Facet, NominationFilter
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import end_of_day
 from suyton.domain.nomination.nomination import apply_nomination_act
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from tests.factories.blanks import FLAG, blank_nomination
+from tests.factories.postgres_cluster import QUICK, running_cluster
 from tests.factories.registrar import PAPER
 
 ENTRIES = 3_000_000

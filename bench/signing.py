@@ -2,18 +2,14 @@
 
 import asyncio
 import time
-from datetime import UTC, datetime
 from functools import partial
 
-from bench.bare import Workload
-from bench.load import PASSWORD, units_of
 from bench.measuring import seconds_of
 from bench.world import running
 from suyton.client import Json
-from suyton.demo.council_story import KEY_PASSWORD, RECORDS_CLERK, STANDING_OFFICER
-from suyton.demo.player import extract_case_id
 from suyton.demo.site import Site, SiteUser
-from tests.factories.blanks import MERIT
+from suyton.demo.stories.council_story import KEY_PASSWORD, RECORDS_CLERK, STANDING_OFFICER
+from tests.factories.workload import PASSWORD, Workload, draft, units_of
 
 COUNT = 12
 """The number of decisions for each method; each decision names one unit."""
@@ -22,7 +18,6 @@ LOOKS_EACH_SECONDS = 0.2
 """The polling interval for a batch; polling more often would itself add load."""
 
 SHAPE = Workload(blocs=2, units=COUNT, members=1)
-KINDS = ("submission_letter", "achievement_report", "achievement_confirmation")
 ACTS = {"sign": ("chairman", "signature"), "issue": (RECORDS_CLERK, "issue")}
 """For each act, who does it and the last segment of its URL for a single decision."""
 
@@ -52,23 +47,6 @@ def _drafts(counter: Site, bloc: int) -> list[str]:
     """Draft a decision for each unit of the bloc, and return the decisions' ids."""
     office = counter.get_or_sign_in_user(STANDING_OFFICER)
     return [draft(counter.get_or_sign_in_user(unit), office, unit, "chairman") for unit in units_of(SHAPE, bloc)]
-
-
-def draft(officer: SiteUser, office: SiteUser, unit: str, signer: str) -> str:
-    """Propose and appraise a unit's sudden achievement, and return its draft decision's id."""
-    proposal = {
-        "unit_id": unit,
-        "award_id": MERIT,
-        "kind": "sudden",
-        "year": datetime.now(UTC).year,
-        "achievement": f"Flood at {unit}",
-        "ground_id": "collective_sudden",
-        "dossier": [officer.upload_document(f"{kind}.txt", kind, kind) for kind in KINDS],
-    }
-    nomination = extract_case_id(officer.post_act("/nominations", f"{unit}:propose", proposal))
-    office.post_act(f"/nominations/{nomination}/appraisal", f"{unit}:appraise", {"remark": "Bench"})
-    draft_body = {"award_id": MERIT, "title": f"Bench {unit}", "nomination_ids": [nomination], "signer_id": signer}
-    return extract_case_id(office.post_act("/decisions", f"{unit}:draft", draft_body))
 
 
 def _one_by_one(person: SiteUser, path: str, decisions: list[str]) -> None:

@@ -14,16 +14,17 @@ from statistics import median
 import httpx
 import uvloop
 
-from bench.bare import BareLoad, Workload, bare_worker
+from bench.bare import BareLoad, bare_worker
 from bench.by_hand import run_by_hand
 from bench.counts import TEMPORAL_COUNTS, Histories, read_histories
 from bench.launcher import BACKGROUND, COMMIT, FEED, REQUESTS
-from bench.load import PASSWORD, TimedPlayer, play_blocs, sign_in_all
+from bench.load import TimedPlayer
 from bench.measuring import MACHINE, row, seconds_of
 from bench.world import World, running
-from suyton.demo.council_story import STANDING_OFFICER
 from suyton.demo.site import Site
+from suyton.demo.stories.council_story import STANDING_OFFICER
 from suyton.process import PROJECT_ROOT
+from tests.factories.workload import PASSWORD, Workload, play_blocs, sign_in_all
 from workflows.connection import connect
 
 SHAPE = Workload(blocs=4, units=10, members=15)

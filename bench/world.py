@@ -18,20 +18,15 @@ from multiprocessing.connection import Connection
 from pathlib import Path
 
 import httpx
-from argon2 import PasswordHasher
 
 from bench import launcher
-from bench.bare import Workload
 from bench.counts import count_writes, fetch_metrics
-from bench.load import PROVINCE, province_toml
 from bench.measuring import temporary_home
-from bench.process_tree import processor_seconds
-from suyton.adapters.documents.offices import BUILT_IN_OFFICES_DIR
-from suyton.adapters.persistence.database import Database
 from suyton.cli.temporal_server import TemporalServer
-from suyton.demo import province, signing
-from suyton.demo.province_file import read_province_file
 from suyton.process import PROJECT_ROOT, find_free_port
+from tests.factories.process_tree import processor_seconds
+from tests.factories.workload import Workload, settings
+from tests.factories.workload import prepare as prepare  # `PREPARE` imports it from here in every version
 
 READY_WITHIN_SECONDS = 300
 STOPS_WITHIN_SECONDS = 15
@@ -195,42 +190,6 @@ async def serving(
             yield base_url, processes
         finally:
             await asyncio.to_thread(_stop, started)
-
-
-def settings(home: Path) -> dict[str, str]:
-    """Return the environment variables of a service that stores all its state in ``home``."""
-    return {
-        "SUYTON_DATABASE_URL": f"sqlite:///{home / 'suyton.db'}",
-        "SUYTON_STORE_DIR": str(home / "documents"),
-        "SUYTON_PROVINCE_OVERLAY": "bac-kan",
-        "SUYTON_BALLOT_KEYS_DIR": str(home / "ballot-keys"),
-        "SUYTON_SIGNING_KEYS_DIR": str(home / "signing-keys"),
-        "SUYTON_TRUST_DIR": str(home / "trust"),
-        "SUYTON_TEMPLATES_DIR": str(home / "templates"),
-        "SUYTON_API_PORT": str(find_free_port()),
-        "SUYTON_COOKIE_SECURE": "false",
-        "SUYTON_LOG_LEVEL": "WARNING",
-    }
-
-
-def prepare(home: Path, shape: Workload, database_url: str, hasher: PasswordHasher | None = None) -> None:
-    """Migrate the database, and load a province of this size with keys for all signers."""
-    file = home / "province.toml"
-    file.write_text(province_toml(shape), "utf-8")
-    office = home / "templates" / "offices" / f"{PROVINCE}.toml"
-    office.parent.mkdir(parents=True)
-    ours = (BUILT_IN_OFFICES_DIR / "bac-kan.toml").read_text("utf-8")
-    office.write_text(ours.replace('province_id = "bac-kan"', f'province_id = "{PROVINCE}"'), "utf-8")
-    with Database.connect(database_url, hasher=hasher) as database:
-        database.migrate()
-        province.load_province_file(database, path=file)
-        signing.set_up_demo_signing_keys(
-            read_province_file(file),
-            database.accounts,
-            database.certificates,
-            keys=home / "signing-keys",
-            trust=home / "trust",
-        )
 
 
 async def _wait_until_ready(url: str, log: Path, started: list["subprocess.Popen[bytes]"]) -> None:

@@ -10,7 +10,7 @@ from api.pages.base.context import PageContext, SignedIn
 from api.services.shared_rules import load_sitting_rulebook
 from api.web.routing import create_page_router
 from api.web.templating import build_case_url
-from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.domain.ballot.ballot import Ballot, Tally
 from suyton.domain.ballot.paper_count import PaperCount, check_paper_count, find_pending_count, tally_paper_count

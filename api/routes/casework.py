@@ -12,7 +12,7 @@ from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer, Container
 from api.web.openapi import build_database_act_openapi_args, build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.audit import Receipt, SealedEntry
 from suyton.domain.errors import OfficerHidden
 from suyton.domain.nomination.casework import ASSIGNED_TAG, RELEASED_TAG, CaseOfficer, build_casework_chain

@@ -11,7 +11,7 @@ from api.schemas.responses import Listed
 from api.services.visibility import get_visible_decision, get_visible_round, get_visible_sitting
 from api.web.openapi import build_list_route_openapi_args
 from api.web.routing import create_json_router
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
 from suyton.domain.audit import SealedEntry
 

@@ -19,9 +19,9 @@ from api.web.auth.identity import SignedIn, authenticate_with_password, end_brow
 from api.web.container import AppContainer, Container, get_app_container
 from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
-from suyton.adapters.persistence.accounts import Account
-from suyton.adapters.persistence.audit_queries import HistoryFilter
-from suyton.adapters.persistence.credentials import TokenInfo
+from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.credentials import TokenInfo
+from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.domain.audit import SealedEntry
 from suyton.domain.errors import KeyNeeded
 from suyton.ports import Notice

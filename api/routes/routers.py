@@ -10,12 +10,9 @@ from api.features.reports.record_routes import honours_router, prospects_router
 from api.features.webhooks import inbox_routes as inbox
 from api.features.webhooks import routes as subscriptions
 from api.routes import (
-    accounts,
     allowances,
-    assignments,
     ballots,
     casework,
-    certificates,
     decisions,
     forms,
     histories,
@@ -23,14 +20,12 @@ from api.routes import (
     nominations,
     papers,
     people,
-    provinces,
     rounds,
-    rules,
     sittings,
     subject_records,
-    units,
     workflows,
 )
+from api.routes.admin import accounts, assignments, certificates, provinces, rules, units
 
 ROUTERS = (
     forms.router,

@@ -24,7 +24,7 @@ from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
 from api.web.openapi import build_route_openapi_args
 from api.web.routing import create_json_router
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role

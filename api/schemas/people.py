@@ -6,8 +6,8 @@ from typing import Annotated
 from pydantic import BaseModel, Field
 
 from api.schemas.fields import Line, Name, RequestBody, Slug, build_example_config, build_from_attributes
-from suyton.adapters.persistence.accounts import Account
-from suyton.adapters.persistence.credentials import Link, TokenInfo
+from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.credentials import Link, TokenInfo
 from suyton.domain.authority import Appointment
 
 Password = Annotated[str, Field(max_length=1000)]

@@ -24,10 +24,10 @@ from api.services.visibility import (
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.documents.uploads.scans import Scan, ScanReader
-from suyton.adapters.persistence.audit_queries import HistoryFilter
+from suyton.adapters.persistence.cases.documents import UploadRecords
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.documents import UploadRecords
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.adapters.sandbox import MAX_CONCURRENT

@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import cached_property
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.record_candidates import RecordCandidates
+from suyton.adapters.persistence.records.record_candidates import RecordCandidates
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import DomainError, SubjectElsewhere, Unknown

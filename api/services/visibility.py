@@ -12,12 +12,12 @@ from datetime import UTC, date, datetime
 from functools import partial
 
 from api.services.annulled_votes import mark_annulled_results
-from suyton.adapters.persistence.audit_queries import HistoryFilter
+from suyton.adapters.persistence.accounts.personal import UserDataStore
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.nomination_queries import Visibility
-from suyton.adapters.persistence.personal import UserDataStore
+from suyton.adapters.persistence.decisions.signing import SigningBatches
+from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import BallotView, RegisterQueries
-from suyton.adapters.persistence.signing import SigningBatches
 from suyton.adapters.persistence.transactions import iterate_all_items, require_found
 from suyton.domain.authority import BLOC_ROLES, Actor, Role
 from suyton.domain.ballot.ballot import BallotReceipt

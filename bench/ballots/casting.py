@@ -17,11 +17,11 @@ from sqlalchemy import Engine, text
 from bench.ballots.slates import new_ballot, papers
 from bench.ballots.updates import updates_per_second
 from bench.measuring import seconds_of, temporary_home
-from bench.postgres_cluster import DURABLE, lack_of_cluster, running_cluster
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Ballot
 from suyton.process import build_sqlite_url
+from tests.factories.postgres_cluster import DURABLE, lack_of_cluster, running_cluster
 
 VOTERS, NAMES = 400, 10
 ROWS = 2_000

@@ -16,13 +16,12 @@ import httpx
 from bench.ballots.casting import migrated
 from bench.ballots.held import open_by_workflow, working
 from bench.ballots.slates import new_ballot, paper
-from bench.bare import Workload
-from bench.load import PASSWORD
 from bench.measuring import seconds_of
 from bench.world import running
 from suyton.demo.site import Site
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Ballot
+from tests.factories.workload import PASSWORD, Workload
 from workflows.connection import connect
 
 MEMBERS, NAMES = 50, 10

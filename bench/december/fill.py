@@ -16,8 +16,6 @@ from api.services.acts.openings import build_initial_nomination, choose_nominati
 from api.services.temporal.lost_updates import INITIAL_LOOKBACK
 from api.services.temporal.starts import StartOptionsBuilder
 from bench.december.installation import SHAPE, Installation
-from bench.load import PASSWORD, units_of
-from bench.signing import KINDS
 from bench.world import running_service
 from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.database import Database
@@ -29,6 +27,7 @@ from suyton.domain.nomination.requests import Propose
 from suyton.domain.rules.terms import CommendationKind
 from suyton.settings import Settings
 from tests.factories.blanks import MERIT
+from tests.factories.workload import KINDS, PASSWORD, units_of
 from workflows.connection import connect_from_settings
 from workflows.messages import NominationCase
 

@@ -6,13 +6,12 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from bench.bare import Workload
-from bench.postgres_cluster import Cluster
-from bench.world import prepare, settings
 from suyton.adapters.payloads.keys import create_key_file
 from suyton.adapters.persistence.database import Database
 from suyton.process import find_free_port
 from tests.factories.databases import QUICK_HASHER
+from tests.factories.postgres_cluster import Cluster
+from tests.factories.workload import Workload, prepare, settings
 
 SHAPE = Workload(blocs=17, units=30, members=15)
 KEYS_FILE = "payload.keys"

@@ -24,17 +24,18 @@ from temporalio.client import Client
 from bench.counts import fetch_metrics
 from bench.december.fill import AT_ONCE, fill, filled_cases
 from bench.december.installation import KEYS_FILE, SHAPE, Installation, installed
-from bench.load import PASSWORD, TimedPlayer, script_of
+from bench.load import TimedPlayer
 from bench.measuring import MACHINE, at_least, row, seconds_of, temporary_home
-from bench.postgres_cluster import DURABLE, QUICK, lack_of_cluster
-from bench.process_tree import processor_seconds
 from bench.world import World, running_service
 from suyton.adapters.payloads.keys import PayloadKeys
-from suyton.demo import bloc_story, council_story
 from suyton.demo.player import StoryPlayer
 from suyton.demo.site import Site
+from suyton.demo.stories import bloc_story, council_story
 from suyton.demo.story_file import RoundScript
 from suyton.process import CannotStart, StateFolder
+from tests.factories.postgres_cluster import DURABLE, QUICK, lack_of_cluster
+from tests.factories.process_tree import processor_seconds
+from tests.factories.workload import PASSWORD, script_of
 from workflows.connection import connect
 
 CASES = 15_000

@@ -22,10 +22,10 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.operator_errors import describe_operator_error
-from suyton.adapters.persistence import backup as copying
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.page_check import DatabaseDamaged
-from suyton.adapters.persistence.scheduled_jobs import Job
+from suyton.adapters.persistence.maintenance import backup as copying
+from suyton.adapters.persistence.maintenance.page_check import DatabaseDamaged
+from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from suyton.cli.backup_folder import DOCUMENTS, MAIN_DATABASE, NAME_FORMAT, BackupFolder
 from suyton.cli.base import command, format_console_message, get_console_language, var_option
 from suyton.process import CannotStart, build_sqlite_url

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Self
 
 from suyton.adapters.documents.store import FolderStore, hash_stream
-from suyton.adapters.persistence.backup import BackupDamaged, check_backup_readable
+from suyton.adapters.persistence.maintenance.backup import BackupDamaged, check_backup_readable
 from suyton.process import CannotStart
 
 DOCUMENTS = "documents"

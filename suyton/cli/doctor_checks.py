@@ -20,9 +20,9 @@ from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, Workflo
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.mirrored_files import MirroredFiles
 from suyton.adapters.payloads.keys import list_unpromoted_key_ids, read_payload_keys
-from suyton.adapters.persistence.audit_verification_runs import WHOLE_LOG
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.page_check import check_pages_readable
+from suyton.adapters.persistence.maintenance.page_check import check_pages_readable
+from suyton.adapters.persistence.maintenance.verification_runs import WHOLE_LOG
 from suyton.adapters.rules import DataFileFault, RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, check_edition_unchanged
 from suyton.cli.backup import Stores, verify_newest_backup

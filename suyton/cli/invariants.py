@@ -5,9 +5,9 @@ from collections.abc import Iterable
 from datetime import UTC, datetime, timedelta
 from typing import TextIO
 
-from suyton.adapters.persistence.consistency import SETTLING_TIME
-from suyton.adapters.persistence.data_repairs import BrokenChain
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.maintenance.consistency import SETTLING_TIME
+from suyton.adapters.persistence.maintenance.data_repairs import BrokenChain
 from suyton.cli.terminal import format_refusal, make_printable
 from suyton.domain.consistency import remedies
 from suyton.domain.errors import DomainError

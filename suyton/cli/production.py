@@ -27,8 +27,8 @@ from suyton.adapters.operator_errors import describe_operator_error, is_database
 from suyton.adapters.outages import retry_during_outages
 from suyton.adapters.payloads.keys import PayloadKeys, read_payload_keys
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.migrating import grant_service_role
-from suyton.adapters.persistence.page_check import check_pages_readable
+from suyton.adapters.persistence.maintenance.migrating import grant_service_role
+from suyton.adapters.persistence.maintenance.page_check import check_pages_readable
 from suyton.adapters.persistence.schema_revision import is_schema_current
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks

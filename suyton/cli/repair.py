@@ -13,8 +13,8 @@ from temporalio.client import Client
 from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, WorkflowRepairer
 from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.payloads.keys import read_payload_keys
-from suyton.adapters.persistence.consistency import SETTLING_TIME
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.maintenance.consistency import SETTLING_TIME
 from suyton.cli.base import CommandGroup, exit_on_errors, format_console_message, reason_option, var_option
 from suyton.cli.invariants import accept_violation, repair_data
 from suyton.cli.production import load_and_store_rulebooks, run_on_database

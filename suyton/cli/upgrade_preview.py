@@ -6,8 +6,8 @@ from datetime import date
 
 from sqlalchemy import Engine
 
+from suyton.adapters.persistence.maintenance.upgrade_queries import StoredRuleUse, read_stored_rule_use
 from suyton.adapters.persistence.schema_revision import get_latest_migration_revision, read_schema_revision
-from suyton.adapters.persistence.upgrade_queries import StoredRuleUse, read_stored_rule_use
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import check_edition_unchanged
 from suyton.cli.rules import list_rule_faults

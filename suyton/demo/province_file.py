@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, time
 from pathlib import Path
 
-from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.toml_reader import Section
 from suyton.domain.authority import Appointment, Assignment, Role
 from suyton.domain.calendar import HANOI

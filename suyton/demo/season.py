@@ -13,7 +13,6 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from suyton.client import Json, NoAnswer, Refused
-from suyton.demo.council_story import STANDING_OFFICER
 from suyton.demo.dossiers import Dossier, cycle_nomination_variants, generate_dossiers
 from suyton.demo.phases import Phase
 from suyton.demo.player import Echo, Overdue, StoryPlayer, explain_story_failure
@@ -22,6 +21,7 @@ from suyton.demo.province import BAC_KAN, DEMO_PROVINCE_FILES
 from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
 from suyton.demo.staff import TASK_HANDLERS, UNPROMPTED_ACTS, Staff
+from suyton.demo.stories.council_story import STANDING_OFFICER
 from suyton.demo.subjects import read_subjects
 from suyton.domain.errors import EnteredUntold
 from suyton.domain.nomination.procedure import CLOSED_STAGES

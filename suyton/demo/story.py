@@ -3,11 +3,11 @@
 from pathlib import Path
 
 from suyton.client import Json, NoAnswer, Refused
-from suyton.demo import bloc_story, council_story, score_table_story
 from suyton.demo.player import Echo, Overdue, StoryPlayer, explain_story_failure
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
+from suyton.demo.stories import bloc_story, council_story, score_table_story
 from suyton.demo.story_file import Story, read_story
 from suyton.demo.verdict import list_story_differences
 from suyton.wording import Wording

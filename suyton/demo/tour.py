@@ -5,12 +5,12 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
 
 from suyton.client import Json, NoAnswer, Refused
-from suyton.demo import second_round
-from suyton.demo.council_story import RECORDS_CLERK
 from suyton.demo.player import Echo, Overdue, StoryPlayer, explain_story_failure
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
+from suyton.demo.stories import second_round
+from suyton.demo.stories.council_story import RECORDS_CLERK
 from suyton.demo.story import STORY_FILES, play_and_compare_story
 from suyton.demo.story_file import Story, read_story
 from suyton.wording import Language, Wording

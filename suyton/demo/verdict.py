@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from suyton.client import Json
-from suyton.demo.bloc_story import build_nomination_id
 from suyton.demo.player import StoryPlayer
+from suyton.demo.stories.bloc_story import build_nomination_id
 from suyton.demo.story_file import Story
 
 FOR_THE_CHAIRMAN = "for_the_chairman"

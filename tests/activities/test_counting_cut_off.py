@@ -95,7 +95,7 @@ def test_with_another_key_nothing_is_counted(closed, ballot_keys):
 def test_a_ciphertext_that_is_not_a_paper_stops_the_count(closed, ballot_keys, monkeypatch):
     public = ballot_keys.make(BALLOT.id)
     monkeypatch.setattr(
-        "suyton.adapters.persistence.ballot_box.read_encrypted_papers",
+        "suyton.adapters.persistence.cases.ballot_box.read_encrypted_papers",
         lambda *_: {"ab" * 32: encrypt_ballot_paper(public, b"no paper")},
     )
     with pytest.raises(PaperUnreadable):

@@ -20,7 +20,7 @@ from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, done
 from tests.factories.held_files import HeldFiles
 from tests.fixtures.service import NO_SERVER, settings_for
-from tests.support.plain_papers import plain_paperwork
+from tests.support.papers.plain_papers import plain_paperwork
 from workflows.connection import connect
 
 

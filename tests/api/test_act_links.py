@@ -8,15 +8,15 @@ import pytest
 from api.routes.routers import ROUTES
 from api.services.queries.next_steps import NextStep
 from api.web.act_links import ActLinks
-from suyton.adapters.persistence.ballot_box import CAST
+from suyton.adapters.persistence.cases.ballot_box import CAST
 from suyton.domain.authority import Role
 from suyton.domain.nomination.requests import REQUESTS
 from suyton.domain.record.fact_acts import FactAct, FactStanding
 from suyton.wording import Wording
 from tests.demo.api_route import find_route_name
 from tests.domain import cases
+from tests.domain.ballot.test_paper_counts import ENTERED
 from tests.domain.case_types import CASE_TYPES
-from tests.domain.test_paper_counts import ENTERED
 
 TYPES_WITH_TASKS = ("nomination", "round", "sitting", "decision", "exemplar", "subscription")
 CHAINS = {"round": "round:2023.vhxh"} | {one: f"{one}:x" for one in TYPES_WITH_TASKS if one != "round"}

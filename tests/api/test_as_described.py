@@ -18,7 +18,7 @@ from tests.api.callers import API, FLAG, ApiClient, Json, fresh_key, sign_in_cli
 from tests.factories.databases import LOG_KEYS, QUICK_HASHER
 from tests.fixtures.service import NO_SERVER, Service, application
 from tests.support.openapi import list_problem_codes
-from tests.support.plain_papers import pdf
+from tests.support.papers.plain_papers import pdf
 from workflows.connection import connect
 
 KEY = "Idempotency-Key"

@@ -38,7 +38,7 @@ from tests.factories.held_files import HeldFiles
 from tests.fixtures.province import settle
 from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.plain_papers import pdf
+from tests.support.papers.plain_papers import pdf
 
 UNIT = "/subjects/ban-dan-toc"
 PROOF = pdf("A proof")

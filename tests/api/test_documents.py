@@ -8,7 +8,7 @@ from tests.api.callers import API, code, sign_in_client
 from tests.fixtures.province import settle
 from tests.fixtures.service import NO_SERVER, UPLOAD_LIMIT_MB
 from tests.support.in_process import build_app, visit
-from tests.support.plain_papers import pdf
+from tests.support.papers.plain_papers import pdf
 
 MEGABYTE = 1024 * 1024
 

@@ -10,7 +10,7 @@ from zipfile import ZipFile
 import pytest
 
 from api.features.list_import.import_steps import ListStep
-from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import Actor
 from suyton.domain.errors import StoreAway
 from suyton.domain.person import Appoint, DismissPerson

@@ -5,7 +5,7 @@ import pytest
 
 from tests.api.callers import code, fresh_key, sign_in_client
 from tests.api.features.webhooks.test_inbox import joined
-from tests.api.test_many_acts import UNITS, proposed
+from tests.api.nominations.test_many_acts import UNITS, proposed
 from tests.api.test_taking_back import stage_of
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in

@@ -8,12 +8,12 @@ from pathlib import Path
 import httpx
 import pytest
 
-from suyton.adapters.persistence.credentials import Credentials
+from suyton.adapters.persistence.accounts.credentials import Credentials
 from suyton.adapters.persistence.database import Database
 from tests.api.callers import API
 from tests.fixtures.province import PASSWORD, settle
 from tests.fixtures.service import NO_SERVER, application, settings_for
-from tests.support.plain_papers import pdf
+from tests.support.papers.plain_papers import pdf
 from workflows.connection import connect
 
 CHAIRMAN = {"login": "chu-tich", "password": PASSWORD}

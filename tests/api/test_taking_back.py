@@ -3,7 +3,7 @@
 import httpx
 
 from tests.api.callers import Json
-from tests.api.test_many_acts import UNITS, proposed
+from tests.api.nominations.test_many_acts import UNITS, proposed
 from tests.fixtures.service import Service
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.api.callers import code
-from tests.support.signature_pictures import BAD_PICTURES, GOOD_PICTURE
+from tests.support.papers.signature_pictures import BAD_PICTURES, GOOD_PICTURE
 
 DAY = "2031-01-01"
 NAMED = [

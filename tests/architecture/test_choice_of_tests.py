@@ -16,7 +16,7 @@ def test_try_adds_changed_tests_and_importers_and_ignores_similar_names():
     ]
     chosen = set(choose_tests(changed))
     assert {*QUICK_SET, "tests/adapters/ballot_encryption/test_key_folder.py", "tests/api/test_routing.py"} <= chosen
-    assert not {"tests/api/test_deleted.py", "tests/domain/test_score_table.py"} & chosen
+    assert not {"tests/api/test_deleted.py", "tests/domain/round/test_score_table.py"} & chosen
     assert "tests/pages/features/reports/test_yearly_tables.py" not in chosen
 
 

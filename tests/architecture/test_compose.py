@@ -18,7 +18,7 @@ from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 from suyton.cli.temporal_download import find_or_download_temporal_cli
 from suyton.settings import Settings, to_env_var_name
 from tests.support.command_line import parse
-from tests.support.small_servers import closed_address, serving_text
+from tests.support.servers.small_servers import closed_address, serving_text
 
 HOME = Path(__file__).parents[2]
 SCHEMA = json.loads((HOME / "tests/support/compose_spec/compose-spec.json").read_text(encoding="utf-8"))

@@ -16,7 +16,7 @@ def test_anywhere(): pass
 def test_on_postgresql(): pass
 """
 WITHOUT_POSTGRESQL = """
-from bench import postgres_cluster
+from tests.factories import postgres_cluster
 postgres_cluster.postgresql_folder = lambda: None
 """
 """A plugin, so that each of several processes is without it."""

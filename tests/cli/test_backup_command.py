@@ -14,7 +14,7 @@ from api.services.temporal.repairs import CaseGap, Gap
 from suyton.__main__ import run
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.scheduled_jobs import Job
+from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from suyton.cli.repair import format_workflow_mismatch_report
 from suyton.process import StateFolder, build_sqlite_url
 

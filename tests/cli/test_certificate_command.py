@@ -9,7 +9,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.demo import province
 from suyton.demo.keys import build_certificate_path, create_demo_keys_and_ca
 from tests.factories.databases import QUICK_HASHER
-from tests.support.pki import VALID_FROM, Authority, write_trust
+from tests.support.papers.pki import VALID_FROM, Authority, write_trust
 
 WHO = ["--by", "quan-tri"]
 WHERE = ["--province", "bac-kan"]

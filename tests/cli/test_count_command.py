@@ -17,7 +17,7 @@ from suyton.adapters.ballot_encryption.count_file import CountFileFault, parse_c
 from suyton.domain.ballot.published import PublishedCount, verify_published_count
 from suyton.wording import LANGUAGES
 from tests.support.counts import fake_paper_hash, published, with_votes
-from tests.support.processes import suyton
+from tests.support.servers.processes import suyton
 
 COUNT = published()
 

@@ -12,9 +12,9 @@ from api.services.temporal.repairs import CaseGap, Gap
 from suyton.__main__ import run
 from suyton.adapters.payloads.keys import append_new_key_to_file, create_key_file
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.scheduled_jobs import Job
+from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from tests.adapters.persistence import samples
-from tests.support.small_servers import closed_address, serving_text
+from tests.support.servers.small_servers import closed_address, serving_text
 from tests.support.tampering import corrupt_page, tamper
 
 

@@ -27,7 +27,9 @@ def suyton(sqlite_url, tmp_path, monkeypatch, capsys):
     monkeypatch.setenv("SUYTON_DATABASE_URL", sqlite_url)
     monkeypatch.setenv("SUYTON_STORE_DIR", str(tmp_path))
     # The scans of these decisions are in no store.
-    monkeypatch.setattr("suyton.adapters.persistence.audit_verification._make_document_checker", lambda _: lambda _: "")
+    monkeypatch.setattr(
+        "suyton.adapters.persistence.history.verification._make_document_checker", lambda _: lambda _: ""
+    )
 
     def command(*words):
         status, printed = run(list(words)), capsys.readouterr()

@@ -12,7 +12,7 @@ import pytest
 from suyton.__main__ import run
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.migrating import migrate_schema
+from suyton.adapters.persistence.maintenance.migrating import migrate_schema
 from tests.cli.test_backup_command import back_up, note, said
 from tests.fixtures.database import new_postgres_database
 from tests.support.not_run import needs_postgresql

@@ -16,7 +16,7 @@ from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT
 from tests.fixtures.province import PASSWORD
 from tests.fixtures.service import Service
-from tests.support.plain_papers import SECRET, pdf
+from tests.support.papers.plain_papers import SECRET, pdf
 
 DOCS = Path(__file__).parents[2] / "docs"
 KINDS = ("submission_letter", "achievement_report", "achievement_confirmation")

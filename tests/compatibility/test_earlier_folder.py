@@ -16,14 +16,14 @@ import pytest
 from psycopg import sql
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.migrating import migrate_schema
+from suyton.adapters.persistence.maintenance.migrating import migrate_schema
 from suyton.client import Suyton
 from suyton.process import find_free_port
 from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import PASSWORD
 from tests.support.machine import running_machine
 from tests.support.not_run import needs_postgresql
-from tests.support.processes import answers, processes, suyton
+from tests.support.servers.processes import answers, processes, suyton
 
 FIRST_REVISION = "0027"
 CASES_IN_COUNCIL = {

@@ -22,7 +22,7 @@ from tests.compatibility.released_code import SECOND_RELEASE, build_release_envi
 from tests.fixtures.database import new_postgres_database
 from tests.support.machine import service_role_url
 from tests.support.not_run import needs_postgresql
-from tests.support.processes import START_SECONDS, answers, processes, suyton, temporal_server
+from tests.support.servers.processes import START_SECONDS, answers, processes, suyton, temporal_server
 
 pytestmark = [needs_postgresql, pytest.mark.timeout(900)]
 

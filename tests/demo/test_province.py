@@ -9,8 +9,8 @@ from argon2 import PasswordHasher
 
 from suyton.__main__ import run
 from suyton.adapters.documents.offices import BUILT_IN_OFFICES_DIR
-from suyton.adapters.persistence import passwords
-from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.accounts import passwords
+from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.demo.province import BAC_KAN, DEMO_PROVINCE_FILES, load_province_file

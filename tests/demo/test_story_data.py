@@ -5,9 +5,9 @@ from collections import Counter
 import pytest
 
 from suyton.adapters.toml_reader import DataFileFault
-from suyton.demo.bloc_story import DOSSIER_PAPER_KINDS, build_nomination_id, build_scripted_voter_choices
-from suyton.demo.council_story import build_member_choices
-from suyton.demo.second_round import CULTURE, ECONOMY, INTERNAL_AFFAIRS
+from suyton.demo.stories.bloc_story import DOSSIER_PAPER_KINDS, build_nomination_id, build_scripted_voter_choices
+from suyton.demo.stories.council_story import build_member_choices
+from suyton.demo.stories.second_round import CULTURE, ECONOMY, INTERNAL_AFFAIRS
 from suyton.demo.story import STORY_FILES
 from suyton.demo.story_file import read_story
 from tests.fixtures.province import province_file

@@ -16,12 +16,12 @@ from fastapi import FastAPI
 
 from suyton.adapters.persistence.database import Database
 from suyton.client import Json
-from suyton.demo.council_story import STANDING_OFFICER
 from suyton.demo.player import StoryPlayer
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
-from suyton.demo.second_round import STORY_ID, play_year_leaving_open_tasks
 from suyton.demo.site import Site
+from suyton.demo.stories.council_story import STANDING_OFFICER
+from suyton.demo.stories.second_round import STORY_ID, play_year_leaving_open_tasks
 from suyton.demo.story import STORY_FILES, play_story_and_print_result
 from suyton.demo.story_file import Story, read_story
 from suyton.demo.tour import DemoTour, Stopped
@@ -33,7 +33,7 @@ from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 from tests.support.documented import blocks
 from tests.support.not_run import needs_curl
-from tests.support.plain_papers import SECRET
+from tests.support.papers.plain_papers import SECRET
 
 pytestmark = pytest.mark.timeout(300)
 

@@ -15,8 +15,8 @@ from suyton.domain.sitting.state import build_role_scopes
 from suyton.domain.units import blocs, changes
 from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistories, UnitHistory, derive_merged_unit_roles
 from suyton.domain.units.parents import derive_child_unit_roles
+from tests.domain.ballot.test_paper_counts import CONVENED, ENTRY, OFFICE, SECRETARY
 from tests.domain.cases import BODY, DAY, NOW, OTHER_UNIT, UNIT, act, assignment, bloc_round, done, paper, someone
-from tests.domain.test_paper_counts import CONVENED, ENTRY, OFFICE, SECRETARY
 
 SCOPES = changes.build_role_scopes(BODY)
 TODAY = NOW.date()

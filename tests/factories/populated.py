@@ -8,9 +8,9 @@ from decimal import Decimal
 
 from suyton.adapters.features.webhooks.sender import add_new_webhook_key_pair
 from suyton.adapters.payloads.cipher import Secrets
-from suyton.adapters.persistence.accounts import Account
-from suyton.adapters.persistence.audit_order import OrderedEntry
+from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.history.order import OrderedEntry
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
 from suyton.domain.authority import SYSTEM_ACTOR, Appointment, Role

@@ -14,8 +14,8 @@ import sys
 import time
 from pathlib import Path
 
-from bench.bare import Workload
 from suyton.process import flush_and_exit
+from tests.factories.workload import Workload
 from tests.faults import checker
 from tests.faults.machinery import DISK, ServiceUnderFaults, service_under_faults
 from tests.faults.people import CREWS, Crowd, Doors

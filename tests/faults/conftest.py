@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from bench.postgres_cluster import DURABLE, Cluster, running_cluster
+from tests.factories.postgres_cluster import DURABLE, Cluster, running_cluster
 from tests.support.machine import Machine, running_machine
 
 EVENT = re.compile(r"[-\d]{10}T[:.\d]{12}Z (DEBUG|INFO|WARNING|ERROR) [\w.]+ ")

@@ -13,15 +13,22 @@ from urllib.parse import urlsplit
 
 import psycopg
 
-from bench.bare import Workload
-from bench.postgres_cluster import DURABLE, Cluster, running_cluster
-from bench.world import prepare, settings
 from suyton.process import find_free_port
 from tests.factories.databases import QUICK_HASHER
+from tests.factories.postgres_cluster import DURABLE, Cluster, running_cluster
+from tests.factories.workload import Workload, prepare, settings
 from tests.faults.lines import Line, Lines
 from tests.faults.plan import PROCESSES, SERVICE, Fault
 from tests.support import binaries
-from tests.support.processes import Processes, answers, copy_in_use, processes, put_back, suyton, temporal_server
+from tests.support.servers.processes import (
+    Processes,
+    answers,
+    copy_in_use,
+    processes,
+    put_back,
+    suyton,
+    temporal_server,
+)
 
 SMALL = (*DURABLE, "max_wal_size=96MB", "min_wal_size=32MB")
 """What it has acknowledged is on disk, and the disk is small."""

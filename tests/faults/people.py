@@ -11,12 +11,11 @@ from typing import Any
 
 import httpx
 
-from bench.bare import Workload
-from bench.load import PASSWORD, play_bloc, play_province, script_of
 from suyton.client import Json, Refused
 from suyton.client.connection import content_of
 from suyton.demo.player import Overdue, StoryPlayer
 from suyton.demo.site import Site, SiteUser
+from tests.factories.workload import PASSWORD, Workload, play_bloc, play_province, script_of
 
 CREWS = 3
 """So many blocs are at work at once, each from its first proposal to its issued decisions."""

@@ -12,8 +12,8 @@ from temporalio.testing import WorkflowEnvironment
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.client import Json
-from suyton.demo.council_story import KEY_PASSWORD
 from suyton.demo.site import Site, SiteUser
+from suyton.demo.stories.council_story import KEY_PASSWORD
 from tests.fixtures.province import PASSWORD, rule_packs
 from tests.support.case_driver import keep_dossier
 from tests.support.machine import Machine

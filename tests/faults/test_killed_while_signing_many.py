@@ -5,11 +5,11 @@ from datetime import UTC, datetime
 
 import pytest
 
-from bench.signing import draft
 from suyton.client import Json
-from suyton.demo.council_story import KEY_PASSWORD, STANDING_OFFICER
 from suyton.demo.site import Site, SiteUser
+from suyton.demo.stories.council_story import KEY_PASSWORD, STANDING_OFFICER
 from suyton.domain.decision.signing import BATCH_HEARTBEAT_TIMEOUT, BatchStanding
+from tests.factories.workload import draft
 from tests.fixtures.province import PASSWORD
 
 UNITS = ("so-y-te", "so-khoa-hoc", "so-van-hoa", "so-giao-duc")

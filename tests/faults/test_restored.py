@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from suyton.demo import bloc_story
 from suyton.demo.player import StoryPlayer
-from suyton.demo.second_round import ECONOMY
 from suyton.demo.site import Site
+from suyton.demo.stories import bloc_story
+from suyton.demo.stories.second_round import ECONOMY
 from tests.fixtures.province import PASSWORD
 from tests.support.machine import Machine
 from tests.support.not_run import needs_postgresql

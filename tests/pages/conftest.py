@@ -12,7 +12,7 @@ from tests.fixtures.browser import served
 from tests.pages.filling import copied, filled
 from tests.pages.recorded_acts import RecordedActs, with_recorded_acts
 from tests.support.in_process import build_app, visit
-from tests.support.paper_sources import rendered_papers
+from tests.support.papers.paper_sources import rendered_papers
 
 
 @pytest.fixture(scope="session")

@@ -10,7 +10,7 @@ from playwright.async_api import Browser, FilePayload, Locator, Page
 from suyton.domain.calendar import HANOI
 from tests.fixtures.browser import window
 from tests.fixtures.province import PASSWORD
-from tests.support import plain_papers
+from tests.support.papers import plain_papers
 
 PATIENCE_SECONDS = 40
 """How long a page is asked again for what another workflow has still to do."""

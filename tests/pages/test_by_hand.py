@@ -10,7 +10,7 @@ import httpx
 import pytest
 from playwright.async_api import Browser, expect
 
-from suyton.demo.council_story import KEY_PASSWORD
+from suyton.demo.stories.council_story import KEY_PASSWORD
 from tests.pages.hands import hand, in_days
 from tests.pages.signing_in import open_as
 from tests.support.not_run import needs_chromium

@@ -22,7 +22,7 @@ from tests.pages.signing_in import enter
 from tests.pages.test_every_eye import VIOLATIONS
 from tests.pages.test_main_tasks import YEAR, calling
 from tests.support.not_run import needs_chromium
-from tests.support.plain_papers import SECRET
+from tests.support.papers.plain_papers import SECRET
 from tests.support.waiting import until
 
 pytestmark = [needs_chromium, pytest.mark.timeout(300)]

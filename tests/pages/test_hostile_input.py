@@ -18,9 +18,9 @@ import pytest
 from api.services.files import FileAccess
 from api.services.temporal.sender import ActSender, SentAct
 from suyton.adapters.payloads.converter import DATA_CONVERTER
-from suyton.adapters.persistence.accounts import Account
-from suyton.adapters.persistence.callers import Identity
-from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.callers import Identity
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.audit import Entry, Receipt
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.decision.decision import Decision
@@ -104,7 +104,7 @@ def at_once(populated: Registrar, monkeypatch: pytest.MonkeyPatch) -> None:
         doing = request.to_act(sending.id, populated.now)
         populated.record_and_reload(request.validate_and_apply(case, doing, populated.rulebook))
         with monkeypatch.context() as putting_back:  # an item that was set aside is still held
-            putting_back.setattr("suyton.adapters.persistence.case_repository.reserve_nominations", lambda *_: None)
+            putting_back.setattr("suyton.adapters.persistence.cases.repository.reserve_nominations", lambda *_: None)
             put(populated, case)
         receipt = populated.database.records.find_act_receipt(sending.chain, sending.id)
         assert receipt is not None

@@ -21,7 +21,7 @@ from tests.fixtures.service import Service, running
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.hands import Hand, hand, pdf
 from tests.support.not_run import needs_chromium
-from tests.support.plain_papers import SECRET
+from tests.support.papers.plain_papers import SECRET
 
 pytestmark = [needs_chromium, pytest.mark.timeout(300)]
 

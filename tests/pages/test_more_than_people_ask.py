@@ -3,7 +3,7 @@
 import pytest
 
 from api.pages.base.forms import MAX_DRAFT_CHARS
-from suyton.adapters.persistence.personal import MAX_BOOKMARKS
+from suyton.adapters.persistence.accounts.personal import MAX_BOOKMARKS
 from tests.pages.page_reading import csrf_of, open_page
 from tests.pages.signing_in import sign_in
 

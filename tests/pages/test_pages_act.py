@@ -18,7 +18,7 @@ from tests.fixtures.province import PASSWORD
 from tests.pages.form_requests import APPRAISED, AWARDED, FLAG, FORMS, OTHERS, ROUND, SOON, SOON_UTC
 from tests.pages.page_reading import FormRead, open_page, read_page, send, without_papers
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.plain_papers import pdf
+from tests.support.papers.plain_papers import pdf
 
 
 async def test_an_act_goes_on_to_the_case_and_shows_its_receipt_once(clerk, recorded, populated):

@@ -6,7 +6,7 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import update
 
-from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.persistence.tables.cases import DecisionRow
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.citing import sync_change_with_grant

@@ -7,9 +7,9 @@ from pathlib import Path
 
 from suyton.domain.calendar import HANOI
 from tests.api.callers import KINDS, in_days, sign_in_client
-from tests.api.test_wages import settled
+from tests.api.decisions.test_wages import settled
 from tests.pages.files import text_of
-from tests.support.plain_papers import SECRET, pdf
+from tests.support.papers.plain_papers import SECRET, pdf
 
 FILES = Path(__file__).with_name("files")
 YEAR = datetime.now(HANOI).year

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.api.callers import MERIT, in_days
-from tests.api.test_wages import settled
+from tests.api.decisions.test_wages import settled
 from tests.factories.blanks import FLAG
 from tests.fixtures.province import province_file
 from tests.pages.signing_in import open_as

@@ -3,10 +3,10 @@
 import pytest
 
 from tests.api.callers import KINDS, MERIT, code, in_days
-from tests.api.test_wages import settled
+from tests.api.decisions.test_wages import settled
 from tests.pages.signing_in import open_as
 from tests.provinces.province import YEAR, get_id
-from tests.support.plain_papers import SECRET
+from tests.support.papers.plain_papers import SECRET
 
 FIGHTER = "provincial_emulation_fighter"
 pytestmark = [pytest.mark.timeout(600), pytest.mark.parametrize("rule_file", ["hung-yen"])]

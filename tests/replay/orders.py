@@ -23,7 +23,7 @@ def read() -> dict[str, str]:
 
 def add_new() -> None:
     """Store the fingerprints of new histories; a stored one is never changed here."""
-    fingerprints = {file.stem: order_of(file) for file in HISTORIES.glob("*.json")} | read()
+    fingerprints = {file.stem: order_of(file) for file in HISTORIES.rglob("*.json")} | read()
     lines = (f"{order}  {name}\n" for name, order in sorted(fingerprints.items()))
     ORDERS.write_text("".join(lines), encoding="utf-8")
 

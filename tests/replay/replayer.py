@@ -24,5 +24,5 @@ async def replay(history_name, runner=None):
         workflow_runner=runner or UnsandboxedWorkflowRunner(),
         build_id="today",  # otherwise the SDK hashes every loaded module
     )
-    events = (HISTORIES / f"{history_name}.json").read_text(encoding="utf-8")
+    events = (HISTORIES / history_name.partition(".")[0] / f"{history_name}.json").read_text(encoding="utf-8")
     await replayer.replay_workflow(WorkflowHistory.from_json(history_name, events))

@@ -11,7 +11,7 @@ from itertools import count
 
 import uvloop
 
-from bench.postgres_cluster import running_cluster
+from tests.factories.postgres_cluster import running_cluster
 from tests.simulation.coverage import list_complaints, list_missed, take_every_row
 from tests.simulation.games import Game, explore
 from tests.simulation.moves import ROWS

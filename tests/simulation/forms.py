@@ -20,8 +20,8 @@ from tests.simulation.moves import LEFT_OUT, Move
 from tests.simulation.people import BIRTHS, LETTER, MERIT, NAMES, OWN_AWARD, OWN_AWARDS, OWN_TITLE, WORKPLACES
 from tests.simulation.view import Case, View
 from tests.simulation.world import BLOC, COUNCIL, PROVINCE, UNITS, make_file, refer_to
-from tests.support.pki import Authority
-from tests.support.plain_papers import SECRET, certificate_of, signed_by
+from tests.support.papers.pki import Authority
+from tests.support.papers.plain_papers import SECRET, certificate_of, signed_by
 
 POSTS = ("Chuyên viên", "Trưởng phòng", "Kế toán")
 CLAIMS = {

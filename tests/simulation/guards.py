@@ -124,7 +124,7 @@ class Guard:
 GUARDS = {
     Invariant.ONE_VOICE: Guard("suyton.domain.sitting.vote_entitlement._list_items_voted_by_seat", changing_attendance),
     Invariant.TWO_ACCOUNTS: Guard(
-        "suyton.adapters.persistence.paper_entries._check_not_entered_by_drafter", drafter_issues
+        "suyton.adapters.persistence.decisions.paper_entries._check_not_entered_by_drafter", drafter_issues
     ),
     Invariant.CONFIRM_WHAT_YOU_SAW: Guard(
         "suyton.domain.request.Request.check_expected_revision", undo_after_a_colleague
@@ -140,19 +140,19 @@ GUARDS = {
         "suyton.domain.decision.prints.check_unchanged_since_print", draft_changes_after_the_print
     ),
     Invariant.UNIQUE_NUMBERS: Guard(
-        "suyton.adapters.persistence.signing.allocate_number", one_number_twice, lambda *given: given[-1]
+        "suyton.adapters.persistence.decisions.signing.allocate_number", one_number_twice, lambda *given: given[-1]
     ),
     Invariant.ONCE_ONLY: Guard(
         "suyton.domain.nomination.appraisal._iter_reservations",
         once_in_a_life_twice,
         other_functions=(
-            "suyton.adapters.persistence.subject_records._list_parallel_case_stages",
+            "suyton.adapters.persistence.records.subject_records._list_parallel_case_stages",
             "suyton.domain.nomination.final_check.FinalCheck.list_repeats",
         ),
     ),
     Invariant.NO_DEAD_END: Guard("suyton.domain.nomination.tasks.list_complaint_tasks", complaint_about_a_refusal),
     Invariant.OUTCOME_ANNOUNCED: Guard(
-        "suyton.adapters.persistence.member_notices._list_notice_codes_and_members", sitting_is_cancelled
+        "suyton.adapters.persistence.cases.member_notices._list_notice_codes_and_members", sitting_is_cancelled
     ),
     Invariant.WITHIN_ALLOWANCE: Guard(
         "suyton.domain.nomination.allowance_use.AllowanceUse.lacks_place_for", two_awards_for_one_place

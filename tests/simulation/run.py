@@ -6,20 +6,20 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import Any
 
-from tests.simulation.actor_checks import ActorChecks
-from tests.simulation.award_checks import AwardChecks
 from tests.simulation.checks import Checks, Finding, Turn
 from tests.simulation.clock import START
-from tests.simulation.exception_checks import ExceptionChecks
-from tests.simulation.input_checks import InputChecks
+from tests.simulation.invariants.actor_checks import ActorChecks
+from tests.simulation.invariants.award_checks import AwardChecks
+from tests.simulation.invariants.exception_checks import ExceptionChecks
+from tests.simulation.invariants.input_checks import InputChecks
+from tests.simulation.invariants.record_checks import RecordChecks
+from tests.simulation.invariants.sharing_checks import SharingChecks
 from tests.simulation.ledger import Ledger
 from tests.simulation.moves import Row, find_row
 from tests.simulation.offices import Offices
 from tests.simulation.own_rules import OwnRules
 from tests.simulation.pairs import Pair, list_pairs_met
 from tests.simulation.persons import Persons
-from tests.simulation.record_checks import RecordChecks
-from tests.simulation.sharing_checks import SharingChecks
 from tests.simulation.view import View
 from tests.simulation.world import LOSE_KEYS, Step, World, new_world
 

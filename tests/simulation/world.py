@@ -33,7 +33,7 @@ from tests.fixtures.temporal import running_dev_server
 from tests.simulation.clock import START, Clock, simulated_time
 from tests.simulation.moves import MOVES
 from tests.simulation.traffic import TIME_PASSED, Traffic
-from tests.support.plain_papers import bind_plain, pdf, plain_paperwork
+from tests.support.papers.plain_papers import bind_plain, pdf, plain_paperwork
 from worker import build_worker
 
 PROVINCE_FILE = Path(__file__).with_name("province.toml")

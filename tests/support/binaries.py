@@ -4,7 +4,7 @@ import os
 import shutil
 from pathlib import Path
 
-from bench.postgres_cluster import lack_of_cluster
+from tests.factories.postgres_cluster import lack_of_cluster
 
 POSTGRES_URL = "SUYTON_TEST_POSTGRES_URL"
 """A running server to use instead of starting one; its user must be allowed to create databases."""

@@ -21,7 +21,7 @@ from suyton.process import find_free_port
 from tests.fixtures.browser import QUIET
 from tests.pages.signing_in import enter
 from tests.support import binaries
-from tests.support.processes import STOP_SECONDS, Processes, suyton
+from tests.support.servers.processes import STOP_SECONDS, Processes, suyton
 
 FOLDER = Path(__file__).parents[2] / "docs" / "pictures"
 LANGUAGES = {"en": "en-GB", "vi": "vi-VN"}

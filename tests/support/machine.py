@@ -6,12 +6,12 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.migrating import grant_service_role
+from suyton.adapters.persistence.maintenance.migrating import grant_service_role
 from suyton.demo import province, signing
 from suyton.demo.province_file import read_province_file
 from suyton.process import find_free_port
 from tests.factories.databases import QUICK_HASHER
-from tests.support.processes import Processes, answers, processes, suyton, temporal_server
+from tests.support.servers.processes import Processes, answers, processes, suyton, temporal_server
 from tests.support.waiting import PATIENCE_SECONDS
 
 
@@ -64,8 +64,8 @@ class Machine:
         self._started.start("temporal", server)
 
     def start_worker(self, *stricken: str) -> None:
-        """Start a worker; with arguments for tests.support.stricken_worker, one that fails there."""
-        arguments = ["-m", "tests.support.stricken_worker", *stricken] if stricken else []
+        """Start a worker; with arguments for tests.support.servers.stricken_worker, one that fails there."""
+        arguments = ["-m", "tests.support.servers.stricken_worker", *stricken] if stricken else []
         command = suyton("worker")
         self._started.start("worker", [command[0], *arguments] if arguments else command)
 

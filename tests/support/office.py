@@ -32,8 +32,8 @@ from suyton.ports import Paperwork
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.factories.blanks import MERIT, blank_decision, blank_sitting
 from tests.support.bloc_driver import BlocDriver
+from tests.support.papers.plain_papers import certificate_of, plain_paperwork, signed_by
 from tests.support.people import CLERK, SECRETARY, SIGNER, STANDING, member
-from tests.support.plain_papers import certificate_of, plain_paperwork, signed_by
 from tests.support.waiting import until
 from workflows.messages import DecisionCase, SittingCase
 

@@ -21,7 +21,7 @@ QUICK_SET = (
     "tests/pages/test_hidden_data.py",
     "tests/pages/test_pages_act.py",
     "tests/pages/test_pages_render.py",
-    "tests/adapters/persistence/test_migrations.py",
+    "tests/adapters/persistence/maintenance/test_migrations.py",
     "tests/replay",
     "tests/domain",
     "tests/workflows/test_notices.py",

@@ -10,7 +10,7 @@ import psycopg
 from sqlalchemy import Connection, delete, select, text
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import chained_entry_from_row
+from suyton.adapters.persistence.audit.log import chained_entry_from_row
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables import Base
 from suyton.adapters.persistence.tables.audit_log import (

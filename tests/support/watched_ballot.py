@@ -10,10 +10,10 @@ from decimal import Decimal
 import httpx
 
 from suyton.client import Json
-from suyton.demo import bloc_story
 from suyton.demo.player import StoryPlayer
-from suyton.demo.second_round import CERTIFICATE
 from suyton.demo.site import Site
+from suyton.demo.stories import bloc_story
+from suyton.demo.stories.second_round import CERTIFICATE
 from suyton.demo.story_file import CandidateScript, RoundScript
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.published import CAST_TAG, PublishedCount, verify_published_count

@@ -16,18 +16,21 @@ from activities.register import RegisterActivities
 from api.features.exemplars.schemas import EXEMPLAR
 from api.schemas.examples import MOVEMENT
 from suyton.adapters.features.exemplars.store import build_exemplar_notices, build_unit_report_reminders
-from suyton.adapters.persistence import assignments
-from suyton.adapters.persistence.casework import build_casework_notices
-from suyton.adapters.persistence.home_unit_notices import build_home_unit_notices
-from suyton.adapters.persistence.member_notices import build_council_member_notices
-from suyton.adapters.persistence.movements import build_movement_invitations
-from suyton.adapters.persistence.parent_notices import build_parent_change_notices, make_parent_acted_notice
-from suyton.adapters.persistence.record_conflicts import make_conflict_notice
-from suyton.adapters.persistence.scheduled_jobs import SERVICE_SUBJECT, Job
-from suyton.adapters.persistence.signer_notices import build_signer_notices
-from suyton.adapters.persistence.stalled_drafts import make_clerk_print_request_notice, make_signer_unable_notice
-from suyton.adapters.persistence.substitute_notices import build_absence_notices, make_substitute_acted_notice
-from suyton.adapters.persistence.undo_notices import make_undo_notice
+from suyton.adapters.persistence.accounts import assignments
+from suyton.adapters.persistence.audit.parent_notices import build_parent_change_notices, make_parent_acted_notice
+from suyton.adapters.persistence.audit.substitute_notices import build_absence_notices, make_substitute_acted_notice
+from suyton.adapters.persistence.audit.undo_notices import make_undo_notice
+from suyton.adapters.persistence.cases.casework import build_casework_notices
+from suyton.adapters.persistence.cases.home_unit_notices import build_home_unit_notices
+from suyton.adapters.persistence.cases.member_notices import build_council_member_notices
+from suyton.adapters.persistence.cases.movements import build_movement_invitations
+from suyton.adapters.persistence.decisions.signer_notices import build_signer_notices
+from suyton.adapters.persistence.decisions.stalled_drafts import (
+    make_clerk_print_request_notice,
+    make_signer_unable_notice,
+)
+from suyton.adapters.persistence.maintenance.scheduled_jobs import SERVICE_SUBJECT, Job
+from suyton.adapters.persistence.records.record_conflicts import make_conflict_notice
 from suyton.domain.authority import SYSTEM_ACTOR, PaperAssignment, Role
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, Voter
 from suyton.domain.decision.assignment import ENDED, ENTERED, revoke_assignment

@@ -24,8 +24,8 @@ from suyton.domain.errors import (
 )
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.support.office import Office
+from tests.support.papers.plain_papers import PlainChecker, certificate_of, signed_by
 from tests.support.people import CHAIRMAN
-from tests.support.plain_papers import PlainChecker, certificate_of, signed_by
 
 SEALED_BY = seal_holder_id("bac-kan")
 CERTIFICATE_ERRORS = (CertificateExpired, CertificateRevoked, CertificateUntrusted)

@@ -2,8 +2,8 @@
 
 from datetime import UTC, datetime, time, timedelta
 
-from suyton.adapters.persistence.decision_queries import DecisionFilter
-from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.decisions.queries import DecisionFilter
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.calendar import HANOI, end_of_day, format_official_date
 from suyton.domain.decision.issue import get_decision_date, get_signing_date
 from suyton.domain.yearly_table import get_reporting_period

@@ -11,7 +11,7 @@ from suyton.adapters.persistence.database import Database
 from tests.adapters.persistence import samples
 from tests.factories.held_files import HeldFiles
 from tests.fixtures.temporal import running_dev_server
-from tests.support.plain_papers import plain_paperwork
+from tests.support.papers.plain_papers import plain_paperwork
 from tests.support.waiting import until
 from worker import build_worker
 from workflows.base.ids import VERIFICATION

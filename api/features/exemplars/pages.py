@@ -31,7 +31,7 @@ from api.pages.base.forms import (
 )
 from api.services.visibility import check_visible, get_visible_nomination, may_read_unit_data
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.audit_queries import HistoryFilter
+from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.domain.authority import Role
 from suyton.domain.errors import ConsentWithdrawn, ListFact
 from suyton.domain.features.exemplars import requests as of_exemplar

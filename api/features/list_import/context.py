@@ -11,7 +11,7 @@ from api.services.files import FileAccess
 from api.services.queries.display_names import DisplayNames
 from api.services.visibility import compute_visibility, get_staff_province_id, get_user_province_id
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.ports import Rulebooks

@@ -24,8 +24,8 @@ from suyton.adapters.features.portal.interface import (
     PortalSession,
     find_portal_number,
 )
-from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.documents import DocumentReference

@@ -6,7 +6,7 @@ from dataclasses import replace
 from api.services.visibility import CENTRAL_ROLES
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, YearExceptions
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.departures import ExceptionKind
 from suyton.domain.errors import NotAuthorised
 

@@ -7,8 +7,8 @@ from datetime import datetime
 from api.features.reports.record_cursors import format_record_cursor, parse_record_cursor
 from api.services.visibility import get_user_province_id, select_units_to_search
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.nomination_queries import Visibility
-from suyton.adapters.persistence.record_links import split_for_queries
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.records.record_links import split_for_queries
 from suyton.adapters.persistence.transactions import Page
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Actor

@@ -5,7 +5,7 @@ from datetime import date
 
 from api.features.reports.record_cursors import format_record_cursor, parse_record_cursor
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.transactions import Page
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.prospects import Prospect, ProspectFinder

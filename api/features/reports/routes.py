@@ -9,7 +9,7 @@ from api.web.container import AppContainer
 from api.web.openapi import build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.adapters.features.reports.store import Figures, Timeliness
-from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.features.exemplars.model import ExemplarCounts
 from suyton.domain.features.reports.timeliness import KindTime, StageTime

@@ -13,7 +13,7 @@ from api.pages.movements import list_movements_launched_in
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response, build_paper_or_page_response
 from api.web.routing import create_page_router
 from suyton.adapters.features.reports.store import HONOURED_STAGES
-from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.adapters.spreadsheets.list_writing import build_xlsx_bytes
 from suyton.domain.calendar import HANOI

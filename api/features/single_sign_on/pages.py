@@ -15,7 +15,7 @@ from api.pages.base.context import AnyContext, PageContext
 from api.pages.base.forms import RedisplayedForm, read_posted_form, to_safe_local_path
 from api.web.auth.identity import get_full_cookie_name
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.person import Appoint, Relieve
 

@@ -14,7 +14,8 @@ from fastapi.routing import APIRoute
 from pydantic import BaseModel, ConfigDict, Field, create_model
 from starlette.concurrency import run_in_threadpool
 
-from api.routes import nominations, subject_records, units
+from api.routes import nominations, subject_records
+from api.routes.admin import units
 from api.schemas import examples
 from api.schemas.fields import Id, build_example_config
 from api.services.acts.openings import derive_id_from_key

@@ -43,8 +43,8 @@ from api.web.auth.identity import change_password, read_session_secret
 from api.web.files import build_file_response
 from api.web.routing import create_page_router
 from api.web.templating import build_case_url
-from suyton.adapters.persistence.audit_queries import HistoryFilter
-from suyton.adapters.persistence.credentials import Link
+from suyton.adapters.persistence.accounts.credentials import Link
+from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Actor, Appointment, Role

@@ -15,7 +15,7 @@ from api.pages.base.forms import Form, FormError, read_key_password_or_pin, to_s
 from api.web.auth import passkeys
 from api.web.auth.identity import authenticate_with_password, read_session_secret
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.accounts.accounts import Account
 
 router = create_page_router()
 

@@ -31,8 +31,8 @@ from api.web.auth.identity import (
 from api.web.middleware.body_limit import BYTES_PER_MB, MAX_BODY_WITHOUT_FILES_MB
 from api.web.routing import create_page_router
 from api.web.templating import STATIC, hash_static_files
-from suyton.adapters.persistence.accounts import Account
-from suyton.adapters.persistence.credentials import SignInSession
+from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.credentials import SignInSession
 from suyton.wording import LANGUAGES
 
 router = create_page_router()

@@ -26,7 +26,7 @@ from api.pages.base.forms import AnyReceipt, Form
 from api.pages.rounds.blocs import choose_year_to_plan
 from api.services.visibility import check_is_province_staff, check_visible
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.audit_queries import HistoryFilter
+from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.decision.decision import format_decision_number

@@ -17,7 +17,7 @@ from api.services.queries.history_search import matches_search_query
 from api.services.visibility import may_read_unit_data
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import PaperAssignment, Role
 from suyton.domain.decision import assignment as assigning

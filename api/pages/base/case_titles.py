@@ -6,7 +6,7 @@ from functools import cached_property
 from api.pages.base.formatting import PageFormatter
 from api.pages.base.forms import parse_year
 from api.services.visibility import may_read_unit_data
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import DecisionKind
 

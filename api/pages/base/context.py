@@ -55,9 +55,9 @@ from api.web.auth.identity import get_request_language, identify_user_by_session
 from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import Container, get_app_container
 from api.web.templating import build_case_url, parse_case_from_path
-from suyton.adapters.persistence.form_drafts import FormDraft
-from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
-from suyton.adapters.persistence.personal import Bookmark, Sidebar
+from suyton.adapters.persistence.accounts.form_drafts import FormDraft
+from suyton.adapters.persistence.accounts.personal import Bookmark, Sidebar
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter, Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.spreadsheets.workbook import TABLE_ENDINGS
 from suyton.domain.audit import SealedEntry

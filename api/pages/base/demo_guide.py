@@ -8,9 +8,9 @@ from urllib.parse import quote
 from api.services.queries.explanations import list_nomination_and_parent_tasks
 from api.web.container import Container
 from api.web.templating import build_case_url, build_task_url
-from suyton.adapters.persistence.accounts import Account
-from suyton.adapters.persistence.audit_queries import HistoryFilter
-from suyton.adapters.persistence.nomination_queries import EVERYTHING
+from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
 from suyton.domain.authority import Actor, Role
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 from suyton.domain.task import Task

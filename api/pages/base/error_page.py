@@ -12,7 +12,7 @@ from api.pages.base.context import PageContext, build_page_context
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.web.auth.identity import get_request_language
 from api.web.container import get_app_container
-from suyton.adapters.persistence.search import Found
+from suyton.adapters.persistence.queries.search import Found
 
 FIRST_UNAVAILABLE_STATUS = 429
 """From this HTTP status on, the service is busy or unavailable: the page makes no queries."""

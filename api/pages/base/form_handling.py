@@ -29,7 +29,7 @@ from api.pages.base.forms import (
     to_safe_local_path,
 )
 from api.web.middleware.request_metrics import note_error_code_for_request_log
-from suyton.adapters.persistence.form_drafts import FormDraft
+from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentReference, is_scanned_decision_kind
 from suyton.domain.errors import DomainError, DossierIncomplete, KeyNeeded

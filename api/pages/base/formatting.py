@@ -19,7 +19,7 @@ from api.services.queries.finding_text import (
 )
 from api.services.queries.summary_text import format_results, format_unmet_conditions
 from api.web.container import Container
-from suyton.adapters.persistence.decision_queries import DecisionLine
+from suyton.adapters.persistence.decisions.queries import DecisionLine
 from suyton.adapters.rules.describing import describe_allowance
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import (

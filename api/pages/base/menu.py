@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 
 from api.services.visibility import CENTRAL_ROLES, OPERATOR_ROLES
-from suyton.adapters.persistence.personal import Bookmark
+from suyton.adapters.persistence.accounts.personal import Bookmark
 from suyton.domain.authority import BLOC_ROLES, Actor, Role
 
 MAX_WORK_ENTRIES = 6

@@ -10,7 +10,7 @@ from starlette.datastructures import QueryParams
 from api.pages.base.forms import find_choice, parse_year
 from api.schemas.fields import MAX_NOMINATIONS_PER_CASE, MAX_SEARCH_LENGTH
 from api.services.queries.display_names import DisplayNames
-from suyton.adapters.persistence.nomination_queries import (
+from suyton.adapters.persistence.queries.nomination_queries import (
     CaseListRow,
     CaseOrder,
     NominationFilter,

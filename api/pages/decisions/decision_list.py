@@ -10,7 +10,7 @@ from api.pages.base.forms import find_choice, parse_year
 from api.pages.decisions.drafting import list_provinces_user_may_draft_in
 from api.services.papers.of_decisions import add_expected_prizes
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.decision_queries import DecisionFilter
+from suyton.adapters.persistence.decisions.queries import DecisionFilter
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.decision.decision import Decision, DecisionKind

@@ -18,7 +18,12 @@ from api.pages.base.grouping import group_by
 from api.pages.base.nomination_filter import list_cases_with_selected
 from api.services.shared_rules import list_case_rules
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.nomination_queries import CaseListRow, CaseOrder, NominationFilter, sort_urgent_first
+from suyton.adapters.persistence.queries.nomination_queries import (
+    CaseListRow,
+    CaseOrder,
+    NominationFilter,
+    sort_urgent_first,
+)
 from suyton.domain.authority import Role
 from suyton.domain.decision.procedure import PROCEDURE, DecisionAct, DecisionStage
 from suyton.domain.nomination.procedure import NominationStage

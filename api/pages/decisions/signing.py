@@ -30,7 +30,7 @@ from api.services.visibility import (
     may_read_decision,
 )
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.todos import Todo
+from suyton.adapters.persistence.queries.todos import Todo
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision.briefing import Briefing
 from suyton.domain.decision.certificates import seal_holder_id

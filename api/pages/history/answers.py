@@ -6,8 +6,8 @@ from enum import StrEnum
 from api.pages.base.context import PageContext
 from api.pages.base.forms import parse_year
 from api.services.visibility import may_read_decision, may_see_service_health, redact_nomination
-from suyton.adapters.persistence.most_honoured import AwardCount, AwardFilter
-from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.records.most_honoured import AwardCount, AwardFilter
 from suyton.domain.audit import Verification
 from suyton.domain.nomination.summary import CaseSummary
 

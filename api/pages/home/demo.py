@@ -10,7 +10,7 @@ from api.pages.base.context import AnyContext, PageContext, SignedIn
 from api.pages.base.demo_guide import list_demo_roles
 from api.pages.nominations.proposals import build_draft_url
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.form_drafts import FormDraft
+from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.candidature import Candidature

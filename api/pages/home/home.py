@@ -29,15 +29,15 @@ from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.queries.open_awards import can_unit_still_propose
 from api.services.visibility import check_visible, may_read_nomination, may_read_unit_data
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.decision_queries import DecisionFilter, DecisionLine
-from suyton.adapters.persistence.nomination_queries import (
+from suyton.adapters.persistence.decisions.queries import DecisionFilter, DecisionLine
+from suyton.adapters.persistence.queries.nomination_queries import (
     CaseListRow,
     CaseOrder,
     NominationFilter,
     StageCount,
     sort_urgent_first,
 )
-from suyton.adapters.persistence.todos import Todo, TodoCategory
+from suyton.adapters.persistence.queries.todos import Todo, TodoCategory
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import BLOC_ROLES, Role, build_bloc_year_scope, extract_bloc_id

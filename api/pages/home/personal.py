@@ -6,7 +6,7 @@ from api.pages.base.context import SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import MAX_STORED_URL_CHARS, Form, FormError, to_safe_local_path
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.personal import MAX_BOOKMARKS
+from suyton.adapters.persistence.accounts.personal import MAX_BOOKMARKS
 
 router = create_page_router()
 

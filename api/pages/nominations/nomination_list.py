@@ -16,7 +16,7 @@ from api.pages.base.nomination_filter import (
     parse_yearly_table_cell_code,
 )
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.nomination_queries import (
+from suyton.adapters.persistence.queries.nomination_queries import (
     CaseListRow,
     CaseOrder,
     Facet,

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 
 from api.pages.base.act_forms import FormOptions, build_unit_choice
 from api.pages.base.context import PageContext
-from suyton.adapters.persistence.nomination_queries import CaseListRow
+from suyton.adapters.persistence.queries.nomination_queries import CaseListRow
 from suyton.domain.round.plan import Registration
 
 

@@ -33,7 +33,7 @@ from api.services.papers.of_meetings import RoundPaper, list_round_paper_kinds
 from api.services.queries.explanations import find_rulebook
 from api.services.queries.open_awards import can_unit_still_propose
 from api.web.routing import create_page_router
-from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role, build_bloc_year_scope

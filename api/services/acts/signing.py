@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 
 from api.services.rate_limits import RateLimit
 from api.services.temporal.sender import ActSender, SentAct
-from suyton.adapters.persistence.signing import ReadPapers
+from suyton.adapters.persistence.decisions.signing import ReadPapers
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor

@@ -12,8 +12,8 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 
 from api.errors import ApiFault
-from suyton.adapters.persistence.audit_order import AuditLogOrder
-from suyton.adapters.persistence.change_queries import ChangeQueries
+from suyton.adapters.persistence.history.order import AuditLogOrder
+from suyton.adapters.persistence.queries.change_queries import ChangeQueries
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
 from suyton.domain.task import Task

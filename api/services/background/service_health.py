@@ -24,7 +24,7 @@ from suyton.adapters.documents.signing.certificates import has_trusted_issuer_wi
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.monitoring.metrics import TROUBLE
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.scheduled_jobs import Job, ScheduledJobs
+from suyton.adapters.persistence.maintenance.scheduled_jobs import Job, ScheduledJobs
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import CertificateExpired, CertificateUntrusted, DomainError

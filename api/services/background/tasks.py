@@ -20,11 +20,11 @@ from api.services.periodic_task import PeriodicTask, RunningTasks
 from api.services.temporal.errors import send_signal
 from api.services.temporal.repairs import RestartWorkflow
 from api.services.visibility import redact_refusal
-from suyton.adapters.persistence.ballot_box import TurnoutOutbox, TurnoutUpdate
+from suyton.adapters.persistence.accounts.personal import UserDataStore
+from suyton.adapters.persistence.cases.ballot_box import TurnoutOutbox, TurnoutUpdate
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.personal import UserDataStore
+from suyton.adapters.persistence.decisions.stalled_drafts import UnsignedDrafts
 from suyton.adapters.persistence.register_queries import RegisterQueries
-from suyton.adapters.persistence.stalled_drafts import UnsignedDrafts
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
 from suyton.domain.bulk_acts import BulkAct

@@ -11,7 +11,7 @@ from api.services.queries.explanations import find_rulebook
 from api.services.shared_rules import load_decision_rulebook, load_decision_rulebooks
 from api.services.visibility import get_visible_decision, get_visible_nomination, may_read_unit_data
 from suyton.adapters.documents.rendering import Content
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.changes import apply_later_decisions

@@ -6,7 +6,7 @@ from enum import StrEnum
 from api.services.papers.sources import PaperSources, RenderedFile, check_paper_available
 from api.services.queries.explanations import find_rulebook
 from api.services.visibility import get_visible_round, get_visible_sitting
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, LineResult
 from suyton.domain.ballot.paper_count import list_confirmed_counts

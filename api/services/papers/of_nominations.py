@@ -6,7 +6,7 @@ from enum import StrEnum
 from api.services.papers.sources import Ending, PaperSources, Reader, RenderedFile, check_paper_available
 from api.services.visibility import get_visible_nomination, log_discipline_read, may_read_unit_data, read_nominee_record
 from suyton.adapters.documents.rendering import Content
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.documents import DocumentKind
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage

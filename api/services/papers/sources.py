@@ -8,10 +8,10 @@ from enum import StrEnum
 from suyton.adapters.documents.drafts.docx_drafts import WordDraftRenderer
 from suyton.adapters.documents.offices import IssuingOffices
 from suyton.adapters.documents.rendering import Content, TypstRenderer
-from suyton.adapters.persistence.accounts import Accounts
-from suyton.adapters.persistence.nomination_queries import Visibility
-from suyton.adapters.persistence.paper_entries import PaperEntries
-from suyton.adapters.persistence.personal import UserDataStore
+from suyton.adapters.persistence.accounts.accounts import Accounts
+from suyton.adapters.persistence.accounts.personal import UserDataStore
+from suyton.adapters.persistence.decisions.paper_entries import PaperEntries
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI

@@ -6,7 +6,7 @@ from functools import cache
 
 from api.services.queries.case_summaries import load_case_summaries
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.decision.briefing import BRIEFING_TAGS, Briefing, RecipientBriefing, list_unusual_facts
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.ports import Rulebooks

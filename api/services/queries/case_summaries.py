@@ -9,9 +9,9 @@ from functools import reduce
 from api.services.annulled_votes import mark_annulled_results
 from api.services.queries.explanations import find_rulebook
 from api.services.visibility import may_read_decision, may_read_round, may_read_unit_data
-from suyton.adapters.persistence.audit_verification import COUNTED_TAG
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.history.verification import COUNTED_TAG
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.audit import Entry
 from suyton.domain.consistency.nominations import find_decision_date

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable
 from datetime import date
 from functools import cached_property
 
-from suyton.adapters.persistence.accounts import Accounts
+from suyton.adapters.persistence.accounts.accounts import Accounts
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import BLOC_ROLES, Role

@@ -6,7 +6,7 @@ from datetime import datetime
 
 from api.services.queries.finding_text import format_finding, format_what_would_change_finding
 from api.services.visibility import may_read_unit_data, redact_holds_in_subject_record
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.errors import RulesMissing
 from suyton.domain.nomination.appraisal import (

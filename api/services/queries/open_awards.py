@@ -5,7 +5,7 @@ from datetime import datetime
 from itertools import product
 
 from api.services.queries.display_names import DisplayNames
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.published import CAST_TAG
 from suyton.domain.event import UNDO_ACT_BY_TAG

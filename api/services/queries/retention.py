@@ -6,8 +6,8 @@ from datetime import date
 from functools import partial
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.decision_queries import DecisionFilter
-from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.decisions.queries import DecisionFilter
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.adapters.rules.retention import GRANTED_STAGES, load_retention_periods
 from suyton.domain.calendar import HANOI

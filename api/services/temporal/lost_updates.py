@@ -10,7 +10,7 @@ from temporalio.client import Client, WorkflowUpdateFailedError, WorkflowUpdateR
 from api.services.periodic_task import PeriodicTask
 from api.services.temporal.errors import NotRunning, propagate_cancellation, send_signal, translate_workflow_not_found
 from api.services.temporal.repairs import RestartWorkflow
-from suyton.adapters.persistence.audit_queries import HistoryFilter
+from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.adapters.threads import run_in_threadpool

@@ -26,7 +26,7 @@ from api.services.temporal.errors import NotRunning, translate_temporal_errors, 
 from api.services.temporal.starts import StartOptions, StartOptionsBuilder, WorkflowStart, build_workflow_start
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
-from suyton.adapters.persistence.audit_log import build_receipt
+from suyton.adapters.persistence.audit.log import build_receipt
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.ballot.ballot import Candidate

@@ -7,10 +7,10 @@ from urllib.parse import urlsplit
 
 from api.errors import ApiFault
 from api.web.container import Container
-from suyton.adapters.persistence.accounts import Account
-from suyton.adapters.persistence.callers import Identity
-from suyton.adapters.persistence.credentials import hash_secret
-from suyton.adapters.persistence.passkeys import Passkey
+from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.callers import Identity
+from suyton.adapters.persistence.accounts.credentials import hash_secret
+from suyton.adapters.persistence.accounts.passkeys import Passkey
 from suyton.domain.authority import Actor
 from suyton.domain.units.province_settings import is_passkey_required
 

@@ -20,44 +20,44 @@ from suyton.adapters.features.list_import.store import ListMappings
 from suyton.adapters.features.portal.store import PortalBacklog
 from suyton.adapters.features.reports.exceptions_store import ExceptionQueries
 from suyton.adapters.features.webhooks.store import Subscriptions
-from suyton.adapters.persistence.accounts import Accounts
-from suyton.adapters.persistence.allowances import AllowanceQueries
-from suyton.adapters.persistence.as_of import backfill_missing_history
-from suyton.adapters.persistence.audit_marks import AuditMarks
-from suyton.adapters.persistence.audit_order import AuditLogOrder
-from suyton.adapters.persistence.audit_verification_runs import SqlVerifications
-from suyton.adapters.persistence.ballot_box import SqlBallotBox, TurnoutOutbox
-from suyton.adapters.persistence.callers import Callers
-from suyton.adapters.persistence.case_progress import ProgressQueries
-from suyton.adapters.persistence.case_repository import SqlCaseRepository
-from suyton.adapters.persistence.casework import Casework
-from suyton.adapters.persistence.change_queries import ChangeQueries
-from suyton.adapters.persistence.consistency import ConsistencyChecks
-from suyton.adapters.persistence.copies import Copies
-from suyton.adapters.persistence.credentials import Credentials
-from suyton.adapters.persistence.data_repairs import DataRepairs
-from suyton.adapters.persistence.derived_columns import backfill_stale_columns
-from suyton.adapters.persistence.documents import UploadRecords
-from suyton.adapters.persistence.final_checks import FinalChecks
-from suyton.adapters.persistence.form_drafts import FormDrafts
-from suyton.adapters.persistence.movements import Movements
-from suyton.adapters.persistence.paper_entries import PaperEntries
-from suyton.adapters.persistence.passkeys import Passkeys
-from suyton.adapters.persistence.passwords import Passwords
-from suyton.adapters.persistence.people import People
-from suyton.adapters.persistence.personal import UserDataStore
-from suyton.adapters.persistence.province_settings import ProvinceSettingsStore
+from suyton.adapters.persistence.accounts.accounts import Accounts
+from suyton.adapters.persistence.accounts.callers import Callers
+from suyton.adapters.persistence.accounts.credentials import Credentials
+from suyton.adapters.persistence.accounts.form_drafts import FormDrafts
+from suyton.adapters.persistence.accounts.passkeys import Passkeys
+from suyton.adapters.persistence.accounts.passwords import Passwords
+from suyton.adapters.persistence.accounts.people import People
+from suyton.adapters.persistence.accounts.personal import UserDataStore
+from suyton.adapters.persistence.audit.marks import AuditMarks
+from suyton.adapters.persistence.cases.allowances import AllowanceQueries
+from suyton.adapters.persistence.cases.ballot_box import SqlBallotBox, TurnoutOutbox
+from suyton.adapters.persistence.cases.casework import Casework
+from suyton.adapters.persistence.cases.documents import UploadRecords
+from suyton.adapters.persistence.cases.movements import Movements
+from suyton.adapters.persistence.cases.repository import SqlCaseRepository
+from suyton.adapters.persistence.decisions.final_checks import FinalChecks
+from suyton.adapters.persistence.decisions.paper_entries import PaperEntries
+from suyton.adapters.persistence.decisions.revocations import SqlRevocationStore
+from suyton.adapters.persistence.decisions.signing import ReadPapers, SigningBatches, SqlCertificates
+from suyton.adapters.persistence.decisions.stalled_drafts import UnsignedDrafts
+from suyton.adapters.persistence.history.order import AuditLogOrder
+from suyton.adapters.persistence.history.transparency_log import TransparencyLog
+from suyton.adapters.persistence.maintenance.consistency import ConsistencyChecks
+from suyton.adapters.persistence.maintenance.data_repairs import DataRepairs
+from suyton.adapters.persistence.maintenance.scheduled_jobs import ScheduledJobs
+from suyton.adapters.persistence.maintenance.verification_runs import SqlVerifications
+from suyton.adapters.persistence.organisation.province_settings import ProvinceSettingsStore
+from suyton.adapters.persistence.organisation.rulebooks import SqlRulebookArchive
+from suyton.adapters.persistence.organisation.units import Organisation, Units
+from suyton.adapters.persistence.queries.as_of import backfill_missing_history
+from suyton.adapters.persistence.queries.case_progress import ProgressQueries
+from suyton.adapters.persistence.queries.change_queries import ChangeQueries
+from suyton.adapters.persistence.queries.copies import Copies
+from suyton.adapters.persistence.queries.derived_columns import backfill_stale_columns
+from suyton.adapters.persistence.records.subject_records import SqlSubjectRecords
 from suyton.adapters.persistence.register_queries import RegisterQueries
-from suyton.adapters.persistence.revocations import SqlRevocationStore
-from suyton.adapters.persistence.rulebooks import SqlRulebookArchive
-from suyton.adapters.persistence.scheduled_jobs import ScheduledJobs
-from suyton.adapters.persistence.signing import ReadPapers, SigningBatches, SqlCertificates
-from suyton.adapters.persistence.stalled_drafts import UnsignedDrafts
-from suyton.adapters.persistence.subject_records import SqlSubjectRecords
 from suyton.adapters.persistence.tables.audit_log import BackupRow
 from suyton.adapters.persistence.transactions import DEFAULT_POOL_SIZE, POOL_TIMEOUT_SECONDS, Transactions, make_engine
-from suyton.adapters.persistence.transparency_log import TransparencyLog
-from suyton.adapters.persistence.units import Organisation, Units
 from suyton.ports import BallotBox, BallotKeys, CaseRegister, Certificates, RulebookArchive
 from suyton.ports.documents import RevocationStore
 from suyton.transparency.witnesses import LogKeys
@@ -152,7 +152,7 @@ class Database:
     def migrate(self) -> None:
         """Migrate the schema and backfill derived data. Idempotent."""
         # Imported late: Alembic is large, and no worker needs it.
-        from suyton.adapters.persistence.migrating import migrate_schema
+        from suyton.adapters.persistence.maintenance.migrating import migrate_schema
 
         migrate_schema(self.engine)
         backfill_stale_columns(self._transactions)

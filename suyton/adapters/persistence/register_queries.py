@@ -9,37 +9,40 @@ from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
 from suyton.adapters.features.reports.store import Statistics
-from suyton.adapters.persistence.as_of import (
+from suyton.adapters.persistence.cases.score_keeping import read_current_score_sheets
+from suyton.adapters.persistence.decisions.queries import DecisionQueries
+from suyton.adapters.persistence.decisions.signing_modes import read_past_signing_options
+from suyton.adapters.persistence.history.queries import AuditQueries
+from suyton.adapters.persistence.mapping import build_ballot_from_row, build_fact_from_row, build_turnout_from_row
+from suyton.adapters.persistence.organisation.queries import OrganisationQueries
+from suyton.adapters.persistence.queries.as_of import (
     CASE_ROW_TYPES,
     build_audit_chain_id_column,
     build_state_column_as_of,
     select_case_states_as_of,
 )
-from suyton.adapters.persistence.audit_queries import AuditQueries
-from suyton.adapters.persistence.decision_queries import DecisionQueries
-from suyton.adapters.persistence.mapping import build_ballot_from_row, build_fact_from_row, build_turnout_from_row
-from suyton.adapters.persistence.most_honoured import MostHonouredQueries
-from suyton.adapters.persistence.nomination_queries import (
+from suyton.adapters.persistence.queries.nomination_queries import (
     EVERYTHING,
     CaseLists,
     Visibility,
     build_visibility_conditions,
 )
-from suyton.adapters.persistence.organisation_queries import OrganisationQueries
-from suyton.adapters.persistence.placing import count_nominations_awaiting_update, get_nomination_update_progress
-from suyton.adapters.persistence.record_links import list_joined_record_ids, split_for_queries
+from suyton.adapters.persistence.queries.placing import (
+    count_nominations_awaiting_update,
+    get_nomination_update_progress,
+)
+from suyton.adapters.persistence.queries.search import Search
+from suyton.adapters.persistence.queries.tasks import Tasks
+from suyton.adapters.persistence.queries.todos import Todos
+from suyton.adapters.persistence.records.most_honoured import MostHonouredQueries
+from suyton.adapters.persistence.records.record_links import list_joined_record_ids, split_for_queries
 from suyton.adapters.persistence.schema_revision import is_schema_usable
-from suyton.adapters.persistence.score_keeping import read_current_score_sheets
-from suyton.adapters.persistence.search import Search
-from suyton.adapters.persistence.signing_modes import read_past_signing_options
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.cases import CaseSnapshotRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.exemplars import ExemplarRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
-from suyton.adapters.persistence.tasks import Tasks
-from suyton.adapters.persistence.todos import Todos
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page, require_found
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import Entry

@@ -222,4 +222,4 @@ class TakeBackDay(OnOwnRules):
         )
 
 
-OWN_RULE_REQUESTS = find_requests(globals(), OnCentre)
+OWN_RULE_REQUESTS = find_requests(globals(), OnOwnRules)  # type: ignore[type-abstract]

@@ -40,7 +40,7 @@ def assert_matches_reference(name: str, pdf: bytes) -> None:
     rendered = pages(pdf)
     if os.environ.get("SUYTON_TEST_KEEP_PICTURES"):
         _save_references(name, rendered)
-    references = sorted(REFERENCE_DIR.glob(f"{name}-?.png"))
+    references = sorted(REFERENCE_DIR.rglob(f"{name}-?.png"))
     assert len(references) == len(rendered), f"{name}: {len(rendered)} pages, {len(references)} are kept"
     for file, page in zip(references, rendered, strict=True):
         with Image.open(file) as picture:
@@ -49,8 +49,8 @@ def assert_matches_reference(name: str, pdf: bytes) -> None:
 
 
 def _save_references(name: str, rendered: list[Image.Image]) -> None:
-    REFERENCE_DIR.mkdir(exist_ok=True)
-    for old in REFERENCE_DIR.glob(f"{name}-?.png"):
+    (REFERENCE_DIR / name).mkdir(exist_ok=True)
+    for old in REFERENCE_DIR.rglob(f"{name}-?.png"):
         old.unlink()
     for number, page in enumerate(rendered, start=1):
-        page.quantize(32).save(REFERENCE_DIR / f"{name}-{number}.png", optimize=True)
+        page.quantize(32).save(REFERENCE_DIR / name / f"{name}-{number}.png", optimize=True)

@@ -18,7 +18,7 @@ from suyton.adapters.documents.store import FolderStore
 from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreAway
 from suyton.ports import DocumentStore
 from suyton.settings import Settings
-from tests.support.small_servers import answering
+from tests.support.servers.small_servers import answering
 
 MEGABYTE = 1024 * 1024
 CONTENT = "Quyết định".encode()

@@ -23,7 +23,7 @@ from suyton.wording import LANGUAGES, Wording
 from tests.adapters.documents.test_rendering import AS_MARKUP
 from tests.papers.earlier import term
 from tests.papers.samples import OFFICE, RULES
-from tests.support.draft_templates import MADE
+from tests.support.papers.draft_templates import MADE
 
 RELATION = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 NOMINATED = build_sample_nomination(RULES)

@@ -214,7 +214,7 @@ def test_any_vietnamese_name_is_read_back_as_it_was_given(read, names, taken_apa
 def test_every_template_has_a_picture():
     """A template without a reference image would render a paper that nobody has reviewed."""
     there = {kind.value for kind in DocumentKind if (BUILT_IN_TEMPLATES_DIR / f"{kind.value}.typ").exists()}
-    assert {name for name in there if not (REFERENCE_DIR / f"{name}-1.png").exists()} == set()
+    assert {name for name in there if not (REFERENCE_DIR / name / f"{name}-1.png").exists()} == set()
 
 
 @pytest.mark.parametrize(

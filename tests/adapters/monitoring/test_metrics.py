@@ -16,7 +16,7 @@ from suyton.adapters.monitoring.metrics import TemporalMetrics, serve_metrics
 from suyton.adapters.persistence.database import Database
 from suyton.process import CannotStart, find_free_port
 from tests.architecture.source import ROOT
-from tests.support.small_servers import closed_address, serving_text
+from tests.support.servers.small_servers import closed_address, serving_text
 
 FOLDER = ROOT / "docs/monitoring"
 NAMED = re.compile(r"\b((?:suyton|temporal|process)_\w+)(?:\{([^}]*)\})?")
@@ -49,7 +49,7 @@ def test_every_metric_that_is_queried_is_served_with_its_labels(watched):
 
 
 def test_alerts_know_the_troubles_that_there_are():
-    wording = tomllib.loads((ROOT / "suyton/wording/en/condition.toml").read_text("utf-8"))
+    wording = tomllib.loads((ROOT / "suyton/wording/en/operation/condition.toml").read_text("utf-8"))
     [kinds] = [found for one in list_queries() for found in re.findall(r'kind=~"(.+?)"', one)]
     assert set(kinds.split("|")) <= set(wording["condition"])
 

@@ -4,10 +4,10 @@ from functools import partial
 
 import pytest
 
-from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.decision_queries import DecisionFilter, DecisionLine
-from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
+from suyton.adapters.persistence.decisions.queries import DecisionFilter, DecisionLine
+from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter, Visibility
 from suyton.adapters.persistence.transactions import Page, iterate_pages
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionStage

@@ -8,12 +8,12 @@ from sqlalchemy.exc import ProgrammingError
 
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.migrating import grant_service_role
+from suyton.adapters.persistence.maintenance.migrating import grant_service_role
 from suyton.cli.backup import Stores, create_backup
 from suyton.cli.restore import restore_backup
 from tests.adapters.persistence import samples
+from tests.adapters.persistence.history.test_tamper_detection import fill, found
 from tests.adapters.persistence.plain_sql import run_sql
-from tests.adapters.persistence.test_tamper_detection import fill, found
 from tests.support.machine import service_role_url
 from tests.support.not_run import needs_postgresql
 

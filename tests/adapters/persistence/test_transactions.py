@@ -9,7 +9,7 @@ from sqlalchemy import bindparam, cast, select, text
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.types import Integer, String
 
-from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.base import UtcDateTime
 from suyton.adapters.persistence.tables.bodies import UnitRow

@@ -8,7 +8,7 @@ from uuid import uuid4
 
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import NO_FILTER_KEYS, append_audit_entry, lock_audit_chain
+from suyton.adapters.persistence.audit.log import NO_FILTER_KEYS, append_audit_entry, lock_audit_chain
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.domain.audit import Entry

@@ -9,7 +9,7 @@ from typing import Any
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import (
+from suyton.adapters.persistence.audit.log import (
     AuditFilterKeys,
     append_audit_entry,
     find_receipt_by_key,
@@ -18,9 +18,9 @@ from suyton.adapters.persistence.audit_log import (
     read_chain_entries,
     replace_tasks,
 )
-from suyton.adapters.persistence.erasure import erase_chain_data
-from suyton.adapters.persistence.movements import find_nomination_movement
-from suyton.adapters.persistence.nomination_queries import Visibility, build_visibility_conditions
+from suyton.adapters.persistence.cases.erasure import erase_chain_data
+from suyton.adapters.persistence.cases.movements import find_nomination_movement
+from suyton.adapters.persistence.queries.nomination_queries import Visibility, build_visibility_conditions
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.documents import FormDraftRow

@@ -9,7 +9,7 @@ from pydantic import TypeAdapter
 from sqlalchemy import delete, func, insert, select, update
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import (
+from suyton.adapters.persistence.audit.log import (
     AuditFilterKeys,
     ChainHead,
     append_entry_to_each_chain,
@@ -17,8 +17,8 @@ from suyton.adapters.persistence.audit_log import (
     lock_chain_heads,
 )
 from suyton.adapters.persistence.mapping import build_fact_from_row, dataclass_to_columns, fact_content_to_json
-from suyton.adapters.persistence.record_links import lock_people, read_linked_records
-from suyton.adapters.persistence.stored_facts import read_facts_by_record
+from suyton.adapters.persistence.records.record_links import lock_people, read_linked_records
+from suyton.adapters.persistence.records.stored_facts import read_facts_by_record
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow

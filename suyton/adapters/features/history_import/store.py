@@ -12,7 +12,7 @@ from sqlalchemy import func, or_, select
 from sqlalchemy.orm import Session, aliased, undefer
 
 from suyton.adapters.features.history_import.batches import read_facts_not_undone, undo_batch, write_batch
-from suyton.adapters.persistence.audit_log import (
+from suyton.adapters.persistence.audit.log import (
     NO_FILTER_KEYS,
     append_audit_entry,
     find_receipt_by_key,
@@ -20,10 +20,10 @@ from suyton.adapters.persistence.audit_log import (
     record_document_uses,
 )
 from suyton.adapters.persistence.mapping import from_row
-from suyton.adapters.persistence.nomination_queries import Visibility
-from suyton.adapters.persistence.record_candidates import load_record_candidates
-from suyton.adapters.persistence.record_links import list_possible_duplicates, split_for_queries
-from suyton.adapters.persistence.subject_files import find_copied_honour_ids
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.records.record_candidates import load_record_candidates
+from suyton.adapters.persistence.records.record_links import list_possible_duplicates, split_for_queries
+from suyton.adapters.persistence.records.subject_files import find_copied_honour_ids
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.bodies import ProvinceRow
 from suyton.adapters.persistence.tables.history_imports import HistoryImportRow, ImportedRecordRow

@@ -12,15 +12,15 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.features.reports.case_names import read_case_names
 from suyton.adapters.features.reports.lateness import SearchScope, find_late_dossiers, find_missed_deadlines
-from suyton.adapters.persistence.actor_checks import find_parent_acts
-from suyton.adapters.persistence.allowances import AllowanceReader
-from suyton.adapters.persistence.audit_log import chained_entry_from_row
-from suyton.adapters.persistence.audit_queries import (
+from suyton.adapters.persistence.audit.log import chained_entry_from_row
+from suyton.adapters.persistence.cases.allowances import AllowanceReader
+from suyton.adapters.persistence.history.queries import (
     HistoryFilter,
     build_audit_filter_conditions,
     build_entries_for_reader,
 )
-from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.maintenance.actor_checks import find_parent_acts
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.transactions import (

@@ -10,7 +10,8 @@ from typing import Any
 from sqlalchemy import JSON, ColumnElement, Select, func, literal, select, type_coerce
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from suyton.adapters.persistence.nomination_queries import (
+from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
+from suyton.adapters.persistence.queries.nomination_queries import (
     NominationFilter,
     Visibility,
     build_count_table_conditions,
@@ -19,6 +20,7 @@ from suyton.adapters.persistence.nomination_queries import (
     choose_count_source,
     choose_current_or_past_table,
 )
+from suyton.adapters.persistence.queries.tasks import extract_case_type
 from suyton.adapters.persistence.tables.audit_log import BackupRow, EntryRow, TaskRow
 from suyton.adapters.persistence.tables.ballots import TurnoutRow
 from suyton.adapters.persistence.tables.cases import (
@@ -30,9 +32,7 @@ from suyton.adapters.persistence.tables.cases import (
 )
 from suyton.adapters.persistence.tables.personal import SentEmailRow
 from suyton.adapters.persistence.tables.subscriptions import PortalBacklogRow, UnsentEventRow
-from suyton.adapters.persistence.tasks import extract_case_type
 from suyton.adapters.persistence.transactions import Queries
-from suyton.adapters.persistence.unit_histories import read_unit_histories
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.features.reports.timeliness import Arrivals, KindTime, measure_award_processing_times

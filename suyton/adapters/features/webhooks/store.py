@@ -8,14 +8,14 @@ from random import SystemRandom
 from sqlalchemy import Delete, delete, func, select, update
 from sqlalchemy.orm import Session, aliased
 
-from suyton.adapters.persistence.audit_log import (
+from suyton.adapters.persistence.audit.log import (
     NO_FILTER_KEYS,
     append_audit_entry,
     find_receipt_by_key,
     lock_audit_chain,
     replace_tasks,
 )
-from suyton.adapters.persistence.audit_order import LAST_POSITION, OrderedEntry, PublicPositions
+from suyton.adapters.persistence.history.order import LAST_POSITION, OrderedEntry, PublicPositions
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow, UnsentEventRow
 from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page, require_found

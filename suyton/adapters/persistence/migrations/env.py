@@ -1,4 +1,4 @@
-"""The Alembic environment, which gets its connection from ``suyton.adapters.persistence.migrating``."""
+"""The Alembic environment, which gets its connection from ``suyton.adapters.persistence.maintenance.migrating``."""
 
 from alembic import context
 

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from tests.adapters.documents.signing.kit import ON_TOKEN, SigningKit
-from tests.support.softhsm import SoftTokens
+from tests.support.papers.softhsm import SoftTokens
 
 
 @pytest.fixture(scope="session")

@@ -22,7 +22,7 @@ from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import DomainError
 from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
 from tests.papers.samples import GRANT, paper_content
-from tests.support.pki import Authority, Issued, write_keys, write_trust
+from tests.support.papers.pki import Authority, Issued, write_keys, write_trust
 
 CHAIRMAN, OFFICE, SECRET = "chu-tich", "seal:bac-kan", "mật khẩu 2024"
 ON_TOKEN = "pho-chu-tich"

@@ -10,7 +10,7 @@ from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.errors import CertificateUntrusted
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET, refused
-from tests.support.pki import VALID_FROM, VALID_TO, Authority, altered, government_chain, write_trust
+from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, altered, government_chain, write_trust
 
 YESTERDAY = AT - timedelta(days=1)
 

@@ -21,9 +21,9 @@ from suyton.domain.errors import DomainError
 from suyton.ports.documents import SIGNATURE, SigningWish
 from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET
 from tests.adapters.documents.signing.test_levels import signer_of
-from tests.support.online_authority import online_authority
-from tests.support.pki import VALID_FROM, Authority, Issued, altered, government_chain, write_trust
-from tests.support.time_stamps import time_stamps
+from tests.support.papers.online_authority import online_authority
+from tests.support.papers.pki import VALID_FROM, Authority, Issued, altered, government_chain, write_trust
+from tests.support.papers.time_stamps import time_stamps
 
 HOUR = timedelta(hours=1)
 

@@ -11,8 +11,8 @@ from suyton.adapters.documents.signing.keys import KeyRing
 from suyton.domain.errors import DomainError, WrongSecret
 from tests.adapters.documents.signing.kit import AT, CHAIRMAN, OFFICE, ON_TOKEN, SECRET, SigningKit, refused
 from tests.support.not_run import needs_softhsm
-from tests.support.pki import new_key
-from tests.support.softhsm import PIN
+from tests.support.papers.pki import new_key
+from tests.support.papers.softhsm import PIN
 
 
 def test_a_key_in_a_file_is_ready_and_names_its_certificate(kit):

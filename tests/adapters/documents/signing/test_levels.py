@@ -23,8 +23,8 @@ from tests.adapters.documents.signing.kit import (
     SigningKit,
     refused,
 )
-from tests.support.pki import write_trust
-from tests.support.time_stamps import TimeStamps, time_stamps
+from tests.support.papers.pki import write_trust
+from tests.support.papers.time_stamps import TimeStamps, time_stamps
 
 STAMPED_AT = AT + timedelta(seconds=20)
 WITH_TIME = [PadesLevel.TIME, PadesLevel.LONG_TERM, PadesLevel.ARCHIVE]

@@ -26,8 +26,8 @@ from tests.adapters.documents.signing.kit import (
     SigningKit,
 )
 from tests.support.not_run import needs_pdfsig, needs_softhsm
-from tests.support.softhsm import PIN
-from tests.support.time_stamps import stamper
+from tests.support.papers.softhsm import PIN
+from tests.support.papers.time_stamps import stamper
 
 
 def sealed_at(desk: SigningKit, level: PadesLevel) -> bytes:

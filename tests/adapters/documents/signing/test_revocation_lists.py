@@ -9,7 +9,7 @@ from suyton.adapters.documents.signing import revocation_lists
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.trust import TrustFolder
 from tests.adapters.documents.signing.kit import AT, OFFICE, SECRET
-from tests.support.pki import VALID_FROM
+from tests.support.papers.pki import VALID_FROM
 
 
 @pytest.fixture

@@ -12,8 +12,8 @@ from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExamine
 from suyton.adapters.documents.signing.trust import TrustFolder
 from tests.adapters.documents.signing.kit import AT
 from tests.adapters.documents.signing.test_fetching import HOUR, Service
-from tests.support.online_authority import online_authority
-from tests.support.pki import VALID_FROM, VALID_TO, Authority, name_points, pack, write_trust
+from tests.support.papers.online_authority import online_authority
+from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, name_points, pack, write_trust
 
 FIRST, SECOND, THIRD = (AT + timedelta(days=days) for days in (1, 2, 3))
 HOLD, REVOKED = "certificate_hold", "certificate_revoked"

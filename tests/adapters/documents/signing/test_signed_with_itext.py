@@ -18,9 +18,9 @@ from tests.adapters.documents.signing.kit import (
     refused,
 )
 from tests.adapters.documents.signing.test_other_readers import GOOD, pdfsig
-from tests.support.itext import IText, OwnBox
 from tests.support.not_run import needs_itext, needs_pdfsig
-from tests.support.pki import government_chain, write_trust
+from tests.support.papers.itext import IText, OwnBox
+from tests.support.papers.pki import government_chain, write_trust
 
 pytestmark = needs_itext
 

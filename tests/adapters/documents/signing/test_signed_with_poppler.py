@@ -17,7 +17,7 @@ from tests.adapters.documents.signing.kit import (
     render_decision,
 )
 from tests.support.not_run import needs_poppler
-from tests.support.poppler import sign_with_poppler
+from tests.support.papers.poppler import sign_with_poppler
 
 pytestmark = needs_poppler
 

@@ -1,7 +1,7 @@
 """A picture that was stored without a check gives a clear error, before a number is spent."""
 
 from tests.adapters.documents.signing.kit import AT, CHAIRMAN, OFFICE, SECRET, refused
-from tests.support.signature_pictures import BAD_PICTURES, GOOD_PICTURE
+from tests.support.papers.signature_pictures import BAD_PICTURES, GOOD_PICTURE
 
 
 def test_a_stored_picture_that_cannot_be_rendered_is_named(own_kit):

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from openpyxl import Workbook
 
-from tests.support.plain_papers import pdf
+from tests.support.papers.plain_papers import pdf
 
 SAMPLES_DIR = Path(__file__).parents[1] / "kept_uploads"
 TEXT = "Báo cáo thành tích năm 2023\r\n"

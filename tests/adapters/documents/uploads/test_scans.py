@@ -10,7 +10,7 @@ from PIL import Image
 from suyton.adapters.documents.uploads.scans import ScanReader
 from suyton.domain.errors import NotAScan, ScanInParts
 from tests.factories.held_files import HeldFiles
-from tests.support.plain_papers import pdf
+from tests.support.papers.plain_papers import pdf
 
 
 def photo(kind="JPEG", size=(600, 800), colour="white", mode="RGB", **options):

@@ -17,7 +17,7 @@ from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.documents.uploads.virus_scan import ClamdScanner
 from suyton.domain.documents import UploadRule
 from suyton.domain.errors import FileInfected, ScannerAway
-from tests.support.small_servers import answering
+from tests.support.servers.small_servers import answering
 
 EICAR = rb"X5O!P%@AP[4\PZX54(P^)7CC)7}$" + rb"EICAR-STANDARD-ANTIVIRUS-TEST-FILE!$H+H*"
 """The harmless string that every scanner calls a virus (eicar.org)."""

@@ -2,7 +2,7 @@
 
 from datetime import UTC, date, datetime, timedelta
 
-from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter, Visibility
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from tests.adapters.persistence import samples

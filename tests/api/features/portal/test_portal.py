@@ -15,8 +15,8 @@ from suyton.domain.units.organisation import Unit
 from suyton.ports import PortalAway
 from tests.api.callers import API, KINDS, sign_in_client
 from tests.fixtures.browser import served
-from tests.support.plain_papers import pdf
-from tests.support.small_portal import SmallPortal
+from tests.support.papers.plain_papers import pdf
+from tests.support.servers.small_portal import SmallPortal
 
 UNIT, STANDING = "so-cong-thuong", "so-noi-vu"
 NUMBER = "000.00.00.H03-261224-0017"

@@ -2,7 +2,7 @@
 
 from datetime import UTC, datetime
 
-from suyton.adapters.persistence.audit_order import OrderedEntry
+from suyton.adapters.persistence.history.order import OrderedEntry
 from tests.api.callers import code, fresh_key
 from tests.fixtures.province import PASSWORD
 

@@ -11,7 +11,7 @@ from PIL import Image
 
 from api.services.files import FileAccess
 from api.web.auth.identity import LANGUAGE_COOKIE
-from suyton.demo.exemplar_story import METHOD, PERSON, TITLE_AND_SECTOR
+from suyton.demo.stories.exemplar_story import METHOD, PERSON, TITLE_AND_SECTOR
 from suyton.domain.features.exemplars.model import build_exemplar_id
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import DestroyDossier

@@ -11,7 +11,7 @@ from tests.pages.page_reading import open_page, read_page
 from tests.pages.recorded_acts import with_recorded_acts
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import visit
-from tests.support.plain_papers import pdf
+from tests.support.papers.plain_papers import pdf
 
 UNITS = "Kê\tGọi là\nSở Ngoại vụ\tNgV\nSở Du lịch\tDL\nSở GDĐT\nTổng cộng: 3"
 

@@ -17,7 +17,7 @@ from tests.pages.page_reading import open_page, read_page
 from tests.pages.recorded_acts import with_recorded_acts
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import visit
-from tests.support.plain_papers import pdf
+from tests.support.papers.plain_papers import pdf
 
 YEAR = get_this_year()
 HEADINGS = "Họ và tên|Chức vụ|Đơn vị công tác|Hình thức|Thành tích"

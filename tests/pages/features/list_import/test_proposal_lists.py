@@ -19,7 +19,7 @@ from tests.pages.files import saved
 from tests.pages.page_reading import PageRead, open_page, read_page, without_papers
 from tests.pages.recorded_acts import RecordedActs
 from tests.pages.signing_in import sign_in
-from tests.support.plain_papers import pdf
+from tests.support.papers.plain_papers import pdf
 from workflows.messages import NominationCase
 
 UNIT = "so-xay-dung"

@@ -9,8 +9,8 @@ from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.calendar import HANOI
 from suyton.domain.record.record import Fact, Honour, Rating, RatingLevel
 from suyton.domain.rules.terms import SubjectKind
+from tests.api.admin.test_units import MERGER
 from tests.api.callers import MERIT, sign_in_client
-from tests.api.test_units import MERGER
 from tests.factories.registrar import Registrar
 from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import open_page

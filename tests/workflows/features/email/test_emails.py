@@ -13,7 +13,7 @@ from aiosmtpd.smtp import SMTP, Envelope, Session
 from temporalio.client import Client
 
 from suyton.adapters.features.email.sender import SmtpMailer, SmtpServer
-from suyton.adapters.persistence.audit_log import replace_tasks
+from suyton.adapters.persistence.audit.log import replace_tasks
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
@@ -24,9 +24,9 @@ from suyton.domain.task import Task
 from suyton.ports import Notice, PostAway
 from suyton.process import find_free_port
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.test_own_rules import DAY, set_by
+from tests.adapters.persistence.organisation.test_own_rules import DAY, set_by
 from tests.fixtures.province import rule_packs, settle
-from tests.support.plain_papers import plain_paperwork
+from tests.support.papers.plain_papers import plain_paperwork
 from worker import build_worker
 from workflows.features.email import LettersWorkflow
 

@@ -9,7 +9,7 @@ from sqlalchemy import func, select, update
 
 from api.features.history_import.starter import HistoryImportStarter
 from suyton.adapters.features.history_import.store import encode_batches
-from suyton.adapters.persistence.nomination_queries import EVERYTHING
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.demo.earlier_years import invent_history
 from suyton.domain.features.history_import import plan as history_plan
@@ -18,7 +18,7 @@ from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
 from tests.fixtures.province import actor, province_file, settle
 from tests.support.invariants import list_violations
-from tests.support.plain_papers import plain_paperwork
+from tests.support.papers.plain_papers import plain_paperwork
 from tests.support.waiting import until
 from worker import build_worker
 from workflows.base import options

@@ -9,8 +9,8 @@ from temporalio.client import (
 )
 
 from tests.adapters.persistence import samples
-from tests.support.plain_papers import plain_paperwork
-from tests.support.small_portal import PlainPortal
+from tests.support.papers.plain_papers import plain_paperwork
+from tests.support.servers.small_portal import PlainPortal
 from tests.support.waiting import until
 from worker import build_worker
 from workflows.features.portal import PortalWorkflow

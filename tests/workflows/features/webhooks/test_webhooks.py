@@ -29,8 +29,8 @@ from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
 from tests.fixtures.browser import served
 from tests.fixtures.province import rule_packs, settle
-from tests.support.plain_papers import plain_paperwork
-from tests.support.receiver import Receiver
+from tests.support.papers.plain_papers import plain_paperwork
+from tests.support.servers.receiver import Receiver
 from tests.support.waiting import until
 from tests.workflows.features.history_import.test_history_import import start_import
 from worker import build_worker

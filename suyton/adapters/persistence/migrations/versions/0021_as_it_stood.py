@@ -1,6 +1,6 @@
 """How each nomination stood at the end of each day, so that lists answer for days that are past.
 
-The days before this migration are read from the book afterwards, see ``suyton/adapters/persistence/as_of.py``.
+The days before this migration are read from the book afterwards, see ``suyton/adapters/persistence/queries/as_of.py``.
 """
 
 from typing import Any

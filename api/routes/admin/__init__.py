@@ -1,0 +1,1 @@
+"""JSON API: the set-up of a province, its units, people and rules."""

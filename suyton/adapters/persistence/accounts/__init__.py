@@ -1,0 +1,1 @@
+"""Stores accounts, credentials and each user's own data."""

@@ -1,0 +1,282 @@
+"""Account administration. Each act and its audit entry are written in one transaction."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from datetime import UTC, datetime
+
+from sqlalchemy import delete, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.accounts.accounts import require_account
+from suyton.adapters.persistence.accounts.passwords import UNUSABLE_HASH_PREFIX, make_password_placeholder
+from suyton.adapters.persistence.audit.log import (
+    NO_FILTER_KEYS,
+    append_audit_entry,
+    find_receipt_by_key,
+    insert_if_absent,
+    insert_notice,
+    lock_audit_chain,
+    read_chain_entries,
+)
+from suyton.adapters.persistence.audit.substitute_notices import build_absence_notices
+from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, to_row
+from suyton.adapters.persistence.organisation.queries import (
+    list_province_unit_ids,
+    read_provinces,
+    resolve_current_province_id,
+)
+from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow
+from suyton.adapters.persistence.tables.bodies import (
+    AccountRow,
+    AppointmentRow,
+    BlocRow,
+    PasskeyRow,
+    SessionRow,
+    TokenRow,
+    UnitRow,
+)
+from suyton.adapters.persistence.transactions import Queries, require_found
+from suyton.domain.alphabet import vietnamese_sort_key
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Appointment, extract_bloc_id
+from suyton.domain.errors import LoginTaken, OfficeUnknown, SubstituteAway, SubstituteUnfit, Unknown
+from suyton.domain.leaving import PlannedLeaving
+from suyton.domain.person import (
+    APPOINTED_TAG,
+    DISMISSED_TAG,
+    SINGLE_HOLDER_ROLES,
+    AdmitPerson,
+    Appoint,
+    DismissPerson,
+    EnterAbsence,
+    Office,
+    OnPerson,
+    Person,
+    PersonStage,
+    ReadmitPerson,
+    Substitute,
+    Successor,
+    account_chain_id,
+    list_assignable_offices,
+)
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.units.organisation import Province
+
+
+class People(Queries):
+    """Stores staff accounts and applies administrators' acts to them, idempotently by key."""
+
+    def list_province_staff(self, province_id: str) -> tuple[Person, ...]:
+        """List everyone who works or worked for the province."""
+        with self._transactions.open_read_session() as session:
+            people = _load_people(session, session.scalars(select(AccountRow).order_by(AccountRow.id)))
+        ours = (one for one in people if one.province_id == province_id)
+        return tuple(sorted(ours, key=lambda one: vietnamese_sort_key(one.name, is_person=True)))
+
+    def list_taken_logins(self) -> frozenset[str]:
+        """List what no new account may use as its login, in any province."""
+        accounts = self._list_rows(select(AccountRow.id, AccountRow.login))
+        return frozenset(name for account in accounts for name in account)
+
+    def get_person(self, account_id: str) -> Person:
+        with self._transactions.open_read_session() as session:
+            return _load_person(session, require_account(session, account_id))
+
+    def list_ids_with_audit_chain(self) -> frozenset[str]:
+        """Return the ids of the accounts that have an audit chain, which administrators manage."""
+        chains = select(ChainRow.chain).where(ChainRow.chain.startswith(account_chain_id("")))
+        return frozenset(one.removeprefix(account_chain_id("")) for one in self._list_values(chains))
+
+    def apply_request(self, case: Person, request: OnPerson, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
+        """Apply an act to the stored account, or to ``case`` if the act creates it.
+
+        Its effects on other accounts are applied too. Raises what the request raises, LoginTaken
+        and OfficeUnknown.
+        """
+        request = request.with_input_hash()
+        with self._transactions.open_write_session() as session:
+            others = dict(
+                _list_follow_up_requests(request, case, _find_planned_departure(session, request, case, at), at)
+            )
+            # Lock the chains in sorted order, to avoid deadlocks.
+            for chain in sorted(map(account_chain_id, {case.id, *others})):
+                lock_audit_chain(session, chain)
+            (tag,) = request.possible_audit_tags
+            if receipt := find_receipt_by_key(session, case.chain, tag, request.to_act(key, at)):
+                return receipt
+            leaving = _find_planned_departure(session, request, case, at)
+            receipt = _apply_request_to_account(session, case, request, key, at, rulebook, leaving)
+            for number, (account_id, following) in enumerate(_list_follow_up_requests(request, case, leaving, at)):
+                other = _load_person(session, require_account(session, account_id))
+                if other.province_id != case.province_id:
+                    raise Unknown(noun="account", id=account_id)
+                # One account may get several entries, and a key is unique within its chain.
+                own_key = f"{key}:{number}" if number else key
+                _apply_request_to_account(session, other, following.with_input_hash(), own_key, at, rulebook)
+            return receipt
+
+
+def _list_follow_up_requests(
+    request: OnPerson, case: Person, leaving: PlannedLeaving | None, at: datetime
+) -> Iterator[tuple[str, OnPerson]]:
+    if leaving and isinstance(request, DismissPerson | ReadmitPerson):
+        return leaving.list_successor_requests(request, case, at)
+    return request.list_follow_up_requests(case, at)
+
+
+def _find_planned_departure(session: Session, request: OnPerson, case: Person, at: datetime) -> PlannedLeaving | None:
+    """Find the planned departure that this request moves or cancels."""
+    if not isinstance(request, DismissPerson | ReadmitPerson):
+        return None
+    closes_at = session.scalar(select(AccountRow.closes_at).filter_by(id=case.id))
+    if closes_at is None or closes_at <= at:
+        return None
+    entries = [one.entry for one in read_chain_entries(session, case.chain)]
+    planned = [one for one in entries if one.tag == DISMISSED_TAG][-1]
+    assigned = select(EntryRow.chain, EntryRow.facts).where(
+        EntryRow.tag == APPOINTED_TAG, EntryRow.at == planned.at, EntryRow.key.startswith(planned.key, autoescape=True)
+    )
+    named = {(chain, facts["office"]) for chain, facts in session.execute(assigned)}
+    later = select(AppointmentRow).where(
+        AppointmentRow.account_id != case.id, AppointmentRow.in_place_of == "", AppointmentRow.valid_from >= closes_at
+    )
+    successors, filled = [], set()
+    for row in session.scalars(later.order_by(AppointmentRow.role, AppointmentRow.scope_id)):
+        office = Office(row.role, row.scope_id)
+        if row.valid_from == closes_at and (account_chain_id(row.account_id), str(office)) in named:
+            successors.append(Successor(str(office), row.account_id))
+        elif row.role in SINGLE_HOLDER_ROLES:
+            filled.add(office)
+    return PlannedLeaving(closes_at, entries, tuple(successors), frozenset(filled))
+
+
+def _apply_request_to_account(
+    session: Session,
+    case: Person,
+    request: OnPerson,
+    key: str,
+    at: datetime,
+    rulebook: Rulebook,
+    leaving: PlannedLeaving | None = None,
+) -> Receipt:
+    act = request.to_act(key, at)
+    (tag,) = request.possible_audit_tags
+    head = lock_audit_chain(session, case.chain)
+    if receipt := find_receipt_by_key(session, case.chain, tag, act):
+        return receipt
+    row = session.get(AccountRow, case.id)
+    if isinstance(request, AdmitPerson):
+        request.require_permission(case, at)  # first, so that an unauthorised user learns no logins
+        if row is not None:
+            raise LoginTaken(login=case.login)
+    else:
+        case = _load_person(session, require_found(row, "account", case.id))
+    step = request.validate_and_apply(leaving.restore_role_end_dates(case) if leaving else case, act, rulebook)
+    request.check_expected_revision(head.length)
+    if isinstance(request, AdmitPerson | Appoint):
+        _check_office_exists(session, case.province_id, request.office)
+    if isinstance(request, EnterAbsence):
+        substitute = _require_eligible_substitute(session, case, request, at)
+        for notice in build_absence_notices(step.entry, case, substitute):
+            insert_notice(session, notice)
+    _store_account_and_appointments(
+        session, step.state, ends_access=request.invalidates_password(case, step.state), at=at
+    )
+    return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
+
+
+def _store_account_and_appointments(session: Session, after: Person, *, ends_access: bool, at: datetime) -> None:
+    row = session.get(AccountRow, after.id)
+    if row is None:
+        row = AccountRow(id=after.id, login=after.login, password_hash=make_password_placeholder(at))
+        session.add(row)
+    row.name, row.closes_at = after.name, after.closes_at
+    row.active = after.stage is PersonStage.AT_WORK or after.closes_at is not None
+    if ends_access:
+        row.password_hash = make_password_placeholder(at)
+        for opened in (SessionRow, TokenRow, PasskeyRow):
+            session.execute(delete(opened).where(opened.account_id == after.id))
+    session.flush()
+    session.execute(delete(AppointmentRow).where(AppointmentRow.account_id == after.id))
+    session.execute(delete(AppointmentRow).where(AppointmentRow.in_place_of == after.id))
+    session.add_all(to_row(one, AppointmentRow, account_id=after.id) for one in after.offices)
+    for one in after.stand_ins:
+        held = {"account_id": one.account_id, **dataclass_to_columns(one.held, AppointmentRow)}
+        # If they hold the office themselves from the same time, their own row stays.
+        insert_if_absent(session, AppointmentRow, **held)
+
+
+def _check_office_exists(session: Session, province_id: str, office: str) -> None:
+    provinces = read_provinces(session)
+    unit_ids = list_province_unit_ids(session, provinces, province_id)
+    if office not in {str(one) for one in list_assignable_offices(provinces[province_id], unit_ids)}:
+        raise OfficeUnknown(office=office)
+
+
+def _require_eligible_substitute(session: Session, absent: Person, request: EnterAbsence, at: datetime) -> Person:
+    row = session.get(AccountRow, request.substitute)
+    substitute = _load_person(session, row) if row else None
+    if substitute is None or not substitute.may_stand_in_for(absent, at):
+        raise SubstituteUnfit()
+    if substitute.is_absent_during(*request.compute_period(at)):
+        raise SubstituteAway(name=substitute.name)
+    return substitute
+
+
+def _load_person(session: Session, row: AccountRow) -> Person:
+    (person,) = _load_people(session, [row])
+    return person
+
+
+def _load_people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
+    """Read people with all their offices, in a fixed number of queries."""
+    accounts = list(rows)
+    ids = [row.id for row in accounts]
+    held: dict[str, list[Appointment]] = {account_id: [] for account_id in ids}
+    found = session.scalars(
+        select(AppointmentRow)
+        .where(AppointmentRow.account_id.in_(ids))
+        .order_by(AppointmentRow.valid_from, AppointmentRow.role, AppointmentRow.scope_id)
+    )
+    for one in found:
+        held[one.account_id].append(from_row(one, Appointment))
+    stand_ins: dict[str, list[Substitute]] = {account_id: [] for account_id in ids}
+    for one in session.scalars(select(AppointmentRow).where(AppointmentRow.in_place_of.in_(ids))):
+        substitute = Substitute(one.account_id, from_row(one, Appointment))
+        stand_ins[one.in_place_of].append(substitute)
+    provinces, province_by_scope = read_provinces(session), _map_scopes_to_provinces(session)
+    chains = select(ChainRow.chain, ChainRow.length).where(ChainRow.chain.in_([account_chain_id(one) for one in ids]))
+    lengths, now = dict(session.execute(chains).all()), datetime.now(UTC)
+    return [
+        Person(
+            id=row.id,
+            login=row.login,
+            name=row.name,
+            province_id=_find_account_province_id(provinces, province_by_scope, held[row.id]),
+            stage=PersonStage.AT_WORK if row.is_active_at(now) else PersonStage.GONE,
+            stage_since=held[row.id][0].valid_from if held[row.id] else datetime.min.replace(tzinfo=UTC),
+            offices=tuple(held[row.id]),
+            stand_ins=tuple(stand_ins[row.id]),
+            has_password=not row.password_hash.startswith(UNUSABLE_HASH_PREFIX),
+            closes_at=row.closes_at,
+            revision=lengths.get(account_chain_id(row.id), 0),
+        )
+        for row in accounts
+    ]
+
+
+def _map_scopes_to_provinces(session: Session) -> Mapping[str, str]:
+    units = dict(session.execute(select(UnitRow.id, UnitRow.province_id)).all())
+    blocs = dict(session.execute(select(BlocRow.id, BlocRow.province_id)).all())
+    central_scopes = {body: one.id for one in read_provinces(session).values() for body in one.province_level_scope_ids}
+    return {**units, **blocs, **central_scopes}
+
+
+def _find_account_province_id(
+    provinces: Mapping[str, Province], province_by_scope: Mapping[str, str], appointments: Iterable[Appointment]
+) -> str:
+    """Find the province that administers an account. Empty unless there is exactly one."""
+    found = {
+        resolve_current_province_id(provinces, province_by_scope.get(extract_bloc_id(one.scope_id), ""))
+        for one in appointments
+    }
+    return found.pop() if len(found) == 1 else ""

@@ -1,0 +1,316 @@
+"""The audit log: append entries to hash chains and read them. Also writes tasks and notices."""
+
+import secrets
+from collections.abc import Hashable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from functools import lru_cache
+from typing import cast
+
+from sqlalchemy import Executable, Table, bindparam, delete, insert, literal, select, update
+from sqlalchemy.dialects import postgresql, sqlite
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.parent_notices import make_parent_acted_notice
+from suyton.adapters.persistence.audit.state_hashes import compute_state_hashes
+from suyton.adapters.persistence.audit.substitute_notices import make_substitute_acted_notice
+from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row
+from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
+from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow, NoticeRow, TaskRow
+from suyton.adapters.persistence.tables.base import Base
+from suyton.adapters.persistence.tables.documents import DocumentUseRow
+from suyton.domain.audit import (
+    GENESIS_HASH,
+    INPUT_HASH_FACT,
+    Entry,
+    Receipt,
+    SealedEntry,
+    compute_entry_hash,
+    with_personal_data_hash,
+)
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import IdempotencyKeyReused
+from suyton.domain.procedure import Act
+from suyton.domain.task import Task
+from suyton.ports import Notice
+
+
+@dataclass(frozen=True)
+class AuditFilterKeys:
+    """The unit, bloc and award that an audit entry can be filtered by. Not part of its hash."""
+
+    unit_id: str | None = None
+    bloc_id: str | None = None
+    award_id: str | None = None
+
+
+NO_FILTER_KEYS = AuditFilterKeys()
+
+SALT_BYTES = 16
+
+
+@dataclass(frozen=True)
+class ChainHead:
+    """The length and last hash of a chain, as read under its row lock."""
+
+    chain: str
+    length: int
+    hash: str
+
+
+# Built once: building a statement costs more than running it.
+_FIND_HEAD = select(ChainRow).where(ChainRow.chain == bindparam("chain")).with_for_update()
+_CHAINS = cast(Table, ChainRow.__table__)
+_LOCK_HEAD = select(_CHAINS).where(_CHAINS.c.chain == bindparam("chain")).with_for_update()
+_LOCK_HEADS = (
+    select(_CHAINS.c.chain)
+    .where(_CHAINS.c.chain.in_(bindparam("chains", expanding=True)))
+    .order_by(_CHAINS.c.chain)
+    .with_for_update()
+)
+_FIND_ENTRY = select(EntryRow).where(EntryRow.chain == bindparam("chain"), EntryRow.key == bindparam("key"))
+_INSERT_ENTRY = insert(cast(Table, EntryRow.__table__))
+_MOVE_HEAD = update(_CHAINS).where(_CHAINS.c.chain == bindparam("of_chain"))
+
+
+def insert_if_absent(session: Session, row_kind: type[Base], **values: object) -> bool:
+    """Insert a row and return True, unless its key is taken. On PostgreSQL this also locks the key."""
+    statement = _build_insert_if_absent(session.get_bind().dialect.name, row_kind)
+    return session.connection().execute(statement, values).first() is not None
+
+
+def insert_missing_rows(session: Session, row_kind: type[Base], rows: Sequence[Mapping[str, object]]) -> int:
+    """Insert, in one statement, the rows whose keys are free, and return their number."""
+    if not rows:
+        return 0
+    statement = _build_insert_if_absent(session.get_bind().dialect.name, row_kind)
+    return len(session.connection().execute(statement, rows).all())
+
+
+@lru_cache
+def _build_insert_if_absent(dialect: str, row_kind: Hashable) -> Executable:
+    build = sqlite.insert if dialect == "sqlite" else postgresql.insert
+    table = cast(type[Base], row_kind).__table__
+    # RETURNING shows whether a row was inserted; no row count is available for inserts.
+    return build(cast(Table, table)).on_conflict_do_nothing().returning(literal(1))
+
+
+def lock_audit_chain(session: Session, chain: str) -> ChainRow:
+    """Lock a chain's head until the transaction ends and return it, creating it if needed."""
+    head = session.scalars(_FIND_HEAD, {"chain": chain}).one_or_none()
+    if head is not None:
+        return head
+    insert_if_absent(session, ChainRow, chain=chain, length=0, hash=GENESIS_HASH)
+    return session.scalars(_FIND_HEAD, {"chain": chain}).one()
+
+
+def lock_chain_head(session: Session, chain: str) -> ChainHead:
+    """Lock or create a chain's head, and return plain values instead of an ORM row."""
+    while (head := session.connection().execute(_LOCK_HEAD, {"chain": chain}).first()) is None:
+        if insert_if_absent(session, ChainRow, chain=chain, length=0, hash=GENESIS_HASH):
+            return ChainHead(chain, 0, GENESIS_HASH)
+    return ChainHead(head.chain, head.length, head.hash)
+
+
+def lock_audit_chains(session: Session, chains: Sequence[str]) -> None:
+    """Lock those of the chains that exist, always in the same order so that nobody deadlocks."""
+    session.connection().execute(_LOCK_HEADS, {"chains": chains}).all()
+
+
+def lock_chain_heads(session: Session, chains: Sequence[str]) -> dict[str, ChainHead]:
+    """Lock or create the heads of many chains, in two statements."""
+    new_heads = [{"chain": chain, "length": 0, "hash": GENESIS_HASH} for chain in sorted(chains)]
+    insert_missing_rows(session, ChainRow, new_heads)
+    heads = session.connection().execute(_LOCK_HEADS.add_columns(_CHAINS.c.length, _CHAINS.c.hash), {"chains": chains})
+    return {head.chain: ChainHead(*head) for head in heads}
+
+
+def append_entry_to_each_chain(
+    session: Session, heads: Mapping[str, ChainHead], entries: Sequence[tuple[Entry, AuditFilterKeys]]
+) -> None:
+    """Append one entry of the process, without attachments, to each of many locked chains."""
+    if not entries:
+        return
+    hashes = compute_state_hashes(session, heads)
+    rows, moved = [], []
+    for entry, filter_keys in entries:
+        chained = _link_entry_to_chain(heads[entry.chain], replace(entry, state_sum=hashes.get(entry.chain, "")))
+        rows.append(_build_entry_columns(chained, filter_keys))
+        moved.append({"of_chain": entry.chain, "length": chained.sequence, "hash": chained.hash})
+    session.connection().execute(_INSERT_ENTRY, rows)
+    session.connection().execute(_MOVE_HEAD, moved)
+
+
+def append_audit_entry(session: Session, head: ChainRow, entry: Entry, filter_keys: AuditFilterKeys) -> Receipt:
+    """Append an audit entry to a locked chain, with the hash of its subject's stored state."""
+    hashes = compute_state_hashes(session, [entry.chain])
+    entry = replace(entry, state_sum=hashes.get(entry.chain, ""))
+    chained = _link_entry_to_chain(ChainHead(head.chain, head.length, head.hash), entry)
+    session.connection().execute(_INSERT_ENTRY, _build_entry_columns(chained, filter_keys))
+    _record_files_and_notify_represented(session, entry)
+    head.length, head.hash = chained.sequence, chained.hash
+    return build_receipt(chained)
+
+
+def append_entry_after_head(
+    session: Session, head: ChainHead, entry: Entry, filter_keys: AuditFilterKeys
+) -> SealedEntry:
+    """Append an audit entry without computing its ``state_sum``, which must be set."""
+    chained = _link_entry_to_chain(head, entry)
+    connection = session.connection()
+    connection.execute(_INSERT_ENTRY, _build_entry_columns(chained, filter_keys))
+    _record_files_and_notify_represented(session, entry)
+    moved = {"of_chain": head.chain, "length": chained.sequence, "hash": chained.hash}
+    connection.execute(_MOVE_HEAD, moved)
+    return chained
+
+
+def _record_files_and_notify_represented(session: Session, entry: Entry) -> None:
+    """Record the entry's files, and notify the absent person or the unit under a parent for whom it was made."""
+    record_document_uses(session, entry.chain, entry.attachments)
+    if notice := make_substitute_acted_notice(entry):
+        insert_notice(session, notice)
+    if entry.author.inherited_from:
+        insert_notice(session, make_parent_acted_notice(read_unit_histories(session), entry))
+
+
+def record_document_uses(session: Session, chain: str, documents: Iterable[DocumentReference]) -> None:
+    """Record that ``chain`` refers to these files, so that its readers may download them."""
+    rows = [{"sha256": document.sha256, "chain": chain} for document in documents]
+    insert_missing_rows(session, DocumentUseRow, rows)
+
+
+def _link_entry_to_chain(head: ChainHead, entry: Entry) -> SealedEntry:
+    sequence = head.length + 1
+    entry = with_personal_data_hash(entry, secrets.token_hex(SALT_BYTES))
+    return SealedEntry(sequence, head.hash, compute_entry_hash(head.hash, sequence, entry), entry)
+
+
+def _build_entry_columns(chained: SealedEntry, filter_keys: AuditFilterKeys) -> dict[str, object]:
+    entry = chained.entry
+    return dataclass_to_columns(entry, EntryRow) | {
+        "facts": dict(entry.facts),
+        "sequence": chained.sequence,
+        "previous_hash": chained.previous_hash,
+        "hash": chained.hash,
+        "noun": entry.chain.partition(":")[0],
+        "unit_id": filter_keys.unit_id,
+        "bloc_id": filter_keys.bloc_id,
+        "award_id": filter_keys.award_id,
+    }
+
+
+def insert_notice(session: Session, notice: Notice) -> None:
+    """Insert a notice unless its key exists."""
+    insert_notices(session, (notice,))
+
+
+def insert_notices(session: Session, notices: Iterable[Notice]) -> None:
+    """Insert, in one statement, the notices whose keys do not exist yet."""
+    rows = [dataclass_to_columns(one, NoticeRow) | {"facts": dict(one.facts)} for one in notices]
+    insert_missing_rows(session, NoticeRow, rows)
+
+
+def find_receipt(session: Session, entry: Entry) -> Receipt | None:
+    """Return the act's receipt if it is logged; raise IdempotencyKeyReused if its key has other content."""
+    content_hash = entry.facts.get(INPUT_HASH_FACT, "")
+    return _find_receipt_or_reject_reuse(session, entry.chain, entry.key, (entry.tag, entry.account_id), content_hash)
+
+
+def find_receipt_by_key(session: Session, chain: str, tag: str, act: Act, older_hash: str = "") -> Receipt | None:
+    """Return the receipt of the act logged under this idempotency key, when its entry cannot be rebuilt.
+
+    ``older_hash`` is the hash that an earlier version computed for the same input.
+    """
+    return _find_receipt_or_reject_reuse(session, chain, act.key, (tag, act.actor.account_id), act.asked, older_hash)
+
+
+def _find_receipt_or_reject_reuse(
+    session: Session, chain: str, key: str, tag_and_account: tuple[str, str], *input_hashes: str
+) -> Receipt | None:
+    found = find_entry_by_key(session, chain, key)
+    if found is None:
+        return None
+    receipt = build_receipt(found)
+    if (found.entry.tag, found.entry.account_id) != tag_and_account or receipt.asked not in {"", *input_hashes}:
+        raise IdempotencyKeyReused(key=key, chain=chain, at=receipt.at.isoformat())
+    return receipt
+
+
+def find_entry_by_key(session: Session, chain: str, key: str) -> SealedEntry | None:
+    row = session.scalars(_FIND_ENTRY, {"chain": chain, "key": key}).one_or_none()
+    return None if row is None else chained_entry_from_row(row)
+
+
+def read_chain_entries(session: Session, *chains: str) -> Iterable[SealedEntry]:
+    """Read the audit entries of these chains, chain by chain and in sequence."""
+    rows = session.scalars(
+        select(EntryRow).where(EntryRow.chain.in_(chains)).order_by(EntryRow.chain, EntryRow.sequence)
+    )
+    return (chained_entry_from_row(row) for row in rows)
+
+
+def chained_entry_from_row(row: EntryRow) -> SealedEntry:
+    entry = from_row(row, Entry)
+    return SealedEntry(row.sequence, row.previous_hash, row.hash, entry)
+
+
+def build_receipt(chained: SealedEntry) -> Receipt:
+    entry = chained.entry
+    return Receipt(
+        chain=entry.chain,
+        sequence=chained.sequence,
+        key=entry.key,
+        tag=entry.tag,
+        at=entry.at,
+        stage=entry.stage_to,
+        hash=chained.hash,
+        asked=entry.facts.get(INPUT_HASH_FACT, ""),
+    )
+
+
+_TASKS = cast(Table, TaskRow.__table__)
+_FIND_TASKS = select(_TASKS).where(_TASKS.c.subject == bindparam("subject"))
+_INSERT_TASK = insert(_TASKS)
+_UPDATE_TASK = update(_TASKS).where(_TASKS.c.id == bindparam("task"))
+_DELETE_TASK = delete(_TASKS).where(_TASKS.c.id == bindparam("task"))
+_DELETE_USER_TASK = delete(TaskRow).where(
+    TaskRow.subject == bindparam("subject"),
+    TaskRow.scope_id == bindparam("scope"),
+    TaskRow.account_id == bindparam("account"),
+)
+
+
+def replace_tasks(session: Session, subject: str, tasks: Iterable[Task]) -> None:
+    """Replace all tasks of ``subject``. An existing task keeps its ``since``, so its age is not reset."""
+    stored = session.execute(_FIND_TASKS, {"subject": subject})
+    rows = {(row.act, row.role, row.scope_id, row.account_id): row for row in stored}
+    new, moved = [], []
+    for task in tasks:
+        row = rows.pop((task.act, task.role, task.scope_id, task.account_id), None)
+        if row is None:
+            new.append(task)
+        elif (row.until, row.title) != (task.until, task.title):
+            moved.append({"task": row.id, "until": task.until, "title": task.title})
+    done = [{"task": row.id} for row in rows.values()]
+    # Insert first: otherwise SQLite would reuse the ids of the deleted tasks.
+    insert_tasks(session, new)
+    for statement, values in ((_UPDATE_TASK, moved), (_DELETE_TASK, done)):
+        if values:
+            session.connection().execute(statement, values)
+
+
+def insert_tasks(session: Session, tasks: Iterable[Task]) -> None:
+    """Insert tasks that are known not to exist yet."""
+    if rows := [dataclass_to_columns(task, TaskRow) for task in tasks]:
+        session.connection().execute(_INSERT_TASK, rows)
+
+
+def set_task_deadlines(session: Session, subject: str, until: datetime) -> None:
+    for row in session.scalars(select(TaskRow).where(TaskRow.subject == subject)):
+        row.until = until
+
+
+def delete_user_task(session: Session, subject: str, scope_id: str, account_id: str) -> None:
+    person = {"subject": subject, "scope": scope_id, "account": account_id}
+    session.connection().execute(_DELETE_USER_TASK, person)

@@ -1,0 +1,1 @@
+"""Writes nominations, rounds, sittings and decisions, with their votes, scores and files."""

@@ -1,0 +1,338 @@
+"""Reads how much of each allowance the cases use, and checks an act against that in the act's transaction."""
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from functools import cached_property
+from typing import Any, NamedTuple
+
+from sqlalchemy import ColumnElement, and_, func, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
+from suyton.adapters.persistence.records.record_links import lock_people, map_person_ids
+from suyton.adapters.persistence.records.subject_files import find_copied_honour_ids
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.bodies import MovementRow, ProvinceRow, UnitRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, ReservationRow, RoundRow
+from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.authority import Role
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.errors import AllowanceBelowUse
+from suyton.domain.movement.movement import Movement
+from suyton.domain.nomination import allowance_use
+from suyton.domain.nomination.allowance_use import (
+    DECIDED_STAGES,
+    HOLDING_STAGES,
+    LIVE_STAGES,
+    AllowanceUse,
+    Excess,
+    PlaceClaim,
+    Pool,
+)
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Step
+from suyton.domain.record.award_names import find_award_id, index_awards_by_name
+from suyton.domain.record.fact_acts import FactStanding
+from suyton.domain.record.record import FactKind
+from suyton.domain.rules.allowance import (
+    Allowance,
+    Milestone,
+    ShareBase,
+    select_allowances_for_bloc,
+    select_allowances_for_unit,
+)
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.text.office_phrases import is_head_of_unit
+from suyton.domain.units.organisation import UnitHistories
+
+_CLAIM_COLUMNS: dict[str, Any] = {
+    name: getattr(NominationRow, name) if hasattr(NominationRow, name) else NominationRow.state[name].as_string()
+    for name in PlaceClaim.__dataclass_fields__
+}
+
+
+def _match_movement(movement_id: str) -> ColumnElement[bool]:
+    return and_(NominationRow.kind == CommendationKind.MOVEMENT, _CLAIM_COLUMNS["achievement_id"] == movement_id)
+
+
+class _OutsideAward(NamedTuple):
+    subject_id: str
+    subject_kind: SubjectKind
+    kind: CommendationKind
+    standing: FactStanding
+    recorded_at: datetime
+
+
+class AllowanceReader:
+    """Reads allowances and their use within one transaction.
+
+    ``pending`` cases count as if they were stored, and take their places in the given order. With ``at_most``, a share
+    of nominees has the largest size that it can ever have had, and an award without a case takes no place from a case
+    that was decided before it was put on record.
+    """
+
+    def __init__(self, session: Session, pending: Iterable[Nomination] = (), *, at_most: bool = False) -> None:
+        self._session = session
+        self._pending = {one.id: PlaceClaim.from_nomination(one) for one in pending}
+        self._at_most = at_most
+        self._uses: dict[Pool, AllowanceUse] = {}
+        self._outside: dict[Pool, list[datetime]] = {}
+        self._movements: dict[str, Movement | None] = {}
+        self._rulebooks: dict[tuple[str, str], Rulebook | None] = {}
+
+    def list_pools(self, claim: PlaceClaim) -> list[Pool]:
+        """List the pools in which a case needs a place, by its own rules and by its movement's."""
+        movement = self._find_movement(claim.movement_id)
+        of_movement = tuple(one for one in (movement.allowances if movement else ()) if one.award_id == claim.award_id)
+        found: list[Allowance] = []
+        for source in (self._list_rule_allowances(claim), of_movement):
+            names_kinds = any(one.unit_kind for one in source)
+            kind = self._kinds_by_unit_id.get(claim.unit_id) if names_kinds else None
+            found += select_allowances_for_unit(select_allowances_for_bloc(source, claim.bloc_id), claim.unit_id, kind)
+        return [pool for one in found if (pool := allowance_use.find_pool(one, claim))]
+
+    def list_uses(self, case: Nomination) -> list[AllowanceUse]:
+        return [self.read_use(pool) for pool in self.list_pools(PlaceClaim.from_nomination(case))]
+
+    def read_use(self, pool: Pool) -> AllowanceUse:
+        if pool not in self._uses:
+            stored = {one.id: one for one in self._read_claims(*self._match_pool(pool))}
+            awards = {pool.allowance.award_id, pool.allowance.of_award}
+            claims = {key: one for key, one in (stored | self._pending).items() if one.award_id in awards}
+            in_scope = [*filter(pool.includes, claims.values())]
+            size = pool.allowance.compute_size(self._count_base(pool, in_scope))
+            outside = len(self._list_places_taken_outside(pool))
+            holders = {key for key, one in claims.items() if pool.is_held_by(one)}
+            earlier = [key for key, one in stored.items() if key in holders and pool.is_held_by(one)]
+            if outside + len(holders) > size:
+                earlier = self._sort_by_time_of_taking(earlier, pool.allowance.milestone)
+            later = [key for key in self._pending if key in holders]
+            self._uses[pool] = AllowanceUse(pool, size, tuple(dict.fromkeys((*earlier, *later))), outside)
+        return self._uses[pool]
+
+    def list_excesses(self, *where: ColumnElement[bool], only_binding: bool = False) -> Iterator[Excess]:
+        """Yield each matching case that is over one of its allowances, once for each."""
+        found = [
+            (claim.id, use)
+            for claim in self._read_claims(NominationRow.stage.in_(LIVE_STAGES), *where)
+            for pool in self.list_pools(claim)
+            if pool.allowance.is_binding or not only_binding
+            for use in [self.read_use(pool)]
+            if claim.id in use.excess_ids
+        ]
+        query = select(NominationRow.state).where(NominationRow.id.in_({case_id for case_id, _ in found}))
+        cases = {case.id: case for case in self._session.scalars(query)} if found else {}
+        excesses = (Excess(cases[case_id], use) for case_id, use in found)
+        return filter(self._was_excess_when_decided, excesses) if self._at_most else excesses
+
+    def _was_excess_when_decided(self, excess: Excess) -> bool:
+        case, use = excess.case, excess.use
+        is_granted = case.stage is not NominationStage.IN_SIGNING
+        earlier = sum(is_granted and at < case.stage_since for at in self._list_places_taken_outside(use.pool))
+        return case.id in replace(use, taken_outside=earlier).excess_ids
+
+    @cached_property
+    def _person_ids(self) -> dict[str, str]:
+        """Map the id of each linked record to that of its person."""
+        links = select(SubjectRow.id, SubjectRow.earlier_id).where(SubjectRow.earlier_id > "")
+        return map_person_ids(self._session, (id_ for link in self._session.execute(links) for id_ in link))
+
+    @cached_property
+    def _kinds_by_unit_id(self) -> dict[str, Any]:
+        return dict(self._session.execute(select(UnitRow.id, UnitRow.kind)).all())
+
+    def _list_rule_allowances(self, claim: PlaceClaim) -> tuple[Allowance, ...]:
+        key = claim.pack_id, claim.pack_sha256
+        if key not in self._rulebooks:
+            self._rulebooks[key] = find_archived_rulebook(self._session, *key)
+        rules = rulebook.awards if (rulebook := self._rulebooks[key]) else ()
+        return next((rule.list_allowances() for rule in rules if rule.id == claim.award_id), ())
+
+    def _find_movement(self, movement_id: str) -> Movement | None:
+        if movement_id and movement_id not in self._movements:
+            self._movements[movement_id] = self._session.scalar(select(MovementRow.state).filter_by(id=movement_id))
+        return self._movements.get(movement_id)
+
+    def _read_claims(self, *where: ColumnElement[bool]) -> Iterator[PlaceClaim]:
+        for row in self._session.execute(
+            select(*_CLAIM_COLUMNS.values()).where(*where).order_by(NominationRow.id)
+        ).all():
+            claim = PlaceClaim(*row)
+            yield replace(claim, returned_from=NominationStage(claim.returned_from)) if claim.returned_from else claim
+
+    @staticmethod
+    def _match_pool(pool: Pool) -> Iterator[ColumnElement[bool]]:
+        yield NominationRow.award_id.in_({pool.allowance.award_id, pool.allowance.of_award})
+        for name in ("year", "unit_id", "round_id", "sitting_id"):
+            if value := getattr(pool, name):
+                yield _CLAIM_COLUMNS[name] == value
+        if pool.movement_id:
+            yield _match_movement(pool.movement_id)
+
+    def _read_outside_awards(self, pool: Pool, *award_ids: str) -> list[_OutsideAward]:
+        """List these awards of the pool's year that are on record without a case, such as by an import, each once."""
+        if not pool.counts_outside_awards:
+            return []
+        rules = [rule for rulebook in self._rulebooks.values() if rulebook for rule in rulebook.awards]
+        standings = {FactStanding.CONFIRMED, FactStanding.STRUCK} if self._at_most else {FactStanding.CONFIRMED}
+        standing_body = select(ProvinceRow.standing_body_id).filter_by(id=pool.province_id).scalar_subquery()
+        where = [
+            SubjectRow.unit_id == pool.unit_id if pool.unit_id else SubjectRow.standing_body_id == standing_body,
+            FactRow.year == pool.year,
+            FactRow.kind == FactKind.HONOUR,
+            FactRow.standing.in_(standings),
+        ]
+        award = FactRow.content["award_id"].as_string()
+        honours = select(SubjectRow, FactRow).join(FactRow, FactRow.subject_id == SubjectRow.id).where(*where)
+        on_record = self._session.scalars(honours.with_only_columns(award, maintain_column_froms=True).distinct()).all()
+        index = index_awards_by_name(rules) if on_record else {}
+        wanted = {name: id_ for name in on_record if (id_ := find_award_id(name, index)) in award_ids}
+        if not wanted:
+            return []
+        copy_ids = find_copied_honour_ids(self._session, *where, award.in_(wanted))
+        of_units = {rule.id for rule in rules if rule.is_decided_by_unit}
+        return [
+            _OutsideAward(
+                record.id, record.kind, CommendationKind(fact.content["kind"]), fact.standing, fact.declared_at
+            )
+            for record, fact in self._session.execute(honours.where(award.in_(wanted)))
+            if fact.id not in copy_ids and not fact.content.get("cancelled")
+            if wanted[fact.content["award_id"]] not in of_units or self._is_units_own(record.unit_id, fact.content)
+        ]
+
+    def _is_units_own(self, unit_id: str, honour: Mapping[str, Any]) -> bool:
+        """Return whether a unit gave this award itself. A trade union or a ward gives awards of the same name."""
+        body = honour.get("decided_by")
+        return not body or (
+            unit_id in self._units.by_id and is_head_of_unit(body, self._units.by_id[unit_id].all_names)
+        )
+
+    @cached_property
+    def _units(self) -> UnitHistories:
+        return read_unit_histories(self._session)
+
+    def _list_places_taken_outside(self, pool: Pool) -> list[datetime]:
+        """List when each award without a case was put on record. None counts where a ground is excepted."""
+        rule = pool.allowance
+        if pool not in self._outside:
+            awards = [] if rule.except_ground else self._read_outside_awards(pool, rule.award_id)
+            counted = (one for one in awards if rule.counts(one.kind, one.subject_kind, ""))
+            self._outside[pool] = [one.recorded_at for one in counted if one.standing is FactStanding.CONFIRMED]
+        return self._outside[pool]
+
+    def _count_base(self, pool: Pool, claims: Collection[PlaceClaim]) -> int:
+        movement = self._find_movement(pool.movement_id)
+        match pool.allowance.share_of:
+            case ShareBase.AWARD_NOMINEES:
+                outside = self._read_outside_awards(pool, pool.allowance.award_id, pool.allowance.of_award)
+                ids = {one.subject_id for one in outside}
+                # A join may have made two nominees one since a case took its place.
+                people = {} if self._at_most else self._person_ids
+                return allowance_use.count_award_nominees(pool.allowance, claims, ids, people, at_most=self._at_most)
+            case ShareBase.BLOC_MEMBERS:
+                return len(self._session.scalars(select(RoundRow.state).filter_by(id=pool.round_id)).one().scores)
+            case ShareBase.MOVEMENT_UNITS if movement:
+                return len(movement.registrations)
+            case ShareBase.MOVEMENT_PEOPLE if movement:
+                return sum(movement.headcounts.values())
+        return 0
+
+    def _sort_by_time_of_taking(self, ids: Sequence[str], milestone: Milestone) -> list[str]:
+        """Sort cases by the audit entry with which each last took its place.
+
+        Awards that were granted without a reason come first, since they cannot give their places back.
+        """
+        stages = HOLDING_STAGES[milestone]
+        takings = select(EntryRow.chain, func.max(EntryRow.id)).where(
+            EntryRow.chain.in_([f"nomination:{one}" for one in ids]),
+            EntryRow.stage_from.not_in(stages),
+            EntryRow.stage_to.in_(stages - {NominationStage.RETURNED}),
+        )
+        taken_at = dict(self._session.execute(takings.group_by(EntryRow.chain)).all())
+        issued = select(ReservationRow.nomination_id).where(
+            ReservationRow.holder == "decision:" + DecisionRow.id, DecisionRow.stage == DecisionStage.ISSUED
+        )
+        is_granted = NominationRow.stage.in_(DECIDED_STAGES - {NominationStage.IN_SIGNING}) | NominationRow.id.in_(
+            issued
+        )
+        has_no_reason = NominationRow.state["allowance_reason", "text"].as_string().is_(None)
+        granted = select(NominationRow.id).where(NominationRow.id.in_(ids), is_granted, has_no_reason)
+        granted_ids = set(self._session.scalars(granted))
+        return sorted(ids, key=lambda one: (one not in granted_ids, taken_at.get(f"nomination:{one}", 0)))
+
+
+def list_uses_to_check(session: Session, before: Nomination | None, step: Step[Nomination]) -> list[AllowanceUse]:
+    """List the allowances in which a user's act needs a place. A vote's result is never refused."""
+    if step.entry.role == Role.PROCESS or step.state.stage not in LIVE_STAGES:
+        return []
+    reader = AllowanceReader(session, [step.state])
+    pools = reader.list_pools(PlaceClaim.from_nomination(step.state))
+    if checked := list(allowance_use.list_pools_to_check(before, step, pools)):
+        lock_people(session)
+    return list(map(reader.read_use, checked))
+
+
+def list_uses_if_decided(session: Session, cases: Collection[Nomination]) -> dict[str, list[AllowanceUse]]:
+    """Map each case's id to the use of its binding allowances, if all these cases had their award."""
+    reader = AllowanceReader(session, [replace(one, stage=NominationStage.AWARDED) for one in cases])
+    pools = {case.id: reader.list_pools(PlaceClaim.from_nomination(case)) for case in cases}
+    return {id_: [reader.read_use(one) for one in own if one.allowance.is_binding] for id_, own in pools.items()}
+
+
+def list_unjustified_excesses(session: Session, *where: ColumnElement[bool]) -> Iterator[Excess]:
+    """Yield the decided cases that are over a binding allowance without a reason, even by its largest size."""
+    reader = AllowanceReader(session, at_most=True)
+    found = reader.list_excesses(NominationRow.stage.in_(DECIDED_STAGES), *where, only_binding=True)
+    return (one for one in found if one.case.allowance_reason is None and one.case.destroyed_at is None)
+
+
+def save_movement_within_allowances(session: Session, movement: Movement) -> None:
+    """Store a movement; raise AllowanceBelowUse if that puts a decided case over an allowance."""
+    known = {one.case.id for one in list_unjustified_excesses(session, _match_movement(movement.id))}
+    session.merge(MovementRow(state=movement))
+    session.flush()
+    for excess in list_unjustified_excesses(session, _match_movement(movement.id)):
+        if excess.case.id not in known:
+            raise AllowanceBelowUse(used=excess.use.used, size=excess.use.size)
+
+
+class AllowanceQueries(Queries):
+    def list_uses(self, cases: Sequence[Nomination], *, are_pending: bool = False) -> dict[str, list[AllowanceUse]]:
+        """Map each case's id to the use of its allowances. Pending cases count as if stored, in this order."""
+        with self._transactions.open_read_session() as session:
+            reader = AllowanceReader(session, cases if are_pending else ())
+            return {case.id: reader.list_uses(case) for case in cases}
+
+    def check_proposal(self, step: Step[Nomination]) -> None:
+        """Raise as recording the proposal would now."""
+        uses = {one.pool: one for one in self.list_uses([step.state], are_pending=True)[step.state.id]}
+        checked = allowance_use.list_pools_to_check(None, step, list(uses))
+        allowance_use.check_within_allowances(step.state, (uses[pool] for pool in checked))
+
+    def list_cases_over_allowance(self, year: int) -> list[Excess]:
+        """List the live and awarded cases of a year that are over an allowance, with or without a reason."""
+        with self._transactions.open_read_session() as session:
+            return list(AllowanceReader(session).list_excesses(NominationRow.year == year))
+
+    def count_places_for_council(self, agenda: Sequence[Nomination]) -> dict[str, int]:
+        """Count, by award, the most items that a council may recommend under refusing allowances.
+
+        An award is left out if one of its items is not limited. An allowance that only some items share is checked
+        again when the decision is drafted.
+        """
+        tightest: dict[str, set[AllowanceUse | None]] = {}
+        for case, uses in zip(agenda, self.list_uses(agenda).values(), strict=True):
+            limits = (one for one in uses if one.pool.allowance.is_quota_at(Milestone.RECOMMENDATION))
+            tightest.setdefault(case.award_id, set()).add(
+                min(limits, key=lambda one: one.size - one.used, default=None)
+            )
+        return {
+            award_id: sum(max(one.size - one.used, 0) for one in uses if one)
+            for award_id, uses in tightest.items()
+            if None not in uses
+        }

@@ -1,0 +1,82 @@
+"""Stores which officer works on a dossier, with its audit entry and notices in one transaction."""
+
+from collections.abc import Collection, Iterator
+from datetime import datetime
+
+from sqlalchemy import delete, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import (
+    NO_FILTER_KEYS,
+    append_audit_entry,
+    find_receipt_by_key,
+    insert_notices,
+    lock_audit_chain,
+)
+from suyton.adapters.persistence.queries.casework_filters import (
+    build_serving_officer_filter,
+    select_assigned_nomination_ids,
+)
+from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow
+from suyton.adapters.persistence.tables.cases import CaseworkRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.audit import Entry, Receipt
+from suyton.domain.authority import Actor, Role
+from suyton.domain.nomination import casework
+from suyton.domain.nomination.casework import CaseOfficer
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.procedure import Act
+from suyton.ports import Notice
+
+
+class Casework(Queries):
+    def find_officers(self, nomination_ids: Collection[str], at: datetime) -> dict[str, CaseOfficer]:
+        """Map these nominations to their officers; unassigned ones are left out."""
+        with self._transactions.open_read_session() as session:
+            return _read_officers(session, nomination_ids, at)
+
+    def list_officer_ids(self, office_ids: Collection[str], at: datetime) -> tuple[str, ...]:
+        """List the accounts that serve in these standing bodies."""
+        query = select(AppointmentRow.account_id).where(AppointmentRow.scope_id.in_(office_ids))
+        return self._list_values(query.where(*build_serving_officer_filter(at)).distinct())
+
+    def set_officer(self, case: Nomination, officer: Actor | None, instead_of: str, act: Act) -> Receipt:
+        """Give the dossier to an officer, or to nobody. A repeated idempotency key gets the same receipt."""
+        chain, tag = casework.build_casework_chain(case.id), casework.ASSIGNED_TAG if officer else casework.RELEASED_TAG
+        with self._transactions.open_write_session() as session:
+            head = lock_audit_chain(session, chain)
+            if receipt := find_receipt_by_key(session, chain, tag, act):
+                return receipt
+            current = _read_officers(session, [case.id], act.at).get(case.id)
+            entry = casework.build_casework_entry(case, current, officer, instead_of, act)
+            session.execute(delete(CaseworkRow).filter_by(id=case.id))
+            if officer:
+                # After a merger of provinces, the officer's own standing body (listed first) is not the case's.
+                office_id = officer.scopes(Role.STANDING_OFFICER, act.at)[0]
+                session.add(CaseworkRow(id=case.id, officer_id=officer.account_id, office_id=office_id, since=act.at))
+            insert_notices(session, build_casework_notices(case, entry))
+            return append_audit_entry(session, head, entry, NO_FILTER_KEYS)
+
+
+def _read_officers(session: Session, nomination_ids: Collection[str], at: datetime) -> dict[str, CaseOfficer]:
+    query = select_assigned_nomination_ids(at).where(CaseworkRow.id.in_(nomination_ids))
+    named = query.join(AccountRow, AccountRow.id == CaseworkRow.officer_id)
+    rows = session.execute(named.add_columns(AccountRow.id, AccountRow.name, CaseworkRow.since)).all()
+    if not rows:
+        return {}
+    standing_in = select(AppointmentRow.in_place_of, AppointmentRow.account_id).where(AppointmentRow.in_place_of != "")
+    pairs = session.execute(standing_in.where(*build_serving_officer_filter(at))).all()
+    return {
+        id_: CaseOfficer(officer_id, name, since, tuple(one for absent, one in pairs if absent == officer_id))
+        for id_, officer_id, name, since in rows
+    }
+
+
+def build_casework_notices(case: Nomination, entry: Entry) -> Iterator[Notice]:
+    """Yield notices to whoever gets the dossier and whoever loses it, unless they did it themselves."""
+    after, before = entry.facts.get("officer"), entry.facts.get("officer_before")
+    facts = {"by": entry.account_name, "unit": case.title, "award": case.award_id}
+    for code, account_id in (("dossier_given", after), ("dossier_taken_away", before)):
+        if account_id and account_id != entry.account_id and after != before:
+            key = f"{entry.chain}:{entry.key}:{code}"
+            yield Notice(key, Role.STANDING_OFFICER, entry.scope_id, case.chain, code, entry.at, account_id, facts)

@@ -1,0 +1,118 @@
+"""Emulation movements. Each act and its audit entry are written in one transaction."""
+
+from collections.abc import Iterable, Iterator
+from datetime import date, datetime
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import (
+    AuditFilterKeys,
+    append_audit_entry,
+    delete_user_task,
+    find_receipt_by_key,
+    insert_notice,
+    lock_audit_chain,
+    replace_tasks,
+)
+from suyton.adapters.persistence.cases.allowances import save_movement_within_allowances
+from suyton.adapters.persistence.organisation.queries import list_province_unit_ids, read_provinces
+from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
+from suyton.adapters.persistence.queries.as_of import select_case_states_as_of
+from suyton.adapters.persistence.tables.bodies import MovementRow
+from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.adapters.persistence.transactions import Queries, require_found
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.movement.movement import Movement, MovementStage, OnMovement, list_open_tasks
+from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import CommendationKind
+from suyton.ports import Notice
+
+
+def build_movement_invitations(movement: Movement, unit_ids: Iterable[str], at: datetime) -> Iterator[Notice]:
+    facts = {"title": movement.name, "until": movement.ends_on.isoformat()}
+    for unit_id in unit_ids:
+        key = f"{movement.chain}:movement_launched:{unit_id}"
+        recipient = Role.UNIT_OFFICER, unit_id
+        yield Notice(key, *recipient, movement.chain, "movement_launched", at, facts=facts)
+
+
+def _list_active_unit_ids(session: Session, movement: Movement, at: datetime) -> Iterator[str]:
+    units, day = read_unit_histories(session), at.astimezone(HANOI).date()
+    for unit_id in list_province_unit_ids(session, read_provinces(session), movement.province_id):
+        if units.get_history(unit_id).is_active_on(day):
+            yield unit_id
+
+
+def _list_self_nominated_unit_ids(session: Session, movement: Movement) -> set[str]:
+    state = NominationRow.state
+    found = select(NominationRow.unit_id).where(
+        NominationRow.year >= movement.begins_on.year,
+        NominationRow.kind == CommendationKind.MOVEMENT,
+        state["achievement_id"].as_string() == movement.id,
+        NominationRow.honoured_name == NominationRow.unit_name,
+    )
+    return set(session.scalars(found))
+
+
+def find_nomination_movement(session: Session, case: Nomination) -> Movement | None:
+    """Find the movement for which a unit nominates itself with this case."""
+    if case.kind is not CommendationKind.MOVEMENT or case.honoured_id != case.unit_id:
+        return None
+    return session.scalar(select(MovementRow.state).where(MovementRow.id == case.achievement_id))
+
+
+def complete_movement_dossier_task(session: Session, case: Nomination) -> None:
+    """Delete a unit's task to submit a dossier for a movement, once it has submitted one."""
+    movement = find_nomination_movement(session, case)
+    if movement and movement.find_unit_award_id(case.unit_id):
+        delete_user_task(session, movement.chain, case.unit_id, "")
+
+
+class Movements(Queries):
+    """Stores emulation movements and applies acts to them; a repeated idempotency key gets the same receipt."""
+
+    def list_movements(self, as_of: date | None = None) -> tuple[Movement, ...]:
+        """List all movements, latest end first, optionally as of the end of a day."""
+        found = self._list_values(select_case_states_as_of(MovementRow, as_of))
+        return tuple(sorted(found, key=lambda one: (one.ends_on, one.id), reverse=True))
+
+    def get_movement(self, movement_id: str, as_of: date | None = None) -> Movement:
+        query = select_case_states_as_of(MovementRow, as_of).where(MovementRow.id == movement_id)
+        found: Movement | None = self._find_first_value(query)
+        return require_found(found, "movement", movement_id)
+
+    def find_last_day(self, candidature: Candidature) -> date | None:
+        """Find the last day for dossiers of the movement that a proposal names, if any."""
+        if candidature.kind is not CommendationKind.MOVEMENT:
+            return None
+        movement = self._find_first_value(select(MovementRow.state).where(MovementRow.id == candidature.achievement_id))
+        return movement.dossiers_due_on if movement else None
+
+    def apply_request(self, case: Movement, request: OnMovement, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
+        """Apply an act to the stored movement, or to ``case`` if the act creates it."""
+        request = request.with_input_hash()
+        act = request.to_act(key, at)
+        (tag,) = request.possible_audit_tags
+        with self._transactions.open_write_session() as session:
+            head = lock_audit_chain(session, case.chain)
+            if receipt := find_receipt_by_key(session, case.chain, tag, act):
+                return receipt
+            row = session.get(MovementRow, case.id)
+            step = request.validate_and_apply(row.state if row else case, act, rulebook)
+            request.check_expected_revision(head.length)
+            save_movement_within_allowances(session, step.state)
+            replace_tasks(
+                session, case.chain, list_open_tasks(step.state, _list_self_nominated_unit_ids(session, case))
+            )
+            if step.state.stage is MovementStage.LAUNCHED and row is None:
+                for notice in build_movement_invitations(
+                    step.state, _list_active_unit_ids(session, step.state, at), at
+                ):
+                    insert_notice(session, notice)
+            unit_id = step.entry.facts.get("unit")
+            return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))

@@ -1,0 +1,560 @@
+"""The case repository. Each write stores a state, its audit entry and its tasks atomically."""
+
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import nullcontext, suppress
+from datetime import date, datetime
+
+from sqlalchemy import bindparam, delete, insert, select, type_coerce
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import (
+    NO_FILTER_KEYS,
+    AuditFilterKeys,
+    append_audit_entry,
+    find_receipt,
+    insert_if_absent,
+    insert_notices,
+    lock_audit_chain,
+    lock_audit_chains,
+)
+from suyton.adapters.persistence.audit.undo_notices import notify_author_of_undone_act
+from suyton.adapters.persistence.cases.erasure import FILES_TO_DESTROY, erase_dossier_personal_data
+from suyton.adapters.persistence.cases.home_unit_notices import build_home_unit_notices
+from suyton.adapters.persistence.cases.member_notices import build_council_member_notices
+from suyton.adapters.persistence.cases.movements import complete_movement_dossier_task
+from suyton.adapters.persistence.cases.score_keeping import store_score_sheets, store_score_table
+from suyton.adapters.persistence.cases.writer import CaseWriter, check_next_revision
+from suyton.adapters.persistence.decisions import signing
+from suyton.adapters.persistence.decisions.changes import check_correction_or_cancellation, check_undo_keeps_corrections
+from suyton.adapters.persistence.decisions.drafters import check_signer_is_not_drafter
+from suyton.adapters.persistence.decisions.final_checks import (
+    check_decision_step,
+    check_nomination_step,
+    is_decided_elsewhere,
+)
+from suyton.adapters.persistence.decisions.golden_book import assign_or_free_golden_numbers
+from suyton.adapters.persistence.decisions.paper_entries import check_paper_entry_step, list_decision_nominations
+from suyton.adapters.persistence.decisions.queries import record_decision_files
+from suyton.adapters.persistence.decisions.signer_notices import build_signer_notices
+from suyton.adapters.persistence.decisions.stalled_drafts import update_decision_tasks, update_pending_change_tasks
+from suyton.adapters.persistence.mapping import (
+    build_fact_from_row,
+    build_fact_row,
+    dataclass_to_columns,
+    fact_content_to_json,
+    from_row,
+)
+from suyton.adapters.persistence.organisation.rulebooks import read_case_rulebook
+from suyton.adapters.persistence.records.record_links import lock_people, read_linked_records
+from suyton.adapters.persistence.tables.bodies import UnitRow
+from suyton.adapters.persistence.tables.cases import (
+    CaseRow,
+    DecisionRow,
+    NominationRow,
+    ReservationRow,
+    RoundRow,
+    SittingRow,
+    StateBeforeRow,
+)
+from suyton.adapters.persistence.tables.documents import DocumentUseRow
+from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, FactRow, SubjectRow
+from suyton.adapters.persistence.transactions import Queries, Transactions
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import SYSTEM_ACTOR, Assignment
+from suyton.domain.decision.annulment import STAGE_AFTER_ISSUE
+from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
+from suyton.domain.errors import (
+    AchievementRewarded,
+    ActedOnSince,
+    AwardHeldOnce,
+    InitiativeUsed,
+    NominationNotReady,
+    SubjectElsewhere,
+    Unknown,
+)
+from suyton.domain.event import UNDO_TAGS
+from suyton.domain.nomination import appraisal
+from suyton.domain.nomination import procedure as nomination_procedure
+from suyton.domain.nomination import tasks as nomination_tasks
+from suyton.domain.nomination.appraisal import Reservation
+from suyton.domain.nomination.bodies import (
+    LISTING_STAGES,
+    check_may_join_sitting_or_decision,
+    is_freed_from_sitting_or_draft,
+)
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.procedure import Act, CaseT, Step
+from suyton.domain.record import fact_acts as fact_keeping
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.naming import can_subject_be_both_kinds
+from suyton.domain.round import bloc_round
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.score_table import ScoreSheet
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.sitting import sitting
+from suyton.domain.sitting.state import Sitting
+from suyton.ports import Notice, Placing, RecordedDecision
+
+
+class SqlCaseRepository(Queries):
+    """Stores and loads nominations, rounds, sittings and decisions; each write locks the case's audit chain."""
+
+    def __init__(
+        self,
+        transactions: Transactions,
+        after_nomination: Callable[[Session, Step[Nomination]], None],
+        after_decision: Callable[[Session, Iterable[Nomination], Step[Decision]], None],
+    ) -> None:
+        """Take the hooks by which a feature updates its own data in a case's transaction."""
+        super().__init__(transactions)
+        self._after_nomination, self._after_decision = after_nomination, after_decision
+
+    def record_nomination(self, step: Step[Nomination], notices: Sequence[Notice] = ()) -> Receipt:
+        after = step.state
+        with self._transactions.open_write_session() as session:
+            writer = CaseWriter(session, NominationRow, after.id, step)
+            if receipt := writer.find_receipt():
+                return receipt
+            writer.check_next_revision()
+            stored = writer.stored_state
+            before = stored.stage if stored else None
+            _check_undo_not_overtaken(session, before, step)
+            notify_author_of_undone_act(session, step, after.title)
+            if stored is not None:
+                check_undo_keeps_corrections(session, stored, after)
+            release_nomination_reservations(session, before, after)
+            sync_subject_with_nomination(session, stored, step)
+            writer.add_facts(check_nomination_step(session, stored, step))
+            if after.destroyed_at is not None:
+                erase_dossier_personal_data(session, step)
+            if after.last_act is not None:
+                writer.save_state_for_undo()
+            writer.write_state()
+            writer.replace_tasks(nomination_tasks.list_open_tasks(after))
+            if after.destroyed_at and after.decision_id:
+                update_pending_change_tasks(session, after.decision_id, step.entry.at)
+            if before is None:
+                complete_movement_dossier_task(session, after)
+            if NominationStage.AWARDED in {before, after.stage} or after.destroyed_at:
+                self._after_nomination(session, step)
+            insert_notices(session, (*notices, *build_home_unit_notices(before, step)))
+            concern = AuditFilterKeys(after.unit_id, after.bloc_id, after.award_id)
+            return writer.append_audit_entry(concern)
+
+    def record_round(
+        self, step: Step[BlocRound], sheets: Sequence[ScoreSheet] = (), notices: Sequence[Notice] = ()
+    ) -> Receipt:
+        after = step.state
+        with self._transactions.open_write_session() as session:
+            writer = CaseWriter(session, RoundRow, after.id, step)
+            if receipt := writer.find_receipt():
+                return receipt
+            writer.check_next_revision()
+            if after.last_act is not None:
+                writer.save_state_for_undo()
+            writer.write_state()
+            notify_author_of_undone_act(session, step, f"{after.bloc_name} {after.year}")
+            store_score_table(session, after)
+            store_score_sheets(session, after.id, sheets)
+            writer.replace_tasks(bloc_round.list_open_tasks(after))
+            insert_notices(session, notices)
+            concern = AuditFilterKeys(unit_id=step.entry.facts.get("unit"), bloc_id=after.bloc_id)
+            return writer.append_audit_entry(concern)
+
+    def record_sitting(self, step: Step[Sitting], notices: Sequence[Notice] = ()) -> Receipt:
+        after = step.state
+        with self._transactions.open_write_session() as session:
+            writer = CaseWriter(session, SittingRow, after.id, step)
+            if receipt := writer.find_receipt():
+                return receipt
+            writer.check_next_revision()
+            stored = writer.stored_state
+            before = {one.nomination_id for one in stored.agenda} if stored else set()
+            added = {one.nomination_id for one in after.agenda} - before
+            reserve_nominations(session, "sitting", after.chain, added)
+            if after.last_act is not None:
+                writer.save_state_for_undo()
+            if after.is_closed:
+                release_case_reservations(session, "sitting", after.chain)
+            member_notices = build_council_member_notices(stored, step) if stored else ()
+            insert_notices(session, (*member_notices, *notices))
+            writer.write_state(convened_at=step.entry.at)
+            notify_author_of_undone_act(session, step, after.council_name)
+            writer.replace_tasks(sitting.list_open_tasks(after))
+            return writer.append_audit_entry(NO_FILTER_KEYS)
+
+    def record_decision(self, step: Step[Decision], notices: Sequence[Notice] = ()) -> RecordedDecision:
+        with self._transactions.open_write_session() as session:
+            head = lock_audit_chain(session, step.state.chain)
+            stored = session.get(DecisionRow, step.state.id)
+            receipt = find_receipt(session, step.entry)
+            if receipt is not None and stored is not None:
+                return RecordedDecision(receipt, stored.state)
+            check_next_revision(step.state, stored.revision if stored else 0)
+            before = stored.stage if stored else None
+            earlier = stored.state if stored else step.state
+            if stored is not None:
+                check_signer_is_not_drafter(session, step, stored.state)
+                step = check_paper_entry_step(session, step, stored)
+            check_correction_or_cancellation(session, step.state, before)
+            step = signing.check_and_number_decision(session, step, before)
+            step = assign_or_free_golden_numbers(session, step, stored.state if stored else None)
+            after = step.state
+            if stored is None and after.kind.takes_from_lists:
+                reserve_nominations(session, "decision", after.chain, [r.nomination_id for r in after.recipients])
+            if after.is_closed:
+                release_case_reservations(session, "decision", after.chain)
+            if earlier.stage.has_number and not after.stage.has_number:
+                _free_number_and_reserve_again(session, earlier)
+            check_decision_step(session, stored.state if stored else None, after)
+            insert_notices(session, (*build_signer_notices(earlier, step), *notices))
+            row = stored or DecisionRow(drafted_at=step.entry.at)
+            row.state = after
+            session.add(row)
+            notify_author_of_undone_act(session, step, after.title)
+            record_decision_files(session, after)
+            if before is after.stage and earlier.is_public != after.is_public:
+                self._after_decision(session, list_decision_nominations(session, after), step)
+            update_decision_tasks(session, after, step.entry.at)
+            receipt = append_audit_entry(session, head, step.entry, AuditFilterKeys(award_id=after.award_id))
+            return RecordedDecision(receipt, after)
+
+    def tell(self, *notices: Notice) -> None:
+        with self._transactions.open_write_session() as session:
+            insert_notices(session, notices)
+
+    def nomination(self, nomination_id: str) -> Nomination | None:
+        return self._find_first_value(select(NominationRow.state).where(NominationRow.id == nomination_id))
+
+    def nomination_before(self, nomination: Nomination) -> Nomination | None:
+        return self._find_state_for_undo(nomination, NominationRow)
+
+    def get_nomination_rulebook(self, nomination: Nomination) -> Rulebook:
+        with self._transactions.open_read_session() as session:
+            return read_case_rulebook(session, nomination).only([nomination.award_id])
+
+    def sitting_before(self, sitting: Sitting) -> Sitting | None:
+        return self._find_state_for_undo(sitting, SittingRow)
+
+    def round_before(self, round_: BlocRound) -> BlocRound | None:
+        return self._find_state_for_undo(round_, RoundRow)
+
+    def _find_state_for_undo(self, case: CaseT, row_type: type[CaseRow]) -> CaseT | None:
+        query = select(type_coerce(StateBeforeRow.state, row_type.state.type)).where(
+            StateBeforeRow.chain == case.chain, StateBeforeRow.revision == case.revision - 1
+        )
+        return self._find_first_value(query)
+
+    def nominations_of_round(self, round_id: str) -> tuple[Nomination, ...]:
+        cases = select(NominationRow.state).where(NominationRow.round_id == round_id)
+        return self._list_values(cases.order_by(NominationRow.id))
+
+    def list_nominated(self, round_id: str) -> tuple[str, ...]:
+        ids = select(NominationRow.id).where(NominationRow.round_id == round_id)
+        return self._list_values(ids.order_by(NominationRow.id))
+
+    def find_placing(self, decision_id: str) -> Placing:
+        row = NominationRow
+        with self._transactions.open_read_session() as session:
+            draft = session.scalar(select(DecisionRow.state).where(DecisionRow.id == decision_id))
+            listed_ids = [one.nomination_id for one in draft.standing] if draft else []
+            columns = select(row.id, row.is_closed, row.decision_id, row.stage)
+            found = session.execute(columns.where(row.id.in_(listed_ids))).all()
+        # After an annulment, a nomination that this draft closed is about to be reopened.
+        reopening = (decision_id, STAGE_AFTER_ISSUE[draft.kind]) if draft else None
+        ended = tuple(one.id for one in found if one.is_closed and (one.decision_id, one.stage) != reopening)
+        placed = sum(one.decision_id == decision_id and not one.is_closed for one in found)
+        return Placing(placed, len(listed_ids) - placed - len(ended), ended)
+
+    def nominations_named(self, nomination_ids: Sequence[str]) -> tuple[Nomination, ...]:
+        query = select(NominationRow.state).where(NominationRow.id.in_(nomination_ids))
+        found = {one.id: one for one in self._list_values(query)}
+        if missing := [one for one in nomination_ids if one not in found]:
+            raise Unknown(noun="nomination", id=missing[0])
+        return tuple(found[one] for one in nomination_ids)
+
+    def rules_of_nomination(self, nomination_id: str) -> Rulebook:
+        (case,) = self.nominations_named([nomination_id])
+        with self._transactions.open_read_session() as session:
+            return read_case_rulebook(session, case).only([case.award_id])
+
+    def round(self, round_id: str) -> BlocRound | None:
+        return self._find_first_value(select(RoundRow.state).where(RoundRow.id == round_id))
+
+    def sitting(self, sitting_id: str) -> Sitting | None:
+        return self._find_first_value(select(SittingRow.state).where(SittingRow.id == sitting_id))
+
+    def decision(self, decision_id: str) -> Decision | None:
+        return self._find_first_value(select(DecisionRow.state).where(DecisionRow.id == decision_id))
+
+    def documents_of(self, chain: str) -> tuple[str, ...]:
+        query = FILES_TO_DESTROY.where(DocumentUseRow.chain == chain)
+        return tuple(row.sha256 for row in self._list_rows(query.order_by("sha256")))
+
+    def recipients_on(self, decision: Decision, at: datetime) -> tuple[Recipient, ...]:
+        with self._transactions.open_read_session() as session:
+            return signing.list_recipients_as_of(session, decision, at)
+
+    def assignment_for(self, signer_id: str, province_id: str, at: datetime) -> Assignment | None:
+        with self._transactions.open_read_session() as session:
+            return signing.find_live_assignment(session, signer_id, province_id, at)
+
+    def assignment_on(self, decision: Decision, day: date) -> Assignment | None:
+        with self._transactions.open_read_session() as session:
+            return signing.find_assignment_on_day(session, decision, day)
+
+
+def reserve_nominations(session: Session, case_type: str, holder_chain: str, nomination_ids: Iterable[str]) -> None:
+    """Reserve nominations for a sitting's agenda or a decision's draft.
+
+    Raises:
+        Unknown: there is no such nomination.
+        NominationNotReady: it is at another stage, or another open list has it.
+        CaseHeld: it is on hold.
+    """
+    required_stage, listed_stage, _ = LISTING_STAGES[case_type]
+    if not (ids := sorted(nomination_ids)):
+        return
+    # Lock the chains, so that an undo cannot run concurrently.
+    lock_audit_chains(session, [f"nomination:{one}" for one in ids])
+    named = select(NominationRow.state).where(NominationRow.id.in_(ids))
+    cases = {case.id: case for case in session.scalars(named)}
+    reserved = select(ReservationRow.nomination_id).where(
+        ReservationRow.nomination_id.in_(ids), ReservationRow.noun == case_type
+    )
+    taken = set(session.scalars(reserved))
+    for nomination_id in ids:
+        if nomination_id not in cases:
+            raise Unknown(noun="nomination", id=nomination_id)
+        check_may_join_sitting_or_decision(cases[nomination_id], case_type)
+        if nomination_id in taken:
+            raise NominationNotReady(nomination=nomination_id, stage=listed_stage, wanted=required_stage)
+        taken.add(nomination_id)
+    # Other reservers hold the same locks. Failing that, the primary key forces a retry.
+    rows = [{"nomination_id": one, "noun": case_type, "holder": holder_chain} for one in ids]
+    session.execute(insert(ReservationRow), rows)
+
+
+def _free_number_and_reserve_again(session: Session, numbered: Decision) -> None:
+    """Free the number that a decision has lost, and restore the reservations it had before.
+
+    Raises:
+        AchievementRewarded, InitiativeUsed: another case took what a cancelled award had used.
+    """
+    signing.release_decision_number(session, numbered)
+    session.execute(delete(ReservationRow).filter_by(holder=numbered.chain))
+    lock_people(session)
+    for case in list_decision_nominations(session, numbered):
+        if numbered.kind.takes_from_lists:
+            insert_if_absent(session, ReservationRow, nomination_id=case.id, noun="decision", holder=numbered.chain)
+        elif numbered.kind is DecisionKind.CANCEL:
+            for use in appraisal.list_reserved_achievements(case):
+                _reserve_award_ground(session, use, case.id)
+
+
+def release_case_reservations(session: Session, case_type: str, holder_chain: str) -> None:
+    """Release the reservations of a closed sitting or decision, once signalled.
+
+    A nomination that is still listed, or at the stage before, has yet to receive the signal, and stays reserved.
+    Otherwise another case could take it before the old signal arrives, and a lost signal could not be traced to its
+    sender.
+    """
+    before, listed, _ = LISTING_STAGES[case_type]
+    unsignalled = select(NominationRow.id).where(NominationRow.stage.in_((before, listed)))
+    session.execute(
+        delete(ReservationRow).where(
+            ReservationRow.holder == holder_chain,
+            ReservationRow.noun == case_type,
+            ReservationRow.nomination_id.not_in(unsignalled),
+        )
+    )
+
+
+def _check_undo_not_overtaken(session: Session, before: NominationStage | None, step: Step[Nomination]) -> None:
+    """Refuse an undo if a sitting or decision has just reserved the nomination, or its round has reported without it."""
+    if step.entry.tag in UNDO_TAGS:
+        is_reported = select(RoundRow.is_closed).where(RoundRow.id == step.state.round_id)
+        if step.state.stage is NominationStage.ACCLAIMED and session.scalar(is_reported):
+            raise ActedOnSince()
+        for case_type, (awaiting, _, _) in LISTING_STAGES.items():
+            key = (step.state.id, case_type)
+            if before is awaiting and session.get(ReservationRow, key) is not None:
+                raise ActedOnSince()
+
+
+_DELETE_RESERVATION = delete(ReservationRow).where(
+    ReservationRow.nomination_id == bindparam("case"), ReservationRow.noun == bindparam("list")
+)
+
+
+def release_nomination_reservations(session: Session, before: NominationStage | None, after: Nomination) -> None:
+    """Release a nomination's reservation once it has left an agenda or a draft."""
+    for case_type in LISTING_STAGES:
+        if is_freed_from_sitting_or_draft(case_type, before, after):
+            session.connection().execute(_DELETE_RESERVATION, {"case": after.id, "list": case_type})
+
+
+_ALREADY_USED = AchievementRewarded, AwardHeldOnce, InitiativeUsed
+
+
+def sync_subject_with_nomination(session: Session, stored: Nomination | None, step: Step[Nomination]) -> None:
+    """Update the subject's name, honour, and claims on achievements and initiatives.
+
+    Raises AchievementRewarded or InitiativeUsed if another live case claims the same, and SubjectElsewhere if a new
+    case names a subject who is on record with another unit.
+    """
+    after, before = step.state, stored.stage if stored else None
+    is_proposal = step.entry.tag in list_audit_tags(NominationAct.PROPOSE)
+    if is_proposal or appraisal.enters_reserving_stage(before, after.stage):
+        lock_people(session)  # before the record's row, in the order in which a join takes the two
+    if before is None and after.subject_id:
+        # From here on the person or household has a record of their own.
+        _insert_subject_of_own_unit(session, appraisal.build_nomination_subject(after))
+    if after.subject_id and is_proposal and not after.home_unit_id:
+        _correct_subject_kind(session, after)
+        _complete_subject_details(session, after)
+    if stored and after.subject_id and not after.is_other_unit_itself and after.subject_name != stored.subject_name:
+        _update_subject_name(session, stored, step)
+    if appraisal.enters_reserving_stage(before, after.stage):
+        for use in appraisal.list_reserved_achievements(after):
+            with suppress(*_ALREADY_USED) if is_decided_elsewhere(step) else nullcontext():
+                _reserve_award_ground(session, use, after.id)
+    if after.stage in appraisal.RELEASING_STAGES:
+        session.execute(delete(ClaimedAchievementRow).where(ClaimedAchievementRow.nomination_id == after.id))
+    if after.stage is NominationStage.AWARDED and before is not NominationStage.AWARDED:
+        _record_granted_honour(session, step)
+    elif stored and _does_step_change_honour(stored, after):
+        _sync_honour_with_nomination(session, step)
+
+
+def _insert_subject(session: Session, subject: Subject) -> None:
+    insert_if_absent(session, SubjectRow, **dataclass_to_columns(subject, SubjectRow))
+
+
+def _update_subject_name(session: Session, before: Nomination, step: Step[Nomination]) -> None:
+    row = session.get(SubjectRow, before.subject_id)
+    if row is not None and row.unit_id == before.record_unit_id:
+        row.name = appraisal.derive_subject_name_after_step(row.name, before, step)
+
+
+def _correct_subject_kind(session: Session, proposed: Nomination) -> None:
+    """Set the subject record's kind to that of a new proposal, which `check_nominee_kind_fits_record` has allowed."""
+    row = session.get(SubjectRow, proposed.subject_id)
+    if (
+        row is not None
+        and row.unit_id == proposed.record_unit_id
+        and not can_subject_be_both_kinds(row.kind, proposed.subject_kind)
+    ):
+        row.kind = proposed.subject_kind
+
+
+def _complete_subject_details(session: Session, proposed: Nomination) -> None:
+    """Add to the record what its own unit now states. Only correcting the record replaces a birth or staff number."""
+    row = session.get(SubjectRow, proposed.subject_id)
+    if row is not None and row.unit_id == proposed.record_unit_id != row.id:
+        row.workplace = proposed.workplace or row.workplace
+        is_more_exact = proposed.birth != row.birth and proposed.birth.startswith(row.birth)
+        if is_more_exact and read_linked_records(session, [row.id])[row.id].allows_birth(row.id, proposed.birth):
+            row.birth = proposed.birth
+        row.staff_number = row.staff_number or proposed.staff_number
+
+
+def _insert_subject_of_own_unit(session: Session, subject: Subject) -> None:
+    """Create the subject's record; raise SubjectElsewhere if another unit has it, as a nomination gives access."""
+    _insert_subject(session, subject)
+    row = session.get(SubjectRow, subject.id)
+    is_other_unit = subject.id != subject.unit_id and session.get(UnitRow, subject.id) is not None
+    if is_other_unit or (row is not None and row.unit_id != subject.unit_id):
+        raise SubjectElsewhere(subject=subject.id)
+
+
+def _reserve_award_ground(session: Session, use: Reservation, nomination_id: str) -> None:
+    """Claim an achievement, year or initiative; raise InitiativeUsed or AchievementRewarded if it is taken."""
+    shared = f"{use.what} {use.key}"
+    others = select(NominationRow.id, NominationRow.award_id).where(
+        NominationRow.id == ClaimedAchievementRow.nomination_id,
+        NominationRow.id != nomination_id,
+        (ClaimedAchievementRow.what == shared)
+        | ((ClaimedAchievementRow.what == use.what) & (ClaimedAchievementRow.key == use.key)),
+    )
+    for other in session.execute(others):
+        if other.award_id not in use.beside:
+            raise appraisal.build_already_used_error(use, other.id, _find_decision_number(session, other.id))
+    if use.beside:
+        own = {"what": shared, "key": nomination_id, "nomination_id": nomination_id}
+        insert_if_absent(session, ClaimedAchievementRow, **own)
+    else:
+        _reserve_ground_exclusively(session, use, nomination_id)
+
+
+def _reserve_ground_exclusively(session: Session, use: Reservation, nomination_id: str) -> None:
+    """Claim an achievement by primary key. On PostgreSQL a second claimant waits here."""
+    values = {"what": use.what, "key": use.key, "nomination_id": nomination_id}
+    while not insert_if_absent(session, ClaimedAchievementRow, **values):
+        holder = session.scalar(
+            select(ClaimedAchievementRow.nomination_id).where(
+                ClaimedAchievementRow.what == use.what, ClaimedAchievementRow.key == use.key
+            )
+        )
+        if holder == nomination_id:
+            return
+        if holder is not None:
+            raise appraisal.build_already_used_error(use, holder, _find_decision_number(session, holder))
+        # It was released in between: retry.
+
+
+def _find_decision_number(session: Session, nomination_id: str) -> str:
+    case = session.scalar(select(NominationRow.state).where(NominationRow.id == nomination_id))
+    return case.decision_number if case else ""
+
+
+def _record_granted_honour(session: Session, step: Step[Nomination]) -> None:
+    subject = _get_or_create_subject(session, step.state)
+    head = lock_audit_chain(session, subject.chain)
+    granted = fact_keeping.grant_honour(
+        subject,
+        appraisal.build_honour_id(step.state),
+        appraisal.build_honour_from_nomination(step.state),
+        _build_system_act_for_honour(step),
+    )
+    session.merge(build_fact_row(granted.state, step.entry.at))
+    append_audit_entry(session, head, granted.entry, _build_audit_filter_keys(step.state))
+
+
+def _does_step_change_honour(before: Nomination, after: Nomination) -> bool:
+    """Return whether the award has ended, or its decision has another number or date."""
+    if before.stage is NominationStage.AWARDED and after.stage is not before.stage:
+        return True
+    was, now = ((one.decision_number, one.decided_at) for one in (before, after))
+    return was != now and after.stage in {NominationStage.AWARDED, *nomination_procedure.CANCELLED_STAGES}
+
+
+def _sync_honour_with_nomination(session: Session, step: Step[Nomination]) -> None:
+    row = session.get(FactRow, appraisal.build_honour_id(step.state))
+    if row is None:
+        return  # awarded before records were kept
+    subject = _get_or_create_subject(session, step.state)
+    head = lock_audit_chain(session, subject.chain)
+    updated = appraisal.retract_annul_or_amend_honour(
+        subject, build_fact_from_row(row), step, _build_system_act_for_honour(step)
+    )
+    row.standing = updated.state.standing
+    row.content = fact_content_to_json(updated.state.content, updated.state.kind)
+    append_audit_entry(session, head, updated.entry, _build_audit_filter_keys(step.state))
+
+
+def _get_or_create_subject(session: Session, nomination: Nomination) -> Subject:
+    _insert_subject(session, appraisal.build_nomination_subject(nomination))
+    row = session.get(SubjectRow, nomination.honoured_id)
+    return from_row(row, Subject) if row else appraisal.build_nomination_subject(nomination)
+
+
+def _build_system_act_for_honour(step: Step[Nomination]) -> Act:
+    """Build the system's act that records or updates an honour; only the case's audit entry names the signer."""
+    key = f"{step.state.chain}:{step.state.revision}"
+    return Act(key, SYSTEM_ACTOR, step.entry.at, step.entry.reason)
+
+
+def _build_audit_filter_keys(nomination: Nomination) -> AuditFilterKeys:
+    return AuditFilterKeys(unit_id=nomination.record_unit_id, award_id=nomination.award_id)

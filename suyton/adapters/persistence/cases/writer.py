@@ -1,0 +1,137 @@
+"""The part of an act's transaction that is alike for nominations, rounds and sittings.
+
+It runs several times for each nomination, so it uses SQLAlchemy Core with statements that are built
+once. Objects that the session has loaded do not show these writes.
+"""
+
+from collections.abc import Hashable, Iterable, Mapping
+from dataclasses import dataclass, replace
+from functools import cache
+from typing import Any, Generic, cast
+
+from sqlalchemy import JSON, Executable, RowMapping, Table, Text, bindparam, exists, insert, select, type_coerce, update
+from sqlalchemy.dialects import postgresql, sqlite
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import (
+    AuditFilterKeys,
+    append_entry_after_head,
+    build_receipt,
+    find_receipt,
+    insert_tasks,
+    lock_chain_head,
+    replace_tasks,
+)
+from suyton.adapters.persistence.audit.state_hashes import hash_case_state
+from suyton.adapters.persistence.tables.audit_log import EntryRow, TaskRow
+from suyton.adapters.persistence.tables.cases import CaseRow, StateBeforeRow
+from suyton.domain.audit import Receipt
+from suyton.domain.errors import StaleRevision
+from suyton.domain.procedure import Case, CaseT, Step
+from suyton.domain.task import Task
+
+
+def check_next_revision(after: Case, stored_revision: int) -> None:
+    """Raise StaleRevision unless the new revision directly follows the stored one."""
+    if after.revision != stored_revision + 1:
+        raise StaleRevision(subject=after.chain)
+
+
+class CaseWriter(Generic[CaseT]):
+    """Writes one act's case state, tasks and audit entry; creating it locks the case's audit chain."""
+
+    def __init__(self, session: Session, kind: type[CaseRow], case_id: str, step: Step[CaseT]) -> None:
+        self._session, self._kind, self._id, self._step = session, kind, case_id, step
+        self._statements = _build_case_statements(kind)
+        self._state_sum = ""
+        self._head = lock_chain_head(session, step.state.chain)
+        # A statement of its own: on PostgreSQL one that waited for the lock would read old rows.
+        params = {"case": case_id, "of_chain": step.state.chain, "key": step.entry.key}
+        found = session.connection().execute(self._statements.find, params)
+        self._stored: RowMapping | None = found.mappings().first()
+
+    @property
+    def stored_state(self) -> CaseT | None:
+        """The stored state; None for a new case."""
+        return None if self._stored is None else cast(CaseT, self._stored["state"])
+
+    def find_receipt(self) -> Receipt | None:
+        """Return the step's receipt if it was written before; raises IdempotencyKeyReused."""
+        return find_receipt(self._session, self._step.entry) if self._may_have_stored_key_or_tasks("key") else None
+
+    def check_next_revision(self) -> None:
+        check_next_revision(self._step.state, self._stored["revision"] if self._stored else 0)
+
+    def add_facts(self, facts: Mapping[str, str]) -> None:
+        """Add to the audit entry what only this transaction could find out."""
+        entry = self._step.entry
+        self._step = Step(self._step.state, replace(entry, facts={**entry.facts, **facts}))
+
+    def save_state_for_undo(self) -> None:
+        copy = _build_undo_state_upsert(self._session.get_bind().dialect.name, self._kind)
+        self._session.connection().execute(copy, {"case": self._id, "of_chain": self._head.chain})
+
+    def write_state(self, **if_new: object) -> None:
+        """Write the state and its derived columns; the columns in ``if_new`` are set only for a new case."""
+        derived = vars(self._kind(state=self._step.state))
+        values = {name: derived[name] for name in self._statements.columns if name in derived}
+        if (stored := self._stored) is None:
+            statement, values = self._statements.insert, values | if_new
+        else:
+            changed = {name: value for name, value in values.items() if value != stored[name]}
+            statement, values = self._statements.update, changed | {"case": self._id}
+        result = self._session.connection().execute(statement, values | {"state": self._step.state})
+        self._state_sum = hash_case_state(result.scalar_one())
+
+    def replace_tasks(self, tasks: Iterable[Task]) -> None:
+        if self._may_have_stored_key_or_tasks("tasks"):
+            replace_tasks(self._session, self._head.chain, tasks)
+        else:
+            insert_tasks(self._session, tasks)
+
+    def append_audit_entry(self, filter_keys: AuditFilterKeys) -> Receipt:
+        """Append the step's audit entry, with the hash of the state that was written."""
+        entry = replace(self._step.entry, state_sum=self._state_sum)
+        return build_receipt(append_entry_after_head(self._session, self._head, entry, filter_keys))
+
+    def _may_have_stored_key_or_tasks(self, key_or_tasks: str) -> bool:
+        return bool(self._stored[f"has_{key_or_tasks}"] if self._stored else self._head.length)
+
+
+@dataclass(frozen=True)
+class _Statements:
+    columns: tuple[str, ...]
+    """The names of all columns except ``state``."""
+    find: Executable
+    insert: Executable
+    update: Executable
+
+
+def _get_table(row_type: Hashable) -> Table:
+    return cast(Table, cast(Any, row_type).__table__)
+
+
+@cache
+def _build_case_statements(row_type: Hashable) -> _Statements:
+    table, entries, tasks = map(_get_table, (row_type, EntryRow, TaskRow))
+    own, chain = table.c.id == bindparam("case"), bindparam("of_chain", type_=Text)
+    has_key = exists().where(entries.c.chain == chain, entries.c["key"] == bindparam("key"))
+    has_tasks = exists().where(tasks.c.subject == chain)
+    state_json = type_coerce(table.c.state, JSON)
+    return _Statements(
+        tuple(column.key for column in table.c if column.key != "state"),
+        select(table, has_key.label("has_key"), has_tasks.label("has_tasks")).where(own),
+        insert(table).returning(state_json),
+        update(table).where(own).returning(state_json),
+    )
+
+
+@cache
+def _build_undo_state_upsert(dialect: str, row_type: Hashable) -> Executable:
+    table, build = _get_table(row_type), sqlite.insert if dialect == "sqlite" else postgresql.insert
+    now = select(bindparam("of_chain", type_=Text), table.c.revision, type_coerce(table.c.state, JSON)).where(
+        table.c.id == bindparam("case")
+    )
+    copy = build(_get_table(StateBeforeRow)).from_select(["chain", "revision", "state"], now)
+    newer = {"revision": copy.excluded.revision, "state": copy.excluded.state}
+    return copy.on_conflict_do_update(index_elements=["chain"], set_=newer)

@@ -1,0 +1,1 @@
+"""Stores what decisions need besides their state: numbers, signatures and paper entries."""

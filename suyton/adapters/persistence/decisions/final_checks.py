@@ -1,0 +1,308 @@
+"""Reads the evidence for the final check, and runs it in the transaction of each step towards an award."""
+
+from collections import ChainMap, defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from itertools import chain
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.cases.allowances import list_uses_if_decided, list_uses_to_check
+from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.records.record_links import (
+    list_namesakes_to_check,
+    lock_people,
+    read_linked_records,
+    split_for_queries,
+)
+from suyton.adapters.persistence.records.subject_files import ReaderUnits, build_subject_records, read_subject_files
+from suyton.adapters.persistence.records.title_prizes import read_same_day_prizes
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.bodies import MovementRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, ReservationRow, RoundRow
+from suyton.adapters.persistence.tables.records import ClaimedAchievementRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.audit import UNMET_CONDITIONS_FACT
+from suyton.domain.authority import Role
+from suyton.domain.consistency.nominations import find_decision_date
+from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
+from suyton.domain.movement.movement import Movement
+from suyton.domain.nomination import appraisal
+from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
+from suyton.domain.nomination.final_check import (
+    FinalCheck,
+    FinalEvidence,
+    Progress,
+    Repeat,
+    Repeated,
+    SameDayPrizes,
+    list_claim_keys,
+    list_objections,
+    may_repeat_an_award,
+)
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.procedure import Step
+from suyton.domain.record.linked_records import SubjectFile
+from suyton.domain.record.record import Finding
+from suyton.domain.round.bloc_round import leads_bloc
+from suyton.domain.rules.terms import CommendationKind
+
+_GRANTED_STAGES = frozenset({NominationStage.AWARDED, NominationStage.FORWARDED})
+_PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
+_APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
+_PAPER_TAGS = list_audit_tags(NominationAct.RECORD_UNIT_DECISION, NominationAct.RECORD_HIGHER_DECISION)
+_PROGRESS_BY_DECISION_STAGE = {
+    DecisionStage.IN_SIGNING: Progress.DRAFTED,
+    DecisionStage.SIGNED: Progress.SIGNED,
+    DecisionStage.NUMBERED: Progress.SIGNED,
+    DecisionStage.ISSUED: Progress.GRANTED,
+}
+
+
+class FinalChecks(Queries):
+    """Runs the final check ahead of an act, so that no workflow, signature or number is wasted on a refusal."""
+
+    def check_proposal(self, draft: Nomination) -> None:
+        with self._transactions.open_read_session() as session:
+            _check_case(session, draft, Progress.PROPOSED, ())
+
+    def check_next_step(self, decision: Decision) -> None:
+        """Raise as drafting, signing or issuing the decision would, whichever is next."""
+        steps = {DecisionStage.NEW: Progress.DRAFTED, DecisionStage.IN_SIGNING: Progress.SIGNED}
+        with self._transactions.open_read_session() as session:
+            check_recipients(session, decision, steps.get(decision.stage, Progress.GRANTED))
+
+    def map_findings(
+        self, cases: Collection[Nomination], at: datetime, decisions: Collection[Decision] = ()
+    ) -> dict[str, tuple[Finding, ...]]:
+        """Map each case's id to what speaks against its award. Only for readers in the central offices."""
+        with self._transactions.open_read_session() as session:
+            checks = _add_conditions(session, read_final_checks(session, list(cases), decisions))
+            signed = (one for one in decisions if one.stage in SIGNED_STAGES)
+            prizes = ChainMap(*(read_same_day_prizes(session, one, SIGNED_STAGES) for one in signed))
+        return {one.case.id: _with_prizes(one, prizes).list_findings(at) for one in checks}
+
+    def map_namesake_findings(self, cases: Collection[Nomination], at: datetime) -> dict[str, tuple[Finding, ...]]:
+        """Map each case's id to what speaks against it on records that may be its nominee's, but are not joined."""
+        with self._transactions.open_read_session() as session:
+            named = {case.id: appraisal.build_nomination_subject(case) for case in cases}
+            linked = read_linked_records(session, (one.id for one in named.values()))
+            stored = {record.id: record for person in linked.values() for record in person.records}
+            nominees = [(stored.get(case.honoured_id, named[case.id]), case.is_once_only) for case in cases]
+            namesakes = dict(zip(named, list_namesakes_to_check(session, nominees), strict=True))
+            files = read_subject_files(session, [one for some in namesakes.values() for one in some])
+            records = {one.subject_id: one for one in build_subject_records(session, files)}
+            checks = read_final_checks(session, [case for case in cases if namesakes[case.id]])
+        found = dict.fromkeys(named, tuple[Finding, ...]())
+        for check in checks:
+            judged = (check.judge_namesake(records[one.id], at) for one in namesakes[check.case.id])
+            found[check.case.id] = tuple(dict.fromkeys(chain.from_iterable(judged)))
+        return found
+
+
+def is_decided_elsewhere(step: Step[Nomination]) -> bool:
+    """Return whether a step reports what a vote, a decision or a signed paper has settled, so it cannot be refused."""
+    return step.entry.role == Role.PROCESS or step.entry.tag in _PAPER_TAGS
+
+
+def check_nomination_step(session: Session, before: Nomination | None, step: Step[Nomination]) -> dict[str, str]:
+    """Check a nomination's step after its record was updated. For an award, return what spoke against it as audit facts."""
+    after, stage_before = step.state, before.stage if before else None
+    uses = list_uses_to_check(session, before, step)
+    if step.entry.tag in _PROPOSAL_TAGS:
+        _check_case(session, after, Progress.PROPOSED, uses)
+    elif appraisal.enters_reserving_stage(stage_before, after.stage) and not is_decided_elsewhere(step):
+        _check_case(session, after, Progress.PASSED, uses)
+    else:
+        check_within_allowances(after, uses)
+    if after.stage not in _GRANTED_STAGES or after.stage is stage_before:
+        return {}
+    (check,) = _add_conditions(session, read_final_checks(session, [after]))
+    findings = (*_add_prizes(session, check).list_findings(step.entry.at, Progress.GRANTED), *list_objections(after))
+    return {UNMET_CONDITIONS_FACT: appraisal.findings_to_json(findings)} if findings else {}
+
+
+def _check_case(session: Session, case: Nomination, step: Progress, uses: Sequence[AllowanceUse]) -> None:
+    # A refusal must not tell a unit what stands on a record that it may not read.
+    own_unit_ids = {case.unit_id, *([] if case.home_unit_id else [case.merged_unit_id])}
+    reader_units = own_unit_ids if step is Progress.PROPOSED else None
+    if may_repeat_an_award(case):
+        (check,) = read_final_checks(session, [case], reader_units=reader_units)
+        replace(check, evidence=replace(check.evidence, uses=uses)).check_may_reach(step)
+    else:
+        check_within_allowances(case, uses)
+
+
+def check_decision_step(session: Session, before: Decision | None, after: Decision) -> None:
+    """Check a decision when it is drafted, signed, numbered or issued, and when a cancellation is annulled.
+
+    A paper that was signed by hand is never refused. What spoke against it is recorded with each award.
+    """
+    stage_before = before.stage if before else DecisionStage.NEW
+    if after.stage is stage_before:
+        return
+    if after.kind is DecisionKind.CANCEL and after.stage is DecisionStage.IN_SIGNING and stage_before.has_number:
+        lock_people(session)
+        cases = _read_recipients(session, after)
+        grant = session.scalars(select(DecisionRow.state).filter_by(id=after.refers_to)).one()
+        _check_cases(session, cases, grant, Progress.PASSED)
+    elif step := _STEPS.get((stage_before, after.stage)):
+        lock_people(session)
+        check_recipients(session, after, step)
+    elif after.stage is DecisionStage.ISSUED:
+        lock_people(session)  # so that the next check sees this paper
+
+
+_STEPS = {
+    (DecisionStage.NEW, DecisionStage.IN_SIGNING): Progress.DRAFTED,
+    (DecisionStage.IN_SIGNING, DecisionStage.SIGNED): Progress.SIGNED,
+    (DecisionStage.SIGNED, DecisionStage.NUMBERED): Progress.GRANTED,
+    (DecisionStage.NUMBERED, DecisionStage.ISSUED): Progress.GRANTED,
+}
+
+
+def check_recipients(session: Session, decision: Decision, step: Progress) -> None:
+    if decision.kind.takes_from_lists:
+        _check_cases(session, _read_recipients(session, decision), decision, step)
+
+
+def _check_cases(session: Session, cases: Sequence[Nomination], decision: Decision, step: Progress) -> None:
+    uses = list_uses_if_decided(session, cases)
+    stages = SIGNED_STAGES if step is Progress.SIGNED else {DecisionStage.ISSUED}
+    # The prizes of a draft are not final until it is signed.
+    prizes = read_same_day_prizes(session, decision, stages) if decision.stage in SIGNED_STAGES else {}
+    for check in read_final_checks(session, cases, [decision]):
+        evidence = replace(check.evidence, uses=uses[check.case.id])
+        _with_prizes(replace(check, evidence=evidence), prizes).check_may_reach(step)
+
+
+def _read_recipients(session: Session, decision: Decision) -> list[Nomination]:
+    ids = [one.nomination_id for one in decision.standing]
+    cases = {case.id: case for case in session.scalars(select(NominationRow.state).where(NominationRow.id.in_(ids)))}
+    return [cases[id_] for id_ in ids if id_ in cases]
+
+
+def read_final_checks(
+    session: Session,
+    cases: Sequence[Nomination],
+    decisions: Collection[Decision] = (),
+    reader_units: ReaderUnits = None,
+) -> list[FinalCheck]:
+    """Read the nominees' records and rival cases, with the same number of queries for any list."""
+    if not cases:
+        return []
+    files = read_subject_files(session, [*map(appraisal.build_nomination_subject, cases)], None, reader_units)
+    rivals = _read_rivals(session, cases, files, decisions)
+    editions = {(case.pack_id, case.pack_sha256) for case in cases}
+    rules = {edition: find_archived_rulebook(session, *edition) for edition in editions}
+    provinces = {case.province_id for case in cases if case.kind is CommendationKind.MOVEMENT}
+    movements: defaultdict[str, list[Movement]] = defaultdict(list)
+    of_provinces = select(MovementRow.state).where(MovementRow.province_id.in_(provinces))
+    for one in session.scalars(of_provinces) if provinces else ():
+        movements[one.province_id].append(one)
+    return [
+        FinalCheck(
+            case,
+            FinalEvidence(
+                replace(record, kind=case.subject_kind), tuple(rivals[case.id]), movements=movements[case.province_id]
+            ),
+            rules[case.pack_id, case.pack_sha256],
+        )
+        for case, record in zip(cases, build_subject_records(session, files), strict=True)
+    ]
+
+
+def _read_rivals(
+    session: Session, cases: Sequence[Nomination], files: Sequence[SubjectFile], decisions: Collection[Decision]
+) -> Mapping[str, list[Repeat]]:
+    keys = {case.id: [*list_claim_keys(case, file.linked.ids)] for case, file in zip(cases, files, strict=True)}
+    claim, holders = ClaimedAchievementRow, dict[tuple[str, str], str]()
+    for some in split_for_queries({key for own in keys.values() for _, key in own}):
+        query = select(claim.what, claim.key, claim.nomination_id).where(claim.what.in_(Repeated), claim.key.in_(some))
+        holders |= {(what, key): holder for what, key, holder in session.execute(query)}
+    pairs = [(id_, key[0], holders[key]) for id_, own in keys.items() for key in own if holders.get(key, id_) != id_]
+    others = _read_progress(session, {holder for *_, holder in pairs})
+    decision_ids = {one.nomination_id: decision.id for decision in decisions for one in decision.standing}
+    rivals: defaultdict[str, list[Repeat]] = defaultdict(list)
+    for id_, what, holder in pairs:
+        progress, number = others[holder]
+        is_on_same_decision = decision_ids.get(holder, "") == decision_ids.get(id_)
+        rivals[id_].append(Repeat(what, progress, holder, number, is_on_same_decision))
+    people = {case.id: file.linked.newest.id for case, file in zip(cases, files, strict=True)}
+    for id_, other_id in _list_people_named_twice(decisions, people):
+        rivals[id_].append(Repeat(Repeated.DECISION, Progress.DRAFTED, other_id, is_on_same_decision=True))
+    return rivals
+
+
+def _list_people_named_twice(decisions: Collection[Decision], people: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    for decision in (one for one in decisions if one.kind is DecisionKind.GRANT):
+        first_ids: dict[str, str] = {}
+        for id_ in (one.nomination_id for one in decision.standing if one.nomination_id in people):
+            if (first_id := first_ids.setdefault(people[id_], id_)) != id_:
+                yield id_, first_id
+
+
+def _read_progress(session: Session, nomination_ids: Collection[str]) -> dict[str, tuple[Progress, str]]:
+    """Read how far cases with a reservation have come, and their decisions' numbers.
+
+    A nomination hears of its decision only after that is recorded, so the decision's stage counts.
+    """
+    if not nomination_ids:
+        return {}
+    row, holder = NominationRow, ReservationRow
+    query = (
+        select(row.id, row.stage, row.decision_number, DecisionRow.stage)
+        .outerjoin(holder, (holder.nomination_id == row.id) & (holder.noun == "decision"))
+        .outerjoin(DecisionRow, holder.holder == "decision:" + DecisionRow.id)
+        .where(row.id.in_(nomination_ids))
+    )
+    # A case in recovery has a reservation only while its cancellation is being annulled.
+    granted = _GRANTED_STAGES | {NominationStage.IN_RECOVERY}
+    return {
+        id_: (
+            Progress.GRANTED if stage in granted else _PROGRESS_BY_DECISION_STAGE.get(of_list, Progress.PASSED),
+            number,
+        )
+        for id_, stage, number, of_list in session.execute(query)
+    }
+
+
+def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
+    """Add what is needed to judge the conditions again: the appraisal's result, and who leads the bloc."""
+    if not checks:
+        return []
+    passes = select(EntryRow.chain, EntryRow.facts).where(
+        EntryRow.chain.in_([one.case.chain for one in checks]), EntryRow.tag.in_(_APPRAISAL_TAGS)
+    )
+    facts = dict(session.execute(passes.order_by(EntryRow.id)).all())
+    round_ids = {one.case.round_id for one in checks if not one.case.subject_id} - {""}
+    rounds = session.scalars(select(RoundRow.state).where(RoundRow.id.in_(round_ids))) if round_ids else ()
+    rounds_by_id = {round_.id: round_ for round_ in rounds}
+
+    def complete(check: FinalCheck) -> FinalCheck:
+        case = check.case
+        round_ = None if case.subject_id else rounds_by_id.get(case.round_id)
+        leads = leads_bloc(round_, case.unit_id, case.award_id, check.rulebook) if round_ else None
+        evidence = replace(check.evidence, leads_bloc=leads, appraisal_facts=facts.get(case.chain, {}))
+        return replace(check, evidence=evidence)
+
+    return list(map(complete, checks))
+
+
+def _add_prizes(session: Session, check: FinalCheck) -> FinalCheck:
+    """Add the prizes of an award's day, if the nominee got another award on it. Only then is its decision read."""
+    case, honours = check.case, check.evidence.record.honours
+    day = find_decision_date(case)
+    if not (case.decision_id and any(one.decided_on == day and one.nomination_id != case.id for one in honours)):
+        return check
+    grant = session.scalar(select(DecisionRow.state).filter_by(id=case.decision_id))
+    prizes = read_same_day_prizes(session, grant, {DecisionStage.ISSUED}) if grant else {}
+    return _with_prizes(check, prizes)
+
+
+def _with_prizes(check: FinalCheck, prizes: Mapping[str, SameDayPrizes]) -> FinalCheck:
+    return replace(check, evidence=replace(check.evidence, prizes=prizes.get(check.case.id, SameDayPrizes())))

@@ -1,0 +1,170 @@
+"""Prints of hand-signed decisions, and checks of their entry, run in its transaction so none is bypassed."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import lock_audit_chain
+from suyton.adapters.persistence.decisions.changes import list_changes_to_grants
+from suyton.adapters.persistence.decisions.drafters import check_signer_is_not_drafter, find_drafter
+from suyton.adapters.persistence.decisions.final_checks import check_recipients
+from suyton.adapters.persistence.mapping import from_row
+from suyton.adapters.persistence.records.title_prizes import map_prize_deductions
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, AssignmentRow
+from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionPrintRow, DecisionRow, NominationRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.authority import Assignment, Role
+from suyton.domain.decision import prints
+from suyton.domain.decision.annulment import check_entry_annullable
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.issue import PaperStage, deduct_other_title_prizes, get_decision_date, map_files_by_stage
+from suyton.domain.decision.prints import Print
+from suyton.domain.decision.procedure import ANNULMENT_REQUESTED, ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER
+from suyton.domain.errors import DrafterCannotIssue, ScanIsDraft, ScanTaken
+from suyton.domain.nomination.final_check import Progress
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.procedure import Step
+
+
+class PaperEntries(Queries):
+    """Records printed drafts of decisions, and dry-runs the checks for entering a hand-signed decision."""
+
+    def record_print(self, decision: Decision, at: datetime, *, shows_version: bool) -> int:
+        """Record a print of the draft and return its version, which is new only if the content has changed."""
+        content = prints.extract_print_content(decision)
+        with self._transactions.open_write_session() as session:
+            if shows_version:  # the sheet for signing, which cannot be refused once it is signed
+                check_recipients(session, decision, Progress.SIGNED)
+            lock_audit_chain(session, decision.chain)
+            query = select(DecisionPrintRow).filter_by(decision_id=decision.id)
+            row = session.scalars(query.order_by(DecisionPrintRow.version.desc())).first()
+            if row is None or row.content != content:
+                version = row.version + 1 if row else 1
+                row = DecisionPrintRow(decision_id=decision.id, version=version, content=content, printed_at=at)
+                session.add(row)
+            row.shows_version = shows_version or bool(row.shows_version)
+            return row.version
+
+    def list_prints(self, decision_id: str) -> tuple[Print, ...]:
+        with self._transactions.open_read_session() as session:
+            return _list_prints(session, decision_id)
+
+    def dry_run_paper_decision_step(self, step: Step[Decision]) -> Decision:
+        """Return the decision as this step would leave it, running the same checks."""
+        with self._transactions.open_read_session() as session:
+            stored = session.get_one(DecisionRow, step.state.id)
+            check_signer_is_not_drafter(session, step, stored.state)
+            return check_paper_entry_step(session, step, stored).state
+
+
+def check_paper_entry_step(session: Session, step: Step[Decision], stored: DecisionRow) -> Step[Decision]:
+    """Check a paper entry, its correction or annulment, and return the step to record; others pass as is."""
+    tag, before = step.entry.tag, stored.state
+    if tag in {ANNULMENT_REQUESTED, ENTRY_ANNULLED}:
+        changes = list_changes_to_grants(session, before.refers_to or before.id)
+        others = (change for change in changes if change.id != before.id)
+        check_entry_annullable(before, list_decision_nominations(session, before), others)
+    if tag not in {ISSUED_ON_PAPER, ENTRY_CORRECTED}:
+        return step
+    after = step.state
+    if tag == ISSUED_ON_PAPER:
+        _check_not_entered_by_drafter(session, step)
+    if after.dated_on != before.dated_on:
+        prints.check_signing_date_order(
+            get_decision_date(after), stored.drafted_at, list_changes_to_grants(session, after.id)
+        )
+        if tag == ENTRY_CORRECTED:
+            prints.check_submission_before_answers(after, list_decision_nominations(session, after))
+    if after.issued_paper and after.issued_paper != before.issued_paper:
+        _check_scan_not_reused(session, after.id, after.issued_paper.sha256)
+    complete = _check_against_printed_version if tag == ISSUED_ON_PAPER else _update_prizes_for_new_date
+    step = complete(session, step, before)
+    if after.dated_on != before.dated_on and not step.state.print_version:
+        _check_no_edits_after_paper_date(session, after)
+    return step
+
+
+def list_decision_nominations(session: Session, decision: Decision) -> Sequence[Nomination]:
+    named = [recipient.nomination_id for recipient in decision.standing]
+    query = select(NominationRow.state).where(NominationRow.id.in_(named))
+    return session.scalars(query.order_by(NominationRow.id)).all()
+
+
+def _check_not_entered_by_drafter(session: Session, step: Step[Decision]) -> None:
+    """Refuse an entry by the decision's drafter: a paper has no digital signature."""
+    entry, drafter = step.entry, find_drafter(session, step.entry.chain)
+    if entry.author.is_independent_of(drafter):
+        return
+    clerks = (
+        select(AccountRow.name)
+        .join(AppointmentRow, AppointmentRow.account_id == AccountRow.id)
+        .where(AppointmentRow.role == Role.RECORDS_CLERK, AppointmentRow.scope_id == entry.scope_id)
+        .where(AccountRow.id.not_in(drafter.people), AppointmentRow.in_place_of.not_in(drafter.people))
+        .where(AppointmentRow.valid_from <= entry.at)
+        .where(AppointmentRow.valid_to.is_(None) | (AppointmentRow.valid_to > entry.at))
+    )
+    names = ", ".join(sorted(set(session.scalars(clerks))))
+    if not names:
+        raise DrafterCannotIssue(clerks=names, variant="no_other_clerk")
+    raise DrafterCannotIssue(clerks=names)
+
+
+def _check_against_printed_version(session: Session, step: Step[Decision], draft: Decision) -> Step[Decision]:
+    entered = step.state
+    printed = prints.find_print(_list_prints(session, entered.id), entered.print_version)
+    if printed is None:
+        return step
+    entered = prints.with_undeducted_prizes_as_printed(entered, printed)
+    # The sheet names the draft's signer, although another may have signed in their place.
+    as_drafted = replace(entered, signer_id=draft.signer_id, signer_name=draft.signer_name)
+    prints.check_unchanged_since_print(printed, prints.extract_print_content(as_drafted))
+    if assignment := session.get(AssignmentRow, entered.assignment_id):
+        prints.check_authority_at_print(from_row(assignment, Assignment), printed, entered)
+    facts = {**step.entry.facts, "print_version": str(printed.version)}
+    if "total_vnd" in facts:
+        facts["total_vnd"] = str(entered.total_vnd)
+    return Step(replace(entered, print_version=printed.version), replace(step.entry, facts=facts))
+
+
+def _check_no_edits_after_paper_date(session: Session, entered: Decision) -> None:
+    """Check that the draft has not changed since the paper's date; used when no print was recorded."""
+    changes = select(func.max(EntryRow.at)).where(
+        EntryRow.chain == entered.chain, EntryRow.tag.in_(prints.DRAFT_CHANGE_TAGS)
+    )
+    prints.check_no_edit_after_signing_day(get_decision_date(entered), session.scalar(changes))
+
+
+def _update_prizes_for_new_date(session: Session, step: Step[Decision], before: Decision) -> Step[Decision]:
+    """Deduct the prizes of other titles awarded on the corrected date; add a changed total to the audit entry."""
+    after = step.state
+    if after.is_title and after.dated_on != before.dated_on:
+        after = deduct_other_title_prizes(after, map_prize_deductions(session, [after], get_decision_date(after)))
+    if after.total_vnd == before.total_vnd:
+        return Step(after, step.entry)
+    totals = {"total_vnd": str(after.total_vnd), "total_vnd_before": str(before.total_vnd)}
+    return Step(after, replace(step.entry, facts={**step.entry.facts, **totals}))
+
+
+def _check_scan_not_reused(session: Session, decision_id: str, sha256: str) -> None:
+    """Refuse an unsigned draft or another decision's current scan; a replaced or annulled scan may be reused."""
+    query = (
+        select(DecisionFileRow.stage, DecisionRow.state)
+        .join(DecisionRow, DecisionRow.id == DecisionFileRow.decision_id)
+        .where(DecisionFileRow.sha256 == sha256)
+    )
+    for stage, other in session.execute(query):
+        if stage is PaperStage.PREPARED:
+            raise ScanIsDraft()
+        current = map_files_by_stage(other)[stage]
+        if other.id != decision_id and current and current.sha256 == sha256:
+            raise ScanTaken(number=other.number or other.title)
+
+
+def _list_prints(session: Session, decision_id: str) -> tuple[Print, ...]:
+    query = select(DecisionPrintRow).filter_by(decision_id=decision_id)
+    rows = session.scalars(query.order_by(DecisionPrintRow.version))
+    return tuple(from_row(row, Print) for row in rows)

@@ -1,0 +1,214 @@
+"""Read-only queries on decisions, and the index of their files."""
+
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass, fields, replace
+from datetime import date, datetime
+from typing import Any
+
+from sqlalchemy import ColumnElement, select, type_coerce
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.decisions.signing import NumberSeries, peek_next_number
+from suyton.adapters.persistence.mapping import from_row
+from suyton.adapters.persistence.queries.as_of import DatedQueries, build_state_column_as_of, select_case_states_as_of
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility, build_visibility_conditions
+from suyton.adapters.persistence.records.title_prizes import map_prize_deductions
+from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionRow, NominationRow
+from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page, require_found
+from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.decision.decision import Decision, DecisionKind, format_decision_number
+from suyton.domain.decision.issue import PaperStage, map_files_by_stage
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.redaction import redact_decision
+
+
+@dataclass(frozen=True)
+class DecisionFilter:
+    """Filters for a list of decisions: empty fields match all; ``year`` is the award year of their nominations."""
+
+    award_id: str = ""
+    stage: DecisionStage | None = None
+    year: int = 0
+    visible_to: Visibility | None = None
+    dated_in: int = 0
+    """Only decisions whose own date is in this year."""
+
+
+@dataclass(frozen=True)
+class DecisionLine:
+    """A decision as one row of a list."""
+
+    id: str
+    kind: DecisionKind
+    award_id: str
+    honoured_name: str
+    names: int
+    number: str
+    signer_name: str
+    stage: DecisionStage
+    stage_since: datetime
+    due_at: datetime | None
+    dated_on: date | None
+    total_vnd: int
+
+
+def record_decision_files(session: Session, decision: Decision) -> None:
+    """Record the hashes of a decision's files. Those of earlier renderings stay recorded."""
+    session.flush()
+    for stage, file in map_files_by_stage(decision).items():
+        if file is not None:
+            insert_if_absent(session, DecisionFileRow, sha256=file.sha256, decision_id=decision.id, stage=stage)
+
+
+_PUBLISHED_ORDER = (SortColumn(DecisionRow.published_at, datetime, falls=True), SortColumn(DecisionRow.id, str))
+_DECISION_ORDER = (SortColumn(DecisionRow.drafted_at, datetime, falls=True), SortColumn(DecisionRow.id, str))
+
+
+def _redact_decision_for_reader(visibility: Visibility, decision: Decision) -> Decision:
+    return decision if visibility.can_read_whole_province(decision.province_id) else redact_decision(decision)
+
+
+def _build_decision_conditions(filters: DecisionFilter, day: date | None) -> list[ColumnElement[bool]]:
+    wheres: list[ColumnElement[bool]] = []
+    stage: ColumnElement[Any] = DecisionRow.stage.expression
+    if day is not None:
+        stage = type_coerce(build_state_column_as_of(DecisionRow, day)["stage"].as_string(), stage.type)
+    if filters.award_id:
+        wheres.append(DecisionRow.award_id == filters.award_id)
+    if filters.stage:
+        wheres.append(stage == filters.stage)
+    if filters.visible_to is not None:
+        wheres.extend(build_visibility_conditions(filters.visible_to, DecisionRow))
+    if filters.visible_to is not None and day is not None and not filters.visible_to.everything:
+        # Only provincial staff see, on a past day, an entry that has been annulled since.
+        is_central = DecisionRow.province_id.in_(filters.visible_to.province_ids)
+        wheres.append(is_central | (DecisionRow.stage_since < end_of_day(day)))
+    if filters.year:
+        wheres.append(_build_award_year_condition(filters.year))
+    if filters.dated_in:
+        first_day, last_day = date(filters.dated_in, 1, 1), date(filters.dated_in, 12, 31)
+        wheres.append(DecisionRow.dated_on.between(first_day, last_day))
+    return wheres
+
+
+def _build_award_year_condition(year: int) -> ColumnElement[bool]:
+    """Match the decisions on nominations of this award year, with their corrections and cancellations.
+
+    A decision to which no nomination points, such as a draft that was sent back, goes by the day it was drafted.
+    """
+
+    def concerns(nominations: ColumnElement[bool]) -> ColumnElement[bool]:
+        grant_ids = select(NominationRow.decision_id).where(nominations, NominationRow.decision_id != "").distinct()
+        return DecisionRow.id.in_(grant_ids) | DecisionRow.refers_to.in_(grant_ids)
+
+    first, after = (datetime(one, 1, 1, tzinfo=HANOI) for one in (year, year + 1))
+    drafted_in_year = (DecisionRow.drafted_at >= first) & (DecisionRow.drafted_at < after)
+    return concerns(NominationRow.year == year) | (drafted_in_year & ~concerns(NominationRow.year != year))
+
+
+class DecisionQueries(DatedQueries):
+    def get_decision(self, decision_id: str, visible_to: Visibility = EVERYTHING) -> Decision:
+        """Return a decision, redacted for this reader; raise Unknown if there is none."""
+        found: Decision | None
+        if readable := _build_decision_conditions(DecisionFilter(visible_to=visible_to), self.day):
+            query = select_case_states_as_of(DecisionRow, self.day).where(DecisionRow.id == decision_id)
+            found = self._find_first_value(query.where(*readable))
+        else:
+            found = self._find_case_state(DecisionRow, decision_id, self.day)
+        redacted = _redact_decision_for_reader(visible_to, require_found(found, "decision", decision_id))
+        if self.day is None or visible_to.can_read_whole_province(redacted.province_id):
+            return redacted
+        # Show the current scan: one that was replaced may be of an unrelated paper.
+        return replace(redacted, issued_paper=self.with_past_day(None).get_decision(decision_id).issued_paper)
+
+    def peek_next_decision_number(self, decision: Decision, year: int) -> str:
+        """Return the number that the decision will have, unless the clerk takes another."""
+        series = NumberSeries(decision.province_id, year, decision.symbol)
+        with self._transactions.open_read_session() as session:
+            return format_decision_number(peek_next_number(session, series), series.symbol)
+
+    def find_decisions_by_id(self, ids: Iterable[str]) -> dict[str, Decision]:
+        query = select_case_states_as_of(DecisionRow, self.day).where(DecisionRow.id.in_(tuple(ids)))
+        return {one.id: one for one in self._list_values(query)}
+
+    def list_decision_changes(self, decision_id: str, visible_to: Visibility = EVERYTHING) -> tuple[Decision, ...]:
+        """List the corrections and cancellations of a decision, drafts included."""
+        changes = (
+            select_case_states_as_of(DecisionRow, self.day)
+            .where(DecisionRow.refers_to == decision_id)
+            .where(*_build_decision_conditions(DecisionFilter(visible_to=visible_to), self.day))
+            .order_by(DecisionRow.drafted_at, DecisionRow.id)
+        )
+        return tuple(_redact_decision_for_reader(visible_to, one) for one in self._list_values(changes))
+
+    def list_issued_changes(self, decision_ids: Collection[str]) -> list[Decision]:
+        """List the issued corrections and cancellations of these decisions, in the order of their issue."""
+        if not decision_ids:
+            return []
+        changes = self._list_values(
+            select_case_states_as_of(DecisionRow, self.day).where(DecisionRow.refers_to.in_(decision_ids))
+        )
+        return sorted((one for one in changes if one.stage is DecisionStage.ISSUED), key=lambda one: one.stage_since)
+
+    def list_decisions(
+        self, cursor: str = "", limit: int = 50, filters: DecisionFilter | None = None
+    ) -> Page[Decision]:
+        """Return a page of decisions, most recently drafted first."""
+        wheres = _build_decision_conditions(filters or DecisionFilter(), self.day)
+        listed = select_case_states_as_of(DecisionRow, self.day).where(*wheres)
+        with self._transactions.open_read_session() as session:
+            page: Page[Decision] = fetch_page(session, listed, _DECISION_ORDER, cursor, limit)
+        visibility = (filters and filters.visible_to) or EVERYTHING
+        return page.map_items(lambda one: _redact_decision_for_reader(visibility, one))
+
+    def map_prize_deductions(self, decisions: Collection[Decision], at: datetime) -> Mapping[str, int]:
+        """Return, by nomination, what to deduct for these recipients' other titles of the same day."""
+        with self._transactions.open_read_session() as session:
+            return map_prize_deductions(session, decisions, at.astimezone(HANOI).date())
+
+    def list_decision_rows(self, filters: DecisionFilter, cursor: str = "") -> Page[DecisionLine]:
+        """List decisions without loading their full states, since one may name hundreds of recipients."""
+        if self.day is not None:
+            names = [one.name for one in fields(DecisionLine)]
+            past_page = self.list_decisions(cursor, filters=filters)
+            return past_page.map_items(lambda one: DecisionLine(*(getattr(one, name) for name in names)))
+        listed = select(DecisionRow).where(*_build_decision_conditions(filters, None))
+        with self._transactions.open_read_session() as session:
+            page = fetch_page(session, listed, _DECISION_ORDER, cursor, 50)
+            return page.map_items(lambda row: from_row(row, DecisionLine))
+
+    def list_award_ids_with_decisions(self, visibility: Visibility) -> tuple[str, ...]:
+        awards = select(DecisionRow.award_id).where(
+            *_build_decision_conditions(DecisionFilter(visible_to=visibility), self.day)
+        )
+        return self._list_values(awards.distinct().order_by(DecisionRow.award_id))
+
+    def find_issued_decision_by_code(self, verification_code: str) -> Decision | None:
+        # A draft is not even loaded, so that response time does not reveal that it exists.
+        query = select(DecisionRow.state).where(
+            DecisionRow.code == verification_code, DecisionRow.code != "", DecisionRow.stage == DecisionStage.ISSUED
+        )
+        return self._find_first_value(query)
+
+    def was_paper_entry_annulled(self, verification_code: str) -> bool:
+        """Return whether the decision with this code was entered from paper and annulled."""
+        found = select(DecisionRow.state).where(DecisionRow.code == verification_code, DecisionRow.code != "")
+        decision = self._find_first_value(found)
+        return decision is not None and bool(decision.annulled_entries)
+
+    def list_decisions_with_file(self, sha256: str) -> tuple[tuple[PaperStage, Decision], ...]:
+        files = self._list_rows(
+            select(DecisionFileRow.stage, DecisionRow.state)
+            .join(DecisionRow, DecisionRow.id == DecisionFileRow.decision_id)
+            .where(DecisionFileRow.sha256 == sha256)
+            .order_by(DecisionFileRow.decision_id)
+        )
+        return tuple((stage, decision) for stage, decision in files)
+
+    def list_published_decisions(self, cursor: str = "", limit: int = 50) -> Page[Decision]:
+        listed = select(DecisionRow.state).where(
+            DecisionRow.published_at.is_not(None), DecisionRow.kind != DecisionKind.FORWARD
+        )
+        with self._transactions.open_read_session() as session:
+            return fetch_page(session, listed, _PUBLISHED_ORDER, cursor, limit)

@@ -1,0 +1,51 @@
+"""The revocation lists and OCSP answers that were fetched, and every revocation seen, shared by all processes."""
+
+from sqlalchemy import func, or_, select, update
+
+from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.mapping import dataclass_to_columns
+from suyton.adapters.persistence.tables.bodies import OwnPapersRow
+from suyton.adapters.persistence.tables.signing import RevocationSourceRow as Row
+from suyton.adapters.persistence.tables.signing import SeenRevocationsRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.decision.revocation import RevocationSource, SeenRevocations
+
+
+class SqlRevocationStore(Queries):
+    def list_fetching_provinces(self) -> tuple[str, ...]:
+        rows = self._list_rows(select(OwnPapersRow.province_id, OwnPapersRow.said))
+        return tuple(id_ for id_, settings in rows if settings.fetches_revocations)
+
+    def list_sources(self) -> tuple[RevocationSource, ...]:
+        query = select(Row).order_by(Row.authority, Row.kind, Row.subject, Row.id)
+        return self._list_as_dataclasses(RevocationSource, query)
+
+    def read_source_content(self, source_id: str) -> bytes:
+        return self._find_first_value(select(Row.content).where(Row.id == source_id)) or b""
+
+    def save_fetched_content(self, source: RevocationSource, content: bytes) -> None:
+        columns = dataclass_to_columns(source, Row) | {"content": content}
+        # Another process may have stored a newer answer meanwhile.
+        is_not_newer = or_(Row.issued_at.is_(None), Row.issued_at <= source.issued_at)
+        with self._transactions.open_write_session() as session:
+            if not insert_if_absent(session, Row, **columns):
+                session.execute(update(Row).where(Row.id == source.id, is_not_newer).values(columns))
+
+    def save_fetch_failure(self, source: RevocationSource) -> None:
+        failed = update(Row).where(Row.id == source.id)
+        with self._transactions.open_write_session() as session:
+            if not insert_if_absent(session, Row, **dataclass_to_columns(source, Row)):
+                session.execute(
+                    failed.values(tried_at=source.tried_at, failure=source.failure, http_status=source.http_status)
+                )
+
+    def count_seen_revocations(self) -> int:
+        return self._find_first_value(select(func.count()).select_from(SeenRevocationsRow)) or 0
+
+    def list_seen_revocations(self) -> tuple[SeenRevocations, ...]:
+        query = select(SeenRevocationsRow).order_by(SeenRevocationsRow.issued_at)
+        return self._list_as_dataclasses(SeenRevocations, query)
+
+    def save_seen_revocations(self, seen: SeenRevocations) -> None:
+        with self._transactions.open_write_session() as session:
+            insert_if_absent(session, SeenRevocationsRow, **dataclass_to_columns(seen, SeenRevocationsRow))

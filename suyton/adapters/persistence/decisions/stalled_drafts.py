@@ -1,0 +1,151 @@
+"""The tasks of unsigned drafts, which depend on who can sign and on how the province signs."""
+
+from collections import defaultdict
+from collections.abc import Sequence
+from datetime import datetime
+from functools import cache, partial
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import insert_notice, lock_audit_chain, replace_tasks
+from suyton.adapters.persistence.decisions.changes import is_change_obsolete, lock_unissued_grant_changes
+from suyton.adapters.persistence.decisions.signing import find_live_assignment
+from suyton.adapters.persistence.decisions.signing_modes import read_signing_options, read_signing_setup
+from suyton.adapters.persistence.tables.audit_log import TaskRow
+from suyton.adapters.persistence.tables.bodies import AppointmentRow
+from suyton.adapters.persistence.tables.cases import DecisionRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.authority import Role
+from suyton.domain.decision.decision import (
+    SIGNER_TASKS,
+    Decision,
+    SignerAuthority,
+    list_obsolete_draft_tasks,
+    list_open_tasks,
+    list_signing_task_names,
+)
+from suyton.domain.decision.procedure import DecisionAct, DecisionStage
+from suyton.domain.decision.signing_mode import AllowedSigningMethods
+from suyton.domain.task import Task
+from suyton.ports import Notice
+
+_DRAFT_TASK_ACTS = (*SIGNER_TASKS, DecisionAct.ISSUE_ON_PAPER.value, DecisionAct.REASSIGN.value)
+
+
+class UnsignedDrafts(Queries):
+    def get_signing_options(self, draft: Decision, at: datetime) -> AllowedSigningMethods:
+        with self._transactions.open_read_session() as session:
+            return read_signing_options(session, draft, at)
+
+    def is_change_obsolete(self, amending_decision: Decision) -> bool:
+        """Return whether a correction or cancellation can no longer be issued."""
+        with self._transactions.open_read_session() as session:
+            return is_change_obsolete(session, amending_decision)
+
+    def refresh_draft_tasks(self, at: datetime) -> None:
+        """Update the tasks of unsigned drafts after a change in who can sign, or how.
+
+        Offices, assignments, certificates and the province's signing mode all count. The standing
+        body is notified once of a draft that its signer cannot sign, so that it can choose another.
+        """
+        acts: dict[str, set[str]] = defaultdict(set)
+        expected: dict[str, set[str]] = {}
+        with self._transactions.open_read_session() as session:
+            standing = cache(partial(_read_signer_authority, session, at))
+            setup = cache(partial(read_signing_setup, session, at))
+            for task in session.scalars(select(TaskRow).where(TaskRow.act.in_(_DRAFT_TASK_ACTS))):
+                acts[task.subject].add(task.act)
+                signer_id, province_id = task.account_id, task.scope_id
+                if task.act in SIGNER_TASKS and standing(signer_id, task.role, province_id) is SignerAuthority.READY:
+                    ways = setup(province_id).get_signing_options(signer_id, task.since)
+                    expected[task.subject] = set(list_signing_task_names(ways))
+        for subject, stored_acts in acts.items():
+            if stored_acts != expected.get(subject):
+                self._refresh_tasks_of_draft(subject, stored_acts, at)
+
+    def _refresh_tasks_of_draft(self, chain: str, stored_acts: set[str], at: datetime) -> None:
+        with self._transactions.open_write_session() as session:
+            lock_audit_chain(session, chain)
+            row = session.get(DecisionRow, chain.removeprefix("decision:"))
+            if row is None or row.stage is not DecisionStage.IN_SIGNING:
+                return
+            draft = row.state
+            if is_change_obsolete(session, draft):
+                _save_tasks_and_notify_clerk(session, draft, list_obsolete_draft_tasks(draft), at)
+                return
+            standing = _read_signer_authority(session, at, draft.signer_id, draft.signer_role, draft.province_id)
+            tasks = list_open_tasks(draft, standing, read_signing_options(session, draft, at))
+            if {one.act for one in tasks} == stored_acts:
+                return
+            _save_tasks_and_notify_clerk(session, draft, tasks, at)
+            if standing is not SignerAuthority.READY:
+                insert_notice(session, make_signer_unable_notice(draft, at))
+
+
+def update_decision_tasks(session: Session, decision: Decision, at: datetime) -> None:
+    """Update a decision's tasks, and those of changes that the act may make obsolete."""
+    _update_tasks_of_one_decision(session, decision, at)
+    # An act on an unsigned draft overtakes nothing, so it need not lock the others.
+    if decision.stage is not DecisionStage.IN_SIGNING or decision.annulled_entries:
+        update_pending_change_tasks(session, decision.refers_to or decision.id, at)
+
+
+def update_pending_change_tasks(session: Session, grant_id: str, at: datetime) -> None:
+    """Update the tasks of a grant's unissued corrections and cancellations."""
+    for change in lock_unissued_grant_changes(session, grant_id):
+        _update_tasks_of_one_decision(session, change, at)
+
+
+def _update_tasks_of_one_decision(session: Session, decision: Decision, at: datetime) -> None:
+    if is_change_obsolete(session, decision):
+        tasks = list_obsolete_draft_tasks(decision)
+    else:
+        is_draft = decision.stage is DecisionStage.IN_SIGNING
+        ways = read_signing_options(session, decision, at) if is_draft else AllowedSigningMethods()
+        tasks = list_open_tasks(decision, ways=ways)
+    _save_tasks_and_notify_clerk(session, decision, tasks, at)
+
+
+def _save_tasks_and_notify_clerk(session: Session, decision: Decision, tasks: Sequence[Task], at: datetime) -> None:
+    replace_tasks(session, decision.chain, tasks)
+    if any(one.act == DecisionAct.ISSUE_ON_PAPER for one in tasks):
+        insert_notice(session, make_clerk_print_request_notice(decision, at))
+
+
+def _read_signer_authority(
+    session: Session, at: datetime, account_id: str, role: Role, province_id: str
+) -> SignerAuthority:
+    held = select(AppointmentRow).filter_by(account_id=account_id, role=role, scope_id=province_id)
+    if not any(one.valid_from <= at and (one.valid_to is None or at < one.valid_to) for one in session.scalars(held)):
+        return SignerAuthority.GONE
+    if role is Role.CHAIRMAN or find_live_assignment(session, account_id, province_id, at):
+        return SignerAuthority.READY
+    return SignerAuthority.UNASSIGNED
+
+
+def make_signer_unable_notice(draft: Decision, at: datetime) -> Notice:
+    """Build the notice to the standing body that the signer cannot sign a draft; at most one a day is sent."""
+    return Notice(
+        key=f"{draft.chain}:signer_unable:{draft.signer_id}:{at.date()}",
+        role=Role.STANDING_OFFICER,
+        scope_id=draft.standing_body_id,
+        subject=draft.chain,
+        code="signer_unable",
+        at=at,
+        facts={"title": draft.title, "signer": draft.signer_name},
+    )
+
+
+def make_clerk_print_request_notice(draft: Decision, at: datetime) -> Notice:
+    """Build the notice to the records clerk to print a draft; one for each signer it names."""
+    until = draft.due_at.isoformat() if draft.due_at else ""
+    return Notice(
+        key=f"{draft.chain}:decision_to_print:{draft.signer_id}:{draft.stage_since.timestamp()}",
+        role=Role.RECORDS_CLERK,
+        scope_id=draft.province_id,
+        subject=draft.chain,
+        code="decision_to_print",
+        at=at,
+        facts={"title": draft.title, "signer": draft.signer_name, "until": until},
+    )

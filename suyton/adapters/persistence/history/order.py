@@ -1,0 +1,196 @@
+"""The global order of the audit log: every entry has a position, without gaps.
+
+An entry gets its position after its act has committed, so that acts do not wait for each other
+(docs/why/audit-log-and-archive.md). A trigger queues each new entry in the act's own transaction,
+so none is missed.
+
+External systems see the same positions until the database is restored from a backup. Later entries
+are then published above every position published before: see :class:`PublicPositions`.
+"""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from typing import Self, cast
+
+from sqlalchemy import bindparam, func, select, update
+from sqlalchemy.orm import InstrumentedAttribute, Session
+
+from suyton.adapters.persistence.audit.log import chained_entry_from_row
+from suyton.adapters.persistence.history.queries import (
+    HistoryFilter,
+    build_audit_filter_conditions,
+    build_entries_for_reader,
+)
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, EntryRow, RestoreRow
+from suyton.adapters.persistence.transactions import Queries, require_found, take_advisory_lock
+from suyton.domain.audit import PositionedEntry, SealedEntry
+from suyton.domain.errors import Unknown
+from suyton.domain.event import Event
+
+_LOCK = 0x5375594F72646572
+"""The advisory lock for assigning positions; any fixed number will do."""
+
+BATCH_SIZE = 5_000
+
+_POSITION = cast("InstrumentedAttribute[int]", AuditPositionRow.place)
+"""The position column typed as non-null, for queries on entries that have one."""
+
+LAST_POSITION = select(func.max(AuditPositionRow.place))
+_ASSIGN_POSITION = (
+    update(AuditPositionRow).where(AuditPositionRow.entry_id == bindparam("of_entry")).values(place=bindparam("given"))
+)
+_SELECT_UNASSIGNED = (
+    select(AuditPositionRow.entry_id)
+    .where(AuditPositionRow.place.is_(None))
+    .order_by(AuditPositionRow.entry_id)
+    .limit(BATCH_SIZE)
+)
+
+
+MAX_ENTRIES_PER_SECOND = 100
+"""Used to estimate how many positions were published since a backup."""
+
+
+@dataclass(frozen=True)
+class PublicPositions:
+    """Maps internal positions to public ones, which skip ahead after each restore."""
+
+    restores: tuple[tuple[int, int], ...]
+    """For each restore, latest first: the last position before it, and the offset after it."""
+
+    @classmethod
+    def load_from_database(cls, session: Session) -> Self:
+        rows = select(RestoreRow.place, RestoreRow.skipped).order_by(RestoreRow.place.desc())
+        return cls(tuple((position, skipped) for position, skipped in session.execute(rows)))
+
+    def to_public_position(self, position: int) -> int:
+        return position + next((skipped for last, skipped in self.restores if position > last), 0)
+
+    def to_internal_position(self, public_position: int) -> int:
+        """Return the internal position; if a restore lost it, raise Unknown with the last valid one as ``reached``."""
+        for last, skipped in self.restores:
+            if public_position - skipped > last:
+                return public_position - skipped
+            if public_position > self.to_public_position(last):
+                raise Unknown(noun="event", id=str(public_position), reached=str(self.to_public_position(last)))
+        return public_position
+
+
+@dataclass(frozen=True)
+class OrderedEntry:
+    """The summary of an audit entry that event consumers receive."""
+
+    place: int
+    """The public position."""
+    tag: str
+    at: datetime
+    chain: str
+
+    def build_event(self, public_url: str) -> Event:
+        link = f"{public_url}/api/v1/events/{self.place}"
+        return Event(self.place, self.tag, self.at, self.chain, link)
+
+
+@dataclass(frozen=True)
+class OrderedEntries:
+    """The entries that a reader may see in a range, and the position at which it ends."""
+
+    lines: tuple[OrderedEntry, ...]
+    reached: int
+
+
+class AuditLogOrder(Queries):
+    """Reads audit entries in global order. Readers assign missing positions, so no background task is needed."""
+
+    def assign_and_get_last_position(self) -> int:
+        """Assign all missing positions, keeping each case's order, and return the last; 0 for an empty log."""
+        while self._has_unassigned_positions():
+            self._assign_position_batch()
+        return self._find_first_value(LAST_POSITION) or 0
+
+    def get_last_public_position(self) -> int:
+        last = self.assign_and_get_last_position()
+        with self._transactions.open_read_session() as session:
+            return PublicPositions.load_from_database(session).to_public_position(last)
+
+    def skip_positions_after_restore(self, last_published: int | None = None) -> None:
+        """Skip the public positions used before a restore: up to ``last_published``, or else a safe estimate."""
+        with self._transactions.open_write_session() as session:
+            last = session.scalar(LAST_POSITION) or 0
+            next_public = PublicPositions.load_from_database(session).to_public_position(last + 1)
+            if last_published is None:
+                latest = session.scalar(select(func.max(EntryRow.at))) or datetime.now(UTC)
+                since = datetime.now(UTC) - latest
+                last_published = next_public + MAX_ENTRIES_PER_SECOND * max(1, int(since.total_seconds()))
+            if last_published >= next_public:
+                session.merge(RestoreRow(place=last, skipped=last_published - last))
+
+    def _has_unassigned_positions(self) -> bool:
+        return self._find_first_value(_SELECT_UNASSIGNED.limit(1)) is not None
+
+    def _assign_position_batch(self) -> None:
+        with self._transactions.open_write_session() as session:
+            take_advisory_lock(session.connection(), _LOCK)
+            last = session.scalar(LAST_POSITION) or 0
+            unassigned: Iterable[int] = session.scalars(_SELECT_UNASSIGNED)
+            assignments = [
+                {"of_entry": entry, "given": position} for position, entry in enumerate(unassigned, start=last + 1)
+            ]
+            if assignments:
+                session.connection().execute(_ASSIGN_POSITION, assignments)
+
+    def list_entries_after(self, position: int, limit: int, chain: str = "") -> tuple[PositionedEntry, ...]:
+        """List the entries after an internal position. Call :meth:`assign_and_get_last_position` first."""
+        query = (
+            select(_POSITION, EntryRow)
+            .join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
+            .where(AuditPositionRow.place > position, *([EntryRow.chain == chain] if chain else ()))
+            .order_by(AuditPositionRow.place)
+            .limit(limit)
+        )
+        return tuple(PositionedEntry(number, chained_entry_from_row(row)) for number, row in self._list_rows(query))
+
+    def list_visible_entries_after(self, position: int, filters: HistoryFilter, limit: int) -> OrderedEntries:
+        """List the next visible, matching entries after a public position.
+
+        At most :data:`BATCH_SIZE` positions are scanned, however few match. Raises Unknown for a position that was not
+        reached yet or was lost in a restore.
+        """
+        last = self.assign_and_get_last_position()
+        with self._transactions.open_read_session() as session:
+            positions = PublicPositions.load_from_database(session)
+        public_position, position = position, positions.to_internal_position(position)
+        if position > last:
+            raise Unknown(noun="event", id=str(public_position))
+        columns = select(_POSITION, EntryRow.tag, EntryRow.at, EntryRow.chain)
+        query = (
+            columns.join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
+            .where(AuditPositionRow.place > position, AuditPositionRow.place <= position + BATCH_SIZE)
+            .where(*build_audit_filter_conditions(filters))
+            .order_by(AuditPositionRow.place)
+            .limit(limit)
+        )
+        entries = tuple(
+            OrderedEntry(positions.to_public_position(internal), tag, at, chain)
+            for internal, tag, at, chain in self._list_rows(query)
+        )
+        if len(entries) == limit:
+            return OrderedEntries(entries, entries[-1].place)
+        return OrderedEntries(entries, positions.to_public_position(min(position + BATCH_SIZE, last)))
+
+    def get_entry_at_position(self, position: int, visibility: Visibility) -> SealedEntry:
+        """Return the entry at a public position, redacted for this reader. Raises Unknown."""
+        with self._transactions.open_read_session() as session:
+            internal = PublicPositions.load_from_database(session).to_internal_position(position)
+            query = (
+                select(EntryRow)
+                .join(AuditPositionRow, EntryRow.id == AuditPositionRow.entry_id)
+                .where(
+                    AuditPositionRow.place == internal,
+                    *build_audit_filter_conditions(HistoryFilter(visible_to=visibility)),
+                )
+            )
+            row = require_found(session.scalar(query), "event", str(position))
+            return build_entries_for_reader(session, visibility, [row])[0]

@@ -1,0 +1,480 @@
+"""Read-only queries on the audit log, redacted for the reader."""
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from sqlalchemy import (
+    JSON,
+    ColumnElement,
+    CompoundSelect,
+    Select,
+    Text,
+    and_,
+    bindparam,
+    cast,
+    func,
+    literal,
+    literal_column,
+    or_,
+    select,
+    true,
+    tuple_,
+    type_coerce,
+    union,
+)
+from sqlalchemy.orm import Session, aliased
+
+from suyton.adapters.persistence.audit.log import build_receipt, chained_entry_from_row
+from suyton.adapters.persistence.history import verification as audit_verification
+from suyton.adapters.persistence.history.signatures import (
+    SIGNER_ID,
+    build_current_signature_filter,
+    build_signing_period_filter,
+)
+from suyton.adapters.persistence.mapping import list_columns
+from suyton.adapters.persistence.queries.as_of import DatedQueries
+from suyton.adapters.persistence.queries.nomination_queries import (
+    EVERYTHING,
+    Visibility,
+    build_visibility_conditions,
+    select_visible_account_ids,
+    select_visible_bloc_ids,
+)
+from suyton.adapters.persistence.tables import STATE_ROWS
+from suyton.adapters.persistence.tables.audit_log import ON_BEHALF_OF_ANOTHER, ChainRow, EntryRow
+from suyton.adapters.persistence.tables.ballots import BallotRow
+from suyton.adapters.persistence.tables.bodies import AssignmentRow, ProvinceRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
+from suyton.adapters.persistence.tables.documents import DocumentUseRow
+from suyton.adapters.persistence.tables.signing import CertificateRow
+from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page
+from suyton.domain.audit import BrokenLink, Entry, Receipt, SealedEntry
+from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.redaction import redact_decision_entry
+from suyton.domain.decision.signatures import SIGNATURE_TAGS, read_recorded_signature
+from suyton.domain.nomination.causes import (
+    BODY_TAGS_TO_LOAD,
+    COUNCIL_COUNT_TAGS,
+    find_causing_chain_id,
+    find_causing_signature,
+    find_who_caused_audit_entry,
+)
+from suyton.domain.nomination.redaction import (
+    redact_entry_for_other_units,
+    remove_hold_cause_from_entry,
+    remove_verdict_from_entry,
+)
+from suyton.domain.record.record import FactKind
+from suyton.domain.round.bloc_round import split_round_id
+from suyton.domain.units.organisation import Seat
+from suyton.ports import DocumentStore
+
+
+@dataclass(frozen=True)
+class HistoryFilter:
+    """Audit log filters; empty fields match all. Times are aware, ``since`` inclusive and ``before`` exclusive."""
+
+    chain: str = ""
+    noun: str = ""
+    unit_id: str = ""
+    bloc_id: str = ""
+    award_id: str = ""
+    stage: str = ""
+    account_id: str = ""
+    tag: str = ""
+    since: datetime | None = None
+    before: datetime | None = None
+    visible_to: Visibility | None = None
+    tags: tuple[str, ...] = ()
+    """Any of these acts."""
+    except_tags: tuple[str, ...] = ()
+    role: str = ""
+    """The role in which the act was done."""
+    for_another: bool = False
+    """Only acts on somebody's behalf, as when a vice-chairman signs for the Chairman."""
+    cases_of: tuple[str, int] | None = None
+    """A unit and emulation year (0 for all): acts on its cases and their rounds, sittings and decisions."""
+    to_bring: str = ""
+    """Only dossiers that were returned because this paper was missing."""
+    signatures: bool = False
+    """Only the current signature of each decision. One on paper counts on the paper's date."""
+    signer_id: str = ""
+    """Only this person's signatures, whoever entered them; with ``for_another``, also those on their behalf."""
+    honoured: str = ""
+    """Only acts on the cases of whoever is honoured under this name."""
+    award_year: int = 0
+    """Only acts on that year's cases, whenever they were done, and that year's acts that belong to no case."""
+
+
+# Built once: building a frequent statement costs more than running it.
+_SELECT_RECEIPT = select(
+    EntryRow.sequence, EntryRow.previous_hash, EntryRow.hash, *list_columns(Entry, EntryRow)
+).where(EntryRow.chain == bindparam("chain"), EntryRow.key == bindparam("key"))
+
+
+MAX_ENTRIES_COUNTED = 2000
+
+
+_NEWEST_FIRST = (SortColumn(EntryRow.at, datetime, falls=True), SortColumn(EntryRow.id, int, falls=True))
+_OLDEST_FIRST = tuple(by.reverse_direction() for by in _NEWEST_FIRST)
+_IN_ORDER = (SortColumn(EntryRow.sequence, int),)
+
+
+class AuditQueries(DatedQueries):
+    def can_see_provincial_chain(self, visibility: Visibility, chain: str) -> bool:
+        """Return whether the reader may see a chain that belongs to no unit or bloc."""
+        if visibility.everything or not visibility.province_ids:
+            return visibility.everything
+        return bool(self._find_first_value(select(literal(chain).in_(_select_provincial_chains(visibility)))))
+
+    def list_audit_entries(
+        self, wanted: HistoryFilter, cursor: str = "", limit: int = 50, *, oldest_first: bool = False
+    ) -> Page[SealedEntry]:
+        """Return a page of audit entries, newest first by default; a single chain is in sequence."""
+        statement = select(EntryRow).where(*build_audit_filter_conditions(wanted))
+        order = _OLDEST_FIRST if oldest_first else _NEWEST_FIRST
+        with self._transactions.open_read_session() as session:
+            page = fetch_page(session, statement, _IN_ORDER if wanted.chain else order, cursor, limit)
+            visibility = wanted.visible_to or EVERYTHING
+            return Page(build_entries_for_reader(session, visibility, page.items), page.next_cursor)
+
+    def count_entries_by_tag(self, filters: HistoryFilter) -> Mapping[tuple[str, bool], int] | None:
+        """Count matching entries by (tag, made on another's behalf); None if too many to count in a request."""
+        found = (
+            select(EntryRow.tag, literal_column(ON_BEHALF_OF_ANOTHER).label("for_another"))
+            .where(*build_audit_filter_conditions(filters))
+            .limit(MAX_ENTRIES_COUNTED + 1)
+            .subquery()
+        )
+        counted = select(found.c.tag, found.c.for_another, func.count()).group_by(*found.c)
+        tags = {(tag, bool(for_another)): count for tag, for_another, count in self._list_rows(counted)}
+        return tags if sum(tags.values()) <= MAX_ENTRIES_COUNTED else None
+
+    def count_returns_by_missing_paper(self, filters: HistoryFilter) -> Counter[str]:
+        own = _build_unredacted_condition(filters.visible_to or EVERYTHING)
+        query = select(_MISSING_PAPERS).where(
+            *build_audit_filter_conditions(filters), own, _MISSING_PAPERS.is_not(None)
+        )
+        return Counter(paper for one in self._list_values(query) for paper in one.split(", "))
+
+    def list_chain_entries(self, chain: str, visible_to: Visibility = EVERYTHING) -> tuple[SealedEntry, ...]:
+        query = select(EntryRow).where(EntryRow.chain == chain).order_by(EntryRow.sequence)
+        if self.day is not None:
+            query = query.where(EntryRow.at <= end_of_day(self.day))
+        with self._transactions.open_read_session() as session:
+            return build_entries_for_reader(session, visible_to, session.scalars(query))
+
+    def find_appraisal_pass_grounds(self, chains: Collection[str]) -> dict[str, str]:
+        """Return the last ground on which each of these nominations passed appraisal, if recorded."""
+        ground = EntryRow.facts["verdict_ground"].as_string()
+        judged = select(EntryRow.chain, ground).where(EntryRow.chain.in_(chains), ground.is_not(None))
+        return dict(self._list_rows(judged.order_by(EntryRow.chain, EntryRow.sequence)))
+
+    def map_entries_by_chain(self, chains: Collection[str], tags: Collection[str]) -> Mapping[str, Sequence[Entry]]:
+        """Map these chains to their unredacted entries with these tags, in order."""
+        query = select(EntryRow).where(EntryRow.chain.in_(chains), EntryRow.tag.in_(tags)).order_by(EntryRow.sequence)
+        if self.day is not None:
+            query = query.where(EntryRow.at <= end_of_day(self.day))
+        found = defaultdict(list)
+        for entry in self._list_as_dataclasses(Entry, query):
+            found[entry.chain].append(entry)
+        return dict(found)
+
+    def list_entries_with_file(self, sha256: str, tags: Collection[str]) -> list[Entry]:
+        chains = select(DocumentUseRow.chain).filter_by(sha256=sha256)
+        query = select(EntryRow).where(EntryRow.chain.in_(chains), EntryRow.tag.in_(tags)).order_by(EntryRow.id)
+        entries = self._list_as_dataclasses(Entry, query)
+        return [entry for entry in entries if any(one.sha256 == sha256 for one in entry.attachments)]
+
+    def find_act_receipt(self, chain: str, key: str) -> Receipt | None:
+        for sequence, previous_hash, hash_, *entry in self._fetch_rows(_SELECT_RECEIPT, chain=chain, key=key):
+            return build_receipt(SealedEntry(sequence, previous_hash, hash_, Entry(*entry)))
+        return None
+
+    def find_receipt_on_any_case(self, account_id: str, key: str, input_hash: str) -> Receipt | None:
+        query = select(EntryRow).where(EntryRow.account_id == account_id, EntryRow.key == key)
+        found = [build_receipt(chained_entry_from_row(row)) for row in self._list_values(query)]
+        return next((one for one in found if one.asked == input_hash), None)
+
+    def has_used_idempotency_key(self, account_id: str, key: str) -> bool:
+        found = select(EntryRow.id).filter_by(account_id=account_id, key=key).limit(1)
+        return self._find_first_value(found) is not None
+
+    def list_idempotency_keys(self, account_id: str, prefix: str) -> list[str]:
+        """List the keys with this prefix under which the account has acted."""
+        query = select(EntryRow.key).filter_by(account_id=account_id).distinct()
+        return list(self._list_values(query.where(EntryRow.key.startswith(prefix, autoescape=True))))
+
+    def count_audit_chains(self) -> int:
+        return self._find_first_value(select(func.count()).select_from(ChainRow)) or 0
+
+    def find_broken_audit_links(
+        self, documents: DocumentStore | None = None, on_progress: Callable[[int], object] = int
+    ) -> Iterator[BrokenLink]:
+        """Verify every audit chain, and yield the first broken link of each.
+
+        With ``documents``, each file that a chain refers to is verified too. The callback
+        periodically receives the number of chains verified so far.
+        """
+        with self._transactions.open_read_session() as session:
+            yield from audit_verification.find_broken_links(session, documents, on_progress)
+
+
+def build_entries_for_reader(
+    session: Session, visibility: Visibility, rows: Iterable[EntryRow]
+) -> tuple[SealedEntry, ...]:
+    """Convert rows to entries redacted for the reader, adding causes and signers with a single extra query."""
+    entries = _redact_entries_for_reader(session, visibility, tuple(rows))
+    bodies = {body for one in entries if (body := find_causing_chain_id(one.entry))}
+    bodies |= {one.entry.chain for one in entries if one.entry.tag in SIGNATURE_TAGS}
+    if not bodies:
+        return entries
+    of_sitting = func.substr(EntryRow.chain, len("sitting:") + 1) == SittingRow.id
+    query = (
+        select(EntryRow, SittingRow.state, SIGNER_ID)
+        .outerjoin(SittingRow, and_(EntryRow.tag.in_(COUNCIL_COUNT_TAGS), of_sitting))
+        .where(EntryRow.chain.in_(bodies), EntryRow.tag.in_(BODY_TAGS_TO_LOAD))
+        .where(*([] if visibility.everything else [_build_visible_entry_condition(visibility, include_issued=True)]))
+        .order_by(EntryRow.chain, EntryRow.sequence)
+    )
+    logs: defaultdict[str, list[Entry]] = defaultdict(list)
+    chairing: dict[str, tuple[Seat, ...]] = {}
+    signers: defaultdict[str, str] = defaultdict(str)
+    for row, sitting_state, signer_id in session.execute(query):
+        signers[row.chain] = signer_id or signers[row.chain]
+        logs[row.chain].append(chained_entry_from_row(row).entry)
+        if sitting_state is not None:
+            chairing[row.chain] = sitting_state.chairing
+
+    def add_cause_and_signature(chained: SealedEntry) -> SealedEntry:
+        entry, body = chained.entry, find_causing_chain_id(chained.entry)
+        if entry.tag in SIGNATURE_TAGS:
+            signature = read_recorded_signature(entry, logs[entry.chain], signers[entry.chain])
+            return replace(chained, signature=signature)
+        if not body:
+            return chained
+        return replace(
+            chained,
+            caused_by=find_who_caused_audit_entry(entry, logs[body], chairing.get(body, ()), signers[body]),
+            signature=find_causing_signature(entry, logs[body], signers[body]),
+        )
+
+    return tuple(map(add_cause_and_signature, entries))
+
+
+def _redact_entries_for_reader(
+    session: Session, visibility: Visibility, rows: Sequence[EntryRow]
+) -> tuple[SealedEntry, ...]:
+    foreign = _find_other_province_decisions(session, visibility, rows)
+    on_hidden_records = _find_verdicts_on_hidden_records(session, visibility, rows)
+
+    def redact_entry(row: EntryRow) -> SealedEntry:
+        chained = chained_entry_from_row(row)
+        if row.chain in foreign:
+            return redact_decision_entry(chained)
+        is_central = visibility.everything or visibility.is_provincial_staff
+        if row.facts.get("fact_kind") == FactKind.DISCIPLINE and not is_central:
+            return redact_entry_for_other_units(chained)  # a unit reads it on the record, which logs its readers
+        if row.noun != "nomination" or visibility.everything:
+            return chained
+        if row.unit_id not in visibility.unit_ids:
+            return redact_entry_for_other_units(chained)
+        if row.chain in on_hidden_records:
+            chained = remove_verdict_from_entry(chained)
+        return chained if visibility.is_provincial_staff else remove_hold_cause_from_entry(chained)
+
+    return tuple(map(redact_entry, rows))
+
+
+def _find_verdicts_on_hidden_records(session: Session, visibility: Visibility, rows: Iterable[EntryRow]) -> set[str]:
+    """Find the chains of the appraised nominations whose nominee's record is kept by a unit hidden from the reader."""
+    ids = {row.chain.removeprefix("nomination:") for row in rows if row.noun == "nomination" and "verdict" in row.facts}
+    if not ids or visibility.everything or visibility.is_provincial_staff:
+        return set()
+    home_unit_id = NominationRow.state["home_unit_id"].as_string()
+    query = select(NominationRow.id).where(NominationRow.id.in_(ids), home_unit_id.not_in(("", *visibility.unit_ids)))
+    return {f"nomination:{one}" for one in session.scalars(query)}
+
+
+def _find_other_province_decisions(session: Session, visibility: Visibility, rows: Iterable[EntryRow]) -> set[str]:
+    chains = {row.chain for row in rows if row.noun == "decision" and not visibility.everything}
+    if not (chains and visibility.province_ids):
+        return chains
+    own = select(DecisionRow.id).where(
+        DecisionRow.id.in_([chain.removeprefix("decision:") for chain in chains]),
+        DecisionRow.province_id.in_(visibility.province_ids),
+    )
+    return chains - {f"decision:{one}" for one in session.scalars(own)}
+
+
+_MISSING_PAPERS = type_coerce(EntryRow.facts, JSON)["to_bring"].as_string()
+
+
+def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[bool]]:
+    """Build the conditions of an audit log filter, including the reader's visibility."""
+    equal = {
+        EntryRow.chain: filters.chain,
+        EntryRow.noun: filters.noun,
+        EntryRow.unit_id: filters.unit_id,
+        EntryRow.bloc_id: filters.bloc_id,
+        EntryRow.award_id: filters.award_id,
+        EntryRow.stage_to: filters.stage,
+        EntryRow.account_id: filters.account_id,
+        EntryRow.tag: filters.tag,
+        EntryRow.role: filters.role,
+    }
+    wheres: list[ColumnElement[bool]] = [column == value for column, value in equal.items() if value]
+    if filters.tags:
+        wheres.append(EntryRow.tag.in_(filters.tags))
+    if filters.except_tags:
+        wheres.append(EntryRow.tag.not_in(filters.except_tags))
+    if filters.to_bring:
+        listed = literal(", ") + _MISSING_PAPERS + literal(", ")
+        wheres.append(listed.contains(f", {filters.to_bring}, ", autoescape=True))
+        wheres.append(_build_unredacted_condition(filters.visible_to or EVERYTHING))
+    if filters.for_another:
+        wheres.append(literal_column(ON_BEHALF_OF_ANOTHER))
+    is_about_cases = bool(filters.cases_of or filters.honoured)
+    if is_about_cases:
+        wheres.extend(_build_case_entry_conditions(filters))
+    if filters.award_year:
+        wheres.append(_match_award_year(filters.award_year))
+    if filters.signatures or filters.signer_id:
+        wheres.extend(_build_signature_conditions(filters))
+    else:
+        wheres.extend([EntryRow.at >= filters.since] if filters.since else [])
+        wheres.extend([EntryRow.at < filters.before] if filters.before else [])
+    visibility = filters.visible_to
+    if visibility is not None and not visibility.everything:
+        wheres.append(_build_visible_entry_condition(visibility, include_issued=is_about_cases))
+    return wheres
+
+
+def _match_award_year(year: int) -> ColumnElement[bool]:
+    """Match a year's nominations, rounds, sittings, ballots and decisions. Any other entry goes by its date."""
+    of_year = NominationRow.year == year
+    own = union(
+        *(select(literal(f"{noun}:").concat(NominationRow.id)).where(of_year) for noun in ("nomination", "casework")),
+        *_select_list_chains(of_year),
+    )
+    since, before = (datetime(one, 1, 1, tzinfo=HANOI) for one in (year, year + 1))
+    return or_(
+        EntryRow.chain.in_(own),
+        *(EntryRow.chain.startswith(f"{noun}:{year}.") for noun in ("round", "ballot")),
+        and_(
+            EntryRow.at >= since,
+            EntryRow.at < before,
+            EntryRow.noun.not_in(("nomination", "casework", "round")),
+            EntryRow.chain.not_in(union(*_select_list_chains(true()), _SELECT_BLOC_BALLOT_CHAINS)),
+        ),
+    )
+
+
+_SELECT_BLOC_BALLOT_CHAINS = select(literal("ballot:").concat(BallotRow.id)).where(BallotRow.owner.startswith("round:"))
+
+
+def _select_list_chains(cases: ColumnElement[bool]) -> list[Select[str]]:
+    """Select the chains of these nominations' sittings and decisions, with their ballots and corrections."""
+    sittings = select(literal("sitting:").concat(NominationRow.sitting_id)).where(cases)
+    grant_ids = select(NominationRow.decision_id).where(cases, NominationRow.decision_id != "")
+    is_own_decision = or_(DecisionRow.id.in_(grant_ids), DecisionRow.refers_to.in_(grant_ids))
+    return [
+        sittings,
+        select(literal("ballot:").concat(BallotRow.id)).where(BallotRow.owner.in_(sittings)),
+        select(literal("decision:").concat(DecisionRow.id)).where(is_own_decision),
+    ]
+
+
+def _build_signature_conditions(filters: HistoryFilter) -> list[ColumnElement[bool]]:
+    wheres = [build_current_signature_filter(), *build_signing_period_filter(filters.since, filters.before)]
+    if filters.signer_id:
+        people = (SIGNER_ID, EntryRow.on_behalf_of) if filters.for_another else (SIGNER_ID,)
+        wheres.append(or_(*(one == filters.signer_id for one in people)))
+    return wheres
+
+
+def _build_unredacted_condition(visibility: Visibility) -> ColumnElement[bool]:
+    """Build the condition for audit entries that the reader sees unredacted."""
+    return true() if visibility.everything else EntryRow.unit_id.in_(visibility.unit_ids)
+
+
+def _build_visible_entry_condition(visibility: Visibility, *, include_issued: bool) -> ColumnElement[bool]:
+    """Build the reader's visibility condition; ``include_issued`` adds issued decisions, which all may see."""
+    decisions = select(literal("decision:").concat(DecisionRow.id)).where(DecisionRow.stage == DecisionStage.ISSUED)
+    return or_(
+        EntryRow.unit_id.in_(visibility.unit_ids),
+        *([_build_round_entry_condition(visibility.round_ids)] if visibility.round_ids else []),
+        *([_build_provincial_entry_filter(visibility)] if visibility.province_ids else []),
+        *([EntryRow.chain.in_(decisions)] if include_issued else []),
+    )
+
+
+def _build_round_entry_condition(round_ids: Collection[str]) -> ColumnElement[bool]:
+    """Match entries of these rounds and their blocs. A round's case and ballot ids begin with its year."""
+    years = [split_round_id(one) for one in round_ids]
+    year = cast(func.substr(EntryRow.chain, func.length(EntryRow.noun) + 2, 4), Text)
+    named = tuple_(year, EntryRow.bloc_id).in_([(str(year), bloc_id) for year, bloc_id in years])
+    return and_(EntryRow.bloc_id.in_({bloc_id for _, bloc_id in years}), or_(EntryRow.noun == "bloc", named))
+
+
+def _build_provincial_entry_filter(visibility: Visibility) -> ColumnElement[bool]:
+    """Build the condition for the provincial-level and bloc entries of the reader's provinces."""
+    return or_(
+        EntryRow.bloc_id.in_(select_visible_bloc_ids(visibility)),
+        EntryRow.unit_id.in_(visibility.province_ids),
+        EntryRow.chain.in_(_select_provincial_chains(visibility)),
+    )
+
+
+def _select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[str]]:
+    """Select the ids of the audit chains of the reader's provinces that belong to no unit or bloc."""
+    owned = STATE_ROWS | {"assignment": AssignmentRow}
+    standing_bodies = select(ProvinceRow.standing_body_id).where(ProvinceRow.id.in_(visibility.province_ids))
+    entry = aliased(EntryRow)
+    entered = entry.noun == "account", entry.scope_id.in_(visibility.province_ids)
+    chains = [
+        select(literal(f"{subject_type}:").concat(row.id)).where(row.province_id.in_(visibility.province_ids))
+        for subject_type, row in owned.items()
+        if subject_type not in {"nomination", "round"}
+    ]
+    bound = select(literal("certificate:").concat(CertificateRow.fingerprint))
+    council = select(literal("ballot:").concat(BallotRow.id)).join(
+        SittingRow, BallotRow.owner == literal("sitting:").concat(SittingRow.id)
+    )
+    return union(
+        *chains,
+        bound.where(CertificateRow.province_id.in_(visibility.province_ids)),
+        council.where(SittingRow.province_id.in_(visibility.province_ids)),
+        select(literal("province:").concat(ProvinceRow.id)).where(ProvinceRow.id.in_(visibility.province_ids)),
+        select(literal("account:").concat(select_visible_account_ids(visibility).subquery().c.account_id)),
+        select(entry.chain).where(*entered),
+        select(entry.chain).where(entry.noun == "casework", entry.scope_id.in_(standing_bodies)),
+    )
+
+
+def _build_case_entry_conditions(filters: HistoryFilter) -> list[ColumnElement[bool]]:
+    """Match entries on a unit's or person's nominations, rounds, sittings and decisions, but not other units'."""
+    unit_id, year = filters.cases_of or ("", 0)
+    equal = (
+        (NominationRow.unit_id, unit_id),
+        (NominationRow.year, year),
+        (NominationRow.honoured_name, filters.honoured),
+    )
+    cases = [column == value for column, value in equal if value]
+    of_unit = EntryRow.unit_id == unit_id
+    if filters.honoured:
+        cases += build_visibility_conditions(filters.visible_to or EVERYTHING)
+        of_unit = EntryRow.unit_id.in_(select(NominationRow.unit_id).where(*cases))
+    id_columns = {
+        "nomination": NominationRow.id,
+        "round": NominationRow.round_id,
+        "sitting": NominationRow.sitting_id,
+        "decision": NominationRow.decision_id,
+    }
+    chains = union(
+        *(select(literal(f"{case_type}:").concat(column)).where(*cases) for case_type, column in id_columns.items())
+    )
+    return [EntryRow.chain.in_(chains), or_(of_unit, EntryRow.unit_id.is_(None))]

@@ -1,0 +1,255 @@
+"""The transparency log: a Merkle tree over the ordered audit log, with signed checkpoints.
+
+Leaf ``n`` is the hash of the entry at position ``n + 1``, so the log reveals nothing to outsiders,
+and whoever has an entry can prove it (docs/why/audit-log-and-archive.md). Leaves are read from the
+audit log. The hashes of full tiles are stored, so a checkpoint costs only the new entries.
+"""
+
+import logging
+import sys
+from collections.abc import Collection, Iterable, Iterator
+from contextlib import closing
+from datetime import UTC, datetime, timedelta
+from itertools import islice
+from typing import Any
+
+from sqlalchemy import Select, bindparam, exists, func, insert, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.history.order import LAST_POSITION, AuditLogOrder
+from suyton.adapters.persistence.history.queries import build_entries_for_reader
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
+from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, CheckpointRow, EntryRow, TileRow
+from suyton.adapters.persistence.transactions import Queries, Transactions, take_advisory_lock
+from suyton.domain.audit import BrokenLink, PositionedEntry
+from suyton.transparency.notes import Checkpoint, Verifier
+from suyton.transparency.proofs import LoggedEntry, Proof
+from suyton.transparency.tree import (
+    HASHES_PER_TILE,
+    TILE_LEVELS,
+    Hashes,
+    MerkleTree,
+    ProofFault,
+    StreamedTree,
+    compute_subtree_root,
+    hash_leaf,
+)
+from suyton.transparency.witnesses import LogKeys, collect_cosignatures
+
+_TILE_LOCK_ID = 0x5375594C6F67
+
+TILES_PER_TRANSACTION = 100
+
+CHECKPOINT_MAX_AGE = timedelta(minutes=1)
+"""How long a checkpoint is reused for anonymous callers, so that they cannot force signing."""
+
+log = logging.getLogger("suyton.log")
+
+
+class TransparencyLog(Queries):
+    """The Merkle tree over the audit log; it gives signed checkpoints and proofs only if it has keys."""
+
+    def __init__(self, transactions: Transactions, order: AuditLogOrder, keys: LogKeys | None) -> None:
+        super().__init__(transactions)
+        self._order = order
+        self._keys = keys
+
+    @property
+    def public_key(self) -> Verifier | None:
+        return self._keys.own.public_key if self._keys else None
+
+    # --- the tree --------------------------------------------------------------------------------
+
+    def build_tree(self, size: int) -> MerkleTree:
+        """Build the Merkle tree over the first ``size`` entries, whose tiles must be stored."""
+        return MerkleTree(size, self.read_tile_hashes)
+
+    def read_tile_hashes(self, level: int, index: int, width: int) -> Hashes:
+        with self._transactions.open_read_session() as session:
+            return _read_level_hashes(session, level, index * HASHES_PER_TILE, width)
+
+    def read_entry_hashes(self, index: int, width: int) -> Hashes:
+        with self._transactions.open_read_session() as session:
+            return _read_entry_hashes(session, index * HASHES_PER_TILE, width)
+
+    def _store_full_tiles(self, size: int) -> None:
+        level = 0
+        while full := size >> TILE_LEVELS * (level + 1):
+            while self._store_tile_batch(level, full):
+                pass
+            level += 1
+
+    def _store_tile_batch(self, level: int, full_tiles: int) -> bool:
+        next_number = select(func.max(TileRow.number) + 1).where(TileRow.level == level)
+        with self._transactions.open_write_session() as session:
+            take_advisory_lock(session.connection(), _TILE_LOCK_ID)
+            first = session.scalar(next_number) or 0
+            count = min(TILES_PER_TRANSACTION, full_tiles - first)
+            if count <= 0:
+                return False
+            hashes = _read_level_hashes(session, level, first * HASHES_PER_TILE, count * HASHES_PER_TILE)
+            if len(hashes) != count * HASHES_PER_TILE:
+                raise ProofFault("there are places without their entries")
+            tiles = (
+                {
+                    "level": level,
+                    "number": first + n,
+                    "hash": compute_subtree_root(hashes[n * HASHES_PER_TILE :][:HASHES_PER_TILE]),
+                }
+                for n in range(count)
+            )
+            session.execute(insert(TileRow), list(tiles))
+            return True
+
+    # --- checkpoints -----------------------------------------------------------------------------
+
+    def find_last_checkpoint(self) -> Checkpoint | None:
+        return self._find_checkpoint(_CHECKPOINT_NOTES.order_by(CheckpointRow.size.desc()))
+
+    def get_recent_or_sign_checkpoint(self) -> Checkpoint | None:
+        at = self._find_first_value(select(func.max(CheckpointRow.at)))
+        return (
+            self.find_last_checkpoint()
+            if at and datetime.now(UTC) - at < CHECKPOINT_MAX_AGE
+            else self.sign_checkpoint_if_log_grew()
+        )
+
+    def sign_checkpoint_if_log_grew(self) -> Checkpoint | None:
+        """Return a checkpoint over all entries, signing one if needed, or the last one if the log was rewritten."""
+        if self._keys is None:
+            return None
+        size, last = self._order.assign_and_get_last_position(), self.find_last_checkpoint()
+        if last is not None and last.size == size:
+            return last
+        now, tree, own = datetime.now(UTC), self.build_tree(size), self._keys.own
+        try:
+            self._store_full_tiles(size)
+            if last is not None and (last.size > size or self.build_tree(last.size).compute_root_hash() != last.root):
+                raise ProofFault(f"it differs from the checkpoint at {last.size} entries")
+            checkpoint = Checkpoint.create_signed(own, tree, now)
+        except ProofFault as error:
+            log.error("log.rewritten", extra={"entries": size, "fault": str(error)})
+            return last
+        checkpoint = collect_cosignatures(checkpoint, tree, self._keys.witnesses, last)
+        signed = {"origin": own.name, "size": size, "at": now, "key": str(own.public_key)}
+        with self._transactions.open_write_session() as session:
+            insert_if_absent(session, CheckpointRow, **signed, note=str(checkpoint))
+        return self.find_last_checkpoint()
+
+    def _find_checkpoint(self, query: Select[str]) -> Checkpoint | None:
+        if self._keys is None:
+            return None
+        with self._transactions.open_read_session() as session:
+            note = session.scalar(query.limit(1), {"origin": self._keys.own.name})
+        return Checkpoint.parse_unverified(note) if note else None
+
+    # --- proofs ----------------------------------------------------------------------------------
+
+    def proof(self, chain: str, sha256: str) -> Proof | None:
+        """Build the inclusion proof for the entry with this file hash, always from its first checkpoint, or None."""
+        self._order.assign_and_get_last_position()
+        for placed in self.list_entries_with_positions([chain]):
+            names_file = placed.sealed.entry.facts.get("sha256") == sha256
+            if names_file and (checkpoint := self._find_covering_checkpoint(placed.place)):
+                try:
+                    proof = Proof.build_for_entry(placed, self.build_tree(checkpoint.size), checkpoint)
+                    self.verify_inclusion_proof(proof)
+                except ProofFault as error:
+                    log.error("log.rewritten", extra={"entry": placed.place, "fault": str(error)})
+                    return None
+                return proof
+        return None
+
+    def build_inclusion_proofs(self, chains: Collection[str]) -> tuple[Proof, ...]:
+        if (checkpoint := self.sign_checkpoint_if_log_grew()) is None:
+            return ()
+        tree = self.build_tree(checkpoint.size)
+        return tuple(
+            Proof.build_for_entry(one, tree, checkpoint)
+            for one in self.list_entries_with_positions(chains, checkpoint.size)
+        )
+
+    def list_entries_with_positions(self, chains: Collection[str], until: int = sys.maxsize) -> list[PositionedEntry]:
+        query = (
+            select(AuditPositionRow.place, EntryRow)
+            .join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
+            .where(EntryRow.chain.in_(chains), AuditPositionRow.place <= until)
+            .order_by(AuditPositionRow.place)
+        )
+        with self._transactions.open_read_session() as session:
+            found = [(position, row) for position, row in session.execute(query) if position]
+            lines = build_entries_for_reader(session, EVERYTHING, [row for _, row in found])
+            return [PositionedEntry(position, one) for (position, _), one in zip(found, lines, strict=True)]
+
+    def verify_inclusion_proof(self, proof: Proof) -> LoggedEntry:
+        """Verify a proof against any key that the log has ever used; raise ProofFault if it fails."""
+        keys = self._list_values(select(CheckpointRow.key).distinct())
+        witnesses = self._keys.witnesses if self._keys else ()
+        return proof.verify_inclusion(map(Verifier.parse_public_key, keys), (one.key for one in witnesses))
+
+    def _find_covering_checkpoint(self, position: int) -> Checkpoint | None:
+        first = _CHECKPOINT_NOTES.where(CheckpointRow.size >= position).order_by(CheckpointRow.size)
+        if (checkpoint := self._find_checkpoint(first)) is None:
+            self.sign_checkpoint_if_log_grew()
+            checkpoint = self._find_checkpoint(first)
+        return checkpoint
+
+    def verify_against_checkpoints(self, external_checkpoints: Iterable[Checkpoint] = ()) -> Iterator[BrokenLink]:
+        """Yield mismatches between the audit log and the checkpoints, rereading all hashes and trusting no tile."""
+        if external_checkpoints := tuple(external_checkpoints):  # after a restore, their entries may await positions
+            self._order.assign_and_get_last_position()
+        tree, verified_size = StreamedTree(), 0
+        with self._transactions.open_read_session() as session:
+            latest = select(CheckpointRow.origin).order_by(CheckpointRow.at.desc()).limit(1)
+            own = session.scalars(_CHECKPOINT_NOTES, {"origin": session.scalar(latest)}).all()
+            signed = sorted(
+                (*map(Checkpoint.parse_unverified, own), *external_checkpoints), key=lambda checkpoint: checkpoint.size
+            )
+            size = session.scalar(LAST_POSITION) or 0
+            if session.scalar(select(exists(_UNPOSITIONED_ENTRIES))):
+                yield BrokenLink("log", size, "some entries have no global position")
+            with closing(
+                session.scalars(_ENTRY_HASHES, {"after": 0, "until": size}, **_STREAMING_OPTIONS)
+            ) as entry_hashes:
+                for checkpoint in signed:
+                    for entry_hash in islice(entry_hashes, checkpoint.size - tree.size):
+                        tree.append_leaf_hash(hash_leaf(_decode_entry_hash(entry_hash)))
+                    if (tree.size, tree.compute_root_hash()) != (checkpoint.size, checkpoint.root):
+                        at = f"at {checkpoint.size} entries; it matches at {verified_size}"
+                        yield BrokenLink("log", checkpoint.size, f"the audit log differs from the checkpoint {at}")
+                        return
+                    verified_size = checkpoint.size
+
+
+_CHECKPOINT_NOTES = select(CheckpointRow.note).where(CheckpointRow.origin == bindparam("origin"))
+_ENTRY_HASHES = (
+    select(EntryRow.hash)
+    .join(AuditPositionRow, AuditPositionRow.entry_id == EntryRow.id)
+    .where(AuditPositionRow.place > bindparam("after"), AuditPositionRow.place <= bindparam("until"))
+    .order_by(AuditPositionRow.place)
+)
+_UNPOSITIONED_ENTRIES = select(EntryRow.id).where(~exists().where(AuditPositionRow.entry_id == EntryRow.id))
+"""Selects entries without a position row. A new entry has one, with a NULL position."""
+_STREAMING_OPTIONS: dict[str, Any] = {"execution_options": {"yield_per": TILES_PER_TRANSACTION * HASHES_PER_TILE}}
+
+
+def _read_level_hashes(session: Session, level: int, first: int, count: int) -> Hashes:
+    if level == 0:
+        return [hash_leaf(entry_hash) for entry_hash in _read_entry_hashes(session, first, count)]
+    below = TileRow.number.between(first, first + count - 1)
+    query = select(TileRow.hash).where(TileRow.level == level - 1, below)
+    return session.scalars(query.order_by(TileRow.number)).all()
+
+
+def _read_entry_hashes(session: Session, first: int, count: int) -> Hashes:
+    found = session.scalars(_ENTRY_HASHES, {"after": first, "until": first + count})
+    return [_decode_entry_hash(entry_hash) for entry_hash in found]
+
+
+def _decode_entry_hash(entry_hash: str) -> bytes:
+    """Decode the hex hash; a malformed one gives a leaf that matches nothing."""
+    try:
+        return bytes.fromhex(entry_hash)
+    except ValueError:
+        return entry_hash.encode()

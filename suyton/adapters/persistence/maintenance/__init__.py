@@ -1,0 +1,1 @@
+"""Backups, migration, consistency checks and repairs."""

@@ -1,0 +1,149 @@
+"""Runs the checks of ``suyton.domain.consistency.actors`` on the database, with a fixed number of queries."""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import datetime
+
+from sqlalchemy import ColumnElement, and_, or_, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.mapping import bundle_columns, from_row
+from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.bodies import AppointmentRow, AssignmentRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow
+from suyton.domain.audit import IN_PLACE_OF_FACT, Entry
+from suyton.domain.authority import Appointment, Role
+from suyton.domain.consistency import actors, remedies
+from suyton.domain.consistency.actors import Appointments, OfficerAct, ParentAct, UnitChange
+from suyton.domain.decision import assignment
+from suyton.domain.decision.procedure import SIGNED_STAGES
+from suyton.domain.invariants import Invariant, Violation
+from suyton.domain.person import ABSENCE_TAG, APPOINTED_TAG, account_chain_id
+from suyton.domain.units.changes import MERGED, PARENT_NAME_FACT, PARENT_SET, RESPELLED
+from suyton.domain.units.organisation import UNIT_LEVEL_ROLES
+
+_IN_PLACE_OF = EntryRow.facts[IN_PLACE_OF_FACT].as_string()
+
+
+def find_actor_violations(session: Session, now: datetime) -> Iterator[Violation]:
+    yield from _find_self_granted_roles(session)
+    yield from _find_admins_as_substitutes(session, now)
+    yield from _find_substitutes_as_second_person(session)
+    yield from _find_drafts_by_signers_substitute(session)
+    if changes := _read_unit_changes(session):
+        yield from actors.verify_no_role_gained(read_unit_histories(session), changes, _read_appointments(session))
+        yield from _find_parent_acts_without_say(session)
+
+
+def _find_self_granted_roles(session: Session) -> Iterator[Violation]:
+    """Find accounts that gave themselves a role, an absent person's roles or signing authority."""
+    row = EntryRow
+    own_chain = row.chain == account_chain_id("") + row.account_id
+    authors = row.account_id, _IN_PLACE_OF
+    own_authority = select("assignment:" + AssignmentRow.id).where(AssignmentRow.signer_id.in_(authors))
+    query = select(row.chain, row.sequence, *authors).where(
+        or_(
+            and_(row.tag == APPOINTED_TAG, own_chain),
+            and_(row.tag == ABSENCE_TAG, row.facts["substitute"].as_string() == row.account_id),
+            and_(row.tag == assignment.ENTERED, row.chain.in_(own_authority.correlate(row))),
+        )
+    )
+    for chain, sequence, account_id, absent in session.execute(query.order_by(row.id)):
+        whom = f"{absent}, for whom it stood in," if absent else "itself"
+        detail = f"the account {account_id} gave {whom} a role by entry {sequence}"
+        yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW_ROLE)
+
+
+def _find_admins_as_substitutes(session: Session, now: datetime) -> Iterator[Violation]:
+    row = AppointmentRow
+    held = select(row.account_id).where(or_(row.valid_to.is_(None), row.valid_to > now))
+    administrators = held.where(row.role == Role.ADMINISTRATOR).correlate(None)
+    found = held.where(row.in_place_of != "", row.account_id.in_(administrators))
+    for account_id, absent in sorted(session.execute(found.add_columns(row.in_place_of))):
+        detail = f"the administrator {account_id} is its substitute"
+        yield Violation(Invariant.TWO_ACCOUNTS, account_chain_id(absent), detail, remedies.REVIEW_ROLE)
+
+
+def _find_substitutes_as_second_person(session: Session) -> Iterator[Violation]:
+    is_step = EntryRow.tag.in_({*actors.FIRST_STEPS, *actors.FIRST_STEPS.values()})
+    with_substitute = select(EntryRow.chain).where(is_step, _IN_PLACE_OF != "").correlate(None)
+    rows = session.scalars(select(EntryRow).where(is_step, EntryRow.chain.in_(with_substitute)).order_by(EntryRow.id))
+    return actors.verify_second_persons(from_row(row, Entry) for row in rows)
+
+
+def _find_drafts_by_signers_substitute(session: Session) -> Iterator[Violation]:
+    query = select(EntryRow.chain, _IN_PLACE_OF).where(
+        EntryRow.tag == actors.DRAFTED,
+        EntryRow.chain == "decision:" + DecisionRow.id,
+        DecisionRow.stage.in_(SIGNED_STAGES),
+        DecisionRow.state["signer_id"].as_string() == _IN_PLACE_OF,
+    )
+    for chain, signer_id in session.execute(query.order_by(EntryRow.id)):
+        detail = f"the account {signer_id} both drafted and signed it, through a substitute"
+        yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW)
+
+
+def find_parent_acts(session: Session, *where: ColumnElement[bool]) -> list[ParentAct]:
+    """Find the acts of parent units among the entries that match, whether or not an entry says so."""
+    changes = _read_unit_changes(session)
+    if not any(one.tag == PARENT_SET for one in changes):
+        return []
+    row = EntryRow
+    is_appointed = select(AppointmentRow.role).where(
+        AppointmentRow.account_id == row.account_id,
+        AppointmentRow.role == Role.UNIT_OFFICER,
+        AppointmentRow.scope_id == row.scope_id,
+        AppointmentRow.valid_from <= row.at,
+        or_(AppointmentRow.valid_to.is_(None), AppointmentRow.valid_to > row.at),
+    )
+    query = select(row.id, row.chain, row.sequence, row.account_id, row.at, row.scope_id).where(
+        row.role == Role.UNIT_OFFICER,
+        row.id > min(one.id for one in changes if one.tag == PARENT_SET),
+        ~is_appointed.exists(),
+        *where,
+    )
+    acts = [OfficerAct(*one) for one in session.execute(query.order_by(row.id))]
+    return [*actors.list_parent_acts(read_unit_histories(session), changes, _read_appointments(session), acts)]
+
+
+def _find_parent_acts_without_say(session: Session) -> Iterator[Violation]:
+    if not (found := find_parent_acts(session)):
+        return
+    in_rounds = select("nomination:" + NominationRow.id, "round:" + NominationRow.round_id).where(
+        NominationRow.round_id != "", NominationRow.unit_id.in_({one.act.unit_id for one in found})
+    )
+    rounds = dict(session.execute(in_rounds).all())
+    chains = {rounds.get(one.act.chain, one.act.chain) for one in found}
+    round_ids = [chain.removeprefix("round:") for chain in chains if chain.startswith("round:")]
+    states = session.scalars(select(RoundRow.state).where(RoundRow.id.in_(round_ids)))
+    members = {one.chain: [line.unit_id for line in one.scores] for one in states}
+    for parent_act in found:
+        chain = parent_act.act.chain
+        yield from actors.verify_parent_had_say(parent_act, members.get(rounds.get(chain, chain), ()))
+
+
+def _read_unit_changes(session: Session) -> Sequence[UnitChange]:
+    """Read the new parents and the mergers. An entry names its parent, so later corrections of that name are applied."""
+    row, changes = EntryRow, list[UnitChange]()
+    query = select(row.id, row.chain, row.tag, row.account_id, row.at, row.facts)
+    for id_, chain, tag, account_id, at, facts in session.execute(
+        query.where(row.tag.in_((PARENT_SET, MERGED, RESPELLED))).order_by(row.id)
+    ):
+        if tag == RESPELLED:
+            former, new = facts["former_name"], facts["new_name"]
+            changes = [replace(one, parent_name=new) if one.parent_name == former else one for one in changes]
+        else:
+            changes.append(
+                UnitChange(id_, chain.partition(":")[2], tag, account_id, at, facts.get(PARENT_NAME_FACT, ""))
+            )
+    return changes
+
+
+def _read_appointments(session: Session) -> Appointments:
+    query = select(AppointmentRow.account_id, bundle_columns(Appointment, AppointmentRow))
+    held = defaultdict(list)
+    for account_id, columns in session.execute(query.where(AppointmentRow.role.in_(UNIT_LEVEL_ROLES))):
+        held[account_id].append(Appointment(*columns))
+    return held

@@ -1,0 +1,223 @@
+"""Repair stored copies whose right value can be derived, and accept violations that cannot be.
+
+Every repair derives its value again under the lock of the chain that it writes to, so it is safe to
+repeat and to run while people work. State that the audit log hashes changes only with a new entry.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import datetime
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import (
+    NO_FILTER_KEYS,
+    AuditFilterKeys,
+    append_audit_entry,
+    insert_if_absent,
+    insert_notice,
+    lock_audit_chain,
+    read_chain_entries,
+    replace_tasks,
+)
+from suyton.adapters.persistence.audit.state_hashes import compute_state_hashes
+from suyton.adapters.persistence.cases.member_notices import build_council_member_notices
+from suyton.adapters.persistence.decisions.stalled_drafts import update_decision_tasks
+from suyton.adapters.persistence.maintenance.consistency import (
+    derive_expected_subject_names,
+    find_cancelled_award_chains,
+    read_recorded_honours,
+    read_wage_tables,
+)
+from suyton.adapters.persistence.mapping import build_fact_row, dataclass_to_columns, fact_content_to_json
+from suyton.adapters.persistence.organisation.rulebooks import read_case_rulebook
+from suyton.adapters.persistence.records.title_prizes import map_prize_deductions
+from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow
+from suyton.adapters.persistence.tables.bodies import AssignmentRow, ProvinceRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
+from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
+from suyton.adapters.persistence.transactions import Queries, Transactions
+from suyton.domain.audit import Entry
+from suyton.domain.authority import SYSTEM_ACTOR, Role
+from suyton.domain.calendar import end_of_day
+from suyton.domain.consistency import records
+from suyton.domain.consistency.decisions import list_number_repair_acts
+from suyton.domain.decision.issue import deduct_other_title_prizes, get_decision_date, with_calculated_prizes
+from suyton.domain.decision.procedure import ENTRY_CORRECTED, ISSUED_ON_PAPER
+from suyton.domain.errors import Unknown
+from suyton.domain.invariants import DECISION_REPAIRED, RECORD_REPAIRED, VIOLATION_ACCEPTED, Invariant, Violation
+from suyton.domain.nomination import appraisal
+from suyton.domain.nomination import tasks as nomination_tasks
+from suyton.domain.nomination.bodies import record_act_from_other_case
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.notices import build_notification_facts
+from suyton.domain.procedure import Act, Step
+from suyton.domain.round import bloc_round
+from suyton.domain.sitting import sitting
+from suyton.domain.task import Task
+from suyton.ports import CaseRegister, Notice
+
+
+class BrokenChain(Exception):
+    """The stored state does not match the hash in its last audit entry; a new entry would hide that."""
+
+
+class DataRepairs(Queries):
+    """Repairs violations whose remedy is ``remedies.REPAIR_DATA``, and records accepted ones."""
+
+    def __init__(self, transactions: Transactions, register: CaseRegister) -> None:
+        super().__init__(transactions)
+        self._register = register
+
+    def repair_violation(self, violation: Violation, at: datetime) -> None:
+        """Rewrite the data behind a violation. Raises BrokenChain, or DomainError if a case changed meanwhile."""
+        subject_type, _, id_ = violation.subject.partition(":")
+        if (violation.invariant, subject_type) == (Invariant.ONE_SOURCE, "nomination"):
+            self._resync_decision_numbers(id_, at)
+        with self._transactions.open_write_session() as session:
+            head = _lock_and_verify_chain(session, violation.subject)
+            match violation.invariant, subject_type:
+                case Invariant.ONE_SOURCE, "nomination":
+                    _repair_recorded_honour(session, session.get_one(NominationRow, id_).state, at)
+                case Invariant.ONE_SOURCE, "subject":
+                    _repair_subject_name(session, head, id_, at)
+                case Invariant.MONEY_FOLLOWS_DATE, "decision":
+                    _recalculate_prizes(session, head, session.get_one(DecisionRow, id_), at)
+                case Invariant.NO_DEAD_END, "decision":
+                    update_decision_tasks(session, session.get_one(DecisionRow, id_).state, at)
+                case Invariant.NO_DEAD_END, _:
+                    replace_tasks(session, violation.subject, _derive_tasks(session, subject_type, id_))
+                case Invariant.OUTCOME_ANNOUNCED, _:
+                    for notice in _rebuild_case_closing_notices(session, subject_type, id_):
+                        insert_notice(session, replace(notice, at=max(at, notice.at)))
+
+    def accept_violation(self, violation: Violation, reason: str, at: datetime) -> None:
+        """Record in the province's audit log that a violation was reviewed and stays as it is."""
+        with self._transactions.open_write_session() as session:
+            head = _lock_and_verify_chain(session, f"province:{_get_violation_province_id(session, violation.subject)}")
+            facts = {"violation": violation.code, "invariant": violation.invariant.value}
+            entry = _make_repair_entry(head, VIOLATION_ACCEPTED, at, facts)
+            append_audit_entry(session, head, replace(entry, reason=reason), NO_FILTER_KEYS)
+
+    def _resync_decision_numbers(self, nomination_id: str, at: datetime) -> None:
+        """Copy the numbers and date of its grant and cancellation to a nomination.
+
+        This uses the same act as a corrected entry. A running workflow reads the new state before
+        its next write.
+        """
+        with self._transactions.open_write_session() as session:
+            _lock_and_verify_chain(session, f"nomination:{nomination_id}")
+            case = session.get_one(NominationRow, nomination_id).state
+            decision_id = case.decision_id
+            query = select(DecisionRow.state).where(
+                (DecisionRow.id == decision_id) | (DecisionRow.refers_to == decision_id)
+            )
+            notes = [*list_number_repair_acts(case, session.scalars(query).all())] if decision_id else []
+            if not notes:
+                return
+            rulebook = read_case_rulebook(session, case)
+        for note in notes:
+            act = Act(f"repair:{case.revision + 1}", SYSTEM_ACTOR, at)
+            step = record_act_from_other_case(case, note, act, rulebook)
+            self._register.record_nomination(step)
+            case = step.state
+
+
+def _lock_and_verify_chain(session: Session, chain: str) -> ChainRow:
+    head = lock_audit_chain(session, chain)
+    last = select(EntryRow.state_sum).filter_by(chain=chain, sequence=head.length)
+    logged_hash = session.scalar(last)
+    if logged_hash and logged_hash != compute_state_hashes(session, [chain]).get(chain):
+        raise BrokenChain(chain)
+    return head
+
+
+def _make_repair_entry(head: ChainRow, tag: str, at: datetime, facts: dict[str, str], stage: str = "") -> Entry:
+    actor = SYSTEM_ACTOR.account_id, SYSTEM_ACTOR.name, Role.PROCESS.value, ""
+    key = f"repair:{head.length + 1}"
+    return Entry(head.chain, key, tag, at, *actor, stage, stage, facts=facts)
+
+
+def _repair_recorded_honour(session: Session, case: Nomination, at: datetime) -> None:
+    fact = read_recorded_honours(session, [case]).get(appraisal.build_honour_id(case))
+    was_cancelled = case.chain in find_cancelled_award_chains(session, [case])
+    expected = records.derive_expected_honour(case, fact, was_cancelled=was_cancelled)
+    if expected is None or expected == fact:
+        return
+    subject = appraisal.build_nomination_subject(case)
+    head = _lock_and_verify_chain(session, subject.chain)
+    if row := session.get(FactRow, expected.id):
+        row.standing, row.content = expected.standing, fact_content_to_json(expected.content, expected.kind)
+    else:
+        insert_if_absent(session, SubjectRow, **dataclass_to_columns(subject, SubjectRow))
+        session.add(build_fact_row(expected, at))
+    facts = {"fact": expected.id, "fact_kind": expected.kind.value, "year": str(expected.year)}
+    entry = _make_repair_entry(head, RECORD_REPAIRED, at, facts)
+    append_audit_entry(session, head, entry, AuditFilterKeys(case.unit_id, award_id=case.award_id))
+
+
+def _repair_subject_name(session: Session, head: ChainRow, subject_id: str, at: datetime) -> None:
+    row = session.get_one(SubjectRow, subject_id, with_for_update=True)
+    ((_, name, _),) = derive_expected_subject_names(session, [subject_id])
+    if name not in {"", row.name}:
+        entry = _make_repair_entry(head, RECORD_REPAIRED, at, {"before": row.name, "after": name})
+        row.name = name
+        append_audit_entry(session, head, entry, AuditFilterKeys(row.unit_id))
+
+
+def _recalculate_prizes(session: Session, head: ChainRow, row: DecisionRow, at: datetime) -> None:
+    """Recalculate the prizes for the decision's date, from the wages known when that date was entered."""
+    before, tables = row.state, read_wage_tables(session)
+    dating = {ISSUED_ON_PAPER, ENTRY_CORRECTED}
+    entered = max(one.entry.at for one in read_chain_entries(session, before.chain) if one.entry.tag in dating)
+    table = [tables[0], *(one for one in tables if one.known_since <= entered)][-1]
+    case = session.get_one(NominationRow, before.standing[0].nomination_id).state
+    rules = read_case_rulebook(session, case)
+    rules = replace(rules, base_wages=table.wages, prize_rounding=table.rounding)
+    after = with_calculated_prizes(before, rules, end_of_day(get_decision_date(before)))
+    if after.is_title:
+        after = deduct_other_title_prizes(after, map_prize_deductions(session, [after], get_decision_date(after)))
+    if after != before:
+        row.state = replace(after, revision=before.revision + 1)
+        facts = {"total_vnd": str(after.total_vnd), "total_vnd_before": str(before.total_vnd)}
+        entry = _make_repair_entry(head, DECISION_REPAIRED, at, facts, before.stage)
+        append_audit_entry(session, head, entry, AuditFilterKeys(award_id=before.award_id))
+
+
+def _derive_tasks(session: Session, case_type: str, id_: str) -> tuple[Task, ...]:
+    if case_type == "round":
+        return bloc_round.list_open_tasks(session.get_one(RoundRow, id_).state)
+    if case_type == "sitting":
+        return sitting.list_open_tasks(session.get_one(SittingRow, id_).state)
+    return nomination_tasks.list_open_tasks(session.get_one(NominationRow, id_).state)
+
+
+def _rebuild_case_closing_notices(session: Session, case_type: str, id_: str) -> Iterator[Notice]:
+    if case_type == "sitting":
+        cancelled = session.get_one(SittingRow, id_).state
+        *_, last = read_chain_entries(session, cancelled.chain)
+        yield from build_council_member_notices(cancelled, Step(cancelled, last.entry))
+        return
+    case = session.get_one(NominationRow, id_).state
+    if case.is_closed and case.destroyed_at is None:
+        key, code = f"{case.chain}:{case.revision}:repair", f"nomination_{case.stage}"
+        to = Role.UNIT_OFFICER, case.unit_id
+        yield Notice(key, *to, case.chain, code, case.stage_since, facts=build_notification_facts(case))
+
+
+def _get_violation_province_id(session: Session, chain: str) -> str:
+    """Return the province id of a case or signing assignment, and the first province's for anything else."""
+    subject_type, _, id_ = chain.partition(":")
+    queries = {
+        "nomination": select(NominationRow.state["province_id"].as_string()).filter_by(id=id_),
+        "round": select(RoundRow.state["province_id"].as_string()).filter_by(id=id_),
+        "sitting": select(SittingRow.province_id).filter_by(id=id_),
+        "decision": select(DecisionRow.province_id).filter_by(id=id_),
+        "assignment": select(AssignmentRow.province_id).filter_by(id=id_),
+    }
+    first = select(ProvinceRow.id).order_by(ProvinceRow.merged_into, ProvinceRow.id).limit(1)
+    province_id: str | None = session.scalar(queries.get(subject_type, first))
+    if province_id is None:
+        raise Unknown(noun="province", id=chain)
+    return province_id

@@ -1,0 +1,135 @@
+"""Runs verifications of the whole audit log, and stores their results."""
+
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from datetime import UTC, datetime
+from itertools import islice
+
+from sqlalchemy import select
+from sqlalchemy.exc import SQLAlchemyError
+
+from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.audit.marks import AuditMarks
+from suyton.adapters.persistence.cases.erasure import FILES_TO_DESTROY
+from suyton.adapters.persistence.history.transparency_log import TransparencyLog
+from suyton.adapters.persistence.maintenance.consistency import ConsistencyChecks
+from suyton.adapters.persistence.maintenance.scheduled_jobs import Job, ScheduledJobs
+from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row
+from suyton.adapters.persistence.queries.derived_columns import find_stale_columns
+from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.persistence.tables.audit_log import VerificationRow
+from suyton.adapters.persistence.transactions import Queries, Transactions
+from suyton.domain.audit import BrokenLink, Verification
+from suyton.domain.errors import StoreAway
+from suyton.ports import DocumentStore
+from suyton.transparency.notes import Checkpoint
+
+MAX_STORED_FINDINGS = 100
+"""How many findings of each kind are stored; ``suyton verify`` prints them all."""
+WHOLE_LOG = "book"
+"""The chain that a broken link names if the audit log differs from its earlier hash."""
+
+
+class SqlVerifications(Queries):
+    """Verifies the integrity of the whole audit log, and stores and lists the results in the database."""
+
+    def __init__(
+        self,
+        transactions: Transactions,
+        records: RegisterQueries,
+        marks: AuditMarks,
+        log: TransparencyLog,
+        consistency: ConsistencyChecks,
+    ) -> None:
+        super().__init__(transactions)
+        self._log = log
+        self._consistency = consistency
+        self._records = records
+        self._marks = marks
+
+    def verify(self, key: str, documents: DocumentStore | None = None, before: str = "") -> Verification:
+        jobs = ScheduledJobs(self._transactions)
+        try:
+            result = self._find_stored_result(key) or self._verify_and_store(key, documents, before)
+        except Exception as error:
+            with suppress(SQLAlchemyError):  # the first error says more
+                jobs.record_failure(Job.VERIFICATION, f"{type(error).__name__}: {error}".partition("\n")[0])
+            raise
+        jobs.clear_failure(Job.VERIFICATION)
+        return result
+
+    def find_broken_links(
+        self,
+        documents: DocumentStore | None = None,
+        earlier_hash: str = "",
+        on_progress: Callable[[int], object] = int,
+        checkpoints: Iterable[Checkpoint] = (),
+    ) -> Iterator[BrokenLink]:
+        """Verify each chain, then the audit log as a whole, and yield the broken links.
+
+        The whole is checked against ``earlier_hash``, the transparency log and the external ``checkpoints``. Without
+        such checkpoints, nothing is written.
+        """
+        yield from self._records.find_broken_audit_links(documents, on_progress)
+        if earlier_hash and not self._marks.old_chain_heads_match_hash(earlier_hash):
+            yield BrokenLink(WHOLE_LOG, 1, f"its hash was {earlier_hash}; it has since been restored or rewritten")
+        yield from self._log.verify_against_checkpoints(checkpoints)
+
+    def verify_log_and_record_heads(
+        self,
+        documents: DocumentStore | None = None,
+        earlier_hash: str = "",
+        on_progress: Callable[[int], object] = int,
+        checkpoints: Iterable[Checkpoint] = (),
+    ) -> Iterator[BrokenLink]:
+        """Yield the broken links, then mark the intact chains and sign a checkpoint."""
+        broken = set()
+        for link in self.find_broken_links(documents, earlier_hash, on_progress, checkpoints):
+            broken.add(link.chain)
+            yield link
+        self._marks.record_verified_chain_heads(failed_chains=broken)
+        self._log.sign_checkpoint_if_log_grew()
+
+    def list_stale_columns(self) -> list[tuple[str, str]]:
+        """List the chain and column of each case whose list columns another version derived differently."""
+        with self._transactions.open_read_session() as session:
+            return list(find_stale_columns(session))
+
+    def list_latest_results(self, limit: int = 1) -> tuple[Verification, ...]:
+        query = select(VerificationRow).order_by(VerificationRow.ended_at.desc()).limit(limit)
+        return self._list_as_dataclasses(Verification, query)
+
+    def _find_stored_result(self, key: str) -> Verification | None:
+        with self._transactions.open_read_session() as session:
+            row = session.get(VerificationRow, key)
+            return None if row is None else from_row(row, Verification)
+
+    def _verify_and_store(self, key: str, documents: DocumentStore | None, earlier_hash: str) -> Verification:
+        began_at = datetime.now(UTC)
+        broken = tuple(self.verify_log_and_record_heads(documents, earlier_hash))
+        violations = tuple(self._consistency.find_violations())
+        result = Verification(
+            id=key,
+            began_at=began_at,
+            ended_at=datetime.now(UTC),
+            chains=self._records.count_audit_chains(),
+            broken=len(broken),
+            links=broken[:MAX_STORED_FINDINGS],
+            book_sum=self._marks.get_new_hash_unless_old_broken(earlier_hash),
+            undestroyed=tuple(islice(self._delete_reappeared_files(documents), MAX_STORED_FINDINGS)),
+            violated=len(violations),
+            violations=violations[:MAX_STORED_FINDINGS],
+            stale=len(self.list_stale_columns()),
+        )
+        with self._transactions.open_write_session() as session:
+            insert_if_absent(session, VerificationRow, **dataclass_to_columns(result, VerificationRow))
+        return result
+
+    def _delete_reappeared_files(self, documents: DocumentStore | None) -> Iterator[str]:
+        """Delete destroyed dossiers' files that have reappeared, as after a restore; yield those that remain."""
+        for chain, sha256 in self._list_rows(FILES_TO_DESTROY):
+            if documents and documents.has(sha256):
+                try:
+                    documents.remove(sha256)
+                except (OSError, StoreAway):
+                    yield f"{chain}: {sha256}"

@@ -1,0 +1,1 @@
+"""Stores provinces, units, blocs and their rules."""

@@ -1,0 +1,131 @@
+"""A province's own settings and bodies. Each act and its audit entry are one transaction."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from datetime import datetime
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import (
+    NO_FILTER_KEYS,
+    append_audit_entry,
+    find_receipt_by_key,
+    lock_audit_chain,
+)
+from suyton.adapters.persistence.decisions.golden_book import peek_next_golden_number
+from suyton.adapters.persistence.decisions.signing import NumberSeries, peek_next_number, set_next_number_of_series
+from suyton.adapters.persistence.mapping import from_row, to_row
+from suyton.adapters.persistence.organisation.queries import read_provinces
+from suyton.adapters.persistence.organisation.rulebooks import read_province_rules
+from suyton.adapters.persistence.tables.bodies import (
+    AccountRow,
+    AppointmentRow,
+    CouncilRow,
+    HandoverRow,
+    OwnPapersRow,
+    ProvinceRow,
+)
+from suyton.adapters.persistence.tables.cases import DecisionNumberRow
+from suyton.adapters.persistence.tables.rules import OwnRulesRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.audit import Receipt
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import GOLDEN_BOOK_SERIES
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import StaleRevision
+from suyton.domain.rules.own import OwnRules
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.units.document_settings import OwnPapers
+from suyton.domain.units.organisation import Province
+from suyton.domain.units.province_settings import (
+    Centre,
+    ContinueNumbers,
+    DemandKeys,
+    FoundProvince,
+    Handover,
+    OnCentre,
+    SeatCouncil,
+)
+
+
+class ProvinceSettingsStore(Queries):
+    """Stores provinces' settings. Repeating an idempotency key returns the same receipt."""
+
+    def find_province_and_settings(self, province_id: str) -> tuple[Province | None, OwnPapers | None]:
+        same_province = OwnPapersRow.province_id == ProvinceRow.id
+        query = select(ProvinceRow, OwnPapersRow.said).outerjoin(OwnPapersRow, same_province)
+        with self._transactions.open_read_session() as session:
+            found = session.execute(query.where(ProvinceRow.id == province_id)).one_or_none()
+            return (from_row(found[0], Province), found[1]) if found else (None, None)
+
+    def list_uploaded_files(self) -> Mapping[str, DocumentReference]:
+        """Return the files that provinces uploaded and that every host needs, by path."""
+        all_settings = self._list_values(select(OwnPapersRow.said).order_by(OwnPapersRow.province_id))
+        return {path: file for settings in all_settings for path, file in settings.files.items()}
+
+    def peek_next_numbers(self, province_id: str, year: int, symbols: Iterable[str]) -> Mapping[str, int]:
+        with self._transactions.open_read_session() as session:
+            series_by_symbol = {one: NumberSeries(province_id, year, one) for one in symbols}
+            return {
+                symbol: (peek_next_golden_number if symbol == GOLDEN_BOOK_SERIES else peek_next_number)(session, one)
+                for symbol, one in series_by_symbol.items()
+            }
+
+    def has_begun_numbering(self, province_id: str) -> bool:
+        begun = select(DecisionNumberRow.year).filter_by(province_id=province_id).limit(1)
+        return self._find_first_value(begun) is not None
+
+    def list_archive_handovers(self, province_id: str = "") -> tuple[Handover, ...]:
+        query = select(HandoverRow)
+        if province_id:
+            query = query.where(HandoverRow.province_id == province_id)
+        return self._list_as_dataclasses(Handover, query.order_by(HandoverRow.received_on.desc()))
+
+    def find_dossier_handover(self, chain: str) -> Handover | None:
+        return next((one for one in self.list_archive_handovers() if chain in one.dossiers), None)
+
+    def apply_request(self, case: Centre, request: OnCentre, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
+        request = request.with_input_hash()
+        (tag,) = request.possible_audit_tags
+        act = request.to_act(key, at)
+        with self._transactions.open_write_session() as session:
+            # Lock the account, so that concurrent requests cannot found a province twice.
+            account = session.get_one(AccountRow, request.actor.account_id, with_for_update=True)
+            head = lock_audit_chain(session, case.chain)
+            if receipt := find_receipt_by_key(session, case.chain, tag, act):
+                return receipt
+            if isinstance(request, FoundProvince) and not read_provinces(session):
+                founder = request.build_first_administrator(case, at)
+                request, act = replace(request, actor=founder), replace(act, actor=founder)
+                account.name = founder.name
+                (appointment,) = founder.appointments
+                session.add(to_row(appointment, AppointmentRow, account_id=account.id))
+            # Read the settings again now that the chain is locked.
+            own = session.get(OwnPapersRow, case.province.id)
+            case = replace(case, papers=own.said if own else None)
+            step = request.validate_and_apply(case, act, rulebook)
+            request.check_expected_revision(head.length)
+            if isinstance(request, ContinueNumbers):
+                year = at.astimezone(HANOI).year
+                series = NumberSeries(case.province.id, year, request.symbol)
+                set_next_number_of_series(session, series, request.number or 1)
+            if step.state.papers is not None:
+                session.merge(OwnPapersRow(province_id=case.province.id, said=step.state.papers))
+            if isinstance(request, FoundProvince | SeatCouncil | DemandKeys):
+                province, council = step.state.province, step.state.council
+                session.merge(to_row(province, ProvinceRow))
+                session.merge(to_row(council, CouncilRow))
+            if handover := step.state.handover:
+                session.add(to_row(handover, HandoverRow, province_id=case.province.id, key=key))
+            if step.state.rules != case.rules:
+                _store_own_rules(session, case.province.id, case.rules, step.state.rules)
+            return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
+
+
+def _store_own_rules(session: Session, province_id: str, before: OwnRules, after: OwnRules) -> None:
+    """Store a province's own rules as the next edition; raise StaleRevision after a concurrent change."""
+    if read_province_rules(session, province_id) != before:
+        raise StaleRevision(subject=f"province:{province_id}")
+    session.add(OwnRulesRow(province_id=province_id, edition=after.edition, content=after))
+    session.flush()  # the audit entry's state hash is read back from the database

@@ -1,0 +1,162 @@
+"""Read-only queries on provinces, units, blocs and councils."""
+
+from collections.abc import Collection, Mapping
+from datetime import date
+
+from sqlalchemy import bindparam, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.mapping import from_row, list_columns
+from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
+from suyton.adapters.persistence.queries.as_of import DatedQueries
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.bodies import (
+    BlocMemberRow,
+    BlocRow,
+    BlocYearRow,
+    CouncilRow,
+    ProvinceRow,
+    UnitRow,
+)
+from suyton.adapters.persistence.tables.cases import DecisionRow, SittingRow
+from suyton.adapters.persistence.transactions import require_found
+from suyton.domain.calendar import end_of_day
+from suyton.domain.round.bloc_round import build_round_id
+from suyton.domain.units.changes import FOUNDED
+from suyton.domain.units.organisation import (
+    Bloc,
+    BlocYear,
+    Council,
+    Province,
+    Unit,
+    UnitHistories,
+    get_responsible_province,
+)
+
+# Built once: building a frequent statement costs more than running it.
+_PROVINCES = select(*list_columns(Province, ProvinceRow)).order_by(ProvinceRow.id)
+_YEARS_IN_BLOCS = (
+    select(BlocMemberRow.bloc_id, BlocMemberRow.year)
+    .where(
+        BlocMemberRow.unit_id.in_(bindparam("units", expanding=True))
+        | BlocMemberRow.bloc_id.in_(bindparam("blocs", expanding=True))
+    )
+    .distinct()
+)
+
+
+def read_provinces(session: Session) -> dict[str, Province]:
+    """Read all present and former provinces, by id."""
+    return {row.id: Province(*row) for row in session.execute(_PROVINCES)}
+
+
+def find_responsible_province(session: Session, province_id: str, day: date = date.max) -> Province | None:
+    """Return this province or its successor by ``day``; an empty or unknown id means the first province."""
+    provinces = read_provinces(session)
+    known_id = province_id if province_id in provinces else min(provinces, default="")
+    return get_responsible_province(provinces, known_id, day) if provinces else None
+
+
+def resolve_current_province_id(provinces: Mapping[str, Province], province_id: str) -> str:
+    """Return the id of a province or its successor. An unknown id means the first province."""
+    return get_responsible_province(provinces, province_id if province_id in provinces else min(provinces)).id
+
+
+def list_province_unit_ids(
+    session: Session, provinces: Mapping[str, Province], province_id: str, row_type: type[UnitRow | BlocRow] = UnitRow
+) -> list[str]:
+    """List the ids of a current province's units, or blocs, ended ones included."""
+    units = session.execute(select(row_type.id, row_type.province_id).order_by(row_type.id))
+    return [unit_id for unit_id, owner_id in units if resolve_current_province_id(provinces, owner_id) == province_id]
+
+
+class OrganisationQueries(DatedQueries):
+    def list_provinces(self) -> tuple[Province, ...]:
+        return tuple(Province(*row) for row in self._fetch_rows(_PROVINCES))
+
+    def get_province(self, province_id: str, day: date = date.max) -> Province:
+        """Return the province with this id, or its successor by ``day``."""
+        with self._transactions.open_read_session() as session:
+            return require_found(find_responsible_province(session, province_id, day), "province", province_id)
+
+    def get_province_of_unit(self, unit_id: str) -> Province:
+        return self.get_province(self.get_unit(unit_id).province_id)
+
+    def list_open_sittings_and_decisions(self, province_id: str) -> tuple[str, ...]:
+        """List the province's open sittings and decisions, as ``type:id``."""
+        with self._transactions.open_read_session() as session:
+            return tuple(
+                f"{case_type}:{found}"
+                for case_type, row in (("sitting", SittingRow), ("decision", DecisionRow))
+                for found in session.scalars(select(row.id).where(row.province_id == province_id, ~row.is_closed))
+            )
+
+    def list_units(self) -> tuple[Unit, ...]:
+        """List units with their founding names; :meth:`get_unit_histories` has later ones."""
+        return self._list_as_dataclasses(Unit, select(UnitRow).order_by(UnitRow.id))
+
+    def get_unit(self, unit_id: str) -> Unit:
+        with self._transactions.open_read_session() as session:
+            row = require_found(session.get(UnitRow, unit_id), "unit", unit_id)
+            return from_row(row, Unit)
+
+    def list_blocs(self) -> tuple[Bloc, ...]:
+        return self._list_as_dataclasses(Bloc, select(BlocRow).order_by(BlocRow.id))
+
+    def get_bloc(self, bloc_id: str) -> Bloc:
+        with self._transactions.open_read_session() as session:
+            row = require_found(session.get(BlocRow, bloc_id), "bloc", bloc_id)
+            return from_row(row, Bloc)
+
+    def get_bloc_year(self, bloc_id: str, year: int) -> BlocYear:
+        with self._transactions.open_read_session() as session:
+            row = session.get(BlocYearRow, (bloc_id, year))
+            found = require_found(row, "bloc_year", f"{bloc_id}/{year}")
+            return from_row(found, BlocYear)
+
+    def list_bloc_years(self, bloc_id: str) -> tuple[BlocYear, ...]:
+        years = select(BlocYearRow).where(BlocYearRow.bloc_id == bloc_id)
+        return self._list_as_dataclasses(BlocYear, years.order_by(BlocYearRow.year.desc()))
+
+    def list_round_ids_of_units_or_blocs(self, unit_ids: Collection[str], bloc_ids: Collection[str] = ()) -> set[str]:
+        """Return the ids of all rounds, begun or not, of these blocs or with these units as members."""
+        found = self._fetch_rows(_YEARS_IN_BLOCS, units=[*unit_ids], blocs=[*bloc_ids])
+        return {build_round_id(bloc_id, year) for bloc_id, year in found}
+
+    def list_unit_ids(self, province_ids: Collection[str]) -> set[str]:
+        """Return the ids of all units of these provinces, ended ones included."""
+        units = select(UnitRow.id).where(UnitRow.province_id.in_(province_ids))
+        return set(self._list_values(units))
+
+    def list_administered_units(self, province_id: str) -> list[str]:
+        """List the unit ids of a current province and those merged into it, ended units included."""
+        with self._transactions.open_read_session() as session:
+            return list_province_unit_ids(session, read_provinces(session), province_id)
+
+    def list_administered_blocs(self, province_id: str) -> list[str]:
+        """List the bloc ids of a current province and those merged into it."""
+        with self._transactions.open_read_session() as session:
+            return list_province_unit_ids(session, read_provinces(session), province_id, BlocRow)
+
+    def get_provincial_staff_visibility(self, province_id: str) -> Visibility:
+        if len(self.list_provinces()) == 1:
+            return EVERYTHING
+        units = tuple(sorted(self.list_unit_ids([province_id])))
+        return Visibility(everything=False, unit_ids=units, province_ids=(province_id,))
+
+    def get_council(self, council_id: str) -> Council:
+        with self._transactions.open_read_session() as session:
+            row = require_found(session.get(CouncilRow, council_id), "council", council_id)
+            return from_row(row, Council)
+
+    def get_unit_histories(self) -> UnitHistories:
+        """Return all units with their renames and endings; for a past day, omit units founded since."""
+        with self._transactions.open_read_session() as session:
+            all_units = read_unit_histories(session)
+            if self.day is None:
+                return all_units
+            founded = select(EntryRow.chain).where(EntryRow.tag == FOUNDED, EntryRow.at > end_of_day(self.day))
+            founded_later = {chain.partition(":")[2] for chain in session.scalars(founded)}
+            existing = {unit_id: one for unit_id, one in all_units.by_id.items() if unit_id not in founded_later}
+            return UnitHistories(existing)

@@ -1,0 +1,94 @@
+"""The rules that provinces set for themselves, and all rules that cases were opened under."""
+
+from collections.abc import Iterable
+from datetime import datetime
+from weakref import WeakKeyDictionary
+
+from sqlalchemy import Engine, bindparam, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
+from suyton.adapters.persistence.tables.rules import CarriedRulesRow, OwnRulesRow, RulebookRow, RuleEditionRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.errors import RulesMissing
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.rules.edition import Edition
+from suyton.domain.rules.own import OwnRules
+from suyton.domain.rules.rulebook import Rulebook
+
+_MAX_CACHED_RULEBOOKS = 64
+_CACHES: WeakKeyDictionary[Engine, dict[tuple[str, str], Rulebook]] = WeakKeyDictionary()
+_SELECT_STORED_HASH = select(CarriedRulesRow.sha256).where(CarriedRulesRow.sha256 == bindparam("sha256"))
+
+
+def read_province_rules(session: Session, province_id: str) -> OwnRules:
+    """Return the newest edition of a province's own rules; an empty one if it has none."""
+    newest = (
+        select(OwnRulesRow.content)
+        .where(OwnRulesRow.province_id == province_id)
+        .order_by(OwnRulesRow.edition.desc())
+        .limit(1)
+    )
+    return session.scalar(newest) or OwnRules()
+
+
+class SqlRulebookArchive(Queries):
+    def get_province_rules(self, province_id: str) -> OwnRules:
+        with self._transactions.open_read_session() as session:
+            return read_province_rules(session, province_id)
+
+    def list_province_rules(self, province_id: str) -> tuple[OwnRules, ...]:
+        editions = select(OwnRulesRow.content).filter_by(province_id=province_id)
+        return self._list_values(editions.order_by(OwnRulesRow.edition))
+
+    def save_rulebooks(self, rulebooks: Iterable[Rulebook], at: datetime, editions: Iterable[Edition] = ()) -> None:
+        with self._transactions.open_write_session() as session:
+            for rulebook in rulebooks:
+                key = {"edition": rulebook.pack_id, "sha256": rulebook.pack_sha256}
+                insert_if_absent(session, RulebookRow, **key, content=rulebook, kept_at=at)
+            for one in editions:
+                key = {"id": one.id, "sha256": one.sha256}
+                insert_if_absent(session, RuleEditionRow, **key, content=one, kept_at=at)
+
+    def find_rulebook(self, edition: str, sha256: str) -> Rulebook | None:
+        with self._transactions.open_read_session() as session:
+            row = session.get(RulebookRow, (edition, sha256))
+            return row.content if row else None
+
+    def save_rules_by_hash(self, sha256: str, content: str) -> None:
+        if not self._fetch_rows(_SELECT_STORED_HASH, sha256=sha256):
+            with self._transactions.open_write_session() as session:
+                insert_if_absent(session, CarriedRulesRow, sha256=sha256, content=content)
+
+    def find_rules_by_hash(self, sha256: str) -> str | None:
+        return self._find_first_value(select(CarriedRulesRow.content).filter_by(sha256=sha256))
+
+    def find_edition(self, edition_id: str) -> Edition | None:
+        query = select(RuleEditionRow.content).where(RuleEditionRow.id == edition_id)
+        return self._find_first_value(query.order_by(RuleEditionRow.kept_at.desc()).limit(1))
+
+    def list_rulebooks_in_use(self) -> frozenset[tuple[str, str]]:
+        with self._transactions.open_read_session() as session:
+            found: set[tuple[str, str]] = set()
+            for row in (NominationRow, RoundRow):
+                used = session.execute(select(row.pack_id, row.pack_sha256).distinct())
+                found |= {(edition, sha256) for edition, sha256 in used}
+            return frozenset(found)
+
+
+def read_case_rulebook(session: Session, case: Nomination) -> Rulebook:
+    rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
+    if rulebook is None:
+        raise RulesMissing(date=case.pack_id)
+    return rulebook
+
+
+def find_archived_rulebook(session: Session, edition: str, sha256: str) -> Rulebook | None:
+    """Find an archived rulebook. These never change, so the most recently loaded ones are cached."""
+    cache = _CACHES.setdefault(session.get_bind().engine, {})
+    if (rulebook := cache.get((edition, sha256))) is None and (row := session.get(RulebookRow, (edition, sha256))):
+        if len(cache) >= _MAX_CACHED_RULEBOOKS:
+            cache.clear()
+        rulebook = cache[edition, sha256] = row.content
+    return rulebook

@@ -1,0 +1,303 @@
+"""Changes to units and to blocs' leaders, each with its audit entry in one transaction."""
+
+from collections.abc import Callable, Sequence
+from dataclasses import asdict, replace
+from datetime import datetime
+
+from sqlalchemy import delete, select, update
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import (
+    AuditFilterKeys,
+    append_audit_entry,
+    find_receipt_by_key,
+    insert_notices,
+    lock_audit_chain,
+)
+from suyton.adapters.persistence.audit.parent_notices import build_parent_change_notices
+from suyton.adapters.persistence.mapping import from_row, to_row
+from suyton.adapters.persistence.organisation.queries import (
+    find_responsible_province,
+    list_province_unit_ids,
+    read_provinces,
+)
+from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
+from suyton.adapters.persistence.tables.base import Base
+from suyton.adapters.persistence.tables.bodies import (
+    BlocMemberRow,
+    BlocRow,
+    BlocYearRow,
+    CouncilRow,
+    ProvinceRow,
+    UnitEndingRow,
+    UnitNameRow,
+    UnitRow,
+)
+from suyton.adapters.persistence.tables.cases import RoundRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.authority import Actor
+from suyton.domain.calendar import HANOI
+from suyton.domain.errors import Unknown
+from suyton.domain.procedure import Act, Scopes, Step
+from suyton.domain.request import check_expected_revision
+from suyton.domain.round.bloc_round import build_round_id
+from suyton.domain.rules.terms import UnitKind
+from suyton.domain.units import blocs
+from suyton.domain.units import changes as unit_changes
+from suyton.domain.units.blocs import BlocYearStage
+from suyton.domain.units.changes import build_role_scopes
+from suyton.domain.units.organisation import (
+    Bloc,
+    BlocYear,
+    Council,
+    Province,
+    Unit,
+    UnitEnding,
+    UnitHistories,
+    UnitHistory,
+    UnitName,
+)
+
+UnitChange = Callable[[UnitHistories, str, Act], Step[UnitHistory]]
+"""A function that takes the current units, the standing body's id and the act, and returns the step."""
+
+
+class Units(Queries):
+    """Records changes to units and blocs. A repeated idempotency key returns the same receipt."""
+
+    def list_bloc_years(self) -> tuple[BlocYear, ...]:
+        years = select(BlocYearRow).order_by(BlocYearRow.year.desc(), BlocYearRow.bloc_id)
+        return self._list_as_dataclasses(BlocYear, years)
+
+    def create_units(
+        self, units: Sequence[Unit], decision_number: str, actor: Actor, key: str, at: datetime
+    ) -> Receipt:
+        """Create all of these units of one province, or none; return the last receipt."""
+        rows = [to_row(unit, UnitRow) for unit in units]
+        receipts = []
+        with self._transactions.open_write_session() as session:
+            province = _lock_and_get_province(session, rows[0])
+            own = list_province_unit_ids(session, read_provinces(session), province.id)
+            ours = {*own, *(unit.id for unit in units)}
+            known = (one for id_, one in read_unit_histories(session).by_id.items() if id_ in ours)
+            namesakes = unit_changes.UnitNameIndex(known, at.astimezone(HANOI).date())
+            for unit, row in zip(units, rows, strict=True):
+                chain = unit_changes.format_unit_chain_name(unit.id)
+                values = {name: given for name, given in asdict(unit).items() if given is not None}
+                act = Act(key, actor, at, asked=hash_user_input(values, decision_number))
+                head = lock_audit_chain(session, chain)
+                receipt = find_receipt_by_key(session, chain, unit_changes.FOUNDED, act)
+                if receipt is None:
+                    others, where = namesakes.find_conflicts(unit), province.standing_body_id
+                    step = unit_changes.create_unit(others, unit, decision_number, where, act)
+                    namesakes.add(step.state)
+                    session.add(row)
+                    receipt = append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit.id))
+                receipts.append(receipt)
+        return receipts[-1]
+
+    def create_bloc(self, bloc: Bloc, actor: Actor, key: str, at: datetime) -> Receipt:
+        chain, act = blocs.format_bloc_chain_name(bloc.id), Act(key, actor, at, asked=hash_user_input(bloc))
+        with self._transactions.open_write_session() as session:
+            row = to_row(bloc, BlocRow)
+            province = _lock_and_get_province(session, row)
+            head = lock_audit_chain(session, chain)
+            if receipt := find_receipt_by_key(session, chain, blocs.FOUNDED, act):
+                return receipt
+            own = list_province_unit_ids(session, read_provinces(session), province.id, BlocRow)
+            ours = select(BlocRow).where(BlocRow.id.in_([bloc.id, *own]))
+            known = [from_row(one, Bloc) for one in session.scalars(ours)]
+            step = blocs.create_bloc(bloc, known, province.standing_body_id, act)
+            session.add(row)
+            return append_audit_entry(session, head, step.entry, AuditFilterKeys(bloc_id=bloc.id))
+
+    def set_unit_kind(self, unit_id: str, kind: UnitKind, actor: Actor, key: str, at: datetime) -> Receipt:
+        chain, act = unit_changes.format_unit_chain_name(unit_id), Act(key, actor, at, asked=hash_user_input(kind))
+        with self._transactions.open_write_session() as session:
+            province = _lock_and_get_province(session, session.get(UnitRow, unit_id))
+            if receipt := find_receipt_by_key(session, chain, unit_changes.CLASSIFIED, act):
+                return receipt
+            where = build_role_scopes(province.standing_body_id, province.id)
+            step = unit_changes.set_unit_kind(read_unit_histories(session), unit_id, kind, where, act)
+            head = lock_audit_chain(session, chain)
+            session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(kind=kind))
+            return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
+
+    def set_unit_parent(self, unit_id: str, parent_id: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        chain, act = unit_changes.format_unit_chain_name(unit_id), Act(key, actor, at, asked=hash_user_input(parent_id))
+        with self._transactions.open_write_session() as session:
+            province = _lock_and_get_province(session, session.get(UnitRow, unit_id))
+            if receipt := find_receipt_by_key(session, chain, unit_changes.PARENT_SET, act):
+                return receipt
+            known = read_unit_histories(session).by_id
+            own_ids = list_province_unit_ids(session, read_provinces(session), province.id)
+            own = UnitHistories({id_: known[id_] for id_ in own_ids})
+            scopes = build_role_scopes(province.standing_body_id, province.id)
+            step = unit_changes.set_unit_parent(own, unit_id, parent_id, scopes, act)
+            head = lock_audit_chain(session, chain)
+            session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(parent_id=parent_id))
+            insert_notices(session, build_parent_change_notices(own, step))
+            return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
+
+    def correct_name_spelling(
+        self, unit_id: str, name: str, short_name: str, actor: Actor, key: str, at: datetime
+    ) -> Receipt:
+        chain = unit_changes.format_unit_chain_name(unit_id)
+        act = Act(key, actor, at, asked=hash_user_input(name, short_name))
+        with self._transactions.open_write_session() as session:
+            province = _lock_and_get_province(session, session.get(UnitRow, unit_id))
+            if receipt := find_receipt_by_key(session, chain, unit_changes.RESPELLED, act):
+                return receipt
+            where = build_role_scopes(province.standing_body_id, province.id)
+            known = read_unit_histories(session)
+            step = unit_changes.correct_unit_spelling(known, unit_id, name, short_name, where, act)
+            head = lock_audit_chain(session, chain)
+            spelt = {"name": name, "short_name": short_name}
+            if present := step.state.find_renaming_on(at.astimezone(HANOI).date()):
+                row = session.get_one(UnitNameRow, (unit_id, present.valid_from))
+                row.name, row.short_name = name, short_name
+                session.flush()  # the audit entry's state hash is read back from the database
+            else:
+                session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(**spelt))
+            return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
+
+    def rename_unit(self, unit_id: str, name: UnitName, actor: Actor, key: str, at: datetime) -> Receipt:
+        def apply_rename(units: UnitHistories, body_id: str, act: Act) -> Step[UnitHistory]:
+            return unit_changes.rename_unit(units, unit_id, name, body_id, act)
+
+        row = to_row(name, UnitNameRow, unit_id=unit_id)
+        act = Act(key, actor, at, asked=hash_user_input(name))
+        return self._record_unit_change(unit_id, unit_changes.RENAMED, apply_rename, row, act)
+
+    def merge_or_dissolve(
+        self,
+        unit_id: str,
+        ending: UnitEnding,
+        actor: Actor,
+        key: str,
+        at: datetime,
+        expected_revision: int | None = None,
+    ) -> Receipt:
+        is_merger = ending.successor_id != ""
+        end, tag = (
+            (unit_changes.merge_unit, unit_changes.MERGED)
+            if is_merger
+            else (unit_changes.dissolve_unit, unit_changes.DISSOLVED)
+        )
+
+        def apply_ending(units: UnitHistories, body_id: str, act: Act) -> Step[UnitHistory]:
+            return end(units, unit_id, ending, body_id, act)
+
+        row = to_row(ending, UnitEndingRow, unit_id=unit_id)
+        act = Act(key, actor, at, asked=hash_user_input(ending))
+        return self._record_unit_change(unit_id, tag, apply_ending, row, act, expected_revision)
+
+    def _record_unit_change(
+        self,
+        unit_id: str,
+        tag: str,
+        change: UnitChange,
+        row: UnitNameRow | UnitEndingRow,
+        act: Act,
+        expected_revision: int | None = None,
+    ) -> Receipt:
+        chain = unit_changes.format_unit_chain_name(unit_id)
+        with self._transactions.open_write_session() as session:
+            body_id = _lock_and_get_province(session, session.get(UnitRow, unit_id)).standing_body_id
+            if receipt := find_receipt_by_key(session, chain, tag, act):
+                return receipt
+            step = change(read_unit_histories(session), body_id, act)
+            head = lock_audit_chain(session, chain)
+            check_expected_revision(expected_revision, head.length)
+            session.add(row)
+            return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
+
+    def set_bloc_leaders(
+        self,
+        bloc_id: str,
+        year: int,
+        leaders: tuple[str, str],
+        actor: Actor,
+        key: str,
+        at: datetime,
+        members: tuple[str, ...] = (),
+    ) -> Receipt:
+        """Set the leader and deputy of a bloc's year, and its members if any are given."""
+        chain = blocs.format_bloc_chain_name(bloc_id)
+        act = Act(key, actor, at, asked=hash_user_input(year, leaders, *members))
+        with self._transactions.open_write_session() as session:
+            province = _lock_and_get_province(session, session.get(BlocRow, bloc_id))
+            if receipt := find_receipt_by_key(session, chain, blocs.ROTATED, act):
+                return receipt
+            where = build_role_scopes(province.standing_body_id, province.id)
+            step = _build_leader_rotation_step(session, bloc_id, year, leaders, members, where, act)
+            head = lock_audit_chain(session, chain)
+            _store_bloc_year(session, step.state)
+            return append_audit_entry(session, head, step.entry, AuditFilterKeys(bloc_id=bloc_id))
+
+
+def _build_leader_rotation_step(
+    session: Session,
+    bloc_id: str,
+    year: int,
+    leaders: tuple[str, str],
+    members: tuple[str, ...],
+    role_scopes: Scopes,
+    act: Act,
+) -> Step[BlocYear]:
+    if session.get(BlocRow, bloc_id) is None:
+        raise Unknown(noun="bloc", id=bloc_id)
+    rows = session.scalars(select(BlocYearRow).where(BlocYearRow.bloc_id == bloc_id))
+    years, units = [from_row(row, BlocYear) for row in rows], read_unit_histories(session)
+    plan = blocs.get_or_derive_bloc_year(bloc_id, year, years, units, act.at.astimezone(HANOI).date())
+    leader_unit_id, deputy_unit_id = leaders
+    requested = replace(
+        plan,
+        leader_unit_id=leader_unit_id,
+        deputy_unit_id=deputy_unit_id,
+        member_unit_ids=members or plan.member_unit_ids,
+    )
+    others = select(BlocMemberRow.unit_id).where(BlocMemberRow.year == year, BlocMemberRow.bloc_id != bloc_id)
+    begun = session.get(RoundRow, build_round_id(bloc_id, year)) is not None
+    stage = BlocYearStage.BEGUN if begun else BlocYearStage.PLANNED
+    elsewhere = session.scalars(others).all() if members else ()
+    return blocs.set_bloc_leaders_and_members(requested, units, stage, role_scopes, act, elsewhere)
+
+
+def _store_bloc_year(session: Session, year: BlocYear) -> None:
+    session.merge(to_row(year, BlocYearRow))
+    member, of_year = BlocMemberRow, {"bloc_id": year.bloc_id, "year": year.year}
+    session.execute(delete(member).filter_by(**of_year))
+    session.add_all(member(unit_id=unit_id, **of_year) for unit_id in year.member_unit_ids)
+
+
+_NO_PROVINCE = Province("", "", "", "", "")
+
+
+def _lock_and_get_province(session: Session, row: UnitRow | BlocRow | None) -> Province:
+    """Return a unit's or bloc's province, locking all provinces so concurrent mergers cannot form a cycle."""
+    session.scalars(select(ProvinceRow).order_by(ProvinceRow.id).with_for_update()).all()
+    return find_responsible_province(session, row.province_id if row else "") or _NO_PROVINCE
+
+
+class Organisation(Queries):
+    def save_province(self, province: Province) -> None:
+        self._upsert_row(to_row(province, ProvinceRow))
+
+    def save_unit(self, unit: Unit) -> None:
+        self._upsert_row(to_row(unit, UnitRow))
+
+    def save_bloc(self, bloc: Bloc) -> None:
+        self._upsert_row(to_row(bloc, BlocRow))
+
+    def save_bloc_year(self, year: BlocYear) -> None:
+        with self._transactions.open_write_session() as session:
+            _store_bloc_year(session, year)
+
+    def save_council(self, council: Council) -> None:
+        self._upsert_row(to_row(council, CouncilRow))
+
+    def _upsert_row(self, row: Base) -> None:
+        with self._transactions.open_write_session() as session:
+            session.merge(row)

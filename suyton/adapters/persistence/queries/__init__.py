@@ -1,0 +1,1 @@
+"""Read-only queries for list pages, tasks and the progress of cases."""

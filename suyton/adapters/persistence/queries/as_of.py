@@ -1,0 +1,261 @@
+"""Query cases as of the end of a past day, in the same way as current ones.
+
+Triggers record each day's last state in the act's transaction (migrations 0021 and 0025).
+Nominations are many, so only their list columns are stored, and missing history is rebuilt from the
+audit log. Rounds, sittings and decisions are few, and their full state is stored.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from copy import copy
+from dataclasses import dataclass, fields, replace
+from datetime import date, datetime
+from typing import Any, Self, cast
+
+from sqlalchemy import (
+    Boolean,
+    ColumnElement,
+    Date,
+    Select,
+    Table,
+    bindparam,
+    func,
+    insert,
+    literal,
+    select,
+    type_coerce,
+)
+from sqlalchemy.ext.compiler import compiles
+from sqlalchemy.orm import Bundle, Session, aliased
+from sqlalchemy.sql.compiler import SQLCompiler
+from sqlalchemy.sql.functions import FunctionElement
+
+from suyton.adapters.persistence.audit.log import read_chain_entries
+from suyton.adapters.persistence.tables.audit_log import ChainRow
+from suyton.adapters.persistence.tables.bodies import MovementRow
+from suyton.adapters.persistence.tables.cases import (
+    CaseRow,
+    CaseSnapshotRow,
+    DecisionRow,
+    NominationHistoryRow,
+    NominationRow,
+    RoundRow,
+    SittingRow,
+)
+from suyton.adapters.persistence.transactions import Queries, Transactions
+from suyton.domain.audit import Entry
+from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.past import PROPOSAL_TAGS, rewind_nomination
+from suyton.domain.nomination.procedure import CLOSED_STAGES
+
+_HISTORY_TABLE = cast(Table, NominationHistoryRow.__table__)
+
+
+class spans(FunctionElement[bool]):  # noqa: N801 (it is written like a function)
+    """The SQL condition ``since <= day < until``."""
+
+    inherit_cache = True
+    type = Boolean()
+
+
+@compiles(spans)
+def _compile_spans(element: spans, compiler: SQLCompiler, **options: Any) -> str:
+    since, until, day = (compiler.process(one, **options) for one in element.clauses)
+    return f"({since} <= {day} AND {until} > {day})"
+
+
+@compiles(spans, "postgresql")
+def _compile_spans_as_range(element: spans, compiler: SQLCompiler, **options: Any) -> str:
+    """Compile to an indexable range test; for two bounds PostgreSQL would expect a quarter of all rows."""
+    since, until, day = (compiler.process(one, **options) for one in element.clauses)
+    return f"daterange({since}, {until}) @> {day}"
+
+
+def alias_nominations_as_of(day: date | None, *, open_only: bool = False) -> type[NominationRow]:
+    """Return an alias of :class:`NominationRow` as of the end of a day in Hanoi.
+
+    Without a day, return the current rows. Columns that have no history, such as names, have their current values.
+    ``open_only`` is fast, because few cases are open on any day.
+    """
+    if day is None:
+        return NominationRow
+    that_day = literal(day, Date())
+    conditions = [NominationHistoryRow.since <= that_day, NominationHistoryRow.until > that_day]
+    # Free text has no history outside the audit log, so that it can be erased.
+    past_columns: dict[str, ColumnElement[Any]] = {
+        **_HISTORY_TABLE.columns,
+        "id": _HISTORY_TABLE.columns.nomination_id,
+        "reason": literal(""),
+    }
+    if open_only:
+        conditions = [
+            ~NominationHistoryRow.is_closed,
+            spans(NominationHistoryRow.since, NominationHistoryRow.until, that_day),
+        ]
+        # An expression that no index covers. Otherwise PostgreSQL scans all nominations, newest
+        # first, expecting to fill the page soon, and on a quiet day it never does.
+        past_columns["proposed_at"] = func.coalesce(NominationHistoryRow.proposed_at, NominationHistoryRow.stage_since)
+    columns = (past_columns.get(column.key, column).label(column.key) for column in NominationRow.__table__.columns)
+    # An outer join, so that a query that only counts can skip the nominations table.
+    past_rows = (
+        select(*columns)
+        .outerjoin_from(NominationHistoryRow, NominationRow, NominationRow.id == NominationHistoryRow.nomination_id)
+        # Redundant, but lets the indexes that begin with this column be used.
+        .where(*conditions, NominationHistoryRow.proposed_at <= end_of_day(day))
+    )
+    return aliased(NominationRow, past_rows.subquery("stood"), adapt_on_names=True)
+
+
+# --- whole cases ----------------------------------------------------------------------------------
+
+_HISTORY_COLUMNS = tuple(one.key for one in _HISTORY_TABLE.columns if one.key in NominationRow.__table__.columns)
+_HISTORY_FIELDS = tuple(one.name for one in fields(Nomination) if one.name in _HISTORY_COLUMNS)
+
+
+def select_past_columns(row: type[NominationRow]) -> Bundle[Any]:
+    """Select the columns that :func:`read_past_nominations` needs."""
+    return Bundle("then", row.state, *(getattr(row, name) for name in _HISTORY_FIELDS))
+
+
+def read_past_nominations(session: Session, rows: Iterable[Sequence[Any]], day: date) -> tuple[Nomination, ...]:
+    """Reconstruct the states of these nominations as of the end of a day."""
+    cases = [replace(state, **dict(zip(_HISTORY_FIELDS, past_values, strict=True))) for state, *past_values in rows]
+    logs = _read_entries_by_chain(session, [one.chain for one in cases])
+    return tuple(rewind_nomination(one, logs[one.chain], end_of_day(day)) for one in cases)
+
+
+def _read_entries_by_chain(session: Session, chains: Sequence[str]) -> defaultdict[str, list[Entry]]:
+    logs: defaultdict[str, list[Entry]] = defaultdict(list)
+    for chained in read_chain_entries(session, *chains):
+        logs[chained.entry.chain].append(chained.entry)
+    return logs
+
+
+# --- rounds, sittings, decisions and movements ----------------------------------------------------
+
+CASE_ROW_TYPES: dict[str, type[CaseRow]] = {"round": RoundRow, "sitting": SittingRow, "decision": DecisionRow}
+SNAPSHOT_ROWS: dict[str, type[CaseRow | MovementRow]] = {**CASE_ROW_TYPES, "movement": MovementRow}
+_CASE_TYPE_BY_ROW = {row: noun for noun, row in SNAPSHOT_ROWS.items()}
+
+
+def build_audit_chain_id_column(row: type[CaseRow | MovementRow]) -> ColumnElement[str]:
+    return literal(f"{_CASE_TYPE_BY_ROW[row]}:").concat(row.id)
+
+
+def build_state_column_as_of(row: type[CaseRow | MovementRow], day: date | None) -> ColumnElement[Any]:
+    """Build the expression for each row's state, now or at the end of a day; NULL if unknown."""
+    if day is None:
+        return row.state.expression
+    snapshots = select(type_coerce(CaseSnapshotRow.state, row.state.type)).where(
+        CaseSnapshotRow.chain == build_audit_chain_id_column(row), CaseSnapshotRow.since <= day
+    )
+    last = snapshots.order_by(CaseSnapshotRow.since.desc()).limit(1)
+    return last.correlate(row).scalar_subquery()
+
+
+def select_case_states_as_of(row: type[CaseRow | MovementRow], day: date | None) -> Select[Any]:
+    """Select the states of the cases that exist now, or existed at the end of a day."""
+    state = build_state_column_as_of(row, day)
+    return select(state).select_from(row).where(state.is_not(None))
+
+
+# --- backfill from the audit log ------------------------------------------------------------------
+
+FAR_FUTURE = date(9999, 1, 1)
+BACKFILL_BATCH_SIZE = 500
+
+
+@dataclass(frozen=True)
+class PastState:
+    """A case's state at the end of each day from ``since`` (inclusive) to ``until`` (exclusive)."""
+
+    since: date
+    until: date
+    last: Entry
+    stage_since: datetime
+    proposed_at: datetime
+
+
+def derive_end_of_day_states(entries: Sequence[Entry]) -> Iterator[PastState]:
+    """Derive a case's end-of-day states; an entry dated before its predecessor counts from the latter's day."""
+    if not entries:
+        return
+    since, stage_since, proposed_at = date.min, entries[0].at, entries[0].at
+    for entry, following in zip(entries, (*entries[1:], None), strict=True):
+        since = max(since, entry.at.astimezone(HANOI).date())
+        stage_since = entry.at if entry.stage_from != entry.stage_to else stage_since
+        proposed_at = entry.at if entry.tag in PROPOSAL_TAGS else proposed_at
+        until = following.at.astimezone(HANOI).date() if following else FAR_FUTURE
+        if until > since:
+            yield PastState(since, until, entry, stage_since, proposed_at)
+
+
+def backfill_missing_history(transactions: Transactions) -> None:
+    """Backfill from the audit log the history of each nomination that has none.
+
+    It works in small transactions, so that users are not blocked. The audit log has no deadlines,
+    sittings or numbers, so only the last period gets these, from the current row.
+    """
+    last = ""
+    while last := _backfill_history_batch(transactions, last):
+        pass
+
+
+def _backfill_history_batch(transactions: Transactions, after: str) -> str:
+    """Backfill one batch, and return its last id; empty when there are no more."""
+    has_history = select(NominationHistoryRow).where(NominationHistoryRow.nomination_id == NominationRow.id).exists()
+    lacking = select(NominationRow.id).where(NominationRow.id > after, ~has_history)
+    with transactions.open_write_session() as session:
+        ids = session.scalars(lacking.order_by(NominationRow.id).limit(BACKFILL_BATCH_SIZE)).all()
+        # Lock the chains, so that a concurrent act is either read here or written afterwards.
+        chains = [f"nomination:{one}" for one in ids]
+        heads = select(ChainRow.chain).where(ChainRow.chain.in_(chains)).order_by(ChainRow.chain)
+        session.execute(heads.with_for_update())
+        logs = _read_entries_by_chain(session, chains)
+        rows = session.scalars(select(NominationRow).where(NominationRow.id.in_(ids)))
+        past = [one for row in rows for one in _build_history_rows(row, logs[f"nomination:{row.id}"])]
+        if past:
+            session.connection().execute(insert(_HISTORY_TABLE), past)
+        return ids[-1] if ids else ""
+
+
+def _build_history_rows(row: NominationRow, entries: Sequence[Entry]) -> Iterator[dict[str, Any]]:
+    now = {name: getattr(row, name) for name in _HISTORY_COLUMNS}
+    for one in derive_end_of_day_states(entries):
+        derived = {
+            "stage": one.last.stage_to,
+            "stage_since": one.stage_since,
+            "proposed_at": one.proposed_at,
+            "is_closed": one.last.stage_to in CLOSED_STAGES,
+            "is_held": False,
+            **dict.fromkeys(("due_at", "decided_at")),
+            **dict.fromkeys(("sitting_id", "decision_id", "decision_number", "outcome"), ""),
+        }
+        values = now if one.until == FAR_FUTURE else now | derived
+        yield {"nomination_id": row.id, "since": one.since, "until": one.until, **values}
+
+
+# Built once: building a frequent statement costs more than running it.
+_SELECT_STATE: dict[type[CaseRow], Select[Any]] = {
+    row: select(row.state).where(row.id == bindparam("id"))
+    for row in (NominationRow, RoundRow, SittingRow, DecisionRow)
+}
+
+
+class DatedQueries(Queries):
+    """The base class for queries that can read the state of a past day."""
+
+    day: date | None = None
+    """Read cases, ballots and chains as of this day's end; None is now. Nominations use the filter's ``on``."""
+
+    def with_past_day(self, day: date | None) -> Self:
+        """Return a copy whose queries read the state as of the end of a past day."""
+        queries = copy(self)
+        queries.day = day
+        return queries
+
+    def _find_case_state(self, row_type: type[CaseRow], case_id: str, day: date | None) -> Any:
+        if day is not None:
+            return self._find_first_value(select_case_states_as_of(row_type, day).where(row_type.id == case_id))
+        return next((state for (state,) in self._fetch_rows(_SELECT_STATE[row_type], id=case_id)), None)

@@ -1,0 +1,40 @@
+"""Finds the cases that have the same report file or summary as a given one."""
+
+from sqlalchemy import Select, func, or_, select, union
+from sqlalchemy.orm import aliased
+
+from suyton.adapters.persistence.queries.nomination_queries import Visibility, build_visibility_conditions
+from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.adapters.persistence.tables.documents import DocumentUseRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.nomination.copies import PossibleCopy, find_possible_copy, hash_summary, list_report_hashes
+from suyton.domain.nomination.nomination import Nomination
+
+MAX_COPIES = 20
+
+
+def _select_cases_using(files: set[str]) -> Select[str]:
+    case_id = func.substr(DocumentUseRow.chain, len("nomination:") + 1)
+    return select(case_id).where(DocumentUseRow.sha256.in_(files), DocumentUseRow.chain.startswith("nomination:"))
+
+
+def select_possible_copies(case: Nomination, visibility: Visibility) -> Select[Nomination]:
+    """Select the matching cases of other units and of earlier years, except those sent in the same list."""
+    row, other = NominationRow, aliased(NominationRow)
+    matches = [_select_cases_using(list_report_hashes(case))]
+    if summary_hash := hash_summary(case.summary):
+        matches.append(select(other.id).where(other.summary_hash == summary_hash))
+    same_list = _select_cases_using({paper.sha256 for paper in case.dossier if paper.kind == "proposal_list"})
+    return (
+        select(row.state)
+        .where(row.id.in_(union(*matches)), *build_visibility_conditions(visibility))
+        .where(or_(row.year < case.year, (row.unit_id != case.unit_id) & row.id.not_in(same_list)))
+        .order_by(row.year.desc(), row.sort_name)
+        .limit(MAX_COPIES)
+    )
+
+
+class Copies(Queries):
+    def list_possible_copies(self, case: Nomination, visibility: Visibility) -> list[PossibleCopy]:
+        others = self._list_values(select_possible_copies(case, visibility))
+        return [found for other in others if (found := find_possible_copy(case, other))]

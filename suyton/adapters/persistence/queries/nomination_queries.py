@@ -1,0 +1,515 @@
+"""Filters, sorts and counts visible nominations from columns alone, since full states are slow to load."""
+
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from datetime import date, datetime, time, timedelta
+from enum import StrEnum
+from typing import Any, cast
+
+from sqlalchemy import ColumnElement, Select, and_, case, func, literal, or_, select, tuple_, union
+from sqlalchemy.orm import InstrumentedAttribute, Session
+
+from suyton.adapters.persistence.mapping import bundle_columns
+from suyton.adapters.persistence.queries.as_of import (
+    alias_nominations_as_of,
+    read_past_nominations,
+    select_past_columns,
+)
+from suyton.adapters.persistence.queries.casework_filters import (
+    select_assigned_nomination_ids,
+    select_own_nomination_ids,
+)
+from suyton.adapters.persistence.queries.nominee_labels import read_nominee_labels
+from suyton.adapters.persistence.queries.tasks import build_recipient_filter
+from suyton.adapters.persistence.tables.audit_log import TaskRow
+from suyton.adapters.persistence.tables.bodies import AppointmentRow, BlocRow, ProvinceRow, UnitRow
+from suyton.adapters.persistence.tables.cases import (
+    CaseRow,
+    DecisionRow,
+    NominationCountRow,
+    NominationRow,
+    RoundRow,
+    SittingRow,
+)
+from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page
+from suyton.domain.authority import Actor
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.errors import Unknown
+from suyton.domain.names import fold_for_search
+from suyton.domain.nomination.casework import OfficerFilter
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
+from suyton.domain.round.bloc_round import split_round_id
+from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
+from suyton.domain.units.organisation import UnitHistories
+from suyton.domain.yearly_table import TableLine
+
+
+@dataclass(frozen=True)
+class Visibility:
+    """The records that an actor may read: all, or those of these units, rounds and provinces."""
+
+    everything: bool
+    unit_ids: tuple[str, ...] = ()
+    round_ids: tuple[str, ...] = ()
+    """The blocs' years, as round ids, whether the rounds have begun or not."""
+    agency_ids: tuple[str, ...] = ()
+    """The agencies that the actor answers for, which may read the cases they were consulted on."""
+    province_ids: tuple[str, ...] = ()
+    """Where the actor is provincial staff, if there are several provinces; their units are in ``unit_ids``."""
+
+    @property
+    def is_provincial_staff(self) -> bool:
+        """Whether the actor may read the provincial-level records of some province."""
+        return self.everything or self.province_ids != ()
+
+    @property
+    def record_unit_ids(self) -> frozenset[str] | None:
+        """The units whose people's records the actor may read; None for all. A province keeps those without a unit."""
+        return None if self.everything else frozenset((*self.unit_ids, *self.province_ids))
+
+    def can_read_whole_province(self, province_id: str) -> bool:
+        return self.everything or province_id in self.province_ids
+
+
+EVERYTHING = Visibility(everything=True)
+
+
+@dataclass(frozen=True)
+class NominationFilter:
+    """Filters for a list of nominations: empty fields match all; ``visible_to`` limits it to readable ones."""
+
+    round_id: str = ""
+    bloc_id: str = ""
+    unit_id: str = ""
+    award_id: str = ""
+    year: int = 0
+    stages: tuple[NominationStage, ...] = ()
+    text: str = ""
+    visible_to: Visibility | None = None
+    unit_ids: tuple[str, ...] = ()
+    kind: CommendationKind | None = None
+    subject_kind: SubjectKind | None = None
+    occupation: Occupation | None = None
+    counted: tuple[TableLine, ...] = ()
+    """Only cases that each of these rows of a yearly report counts."""
+    decided: tuple[date, date] | None = None
+    """Only cases decided between these days, both included."""
+    is_open: bool = False
+    """Only open cases."""
+    is_free: bool = False
+    """Only cases that are not on hold."""
+    late: datetime | None = None
+    """Only cases whose deadline is before this time."""
+    due_from: datetime | None = None
+    """Only cases whose deadline is at or after this time."""
+    achievement_id: str = ""
+    """Only cases for this one achievement, such as a movement."""
+    awaits: tuple[Actor, datetime] | None = None
+    """Only cases on which this actor, in the roles held at that time, has a task."""
+    officer: tuple[OfficerFilter, Actor, datetime] | None = None
+    """Only this actor's dossiers at that time, or only the unassigned ones."""
+    units: UnitHistories = field(default_factory=UnitHistories)
+    """Lets ``text`` also match a unit's earlier and later names."""
+    on: date | None = None
+    """Query the cases as of the end of this day in Hanoi; None for now."""
+    ids: tuple[str, ...] = ()
+    honoured_name: str = ""
+    is_credited: bool = False
+    """Whether ``unit_id`` means the unit credited with the award, after mergers."""
+
+    @property
+    def credits_successor_units(self) -> bool:
+        """Whether an award may be credited to a unit other than the one that proposed it."""
+        return self.is_credited and bool(self.units.successions)
+
+    @property
+    def matches_only_open_cases(self) -> bool:
+        return self.is_open or (bool(self.stages) and CLOSED_STAGES.isdisjoint(self.stages))
+
+
+def build_officer_filter(
+    whose: OfficerFilter | None, actor: Actor, at: datetime, visibility: Visibility
+) -> tuple[OfficerFilter, Actor, datetime] | None:
+    """Build ``NominationFilter.officer``. Only the central offices see how the standing body divides its work."""
+    return (whose, actor, at) if whose and visibility.is_provincial_staff else None
+
+
+@dataclass(frozen=True)
+class CaseListRow:
+    """A nomination as one row of a list."""
+
+    id: str
+    round_id: str
+    bloc_id: str
+    unit_id: str
+    unit_name: str
+    honoured_name: str
+    """The name of the person or collective to be honoured, as printed."""
+    title: str
+    """The honoured name, with the unit's name if that differs."""
+    award_id: str
+    kind: CommendationKind
+    subject_kind: SubjectKind
+    year: int
+    stage: NominationStage
+    stage_since: datetime
+    due_at: datetime | None
+    """The earliest deadline of the case's tasks."""
+    proposed_at: datetime
+    decided_at: datetime | None
+    is_closed: bool
+    is_held: bool
+    """Whether a hold stops it from being proposed further or awarded."""
+    sitting_id: str
+    decision_id: str
+    decision_number: str
+    reason: str
+    """The reason given with the last act, such as why the case was returned."""
+    outcome: str
+    is_school_year: bool
+
+    @property
+    def chain(self) -> str:
+        return f"nomination:{self.id}"
+
+    @property
+    def is_urgent(self) -> bool:
+        """Whether it is an open case for a sudden deed, which is listed first."""
+        return self.kind is CommendationKind.SUDDEN and not self.is_closed
+
+
+def sort_urgent_first(rows: Iterable[CaseListRow]) -> list[CaseListRow]:
+    """Move open cases for sudden deeds to the front, otherwise keeping the order."""
+    return sorted(rows, key=lambda one: not one.is_urgent)
+
+
+LIST_ROW_COLUMNS = bundle_columns(CaseListRow, NominationRow)
+
+
+class CaseOrder(StrEnum):
+    NEWEST = "newest"
+    DUE = "due"
+    """Earliest deadline first; cases without a deadline last."""
+    NAME = "name"
+    WAITING = "waiting"
+    """Longest at its current stage first."""
+
+
+def _list_sort_columns(row: type[NominationRow], order: CaseOrder, *, reverse: bool) -> tuple[SortColumn, ...]:
+    first = {
+        CaseOrder.NEWEST: SortColumn(row.proposed_at, datetime, falls=True),
+        CaseOrder.DUE: SortColumn(row.due_at, datetime),
+        CaseOrder.NAME: SortColumn(row.sort_name, str),
+        CaseOrder.WAITING: SortColumn(row.stage_since, datetime),
+    }[order]
+    both = first, SortColumn(row.id, str, falls=first.falls)
+    return tuple(one.reverse_direction() for one in both) if reverse else both
+
+
+class Facet(StrEnum):
+    """A field by which a list can be filtered; each value names a field of ``NominationFilter``."""
+
+    AWARD = "award_id"
+    BLOC = "bloc_id"
+    UNIT = "unit_id"
+    YEAR = "year"
+    STAGE = "stages"
+    KIND = "kind"
+    SUBJECT_KIND = "subject_kind"
+
+
+_FACET_COLUMNS = {Facet.STAGE: "stage"}
+"""Facets whose column has another name."""
+
+
+@dataclass(frozen=True)
+class StageCount:
+    """Cases at a stage: how many, how many overdue, and the oldest arrival (0 and None at a final stage)."""
+
+    cases: int
+    late: int
+    oldest: datetime | None
+
+
+class CaseLists(Queries):
+    def list_nomination_rows(
+        self,
+        filters: NominationFilter,
+        order: CaseOrder = CaseOrder.NEWEST,
+        cursor: str = "",
+        limit: int = 50,
+        *,
+        turned: bool = False,
+    ) -> Page[CaseListRow]:
+        row = choose_current_or_past_table(filters)
+        by = _list_sort_columns(row, order, reverse=turned)
+        statement = select(bundle_columns(CaseListRow, row)).where(*build_nomination_conditions(filters, row))
+        with self._transactions.open_read_session() as session:
+            page = fetch_page(session, statement, by, cursor, limit).map_items(build_case_list_row)
+            return Page(tuple(with_distinct_titles(session, page.items).values()), page.next_cursor)
+
+    def find_nomination_rows_by_id(self, ids: Iterable[str], visibility: Visibility) -> dict[str, CaseListRow]:
+        """Find these nominations by id. Unknown and invisible ones are left out."""
+        statement = select(LIST_ROW_COLUMNS).where(
+            NominationRow.id.in_(tuple(ids)), *build_visibility_conditions(visibility)
+        )
+        with self._transactions.open_read_session() as session:
+            return with_distinct_titles(session, map(build_case_list_row, session.scalars(statement)))
+
+    def label_nominees(self, labels: Mapping[str, str]) -> dict[str, str]:
+        """Tell namesakes apart among these labels, which are by nomination id."""
+        with self._transactions.open_read_session() as session:
+            return read_nominee_labels(session, labels)
+
+    def list_nominations(self, wanted: NominationFilter, cursor: str = "", limit: int = 50) -> Page[Nomination]:
+        """Return a page of full nominations, latest year first, then by id."""
+        row = choose_current_or_past_table(wanted)
+        by = SortColumn(row.year, int, falls=True), SortColumn(row.id, str)
+        selected = row.state if wanted.on is None else select_past_columns(row)
+        statement = select(selected).where(*build_nomination_conditions(wanted, row))
+        with self._transactions.open_read_session() as session:
+            found = fetch_page(session, statement, by, cursor, limit)
+            if wanted.on is None:
+                return found
+            return Page(read_past_nominations(session, found.items, wanted.on), found.next_cursor)
+
+    def get_nomination_as_of(self, nomination_id: str, day: date) -> Nomination:
+        """Return a nomination as of the end of a day. Raises Unknown if it was not proposed yet."""
+        row = alias_nominations_as_of(day)
+        statement = select(select_past_columns(row)).where(row.id == nomination_id)
+        with self._transactions.open_read_session() as session:
+            found = read_past_nominations(session, session.scalars(statement), day)
+        if not found:
+            raise Unknown(noun="nomination", id=nomination_id)
+        return found[0]
+
+    def count_cases_by_stage(self, filters: NominationFilter, now: datetime) -> Mapping[NominationStage, StageCount]:
+        """Count the cases and overdue cases at each stage. Empty stages are left out."""
+        open_filters = replace(filters, is_open=True)
+        row = choose_current_or_past_table(open_filters)
+        awaited = (
+            select(row.stage, func.count(), func.count().filter(row.due_at < now), func.min(row.stage_since))
+            .where(*build_nomination_conditions(open_filters, row))
+            .group_by(row.stage)
+        )
+        with self._transactions.open_read_session() as session:
+            found = {stage: StageCount(cases, late, oldest) for stage, cases, late, oldest in session.execute(awaited)}
+            if not filters.is_open:
+                for part in split_closed_and_open_filter(filters):
+                    for stage, cases in session.execute(_build_facet_count_query(part, Facet.STAGE)):
+                        found.setdefault(stage, StageCount(cases, 0, None))
+            return found
+
+    def count_cases_by_facet(self, filters: NominationFilter, facet: Facet) -> Mapping[Any, int]:
+        """Count the cases for each value of a facet, most first, ignoring its own filter."""
+        others = replace(filters, **{facet.value: getattr(_UNFILTERED, facet.value)})
+        found: Counter[Any] = Counter()
+        with self._transactions.open_read_session() as session:
+            for part in split_closed_and_open_filter(others):
+                found.update(dict(session.execute(_build_facet_count_query(part, facet)).all()))
+        return dict(found.most_common())
+
+    def get_visible_year_range(self, visibility: Visibility) -> range:
+        year = NominationCountRow.year
+        ends = select(func.min(year), func.max(year)).where(
+            *build_visibility_conditions(visibility, NominationCountRow)
+        )
+        with self._transactions.open_read_session() as session:
+            first, last = session.execute(ends).one()
+        return range(first, last + 1) if first else range(0)
+
+
+_UNFILTERED = NominationFilter()
+
+
+def build_case_list_row(columns: Iterable[Any]) -> CaseListRow:
+    return CaseListRow(*columns)
+
+
+def with_distinct_titles(session: Session, rows: Iterable[CaseListRow]) -> dict[str, CaseListRow]:
+    """Map ids to the rows, in their order, with namesakes told apart in the titles."""
+    by_id = {one.id: one for one in rows}
+    titles = read_nominee_labels(session, {id_: one.title for id_, one in by_id.items() if one.title != one.unit_name})
+    return by_id | {id_: replace(by_id[id_], title=title) for id_, title in titles.items() if title != by_id[id_].title}
+
+
+def _build_facet_count_query(filters: NominationFilter, facet: Facet) -> Select[Any]:
+    row, cases, wheres = choose_count_source(filters)
+    column = getattr(row, _FACET_COLUMNS.get(facet, facet.value))
+    return select(column, cases).where(*wheres).group_by(column).having(cases > 0).order_by(cases.desc(), column)
+
+
+def choose_count_source(
+    filters: NominationFilter,
+) -> tuple[type[NominationRow] | type[NominationCountRow], ColumnElement[int], list[ColumnElement[bool]]]:
+    """Return the table, count expression and conditions for counting by a filter.
+
+    The precomputed counts are used where they can be: for today, and for filters on their columns.
+    """
+    if filters.on is None and not _build_non_count_table_filters(filters, NominationRow):
+        counts = NominationCountRow
+        return counts, func.sum(counts.cases), build_count_table_conditions(filters, counts)
+    row = choose_current_or_past_table(filters)
+    return row, func.count(), build_nomination_conditions(filters, row)
+
+
+def split_closed_and_open_filter(filters: NominationFilter) -> tuple[NominationFilter, ...]:
+    """Split a filter on a past day into closed and open cases, since each has its own index."""
+    if filters.on is None or filters.is_open or filters.stages:
+        return (filters,)
+    return replace(filters, stages=tuple(sorted(CLOSED_STAGES))), replace(filters, is_open=True)
+
+
+def choose_current_or_past_table(filters: NominationFilter) -> type[NominationRow]:
+    """Return the table to query: the current nominations, or those of the filter's past day."""
+    return alias_nominations_as_of(filters.on, open_only=filters.matches_only_open_cases)
+
+
+def build_nomination_conditions(
+    filters: NominationFilter, row: type[NominationRow] = NominationRow
+) -> list[ColumnElement[bool]]:
+    return [*build_count_table_conditions(filters, row), *_build_non_count_table_filters(filters, row)]
+
+
+def build_count_table_conditions(
+    filters: NominationFilter, row: type[NominationRow] | type[NominationCountRow]
+) -> list[ColumnElement[bool]]:
+    """Build a nomination filter's conditions on the columns that the precomputed counts table has too."""
+    equal = {
+        row.bloc_id: filters.bloc_id,
+        row.unit_id: "" if filters.credits_successor_units else filters.unit_id,
+        row.award_id: filters.award_id,
+        row.year: filters.year,
+        row.kind: filters.kind,
+        row.subject_kind: filters.subject_kind,
+    }
+    wheres: list[ColumnElement[bool]] = [column == value for column, value in equal.items() if value]
+    if filters.stages:
+        wheres.append(row.stage.in_(filters.stages))
+        if filters.on and CLOSED_STAGES.issuperset(filters.stages):
+            wheres.append(and_(cast(type[NominationRow], row).is_closed))
+    if filters.unit_ids:
+        wheres.append(row.unit_id.in_(filters.unit_ids))
+    if filters.is_open:
+        # The partial index on open cases is used only for exactly this condition.
+        is_counted = row is NominationCountRow
+        cases = cast(type[NominationRow], row)
+        wheres.append(row.stage.not_in(CLOSED_STAGES) if is_counted else ~cases.is_closed)
+    return wheres if filters.visible_to is None else [*wheres, *build_visibility_conditions(filters.visible_to, row)]
+
+
+def build_visibility_conditions(
+    visibility: Visibility, row: type[CaseRow] | type[NominationCountRow] = NominationRow
+) -> list[ColumnElement[bool]]:
+    """Build SQL conditions for visible cases, mirroring ``api/services/visibility.py``."""
+    if visibility.everything:
+        return []
+    if row is RoundRow:
+        return [or_(RoundRow.id.in_(visibility.round_ids), RoundRow.bloc_id.in_(select_visible_bloc_ids(visibility)))]
+    if row is SittingRow:
+        return [SittingRow.province_id.in_(visibility.province_ids)]
+    if row is DecisionRow:
+        is_central = DecisionRow.province_id.in_(visibility.province_ids)
+        is_issued = DecisionRow.stage == DecisionStage.ISSUED
+        return [or_(is_issued, is_central)]
+    if row is NominationCountRow:
+        of_round = tuple_(NominationCountRow.year, NominationCountRow.bloc_id).in_(
+            [split_round_id(round_id) for round_id in visibility.round_ids]
+        )
+        return [or_(NominationCountRow.unit_id.in_(visibility.unit_ids), of_round)]
+    cases = cast(type[NominationRow], row)
+    of_unit = cases.unit_id.in_(visibility.unit_ids)
+    return [or_(of_unit, cases.round_id.in_(visibility.round_ids))]
+
+
+def select_visible_bloc_ids(visibility: Visibility) -> Select[str]:
+    """Select the blocs of the provinces in which the reader is provincial staff."""
+    return select(BlocRow.id).where(BlocRow.province_id.in_(visibility.province_ids))
+
+
+def select_visible_account_ids(visibility: Visibility) -> Select[str]:
+    """Select the accounts with a past, present or future office in the reader's provinces."""
+    here = ProvinceRow.id.in_(visibility.province_ids)
+    bodies = (ProvinceRow.id, ProvinceRow.standing_body_id, ProvinceRow.council_id)
+    units = select(UnitRow.id).where(UnitRow.province_id.in_(visibility.province_ids))
+    scopes = union(units, *(select(body).where(here) for body in bodies))
+    return select(AppointmentRow.account_id).where(AppointmentRow.scope_id.in_(scopes)).distinct()
+
+
+def _build_non_count_table_filters(filters: NominationFilter, row: type[NominationRow]) -> list[ColumnElement[bool]]:
+    """Build a nomination filter's conditions that the precomputed counts table cannot answer."""
+    wheres = build_nomination_text_search(filters.text, filters.units, row)
+    if filters.ids:
+        wheres.append(row.id.in_(filters.ids))
+    if filters.unit_id and filters.credits_successor_units:
+        merged = [unit_id for unit_id, _, to in filters.units.successions if to == filters.unit_id]
+        wheres.append(row.unit_id.in_([filters.unit_id, *merged]))  # an index serves this
+        wheres.append(build_credited_unit_column(filters.units, row) == filters.unit_id)
+    equal = (
+        (row.round_id, filters.round_id),
+        (row.occupation, filters.occupation),
+        (row.honoured_name, filters.honoured_name),
+    )
+    wheres += [column == value for column, value in equal if value]
+    if filters.is_free:
+        wheres.append(~row.is_held)
+    if filters.achievement_id:
+        achievement = row.state["achievement_id"].as_string()
+        wheres.append(achievement == filters.achievement_id)
+    if filters.late is not None:
+        wheres.append(row.due_at < filters.late)
+    if filters.due_from is not None:
+        wheres.append(row.due_at >= filters.due_from)
+    if filters.awaits is not None:
+        subjects = select(TaskRow.subject).where(build_recipient_filter(*filters.awaits, TaskRow))
+        wheres.append(literal("nomination:").concat(row.id).in_(subjects))
+    wheres += _build_officer_conditions(row, *filters.officer) if filters.officer else []
+    for line in filters.counted:
+        wheres += [getattr(row, name).in_(all_) for name, all_ in line.narrows.items()]
+    if filters.decided is not None:
+        first, following = filters.decided[0], filters.decided[1] + timedelta(days=1)
+        wheres.append(row.decided_at >= datetime.combine(first, time(), HANOI))
+        wheres.append(row.decided_at < datetime.combine(following, time(), HANOI))
+    return wheres
+
+
+def _build_officer_conditions(
+    row: type[NominationRow], whose: OfficerFilter, actor: Actor, at: datetime
+) -> list[ColumnElement[bool]]:
+    if whose is OfficerFilter.MINE:
+        return [row.id.in_(select_own_nomination_ids(actor, at))]
+    return [~row.is_closed, row.id.not_in(select_assigned_nomination_ids(at))]
+
+
+def build_credited_unit_column(units: UnitHistories, row: type[NominationRow]) -> ColumnElement[str]:
+    """Build the SQL expression for the unit credited with an award: after a merger, the successor."""
+    whens = [
+        (and_(row.unit_id == unit_id, row.decided_at >= datetime.combine(day, time(), HANOI)), to)
+        for unit_id, day, to in reversed(units.successions)
+    ]
+    return case(*whens, else_=row.unit_id)
+
+
+def build_word_search_conditions(column: InstrumentedAttribute[str], text: str) -> list[ColumnElement[bool]]:
+    """Build conditions that require every word of the text, in any order."""
+    return [column.contains(word, autoescape=True) for word in _split_search_words(text)]
+
+
+def build_nomination_text_search(
+    text: str, units: UnitHistories, row: type[NominationRow] = NominationRow
+) -> list[ColumnElement[bool]]:
+    """Build conditions that find each word in a nomination, or in another name of its unit."""
+    names = {unit: fold_for_search(" ".join(("", *known))) for unit, known in units.list_search_names().items()}
+    by_name = ([unit for unit, folded in names.items() if word in folded] for word in _split_search_words(text))
+    return [
+        or_(here, row.unit_id.in_(known)) if known else here
+        for here, known in zip(build_word_search_conditions(row.search_text, text), by_name, strict=True)
+    ]
+
+
+def _split_search_words(text: str) -> list[str]:
+    """Split a search text into words; those of one or two letters are so common that they match only prefixes."""
+    return [word if len(word) > 2 else f" {word}" for word in fold_for_search(text).split()]

@@ -1,0 +1,227 @@
+"""One search over everything that has a page: units, blocs, people, cases and decisions."""
+
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from sqlalchemy import JSON, ColumnElement, func, or_, select, type_coerce
+from sqlalchemy.orm import InstrumentedAttribute, Session
+
+from suyton.adapters.persistence.audit.state_hashes import group_chain_ids_by_type
+from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
+from suyton.adapters.persistence.queries.nomination_queries import (
+    Visibility,
+    build_nomination_text_search,
+    build_visibility_conditions,
+    build_word_search_conditions,
+    select_visible_account_ids,
+)
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.bodies import AccountRow, BlocRow
+from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.procedure import RENUMBERED
+from suyton.domain.decision.signatures import PAPER_ENTRY_TAGS
+from suyton.domain.names import fold_for_search
+from suyton.domain.units.organisation import UnitHistories
+
+
+@dataclass(frozen=True)
+class Found:
+    """A search result. ``facts`` are raw values that distinguish results with the same title."""
+
+    noun: str
+    id: str
+    title: str
+    facts: Mapping[str, Any] = field(default_factory=dict)
+
+    @property
+    def subject(self) -> str:
+        """The result's audit chain name, ``type:id``."""
+        return f"{self.noun}:{self.id}"
+
+
+class Search(Queries):
+    def search_everything(self, text: str, visibility: Visibility, limit: int = 20) -> tuple[Found, ...]:
+        """Search for all words, ignoring case and diacritics; rank exact names first, then newer cases."""
+        words = " ".join(fold_for_search(text).split())
+        if not words:
+            return ()
+        with self._transactions.open_read_session() as session:
+            units = read_unit_histories(session)
+            found = [
+                *_search_units(units, words),
+                *_search_rows_by_name(session, "bloc", BlocRow, words),
+                *(_search_accounts(session, words, visibility) if visibility.is_provincial_staff else ()),
+                *_search_cases(session, words, units, visibility, limit),
+            ]
+            if _DECISION_NUMBER.fullmatch(words):
+                earlier = map(_build_decision_result, _find_by_former_number(session, words, visibility))
+                found += [one for one in earlier if one not in found]
+        return tuple(sorted(found, key=lambda one: _rank_search_result(one, words))[:limit])
+
+    def find_decisions_by_number(self, number: str, visibility: Visibility, year: int = 0) -> tuple[Found, ...]:
+        """Find the decisions with this number, however it is typed.
+
+        ``3/qd-ubnd`` matches ``03/QĐ-UBND``, and ``3`` matches that number with any symbol.
+        ``year`` chooses among several years. A number that was corrected still finds its decision,
+        unless another now has it.
+        """
+        query = select(DecisionRow).where(
+            _build_decision_number_condition(DecisionRow.number.expression, number),
+            *build_visibility_conditions(visibility, DecisionRow),
+        )
+        with self._transactions.open_read_session() as session:
+            rows = [row for row in session.scalars(query) if _has_typed_decision_symbol(row.number, number)]
+            found = _filter_decisions_by_year(rows, year) if year else rows
+            if not found:
+                earlier = _find_by_former_number(session, number, visibility)
+                found = _filter_decisions_by_year(earlier, year) or rows or earlier
+            return tuple(map(_build_decision_result, found))
+
+    def search_honoured_names(self, phrases: Iterable[str], visibility: Visibility) -> tuple[str, ...]:
+        """Find names of honoured people and households whose cases contain one of these phrases."""
+        matches = [NominationRow.search_text.contains(f" {fold_for_search(one)}", autoescape=True) for one in phrases]
+        if not matches:
+            return ()
+        names = select(NominationRow.honoured_name).where(
+            or_(*matches),
+            NominationRow.honoured_name != NominationRow.unit_name,
+            *build_visibility_conditions(visibility),
+        )
+        return self._list_values(names.distinct().limit(MAX_NAMES))
+
+    def find_case_titles_and_facts(self, chains: Iterable[str], visibility: Visibility) -> Mapping[str, Found]:
+        """Look up nominations, sittings and decisions by ``type:id``, one query per type; omit invisible ones."""
+        ids = group_chain_ids_by_type(chains)
+        found: list[Found] = []
+        with self._transactions.open_read_session() as session:
+            for case_type, (row, to_result) in _RESULT_BUILDERS.items():
+                if case_type in ids:
+                    query = select(row).where(row.id.in_(ids[case_type]), *build_visibility_conditions(visibility, row))
+                    found += map(to_result, session.scalars(query))
+        return {one.subject: one for one in found}
+
+
+MAX_NAMES = 500
+_DECISION_NUMBER = re.compile(r"[0-9]{1,9}(/\S+)?")
+
+
+def _build_decision_number_condition(column: ColumnElement[str], number: str) -> ColumnElement[bool]:
+    digits = int(number.partition("/")[0])
+    return or_(*(column.startswith(f"{digits:{form}}/") for form in ("", "02")))
+
+
+def _has_typed_decision_symbol(decision_number: str, typed_number: str) -> bool:
+    symbol = fold_for_search(typed_number.partition("/")[2])
+    return symbol in {"", fold_for_search(decision_number.partition("/")[2])}
+
+
+def _filter_decisions_by_year(rows: Iterable[DecisionRow], year: int) -> list[DecisionRow]:
+    return [row for row in rows if (row.dated_on or row.drafted_at.astimezone(HANOI)).year == year]
+
+
+def _find_by_former_number(session: Session, number: str, visibility: Visibility) -> list[DecisionRow]:
+    """Find the decisions that once had this number, according to the audit log."""
+    facts = type_coerce(EntryRow.facts, JSON)
+    numbers = [facts[name].as_string() for name in ("number", "number_before")]
+    found = (
+        select(DecisionRow, *numbers)
+        .join(EntryRow, DecisionRow.id == func.substr(EntryRow.chain, len("decision:") + 1))
+        .where(EntryRow.tag.in_((*PAPER_ENTRY_TAGS, RENUMBERED)), *build_visibility_conditions(visibility, DecisionRow))
+        .where(or_(*(_build_decision_number_condition(one, number) for one in numbers)))
+        .order_by(DecisionRow.id)
+    )
+    rows = {
+        row.id: row
+        for row, given, before in session.execute(found)
+        if _has_typed_decision_symbol(given or before, number)
+    }
+    return list(rows.values())
+
+
+def _rank_search_result(found: Found, words: str) -> int:
+    """Rank a result: 0 for an exact name, 1 for a prefix, 2 for a substring, otherwise 3."""
+    names = [fold_for_search(name) for name in (found.title, *map(str, found.facts.values()))]
+    fits = (words in names, any(name.startswith(words) for name in names), any(words in name for name in names))
+    return next((rank for rank, fit in enumerate(fits) if fit), len(fits))
+
+
+def _contains_all_words(words: str, *names: str) -> bool:
+    folded = fold_for_search(" ".join(names))
+    return all(word in folded for word in words.split())
+
+
+def _search_units(units: UnitHistories, words: str) -> Iterator[Found]:
+    """Find units by any name they ever had. The result shows the latest name."""
+    for unit in units.by_id.values():
+        if _contains_all_words(words, unit.unit_id, *unit.all_names):
+            *earlier, latest = (unit.founding_name, *(one.name for one in unit.names))
+            before = next((one for one in earlier if _contains_all_words(words, one)), "")
+            facts = {"before": before} if before and not _contains_all_words(words, latest) else {}
+            yield Found("unit", unit.unit_id, latest, facts)
+
+
+def _search_accounts(session: Session, words: str, visibility: Visibility) -> Iterator[Found]:
+    """Find accounts in the provinces in which the reader is provincial staff."""
+    ours = () if visibility.everything else [AccountRow.id.in_(select_visible_account_ids(visibility))]
+    return _search_rows_by_name(session, "account", AccountRow, words, *ours)
+
+
+def _search_rows_by_name(
+    session: Session,
+    subject_type: str,
+    row_type: type[BlocRow] | type[AccountRow],
+    words: str,
+    *wheres: ColumnElement[bool],
+) -> Iterator[Found]:
+    query = select(row_type.id, row_type.name).where(*wheres).order_by(row_type.name)
+    for subject_id, name in session.execute(query):
+        if _contains_all_words(words, subject_id, name):
+            yield Found(subject_type, subject_id, name)
+
+
+def _search_cases(
+    session: Session, words: str, units: UnitHistories, visibility: Visibility, limit: int
+) -> Iterator[Found]:
+    """Find the newest cases of each kind that contain the words."""
+
+    def find_newest_matches(row_type: type[CaseRow], sort_column: InstrumentedAttribute[Any]) -> Iterable[Any]:
+        if row_type is NominationRow:
+            matches = build_nomination_text_search(words, units)
+        else:
+            matches = build_word_search_conditions(row_type.search_text, words)
+        found = select(row_type).where(*matches, *build_visibility_conditions(visibility, row_type))
+        return session.scalars(found.order_by(sort_column.desc(), row_type.id).limit(limit))
+
+    yield from map(_build_round_result, find_newest_matches(RoundRow, RoundRow.year))
+    yield from map(_build_decision_result, find_newest_matches(DecisionRow, DecisionRow.drafted_at))
+    yield from map(_build_sitting_result, find_newest_matches(SittingRow, SittingRow.meets_at))
+    yield from map(_build_nomination_result, find_newest_matches(NominationRow, NominationRow.proposed_at))
+
+
+def _build_round_result(row: RoundRow) -> Found:
+    return Found("round", row.id, row.bloc_name, {"year": row.year})
+
+
+def _build_decision_result(row: DecisionRow) -> Found:
+    facts = {"number": row.number, "stage": row.stage, "kind": row.kind}
+    return Found("decision", row.id, row.title, facts)
+
+
+def _build_sitting_result(row: SittingRow) -> Found:
+    return Found("sitting", row.id, row.council_name, {"meets_at": row.meets_at})
+
+
+def _build_nomination_result(row: NominationRow) -> Found:
+    facts = {"award_id": row.award_id, "year": row.year, "stage": row.stage}
+    return Found("nomination", row.id, row.title, facts)
+
+
+_RESULT_BUILDERS: Mapping[str, tuple[type[CaseRow], Callable[[Any], Found]]] = {
+    "nomination": (NominationRow, _build_nomination_result),
+    "sitting": (SittingRow, _build_sitting_result),
+    "decision": (DecisionRow, _build_decision_result),
+}

@@ -1,0 +1,1 @@
+"""Stores the records of nominees: their names, facts and links."""

@@ -1,0 +1,93 @@
+"""Sums up the awards of a unit's people in SQL, because a unit may have too many to read.
+
+The stored rows are right for most records. Those that are linked or may hold copies are read, and correct the sums.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Collection
+from datetime import datetime
+
+from sqlalchemy import Select, case, func, select, union
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.records.record_links import read_linked_records, select_linked_record_ids
+from suyton.adapters.persistence.records.stored_facts import read_facts_by_record
+from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
+from suyton.domain.record.fact_acts import JUDGED_FACT_STATUSES, VALID_HONOUR_STATUSES, FactStanding
+from suyton.domain.record.fact_copies import map_copies
+from suyton.domain.record.record import FactKind, Honour, MemberHonours
+from suyton.domain.rules.terms import SubjectKind
+
+_AWARD_ID = FactRow.content["award_id"].as_string().label("award_id")
+_IS_IMPORTED = FactRow.source.startswith("history_import:")
+
+
+def _select_honours(unit_ids: Collection[str]) -> Select[str]:
+    query = select(FactRow.subject_id).join(SubjectRow, SubjectRow.id == FactRow.subject_id)
+    return query.where(SubjectRow.unit_id.in_(unit_ids), FactRow.kind == FactKind.HONOUR)
+
+
+def list_records_with_possible_copies(session: Session, unit_ids: Collection[str]) -> set[str]:
+    """List the records that are linked, or may state an award twice. An import adds nothing that another has added."""
+    is_confirmed = FactRow.standing == FactStanding.CONFIRMED
+    mixed = (
+        _select_honours(unit_ids)
+        .where(FactRow.standing.in_(JUDGED_FACT_STATUSES))
+        .group_by(FactRow.subject_id)
+        .having(func.count() > 1, func.count(case((is_confirmed, 1))) > 0, func.count(case((~_IS_IMPORTED, 1))) > 0)
+    )
+    return set(session.scalars(union(mixed, select_linked_record_ids(unit_ids))))
+
+
+def read_last_award_years(session: Session, unit_ids: Collection[str]) -> list[tuple[str, str, int]]:
+    """Read the last year of each record's awards as (record id, award's id or name, year), copies included."""
+    query = (
+        _select_honours(unit_ids)
+        .where(FactRow.standing.in_(VALID_HONOUR_STATUSES), FactRow.content["cancelled"].as_boolean().is_not(True))
+        .add_columns(_AWARD_ID, func.max(FactRow.year))
+    )
+    return [(id_, award, year) for id_, award, year in session.execute(query.group_by(FactRow.subject_id, "award_id"))]
+
+
+def count_honoured_members(
+    session: Session, unit_ids: Collection[str], until: datetime | None
+) -> defaultdict[str, list[MemberHonours]]:
+    """Count the people of each unit who hold an award of a year, by their own records."""
+    counted: defaultdict[str, list[MemberHonours]] = defaultdict(list)
+    if not unit_ids:
+        return counted
+    query = (
+        _select_honours(unit_ids)
+        .with_only_columns(SubjectRow.unit_id, FactRow.year, _AWARD_ID, func.count(FactRow.subject_id.distinct()))
+        .where(SubjectRow.kind == SubjectKind.INDIVIDUAL, FactRow.standing.in_(VALID_HONOUR_STATUSES))
+        .where(*([FactRow.declared_at <= until] if until else ()))
+        .group_by(SubjectRow.unit_id, FactRow.year, "award_id")
+    )
+    counts = Counter({(unit_id, year, award): count for unit_id, year, award, count in session.execute(query)})
+    if counts:
+        counts -= _count_surplus_holders(session, unit_ids, until)
+    for (unit_id, year, award_id), count in sorted(counts.items()):
+        counted[unit_id].append(MemberHonours(year, award_id, count))
+    return counted
+
+
+def _count_surplus_holders(
+    session: Session, unit_ids: Collection[str], until: datetime | None
+) -> Counter[tuple[str, int, str]]:
+    """Count, by unit, year and award, the records that hold only a copy, or are a holder's second record."""
+    linked = read_linked_records(session, list_records_with_possible_copies(session, unit_ids))
+    facts = read_facts_by_record(session, linked, FactRow.kind == FactKind.HONOUR)
+    surplus = Counter[tuple[str, int, str]]()
+    for person in set(linked.values()):
+        copy_ids = map_copies(fact for id_ in person.ids for fact in facts[id_])
+        stored = [
+            ((record.unit_id, fact.year, fact.content.award_id), fact)
+            for record in person.records
+            if record.unit_id in unit_ids and record.kind is SubjectKind.INDIVIDUAL
+            for fact in facts[record.id]
+            if isinstance(fact.content, Honour) and fact.standing in VALID_HONOUR_STATUSES
+            if not (until and fact.declared_at and fact.declared_at > until)
+        ]
+        surplus.update(key for key, _ in {(key, fact.subject_id) for key, fact in stored})
+        surplus.subtract({key for key, fact in stored if fact.id not in copy_ids})
+    return surplus

@@ -1,0 +1,59 @@
+"""The cases of one person that conflict with one another or with an award, as a join or move can reveal."""
+
+from collections.abc import Iterator
+
+from sqlalchemy import ColumnElement, or_, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.decisions.final_checks import read_final_checks
+from suyton.adapters.persistence.records.record_links import read_linked_records
+from suyton.adapters.persistence.records.subject_names import build_record_unit_filter
+from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.domain.authority import Role
+from suyton.domain.nomination.final_check import list_open_rivals
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Step
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.linked_records import LinkedRecords
+from suyton.domain.record.record import Finding
+from suyton.ports import Notice
+
+
+def list_live_cases(session: Session, person: LinkedRecords, *where: ColumnElement[bool]) -> list[Nomination]:
+    """List a person's open, forwarded and awarded cases, oldest first."""
+    row = NominationRow
+    query = select(row.state).where(
+        build_record_unit_filter({record.unit_id for record in person.records}),
+        or_(row.state["subject_id"].as_string().in_(person.ids), row.unit_id.in_(person.ids)),
+        or_(~row.is_closed, row.stage.in_((NominationStage.AWARDED, NominationStage.FORWARDED))),
+        row.stage != NominationStage.IN_RECOVERY,
+        *where,
+    )
+    return [case for case in session.scalars(query.order_by(row.proposed_at, row.id)) if case.honoured_id in person.ids]
+
+
+def list_case_conflicts(session: Session, person: LinkedRecords) -> list[tuple[Nomination, Finding]]:
+    """List each live case of a person that would reward them twice, or has done so, with the reason."""
+    cases = list_live_cases(session, person)
+    conflicts = []
+    for check in read_final_checks(session, cases):
+        repeats = (*check.list_repeats(), *list_open_rivals(check.case, cases))
+        # Of several repeats of one kind, the first is the furthest on.
+        first = {repeat.what: repeat for repeat in reversed(repeats)}
+        conflicts += [(check.case, check.describe(repeat)) for repeat in first.values()]
+    return conflicts
+
+
+def build_conflict_notices(session: Session, link: Step[Subject]) -> Iterator[Notice]:
+    conflicts = list_case_conflicts(session, read_linked_records(session, [link.state.id])[link.state.id])
+    if conflicts:
+        yield make_conflict_notice(link, len({case.id for case, _ in conflicts}))
+
+
+def make_conflict_notice(link: Step[Subject], case_count: int) -> Notice:
+    record, entry = link.state, link.entry
+    key, facts = f"{record.chain}:{entry.key}:conflicts", {"name": record.name, "count": str(case_count)}
+    return Notice(
+        key, Role.STANDING_OFFICER, record.standing_body_id, record.chain, "cases_conflict", entry.at, facts=facts
+    )

@@ -1,0 +1,121 @@
+"""Reads everything that is known of a person or collective, from all records that are linked to the one asked for."""
+
+from collections import defaultdict
+from collections.abc import Container, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from itertools import starmap
+
+from sqlalchemy import ColumnElement, and_, exists, or_, select
+from sqlalchemy.orm import Session, aliased
+
+from suyton.adapters.persistence.mapping import list_columns
+from suyton.adapters.persistence.records.honour_summaries import count_honoured_members
+from suyton.adapters.persistence.records.record_links import (
+    match_linked_records,
+    read_linked_records,
+    split_for_queries,
+)
+from suyton.adapters.persistence.records.stored_facts import read_facts_by_record
+from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, ClosedYearRow, FactRow, SubjectRow
+from suyton.domain.record.fact_acts import (
+    JUDGED_FACT_STATUSES,
+    ClosedYear,
+    FactStanding,
+    Subject,
+    build_subject_record,
+)
+from suyton.domain.record.fact_copies import drop_copies, map_copies
+from suyton.domain.record.linked_records import LinkedRecords, SubjectFile
+from suyton.domain.record.record import FactKind, Initiative, SubjectRecord
+
+ReaderUnits = Container[str] | None
+"""The units whose records a reader may read; None for all."""
+
+
+def read_subject_files(
+    session: Session,
+    subjects: Sequence[Subject],
+    until: datetime | None = None,
+    reader_units: ReaderUnits = None,
+    *,
+    only_honours: bool = False,
+) -> list[SubjectFile]:
+    """Read each subject's facts up to ``until``. One that is not stored, or whose id another unit uses, has none."""
+    stored = read_linked_records(session, (one.id for one in subjects))
+    people = [_select_own_records(one, stored) for one in subjects]
+    ids = {id_ for person in people for id_ in person.readable_by(reader_units).ids}
+    where = [FactRow.declared_at <= until] if until else []
+    facts = read_facts_by_record(session, ids, *where, *([FactRow.kind == FactKind.HONOUR] if only_honours else ()))
+    closed: defaultdict[str, list[ClosedYear]] = defaultdict(list)
+    for some in split_for_queries(() if only_honours else ids):
+        query = select(*list_columns(ClosedYear, ClosedYearRow)).where(ClosedYearRow.subject_id.in_(some))
+        for year in starmap(ClosedYear, session.execute(query).all()):
+            closed[year.subject_id].append(year)
+
+    def build_file(subject: Subject, person: LinkedRecords) -> SubjectFile:
+        readable = person.readable_by(reader_units)
+        own = drop_copies(fact for id_ in readable.ids for fact in facts[id_])
+        years = {year.year: year for id_ in readable.ids for year in closed[id_]}
+        return SubjectFile(
+            subject,
+            tuple(sorted(own, key=lambda fact: -fact.year)),
+            tuple(years[year] for year in sorted(years, reverse=True)),
+            readable if readable.records else LinkedRecords((subject,)),
+            is_partial=readable != person,
+        )
+
+    return list(map(build_file, subjects, people))
+
+
+def _select_own_records(subject: Subject, stored: Mapping[str, LinkedRecords]) -> LinkedRecords:
+    person = stored.get(subject.id, LinkedRecords(()))
+    is_own = any((one.id, one.unit_id) == (subject.id, subject.unit_id) for one in person.records)
+    return person if is_own else LinkedRecords(())
+
+
+def find_copied_honour_ids(session: Session, *where: ColumnElement[bool]) -> set[str]:
+    """Find those of the matching honours that are copies, for a query that counts many people's awards in SQL.
+
+    ``where`` may use the columns of the fact and of its record.
+    """
+    other = aliased(FactRow)
+    is_imported = [row.source.startswith("history_import:") for row in (FactRow, other)]
+    may_be_copy = or_(
+        match_linked_records(),
+        exists().where(
+            other.subject_id == SubjectRow.id,
+            other.id != FactRow.id,
+            other.kind == FactKind.HONOUR,
+            other.standing.in_(JUDGED_FACT_STATUSES),
+            ~and_(*is_imported),  # an import adds nothing that another has put on its record
+        ),
+    )
+    suspects = select(SubjectRow.id).join(FactRow, FactRow.subject_id == SubjectRow.id)
+    confirmed = FactRow.kind == FactKind.HONOUR, FactRow.standing == FactStanding.CONFIRMED
+    linked = read_linked_records(session, session.scalars(suspects.where(*confirmed, *where, may_be_copy)))
+    honours = read_facts_by_record(session, linked, FactRow.kind == FactKind.HONOUR)
+    people = set(linked.values())
+    return {id_ for person in people for id_ in map_copies(fact for one in person.ids for fact in honours[one])}
+
+
+def build_subject_records(
+    session: Session, files: Sequence[SubjectFile], until: datetime | None = None, *, with_member_counts: bool = True
+) -> list[SubjectRecord]:
+    """Reduce files to the facts that count, and add the cases that use their initiatives and a unit's honoured members."""
+    contents = (fact.content for file in files for fact in file.facts)
+    claim, used_by = ClaimedAchievementRow, dict[str, str]()
+    for ids in split_for_queries({content.id for content in contents if isinstance(content, Initiative)}):
+        used = select(claim.key, claim.nomination_id).where(claim.what == "initiative", claim.key.in_(ids))
+        used_by |= dict(session.execute(used).all())
+    unit_ids = {one.subject.id for one in files if with_member_counts and _is_unit(one.subject)}
+    of_members = count_honoured_members(session, unit_ids, until)
+    records = (
+        build_subject_record(file.subject, file.facts, (one.year for one in file.closed_years), used_by)
+        for file in files
+    )
+    return [replace(one, member_honours=(*one.member_honours, *of_members[one.subject_id])) for one in records]
+
+
+def _is_unit(subject: Subject) -> bool:
+    return subject.id == subject.unit_id

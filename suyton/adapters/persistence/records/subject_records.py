@@ -1,0 +1,463 @@
+"""Subjects and their facts. Each act is written with its audit entry and its task."""
+
+from collections.abc import Callable, Collection, Iterable, Sequence
+from dataclasses import replace
+from datetime import datetime
+from itertools import starmap
+from typing import Any
+
+from sqlalchemy import Select, func, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import (
+    AuditFilterKeys,
+    append_audit_entry,
+    find_receipt_by_key,
+    insert_if_absent,
+    insert_notices,
+    lock_audit_chain,
+    replace_tasks,
+)
+from suyton.adapters.persistence.mapping import build_fact_row, dataclass_to_columns, from_row, to_row
+from suyton.adapters.persistence.organisation.queries import find_responsible_province
+from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.organisation.unit_histories import read_merged_units
+from suyton.adapters.persistence.records.honour_summaries import (
+    list_records_with_possible_copies,
+    read_last_award_years,
+)
+from suyton.adapters.persistence.records.record_candidates import RecordCandidates, load_record_candidates
+from suyton.adapters.persistence.records.record_conflicts import (
+    build_conflict_notices,
+    list_case_conflicts,
+    list_live_cases,
+)
+from suyton.adapters.persistence.records.record_links import (
+    SELECT_SUBJECTS,
+    find_record_of_unit,
+    list_namesakes_to_check,
+    list_nominee_namesakes,
+    list_possible_duplicates,
+    lock_people,
+    read_linked_records,
+    select_linked_record_ids,
+)
+from suyton.adapters.persistence.records.stored_facts import read_facts_by_record
+from suyton.adapters.persistence.records.subject_files import (
+    ReaderUnits,
+    build_subject_records,
+    read_subject_files,
+)
+from suyton.adapters.persistence.records.subject_names import (
+    check_nominee_kind_fits_record,
+    check_nominee_name_matches_record,
+    find_current_nominee_names,
+)
+from suyton.adapters.persistence.tables.audit_log import ChainRow
+from suyton.adapters.persistence.tables.bodies import ProvinceRow, UnitRow
+from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
+from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, ClosedYearRow, FactRow, SubjectRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.alphabet import vietnamese_sort_key
+from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.authority import Actor
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import IdempotencyKeyReused, Unknown
+from suyton.domain.nomination.appraisal import (
+    Evidence,
+    EvidenceQuestion,
+    build_achievement_key,
+    build_nomination_subject,
+)
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Act, Step
+from suyton.domain.record import fact_acts as fact_keeping
+from suyton.domain.record import linking
+from suyton.domain.record.fact_acts import (
+    FactAct,
+    FactStanding,
+    RecordedFact,
+    Subject,
+    YearAct,
+    YearStanding,
+)
+from suyton.domain.record.fact_copies import map_copies
+from suyton.domain.record.identity import SubjectIdentity, build_new_record, match_identity
+from suyton.domain.record.linked_records import LinkedRecords, SubjectFile
+from suyton.domain.record.record import Fact, Finding, Honour, SubjectRecord
+from suyton.domain.round.bloc_round import leads_bloc
+from suyton.domain.rules.terms import SubjectKind
+
+_TAGS = {row.act: row.tag for row in fact_keeping.PROCEDURE.transitions}
+_CLOSED_TAG = next(row.tag for row in fact_keeping.YEAR_PROCEDURE.transitions if row.act is YearAct.CLOSE)
+
+
+class SqlSubjectRecords(Queries):
+    """Stores nominees' facts, such as ratings and honours; every act first locks the nominee's audit chain."""
+
+    def subject(self, subject_id: str) -> Subject:
+        with self._transactions.open_read_session() as session:
+            return read_subject(session, subject_id)
+
+    def subjects_of(self, unit_id: str) -> tuple[Subject, ...]:
+        with self._transactions.open_read_session() as session:
+            return list_unit_subjects(session, unit_id)
+
+    def load_candidates(self, identities: Collection[SubjectIdentity]) -> RecordCandidates:
+        with self._transactions.open_read_session() as session:
+            return load_record_candidates(session, identities)
+
+    def list_possible_duplicates(self, record: Subject) -> list[Subject]:
+        with self._transactions.open_read_session() as session:
+            return list_possible_duplicates(session, record)
+
+    def list_nominee_namesakes(self, case: Nomination) -> list[Subject]:
+        if not case.subject_id:
+            return []
+        with self._transactions.open_read_session() as session:
+            return list_nominee_namesakes(session, build_nomination_subject(case), is_award_once_only=case.is_once_only)
+
+    def list_case_conflicts(self, person: LinkedRecords) -> list[tuple[Nomination, Finding]]:
+        with self._transactions.open_read_session() as session:
+            return list_case_conflicts(session, person)
+
+    def check_name(self, draft: Nomination) -> None:
+        if draft.subject_id:
+            with self._transactions.open_read_session() as session:
+                check_nominee_name_matches_record(session, draft)
+                check_nominee_kind_fits_record(session, draft)
+
+    def current_names(self, cases: Collection[Nomination]) -> dict[str, str]:
+        with self._transactions.open_read_session() as session:
+            return find_current_nominee_names(session, cases)
+
+    def find_merged_unit_id(self, subject_id: str, unit_id: str) -> str:
+        """Return the unit that keeps this record if it was merged into the given one, or else ""."""
+        with self._transactions.open_read_session() as session:
+            record = find_record_of_unit(session, subject_id, unit_id)
+        return record.unit_id if record and record.unit_id != unit_id else ""
+
+    def file(self, subject_id: str, reader_units: ReaderUnits = None) -> SubjectFile:
+        with self._transactions.open_read_session() as session:
+            return _read_file(session, subject_id, reader_units=reader_units)
+
+    def record(self, subject_id: str, until: datetime | None = None, reader_units: ReaderUnits = None) -> SubjectRecord:
+        with self._transactions.open_read_session() as session:
+            return build_subject_records(session, [_read_file(session, subject_id, until, reader_units)], until)[0]
+
+    def list_subjects_once(
+        self, unit_ids: Collection[str], reader_units: ReaderUnits = None, *, with_people: bool
+    ) -> list[Subject]:
+        """List the stored records of these units by name. Of a person with several, only the newest is listed."""
+        query = SELECT_SUBJECTS.where((SubjectRow.unit_id if with_people else SubjectRow.id).in_(unit_ids))
+        with self._transactions.open_read_session() as session:
+            subjects = _read_sorted_subjects(session, query)
+            linked = read_linked_records(
+                session, session.scalars(select_linked_record_ids(unit_ids)) if with_people else ()
+            )
+        ids = {one.id for one in subjects}
+        own_ids = ([id_ for id_ in person.readable_by(reader_units).ids if id_ in ids] for person in linked.values())
+        older_ids = {id_ for newest_first in own_ids for id_ in newest_first[1:]}
+        return [one for one in subjects if one.id not in older_ids]
+
+    def read_records(
+        self, subjects: Sequence[Subject], reader_units: ReaderUnits = None, *, with_member_counts: bool = True
+    ) -> list[SubjectRecord]:
+        with self._transactions.open_read_session() as session:
+            files = read_subject_files(session, subjects, None, reader_units)
+            return build_subject_records(session, files, with_member_counts=with_member_counts)
+
+    def read_honours(self, subjects: Sequence[Subject], reader_units: ReaderUnits = None) -> list[SubjectRecord]:
+        """Read the subjects' records with no facts but their awards."""
+        with self._transactions.open_read_session() as session:
+            files = read_subject_files(session, subjects, None, reader_units, only_honours=True)
+            return build_subject_records(session, files, with_member_counts=False)
+
+    def read_last_award_years(self, unit_ids: Collection[str]) -> list[tuple[str, str, int]]:
+        with self._transactions.open_read_session() as session:
+            return read_last_award_years(session, unit_ids)
+
+    def list_records_with_possible_copies(self, unit_ids: Collection[str]) -> set[str]:
+        with self._transactions.open_read_session() as session:
+            return list_records_with_possible_copies(session, unit_ids)
+
+    def evidence(self, question: EvidenceQuestion, reader_units: ReaderUnits = None) -> Evidence:
+        with self._transactions.open_read_session() as session:
+            return read_eligibility_evidence(session, question, reader_units)
+
+    def declare(
+        self,
+        subject_id: str,
+        fact_id: str,
+        content: Fact,
+        evidence: DocumentReference | None,
+        actor: Actor,
+        key: str,
+        at: datetime,
+        source: str = "",
+    ) -> Receipt:
+        act = Act(key, actor, at, asked=hash_user_input(content, evidence))
+        with self._transactions.open_write_session() as session:
+            subject = read_subject(session, subject_id)
+            head = lock_audit_chain(session, subject.chain)
+            if receipt := find_receipt_by_key(session, subject.chain, _TAGS[FactAct.DECLARE], act):
+                return receipt
+            step = fact_keeping.declare_fact(subject, fact_id, content, evidence, act, source)
+            if session.get(FactRow, fact_id) is not None:
+                raise IdempotencyKeyReused(key=key)
+            # A unit gets its row with its first fact; a person gets theirs from a nomination.
+            insert_if_absent(session, SubjectRow, **dataclass_to_columns(subject, SubjectRow))
+            session.add(build_fact_row(step.state, at))
+            _refresh_fact_confirmation_task(session, subject)
+            return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=subject.unit_id))
+
+    def confirm(self, subject_id: str, fact_id: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        act = Act(key, actor, at, asked=hash_user_input(fact_id))
+        return self._apply_fact_act(subject_id, fact_id, FactAct.CONFIRM, fact_keeping.confirm_fact, act)
+
+    def strike(self, subject_id: str, fact_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        act = Act(key, actor, at, reason, asked=hash_user_input(fact_id, reason))
+        return self._apply_fact_act(subject_id, fact_id, FactAct.STRIKE, fact_keeping.strike_fact, act)
+
+    def close_year(self, subject_id: str, year: int, actor: Actor, key: str, at: datetime) -> Receipt:
+        act = Act(key, actor, at, asked=hash_user_input(year))
+        with self._transactions.open_write_session() as session:
+            subject = read_subject(session, subject_id)
+            head = lock_audit_chain(session, subject.chain)
+            if receipt := find_receipt_by_key(session, subject.chain, _CLOSED_TAG, act):
+                return receipt
+            closed = session.get(ClosedYearRow, (subject_id, year)) is not None
+            standing = YearStanding.CLOSED if closed else YearStanding.OPEN
+            step = fact_keeping.close_record_year(subject, year, standing, act)
+            insert_if_absent(session, SubjectRow, **dataclass_to_columns(subject, SubjectRow))
+            session.add(ClosedYearRow(subject_id=subject.id, year=year, closed_by=step.state.closed_by))
+            return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=subject.unit_id))
+
+    def carry(self, subject_id: str, unit_id: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        act = Act(key, actor, at, asked=hash_user_input(subject_id, unit_id))
+        with self._transactions.open_write_session() as session:
+            lock_people(session)
+            person = _read_file(session, subject_id)
+            target = _find_or_build_person_at_unit(session, unit_id, person)
+            if receipt := _find_link_receipt(session, (*person.linked.records, target.subject), linking.CARRIED, act):
+                return receipt
+            return _save_link(session, linking.move_to_unit(person, target, act))
+
+    def join(self, subject_id: str, duplicate_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        act = Act(key, actor, at, reason, asked=hash_user_input(duplicate_id, reason))
+        with self._transactions.open_write_session() as session:
+            lock_people(session)
+            person = _read_file(session, subject_id)
+            if receipt := _find_link_receipt(session, person.linked.records, linking.JOINED, act):
+                return receipt
+            linking.require_join_permission(person.subject, act)  # before the duplicate's absence can show
+            return _save_link(session, linking.join_duplicate_record(_read_file(session, duplicate_id), person, act))
+
+    def correct_details(
+        self, subject_id: str, details: linking.RecordDetails, actor: Actor, key: str, at: datetime
+    ) -> Receipt:
+        act = Act(key, actor, at, asked=hash_user_input(details.workplace))  # a hash would reveal a date of birth
+        with self._transactions.open_write_session() as session:
+            lock_people(session)  # the whole record is written, with its link
+            head = lock_audit_chain(session, f"subject:{subject_id}")
+            file = _read_file(session, subject_id)
+            if receipt := find_receipt_by_key(session, file.subject.chain, linking.CORRECTED, act):
+                return receipt
+            return _save_subject_step(session, linking.correct_record_details(file, details, act), head)
+
+    def part(self, subject_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        act = Act(key, actor, at, reason, asked=hash_user_input(subject_id, reason))
+        with self._transactions.open_write_session() as session:
+            lock_people(session)
+            subject = read_subject(session, subject_id)
+            head = lock_audit_chain(session, subject.chain)
+            if receipt := find_receipt_by_key(session, subject.chain, linking.PARTED, act):
+                return receipt
+            return _save_subject_step(session, linking.unlink_earlier_record(subject, act), head)
+
+    def _apply_fact_act(
+        self,
+        subject_id: str,
+        fact_id: str,
+        fact_act: FactAct,
+        make_step: Callable[[Subject, RecordedFact, Act], Step[RecordedFact]],
+        act: Act,
+    ) -> Receipt:
+        with self._transactions.open_write_session() as session:
+            lock_people(session)
+            subject = read_subject(session, subject_id)
+            linked = read_linked_records(session, [subject_id]).get(subject_id, LinkedRecords((subject,)))
+            facts = {one.id: one for own in read_facts_by_record(session, linked.ids).values() for one in own}
+            records = {record.id: record for record in linked.records}
+            owner = records[facts[fact_id].subject_id] if fact_id in facts else subject
+            if receipt := find_receipt_by_key(session, owner.chain, _TAGS[fact_act], act):
+                return receipt
+            if fact_id not in facts:
+                raise Unknown(noun="fact", id=fact_id)
+            step = make_step(owner, facts[fact_id], act)
+            if fact_act is FactAct.CONFIRM:
+                linking.check_rating_fits(step.state, facts.values())
+            receipt = _save_fact_step(session, owner, step)
+            # Otherwise a copy would take the place of a fact that was struck.
+            copy_ids = (id_ for id_, original_id in map_copies(facts.values()).items() if original_id == fact_id)
+            for copy in (facts[id_] for id_ in copy_ids):
+                step = make_step(records[copy.subject_id], copy, replace(act, key=f"{act.key}:{copy.id}"))
+                _save_fact_step(session, records[copy.subject_id], step)
+            return receipt
+
+
+def _save_fact_step(session: Session, subject: Subject, step: Step[RecordedFact]) -> Receipt:
+    head, row = lock_audit_chain(session, subject.chain), session.get_one(FactRow, step.state.id)
+    row.standing, row.confirmed_by = step.state.standing, step.state.confirmed_by
+    _refresh_fact_confirmation_task(session, subject)
+    return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=subject.unit_id))
+
+
+def _save_subject_step(session: Session, step: Step[Subject], head: ChainRow) -> Receipt:
+    session.merge(to_row(step.state, SubjectRow))
+    return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=step.state.unit_id))
+
+
+def _save_link(session: Session, step: Step[Subject]) -> Receipt:
+    """Store a join or move, and tell the standing body of the cases that it brings into conflict."""
+    receipt = _save_subject_step(session, step, lock_audit_chain(session, step.state.chain))
+    session.flush()
+    insert_notices(session, [*build_conflict_notices(session, step)])
+    return receipt
+
+
+def _find_link_receipt(session: Session, records: Iterable[Subject], tag: str, act: Act) -> Receipt | None:
+    """Find the receipt of a join or move, which is on the chain of whichever record got the link."""
+    return next(filter(None, (find_receipt_by_key(session, record.chain, tag, act) for record in records)), None)
+
+
+def _find_or_build_person_at_unit(session: Session, unit_id: str, person: SubjectFile) -> SubjectFile:
+    """Find the unit's record of a person who transfers to it, or build a new one."""
+    newest = person.linked.newest
+    identity = SubjectIdentity(unit_id, newest.kind, newest.name, birth=person.linked.birth)
+    candidates = load_record_candidates(session, [identity])
+    others = [
+        one for one in candidates.list_for(identity) if one.unit_id == unit_id and one.id not in person.linked.ids
+    ]
+    # Between several namesakes, or with one who has moved too, the standing body chooses afterwards, by joining.
+    if len(found := match_identity(identity, others).records) == 1:
+        namesake = _read_file(session, found[0].id)
+        if len(namesake.linked.records) == 1:
+            return namesake
+    new = build_new_record(identity, read_subject(session, unit_id).standing_body_id, candidates.by_id)
+    while session.get(SubjectRow, new.id):  # renamed since its id was derived
+        candidates.add(new)
+        new = build_new_record(identity, new.standing_body_id, candidates.by_id)
+    return SubjectFile(new, (), (), LinkedRecords((new,)))
+
+
+def _refresh_fact_confirmation_task(session: Session, subject: Subject) -> None:
+    """Update the subject's task to match its facts that await confirmation."""
+    session.flush()
+    since = session.scalar(
+        select(func.min(FactRow.declared_at)).where(
+            FactRow.subject_id == subject.id, FactRow.standing == FactStanding.DECLARED
+        )
+    )
+    replace_tasks(session, subject.chain, fact_keeping.list_fact_review_tasks(subject, since))
+
+
+def read_subject(session: Session, subject_id: str) -> Subject:
+    """Read a stored subject, or build one for a unit that has no fact yet. Raises Unknown."""
+    row = session.get(SubjectRow, subject_id)
+    if row is not None:
+        return from_row(row, Subject)
+    unit = session.get(UnitRow, subject_id)
+    province = find_responsible_province(session, unit.province_id) if unit else None
+    if unit is None or province is None:
+        raise Unknown(noun="subject", id=subject_id)
+    body_id = province.standing_body_id
+    return Subject(unit.id, SubjectKind.COLLECTIVE, unit.name, unit.id, body_id)
+
+
+def list_unit_subjects(session: Session, unit_id: str) -> tuple[Subject, ...]:
+    """List the unit itself, then by name its people and households, and those of the units merged into it.
+
+    The province has only records without a unit.
+    """
+    merged_ids = [id_ for id_, successor_id in read_merged_units(session).items() if successor_id == unit_id]
+    query = SELECT_SUBJECTS.where(SubjectRow.unit_id.in_([unit_id, *merged_ids]), SubjectRow.id != SubjectRow.unit_id)
+    own = (
+        ()
+        if session.get(ProvinceRow, unit_id) and not session.get(UnitRow, unit_id)
+        else (read_subject(session, unit_id),)
+    )
+    return (*own, *_read_sorted_subjects(session, query))
+
+
+def _read_sorted_subjects(session: Session, query: Select[Any]) -> list[Subject]:
+    def get_sort_key(subject: Subject) -> tuple[str, str]:
+        return vietnamese_sort_key(subject.name, is_person=subject.kind is SubjectKind.INDIVIDUAL), subject.id
+
+    return sorted(starmap(Subject, session.execute(query).all()), key=get_sort_key)
+
+
+def _read_file(
+    session: Session, subject_id: str, until: datetime | None = None, reader_units: ReaderUnits = None
+) -> SubjectFile:
+    return read_subject_files(session, [read_subject(session, subject_id)], until, reader_units)[0]
+
+
+def read_eligibility_evidence(session: Session, query: EvidenceQuestion, reader_units: ReaderUnits = None) -> Evidence:
+    """Read the nominee's records, whether it leads its round, and which other case uses its achievement."""
+    # A record that belongs to another unit is neither used nor revealed.
+    subject = find_record_of_unit(session, query.subject.id, query.subject.unit_id) or query.subject
+    (file,) = read_subject_files(session, [subject], None, reader_units)
+    (record,) = build_subject_records(session, [file])
+    of_namesakes = _list_namesake_awards(session, subject, query)
+    return Evidence(
+        # The case decides the subject's kind: a unit may be a collective or an enterprise.
+        replace(record, kind=query.subject.kind),
+        _is_top_scorer_in_round(session, query),
+        _find_case_using_achievement(session, query, file.linked),
+        _list_parallel_case_stages(session, query, file.linked) if query.once_only_award_id else (),
+        tuple(sorted({one.award_id for one in of_namesakes})) if query.once_only_award_id else (),
+        file.is_partial,
+        any(one.achievement_id == query.achievement_id != "" for one in of_namesakes),
+    )
+
+
+def _list_namesake_awards(session: Session, nominee: Subject, query: EvidenceQuestion) -> list[Honour]:
+    """List the awards of the people who may be the nominee, if the claim could repeat one."""
+    if not (query.once_only_award_id or query.achievement_id):
+        return []
+    (namesakes,) = list_namesakes_to_check(session, [(nominee, bool(query.once_only_award_id))])
+    records = build_subject_records(session, read_subject_files(session, namesakes))
+    honours = (honour for record in records for honour in record.honours if not honour.cancelled)
+    return [honour for honour in honours if honour.nomination_id != query.nomination_id]
+
+
+def _list_parallel_case_stages(
+    session: Session, query: EvidenceQuestion, nominee: LinkedRecords
+) -> tuple[NominationStage, ...]:
+    """List the stages of the nominee's other open or awarded cases for the same award."""
+    cases = list_live_cases(session, nominee, NominationRow.award_id == query.once_only_award_id)
+    return tuple(sorted(one.stage for one in cases if one.id != query.nomination_id))
+
+
+def _is_top_scorer_in_round(session: Session, evidence_query: EvidenceQuestion) -> bool | None:
+    """Return whether the unit leads its bloc; None for people and before adoption."""
+    unit_id = evidence_query.subject.unit_id
+    found = select(RoundRow.state).where(RoundRow.id == evidence_query.round_id)
+    round_ = session.scalar(found) if evidence_query.subject.id == unit_id else None
+    if round_ is None:
+        return None
+    rulebook = find_archived_rulebook(session, round_.pack_id, round_.pack_sha256)
+    return leads_bloc(round_, unit_id, evidence_query.award_id, rulebook)
+
+
+def _find_case_using_achievement(session: Session, query: EvidenceQuestion, nominee: LinkedRecords) -> str:
+    if not query.achievement_id:
+        return ""
+    keys = [build_achievement_key(id_, query.achievement_id) for id_ in nominee.ids]
+    claim = ClaimedAchievementRow
+    others = select(claim.nomination_id).where(
+        claim.what == "achievement", claim.key.in_(keys), claim.nomination_id != query.nomination_id
+    )
+    return session.scalar(others.limit(1)) or ""

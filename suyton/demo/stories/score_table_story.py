@@ -1,0 +1,95 @@
+"""A bloc that scores by a table. All of it is invented: no source gives a provincial bloc's whole table."""
+
+from decimal import Decimal
+from typing import cast
+
+from suyton.client import Json
+from suyton.demo.player import StoryPlayer
+from suyton.demo.stories.bloc_story import CHECK_REASON, act_on_round, submit_check_and_adopt_scores
+from suyton.demo.story_file import CandidateScript, RoundScript
+
+ASSIGNED, CHECKED = "A", "C"
+"""The criterion where a self-score loses most points, and the one that the checker reduces."""
+MAX_POINTS = {ASSIGNED: Decimal(50), "B": Decimal(20), CHECKED: Decimal(10), "D": Decimal(15), "E": Decimal(5)}
+CRITERIA: list[Json] = [
+    {"code": ASSIGNED, "group": "I", "name": "Thực hiện nhiệm vụ chính trị, chuyên môn"},
+    {"code": "B", "group": "II", "name": "Xây dựng Đảng, đoàn thể"},
+    {"code": CHECKED, "group": "II", "name": "Cải cách hành chính, chuyển đổi số"},
+    {"code": "D", "group": "III", "name": "Công tác thi đua, khen thưởng"},
+    {"code": "E", "group": "III", "name": "Hoạt động văn hóa, thể thao, xã hội của khối"},
+]
+EXTRA: list[Json] = [
+    {
+        "code": "+",
+        "group": "IV",
+        "name": "Khen thưởng cấp Nhà nước, cấp bộ",
+        "maximum": "5",
+        "kind": "bonus",
+        "evidence": True,
+    },
+    {"code": "-", "group": "V", "name": "Báo cáo chậm, vi phạm", "maximum": "10", "kind": "deduction"},
+]
+TABLE: Json = {
+    "criteria": [one | {"maximum": str(MAX_POINTS[one["code"]])} for one in CRITERIA] + EXTRA,
+    "decimals": 1,
+    "bonus_maximum": "5",
+}
+VERSION = 1
+
+
+def adopt_score_table(player: StoryPlayer, script: RoundScript, table: Json) -> bool:
+    """Adopt the score table; return False if an earlier release already scored this round by totals."""
+    round_ = player.fetch_json(script.leader_login, f"/rounds/{script.id}")
+    if not round_["table"] and any(line["self_score"] for line in round_["scores"]):
+        return False
+    message = "Khối thông qua bảng điểm của năm"
+    act_on_round(player, script, script.leader_login, "score-table", "table", table, message)
+    return True
+
+
+def revise_last_years_score_table(player: StoryPlayer, script: RoundScript) -> Json:
+    """Return last year's table, with the last criterion advised for dropping replaced by one on exemplars."""
+    weighed = player.fetch_json(script.leader_login, f"/rounds/{script.year - 1}.{script.bloc_id}/criteria")
+    dropped = [one["criterion"]["code"] for one in cast(list[Json], weighed) if one["advice"] == "drop"][-1:]
+    new = {"name": "Áp dụng, nhân rộng điển hình tiên tiến"}
+    return TABLE | {"criteria": [one | new if one["code"] in dropped else one for one in TABLE["criteria"]]}
+
+
+def play_scoring_with_score_table(player: StoryPlayer, script: RoundScript) -> None:
+    if not adopt_score_table(player, script, TABLE):
+        submit_check_and_adopt_scores(player, script)
+        return
+    for candidate in script.candidates:
+        submit_self_score_sheet(player, script, candidate)
+    for candidate in script.candidates:
+        submit_cross_check_sheet(player, script, candidate)
+    finals = [{"unit_id": candidate.unit_id} for candidate in script.candidates]
+    body = {"table_version": VERSION, "finals": finals}
+    message = "Hội nghị thông qua điểm theo bảng điểm"
+    act_on_round(player, script, script.leader_login, "sheet-adoption", "adopt", body, message)
+
+
+def build_score_sheet_lines(self_score: Decimal, checked_score: Decimal) -> list[Json]:
+    lacking = sum(MAX_POINTS.values()) - self_score
+    share = lacking // 2 / 2
+    less = {ASSIGNED: lacking - 2 * share, "B": share, "D": share, CHECKED: self_score - checked_score}
+    why = {CHECKED: CHECK_REASON} if self_score != checked_score else {}
+    return [
+        {"code": code, "points": str(full - less.get(code, 0)), "reason": why.get(code, "")}
+        for code, full in MAX_POINTS.items()
+    ]
+
+
+def submit_self_score_sheet(player: StoryPlayer, script: RoundScript, candidate: CandidateScript) -> None:
+    unit, score = candidate.unit_id, candidate.self_score
+    body = {"unit_id": unit, "table_version": VERSION, "lines": build_score_sheet_lines(score, score)}
+    message = f"Tự chấm theo bảng điểm: {score} điểm"
+    act_on_round(player, script, unit, "self-sheets", f"self:{unit}", body, message)
+
+
+def submit_cross_check_sheet(player: StoryPlayer, script: RoundScript, candidate: CandidateScript) -> None:
+    unit, checker = candidate.unit_id, script.get_cross_checker_id(candidate)
+    lines = build_score_sheet_lines(candidate.self_score, candidate.checked_score)
+    body = {"unit_id": unit, "by_unit_id": checker, "table_version": VERSION, "lines": lines}
+    message = f"Chấm chéo {unit} theo bảng điểm: {candidate.checked_score} điểm"
+    act_on_round(player, script, checker, "sheet-checks", f"check:{unit}", body, message)

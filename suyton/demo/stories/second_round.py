@@ -1,0 +1,114 @@
+"""A second year, left unfinished so that every demo user has tasks to do."""
+
+from datetime import datetime, timedelta
+from decimal import Decimal
+
+from suyton.demo.player import StoryPlayer
+from suyton.demo.province_file import ProvinceFile
+from suyton.demo.stories import bloc_story, council_story, exceptions_story, score_table_story
+from suyton.demo.stories.exemplar_story import play_exemplar_story
+from suyton.demo.story_file import CandidateScript, DecisionScript, RoundScript
+from suyton.domain.calendar import HANOI
+
+YEAR = 2024
+STORY_ID = f"bac-kan-{YEAR}"
+FLAG = "provincial_emulation_flag"
+CERTIFICATE = "provincial_certificate_of_merit"
+FOR_WEEKS = timedelta(days=30)
+
+# Everything below is invented: no source tells how this year went.
+
+
+def _build_candidate(unit_id: str, award_id: str, score: str, votes: int, self_score: str = "") -> CandidateScript:
+    return CandidateScript(unit_id, award_id, Decimal(self_score or score), Decimal(score), votes)
+
+
+ECONOMY = RoundScript(
+    "kinh-te",
+    YEAR,
+    "so-tai-chinh",
+    (
+        _build_candidate("so-tai-chinh", FLAG, "97.0", 4, self_score="98.0"),
+        _build_candidate("so-xay-dung", CERTIFICATE, "94.0", 1),
+        _build_candidate("so-nong-nghiep", CERTIFICATE, "96.0", 4),
+        _build_candidate("so-cong-thuong", CERTIFICATE, "95.5", 3),
+    ),
+)
+INTERNAL_AFFAIRS = RoundScript(
+    "noi-chinh",
+    YEAR,
+    "van-phong",
+    (
+        _build_candidate("thanh-tra", CERTIFICATE, "95.0", 3),
+        _build_candidate("so-tu-phap", FLAG, "96.5", 3),
+        _build_candidate("van-phong", CERTIFICATE, "94.5", 1),
+    ),
+)
+CULTURE = RoundScript(
+    "vhxh",
+    YEAR,
+    "pho-khoi",
+    (
+        _build_candidate("so-y-te", FLAG, "97.0", 10),
+        _build_candidate("ban-dan-toc", CERTIFICATE, "96.5", 9),
+        _build_candidate("so-giao-duc", CERTIFICATE, "96.0", 9),
+        _build_candidate("so-van-hoa", CERTIFICATE, "95.5", 3),
+    ),
+)
+
+
+def play_year_leaving_open_tasks(player: StoryPlayer, province: ProvinceFile) -> None:
+    """Play each bloc's year until tasks wait for demo users. Idempotent, whatever users have done since."""
+    player.print_step_heading("next_exemplar")
+    play_exemplar_story(player)
+    player.print_step_heading("next_scoring")
+    _start_culture_bloc_round(player)
+    player.print_step_heading("next_blocs")
+    bloc_story.play_bloc_round(player, ECONOMY, score_table_story.play_scoring_with_score_table)
+    bloc_story.play_bloc_round(player, INTERNAL_AFFAIRS, bloc_story.submit_check_and_adopt_scores)
+    player.print_step_heading("next_province")
+    _play_sittings_and_drafts(player, province)
+    player.print_step_heading("next_exceptions")
+    exceptions_story.play_late_dossier(player, CERTIFICATE)
+    exceptions_story.play_undone_refusal(player, bloc_story.list_nomination_ids(INTERNAL_AFFAIRS)[1])
+
+
+def _start_culture_bloc_round(player: StoryPlayer) -> None:
+    bloc_story.open_round(player, CULTURE)
+    bloc_story.submit_all_nominations(player, CULTURE)
+    table = score_table_story.revise_last_years_score_table(player, CULTURE)
+    if score_table_story.adopt_score_table(player, CULTURE, table):
+        for candidate in CULTURE.candidates:
+            score_table_story.submit_self_score_sheet(player, CULTURE, candidate)
+        score_table_story.submit_cross_check_sheet(player, CULTURE, CULTURE.candidates[0])
+    returned = bloc_story.build_nomination_id(CULTURE, CULTURE.candidates[3])
+    reason = "Báo cáo thành tích thiếu số liệu về cải cách hành chính; đề nghị bổ sung."
+    player.perform_act(
+        CULTURE.leader_login,
+        f"/nominations/{returned}/return",
+        f"{returned}:return",
+        {"reason": reason},
+        "Trả lại hồ sơ để bổ sung",
+    )
+
+
+def _play_sittings_and_drafts(player: StoryPlayer, province: ProvinceFile) -> None:
+    """Leave three sittings: one over with decisions to sign, one voting, one to open today."""
+    seats = tuple(seat.account_id for seat in province.council.seats)
+    flag, _, agriculture, industry = bloc_story.list_nomination_ids(ECONOMY)
+    inspectorate, _, _ = bloc_story.list_nomination_ids(INTERNAL_AFFAIRS)
+    for nomination in (flag, agriculture, industry, inspectorate):
+        council_story.pass_appraisal(player, nomination)
+
+    council_story.play_unanimous_sitting(player, f"{YEAR}.a", [agriculture, inspectorate], seats)
+    title = f"Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm {YEAR}"
+    for_vice = DecisionScript(CERTIFICATE, title, "pho-chu-tich")
+    council_story.draft_decision(player, f"{YEAR}.a1", for_vice, [agriculture])
+    for_chairman = DecisionScript(CERTIFICATE, title, "chu-tich")
+    council_story.draft_decision(player, f"{YEAR}.a2", for_chairman, [inspectorate])
+
+    voting = council_story.convene_sitting(player, f"{YEAR}.b", [industry])
+    council_story.record_presence_and_open_vote(player, voting, seats[:12], FOR_WEEKS)
+    now = datetime.now(HANOI)
+    later_today = max(now.replace(hour=23, minute=0) - now, council_story.SITTING_LEAD_TIME)
+    council_story.convene_sitting(player, f"{YEAR}.c", [flag], later_today)

@@ -1,0 +1,44 @@
+"""The one query that identifies a caller gives the authority that the plain queries give."""
+
+from datetime import date
+
+from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.domain.authority import Role
+from suyton.domain.units.organisation import UnitEnding
+from tests.adapters.persistence.samples import NOW, later, someone
+from tests.fixtures.province import settle
+from tests.support.statements import sent_to
+
+
+def test_every_account_is_identified_in_one_query(database):
+    settle(database)
+    accounts = database.accounts
+    accounts.save_account(Account("no-role", "no-role", "Người mới"), None)
+    provinces = {one.id: one for one in database.records.list_provinces()}
+    roles = set()
+    for account in accounts.list_accounts():
+        token, _ = database.credentials.issue_token(account.id, "test", NOW, None)
+        cookie, _ = database.credentials.create_session(account.id, NOW, later(hours=1))
+        with sent_to(database.engine) as sent:
+            found = (
+                database.callers.authenticate_by_token(token, NOW),
+                database.callers.authenticate_by_session(cookie, NOW),
+            )
+        assert len(sent) == 2
+        expected = account, accounts.get_actor(account.id), provinces, False
+        assert [(x.account, x.actor, x.provinces, x.has_key) for x in found] == [expected] * 2
+        roles |= {one.role for one in found[0].actor.appointments}
+    assert {Role.BLOC_LEADER, Role.BLOC_DEPUTY, Role.CHAIRMAN} <= roles
+
+
+def test_a_merger_counts_from_the_next_request(database):
+    settle(database)
+    token, _ = database.credentials.issue_token("so-y-te", "test", NOW, None)
+    before = database.callers.authenticate_by_token(token, NOW).actor
+    office = someone("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
+    ending = UnitEnding(date(2025, 3, 1), "1/QĐ-UBND", "so-y-te")
+    database.units.merge_or_dissolve("ban-dan-toc", ending, office, "merger", later(days=900))
+    after = database.callers.authenticate_by_token(token, NOW).actor
+    assert after == database.accounts.get_actor("so-y-te")
+    gained = set(after.appointments) - set(before.appointments)
+    assert "ban-dan-toc" in {one.scope_id for one in gained}

@@ -1,0 +1,51 @@
+"""An unfinished form is saved for its author alone, until it is submitted or expires."""
+
+from datetime import UTC, datetime, timedelta
+
+from suyton.adapters.persistence.accounts.form_drafts import DRAFT_RETENTION, MAX_DRAFTS_PER_ACCOUNT, FormDraft
+from suyton.domain.documents import DocumentReference
+
+NOW = datetime(2026, 12, 17, 10, tzinfo=UTC)
+PAPER = DocumentReference("ab" * 32, 12, "application/pdf", "báo cáo.pdf", "achievement_report")
+
+
+def draft(place: str = "/nominations/a", text: str = "Thiếu", **more: str | datetime) -> FormDraft:
+    fields = {"account_id": "so-y-te", "act": "resubmit", "title": "Sở Y tế", "saved_at": NOW} | more
+    return FormDraft(place=place, typed=(("reason", text),), papers=(PAPER,), **fields)  # type: ignore[arg-type]
+
+
+def test_what_is_typed_last_takes_the_place_of_what_was_typed_before(database):
+    form_drafts = database.form_drafts
+    form_drafts.save_draft(draft())
+    form_drafts.save_draft(draft(text="Thiếu biên bản", saved_at=NOW + timedelta(minutes=1)))
+    (found,) = form_drafts.list_drafts("so-y-te", NOW, "/nominations/a")
+    assert (found.typed, found.papers) == ((("reason", "Thiếu biên bản"),), (PAPER,))
+
+
+def test_each_sees_their_own_the_latest_first(database):
+    form_drafts = database.form_drafts
+    form_drafts.save_draft(draft())
+    form_drafts.save_draft(draft("/nominations/b", saved_at=NOW + timedelta(hours=1)))
+    form_drafts.save_draft(draft(account_id="so-tu-phap"))
+    assert [one.place for one in form_drafts.list_drafts("so-y-te", NOW)] == ["/nominations/b", "/nominations/a"]
+    form_drafts.delete_draft("so-y-te", "/nominations/b", "resubmit")
+    assert [one.place for one in form_drafts.list_drafts("so-y-te", NOW)] == ["/nominations/a"]
+
+
+def test_an_expired_draft_is_neither_listed_nor_stored(database):
+    form_drafts = database.form_drafts
+    form_drafts.save_draft(draft())
+    later = NOW + DRAFT_RETENTION + timedelta(seconds=1)
+    assert form_drafts.list_drafts("so-y-te", later) == ()
+    form_drafts.save_draft(draft("/nominations/b", account_id="so-tu-phap", saved_at=later))
+    assert form_drafts.list_drafts("so-y-te", NOW) == ()
+
+
+def test_of_very_many_the_oldest_go(database):
+    form_drafts = database.form_drafts
+    form_drafts.save_draft(draft(account_id="so-tu-phap"))
+    for number in range(MAX_DRAFTS_PER_ACCOUNT + 2):
+        form_drafts.save_draft(draft(f"/nominations/{number}", saved_at=NOW + timedelta(minutes=number)))
+    newest = [f"/nominations/{number}" for number in reversed(range(2, MAX_DRAFTS_PER_ACCOUNT + 2))]
+    assert [one.place for one in form_drafts.list_drafts("so-y-te", NOW)] == newest
+    assert len(form_drafts.list_drafts("so-tu-phap", NOW)) == 1

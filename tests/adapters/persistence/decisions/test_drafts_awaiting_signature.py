@@ -1,0 +1,68 @@
+"""A draft waits for the standing body only while its signer cannot sign."""
+
+from dataclasses import replace
+
+from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.database import Database
+from suyton.domain.authority import Role
+from suyton.domain.decision.certificates import seal_holder_id
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Act
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, STANDING, later
+from tests.support.papers.plain_papers import bind_plain, bound_to
+from tests.support.people import ADMINISTRATOR
+
+
+def waits_for(database: Database) -> list[tuple[str, Role]]:
+    return [(one.act, one.role) for one in database.records.list_case_tasks("decision:d-1")]
+
+
+def lay_draft(database: Database) -> None:
+    database.accounts.save_account(Account(SIGNER.account_id, "pho-chu-tich", SIGNER.name), "x")
+    (office,) = SIGNER.appointments
+    database.accounts.add_appointment(SIGNER.account_id, office)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
+    listed = samples.store(database, NominationStage.AWAITING_DECISION, "u1")
+    database.register.record_decision(samples.drafted((listed,)))
+
+
+def test_a_draft_goes_back_while_its_signer_cannot_sign(database):
+    bind_plain(database)
+    lay_draft(database)
+    sign, reassign = ("sign", Role.VICE_CHAIRMAN), ("reassign", Role.STANDING_OFFICER)
+    database.laid_drafts.refresh_draft_tasks(NOW)
+    assert waits_for(database) == [sign]
+
+    ended = Act("end", CHAIRMAN, later(hours=1), "Đi học dài hạn")
+    database.accounts.revoke_assignment(ASSIGNMENT.id, ended)
+    for _ in range(2):
+        database.laid_drafts.refresh_draft_tasks(later(hours=2))
+    assert sorted(waits_for(database)) == [reassign, sign]
+    (notice,) = database.records.list_notices(STANDING, later(hours=3)).items
+    assert (notice.code, notice.subject) == ("signer_unable", "decision:d-1")
+
+    again = replace(ASSIGNMENT, id="a2", valid_from=later(hours=3))
+    database.accounts.record_signing_assignment(again, CHAIRMAN, "again", later(hours=3))
+    database.laid_drafts.refresh_draft_tasks(later(hours=4))
+    assert waits_for(database) == [sign]
+
+    (office,) = SIGNER.appointments
+    database.accounts.add_appointment(SIGNER.account_id, replace(office, valid_to=later(hours=5)))
+    database.laid_drafts.refresh_draft_tasks(later(hours=6))
+    assert waits_for(database) == [reassign]
+
+
+def test_the_clerk_prints_a_draft_while_its_signer_or_the_seal_has_no_certificate(database):
+    lay_draft(database)
+    sign, enter = ("sign", Role.VICE_CHAIRMAN), ("issue_on_paper", Role.RECORDS_CLERK)
+    for holder in (SIGNER.account_id, seal_holder_id("bac-kan")):
+        database.laid_drafts.refresh_draft_tasks(NOW)
+        assert sorted(waits_for(database)) == [enter, sign]
+        bound = bound_to(holder)
+        expiring = replace(bound, certificate=replace(bound.certificate, valid_to=later(hours=1)))
+        database.certificates.bind(expiring, ADMINISTRATOR, holder, NOW)
+    database.laid_drafts.refresh_draft_tasks(NOW)
+    assert waits_for(database) == [sign]
+    database.laid_drafts.refresh_draft_tasks(later(hours=2))
+    assert sorted(waits_for(database)) == [enter, sign]

@@ -1,0 +1,137 @@
+"""No two certificates of a province's year bear the same golden-book number."""
+
+from dataclasses import replace
+from datetime import date
+from functools import partial
+
+import pytest
+
+from suyton.adapters.persistence.cases import repository as case_repository
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.changes import apply_later_decisions
+from suyton.domain.decision.decision import GOLDEN_BOOK_SERIES
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.requests import Number, with_first_golden_number
+from suyton.domain.errors import NumberTaken
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Step
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, LONG_AGO, NOW, done
+from tests.adapters.persistence.signing_walk import to_be_signed
+
+TODAY = NOW.astimezone(HANOI).date()
+LAST_YEAR = date(TODAY.year - 1, 12, 30)
+
+
+@pytest.fixture(autouse=True)
+def assigned(database):
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
+
+
+def draft(database, name, names):
+    stage = NominationStage.AWAITING_DECISION
+    cases = tuple(samples.store(database, stage, f"{name}-{nth}") for nth in range(names))
+    return samples.drafted(cases, name)
+
+
+def numbering(database, name, names, typed=None):
+    signed = record(database, to_be_signed(database, draft(database, name, names)))
+    return done(signed, Number(CLERK, golden_number=typed), f"{name}:number")
+
+
+def record(database, step):
+    return database.register.record_decision(step).decision
+
+
+def next_step(database, decision, **changes):
+    """Make a step that changes a stored decision, as an act of the clerk would."""
+    entry = database.records.list_chain_entries(decision.chain)[0].entry
+    after = replace(decision, revision=decision.revision + 1, **changes)
+    return Step(after, replace(entry, key=f"{decision.id}:{after.revision}"))
+
+
+def enter_on_paper(database, decision, number, typed=None, on=TODAY):
+    step = next_step(
+        database,
+        with_first_golden_number(decision, typed),
+        stage=DecisionStage.ISSUED,
+        is_on_paper=True,
+        signer_role=Role.CHAIRMAN,
+        number=f"{number}/QĐ-UBND",
+        dated_on=on,
+    )
+    return record(database, step)
+
+
+def on_paper(database, name, names, number, typed=None, on=TODAY):
+    return enter_on_paper(database, record(database, draft(database, name, names)), number, typed, on)
+
+
+def annul(database, issued):
+    recipients = tuple(replace(one, golden_number=0) for one in issued.recipients)
+    back = {"stage": DecisionStage.IN_SIGNING, "number": "", "dated_on": None, "is_on_paper": False}
+    return record(database, next_step(database, issued, recipients=recipients, **back))
+
+
+def printed(decision):
+    return [one.golden_number for one in apply_later_decisions(decision, ()).standing]
+
+
+def next_golden_book_number(database):
+    return database.centres.peek_next_numbers("bac-kan", TODAY.year, [GOLDEN_BOOK_SERIES])[GOLDEN_BOOK_SERIES]
+
+
+def test_numbers_go_on_from_the_last_one_in_both_ways(database):
+    step = numbering(database, "a", 2)
+    assert printed(record(database, step)) == [1, 2]
+    assert printed(record(database, step)) == [1, 2], "the same act sent twice"
+    assert printed(on_paper(database, "b", 3, 50)) == [3, 4, 5]
+    assert printed(record(database, numbering(database, "c", 1))) == [6]
+    assert database.records.list_chain_entries("decision:b")[-1].entry.facts["golden_number"] == "3 - 5"
+    assert next_golden_book_number(database) == 7
+    assert printed(on_paper(database, "d", 1, 9, on=LAST_YEAR)) == [1]
+
+
+def test_decisions_numbered_at_once_share_no_number(database):
+    steps = [numbering(database, f"d{nth}", 3) for nth in range(4)]
+    numbered, errors = race([partial(record, database, step) for step in steps])
+    assert errors == []
+    assert sorted(map(printed, numbered)) == [[1, 2, 3], [4, 5, 6], [7, 8, 9], [10, 11, 12]]
+
+
+def test_certificates_of_an_earlier_version_keep_their_numbers(database, monkeypatch):
+    with monkeypatch.context() as earlier:
+        earlier.setattr(case_repository, "assign_or_free_golden_numbers", lambda session, step, before: step)
+        old = [record(database, numbering(database, name, n)) for name, n in (("a", 3), ("b", 2))]
+    assert next_golden_book_number(database) == 4
+    assert printed(record(database, numbering(database, "c", 2))) == [4, 5]
+    assert [printed(database.records.get_decision(one.id)) for one in old] == [[1, 2, 3], [1, 2]]
+
+
+def test_a_typed_number_is_used_unless_a_certificate_has_it(database):
+    assert printed(record(database, numbering(database, "a", 2, 340))) == [340, 341]
+    with pytest.raises(NumberTaken) as refusal:
+        record(database, numbering(database, "b", 1, 341))
+    assert refusal.value.concerns == ("golden_number",)
+    assert printed(on_paper(database, "c", 2, 50, typed=300)) == [300, 301]
+    assert next_golden_book_number(database) == 342, "a paper that is entered late moves nothing back"
+
+
+def test_an_annulled_entry_frees_its_numbers(database):
+    first, second = on_paper(database, "a", 2, 1), on_paper(database, "b", 2, 2)
+    annulled = annul(database, second)
+    assert printed(on_paper(database, "c", 1, 3)) == [3]
+    assert printed(enter_on_paper(database, annulled, 4)) == [4, 5]
+    annulled = annul(database, first)
+    assert next_golden_book_number(database) == 6
+    assert printed(enter_on_paper(database, annulled, 5, typed=1)) == [1, 2]
+
+
+def test_a_day_corrected_into_another_year_takes_numbers_of_that_year(database):
+    on_paper(database, "a", 2, 1)
+    clashing = on_paper(database, "b", 2, 2, on=LAST_YEAR)
+    assert printed(record(database, next_step(database, clashing, dated_on=TODAY))) == [3, 4]
+    free = on_paper(database, "c", 1, 3, typed=70, on=LAST_YEAR)
+    assert printed(record(database, next_step(database, free, dated_on=TODAY))) == [70]

@@ -1,0 +1,101 @@
+"""Guards of a paper entry: not by or for its drafter, and not dated before the draft changed."""
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+
+from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.requests import CorrectEntry, Draft, HandInSigned, IssueOnPaper, Reassign, WordMerit
+from suyton.domain.errors import DayBeforeDraft, DomainError, DrafterCannotIssue
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.wording import Wording
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, SIGNER, STANDING
+
+SCAN = replace(PAPER, sha256="ef" * 32)
+
+
+def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    listed = samples.store(database, NominationStage.AWAITING_DECISION)
+    draft = database.register.record_decision(samples.drafted((listed,))).decision
+    drafter = samples.someone(STANDING.account_id, (Role.RECORDS_CLERK, "bac-kan"))
+    entry = IssueOnPaper(drafter, 7, NOW.astimezone(HANOI).date(), "", PAPER, None, ASSIGNMENT)
+
+    def refusal() -> str:
+        with pytest.raises(DrafterCannotIssue) as refused:
+            database.register.record_decision(samples.done(draft, entry, "enter"))
+        return Wording.load().format_message("en", "error.drafter_cannot_issue", **refused.value.facts)
+
+    for one, name in ((drafter, "Soạn Thảo"), (CLERK, "Triệu Thị Nga")):
+        database.accounts.save_account(Account(one.account_id, one.account_id, name), None)
+    database.accounts.add_appointment(drafter.account_id, *drafter.appointments)
+    assert "Ask the administrator" in refusal()
+    database.accounts.add_appointment(CLERK.account_id, *CLERK.appointments)
+    assert refusal().endswith("enter it: Triệu Thị Nga.")
+
+    by_clerk = samples.done(draft, replace(entry, actor=CLERK), "enter")
+    assert database.register.record_decision(by_clerk).decision.stage == "issued"
+
+
+def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(database):
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    record = database.register.record_decision
+    both = samples.someone(SIGNER.account_id, (Role.STANDING_OFFICER, "so-noi-vu"))
+    listed = samples.store(database, NominationStage.AWAITING_DECISION)
+    submitted = record(samples.done(samples.new_decision((listed,)), Draft(both), "draft")).decision
+    ready = record(samples.prepared(submitted)).decision
+
+    def refused(step):
+        with pytest.raises(DomainError) as refusal:
+            record(step)
+        return refusal.value.code
+
+    on_paper = IssueOnPaper(CLERK, 7, NOW.astimezone(HANOI).date(), "", SCAN, None, ASSIGNMENT)
+    for request in (HandInSigned(CLERK, PAPER, ASSIGNMENT, is_looked_up=True), on_paper):
+        assert refused(samples.done(ready, request, "enter")) == "drafter_cannot_sign"
+    assert refused(samples.signed(ready)) == "drafter_cannot_sign"
+
+    reassignment = Reassign(both, CHAIRMAN.account_id, "Người soạn", CHAIRMAN.name, Role.CHAIRMAN)
+    moved = record(samples.done(ready, reassignment, "away")).decision
+    back = Reassign(STANDING, SIGNER.account_id, "Đi vắng", SIGNER.name)
+    assert refused(samples.done(moved, back, "back")) == "drafter_cannot_sign"
+
+
+def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(database):
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    record, later = database.register.record_decision, NOW + timedelta(days=1)
+    listed = samples.store(database, NominationStage.AWAITING_DECISION)
+    draft = record(samples.drafted((listed,))).decision
+
+    def do(case, request, key):
+        return record(samples.done(case, request, key, later)).decision
+
+    changed = do(draft, WordMerit(STANDING, "Đã có thành tích khác"), "reword")
+    old_day, new_day = (one.astimezone(HANOI).date() for one in (NOW, later))
+    entry = IssueOnPaper(CLERK, 7, old_day, "", PAPER, None, ASSIGNMENT)
+    with pytest.raises(DayBeforeDraft) as refused:
+        do(changed, entry, "enter")
+    message = Wording.load().format_message("en", "error.day_before_draft", **refused.value.facts)
+    assert "The draft changed" in message
+
+    issued = do(changed, replace(entry, signed_on=new_day), "enter")
+    backdated = CorrectEntry(CLERK, 7, old_day, "", reason="Ghi nhầm", assignment=ASSIGNMENT)
+    with pytest.raises(DayBeforeDraft):
+        do(issued, backdated, "correct")
+
+
+@pytest.mark.parametrize(("absent", "refusal"), [(CLERK, "drafter_cannot_issue"), (SIGNER, "drafter_cannot_sign")])
+def test_a_draft_by_a_substitute_is_also_the_absent_persons(database, absent, refusal):
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    listed = samples.store(database, NominationStage.AWAITING_DECISION)
+    held = tuple(replace(one, in_place_of=absent.account_id) for one in STANDING.appointments)
+    drafting = samples.done(samples.new_decision((listed,)), Draft(replace(STANDING, appointments=held)), "draft")
+    draft = database.register.record_decision(drafting).decision
+    entry = IssueOnPaper(CLERK, 7, NOW.astimezone(HANOI).date(), "", PAPER, None, ASSIGNMENT)
+    with pytest.raises(DomainError) as refused:
+        database.register.record_decision(samples.done(draft, entry, "enter"))
+    assert refused.value.code == refusal

@@ -1,0 +1,82 @@
+"""Signatures are found by their signer, also in entries that name the signer without an id."""
+
+from datetime import datetime, timedelta
+
+import pytest
+
+from suyton.adapters.persistence.audit.log import NO_FILTER_KEYS, append_audit_entry, lock_audit_chain
+from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
+from suyton.adapters.persistence.transactions import Transactions
+from suyton.domain.audit import Entry
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.procedure import ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER, SIGNED_FILE_HANDED_IN
+from suyton.domain.nomination.procedure import NominationStage
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import NOW
+
+VICE = {"signer": "Lê Thị Hạnh", "capacity": "for_the_chairman"}
+OTHER = {"signer": "Trần Văn Sơn", "capacity": "chairman"}
+
+
+@pytest.fixture
+def write(database):
+    """Append entries by the clerk to the chain of a decision whose signer is the vice-chairman."""
+    case = samples.at_stage(NominationStage.AWAITING_DECISION)
+    database.register.record_nomination(case)
+    drafted = samples.drafted((case.state,))
+    database.register.record_decision(drafted)
+    draft = drafted.state
+
+    def append(*entries):
+        with Transactions(database.engine).open_write_session() as session:
+            head = lock_audit_chain(session, draft.chain)
+            for tag, facts in entries:
+                clerk = "van-thu", "Vũ Thị Mai", "records_clerk", "bac-kan"
+                entry = Entry(draft.chain, f"k{head.length}", tag, NOW, *clerk, "", "", facts=facts)
+                append_audit_entry(session, head, entry, NO_FILTER_KEYS)
+
+    return append
+
+
+def signatures(database, **filters):
+    found = database.records.list_audit_entries(HistoryFilter(**filters), oldest_first=True).items
+    return [(one.signature.account_id, one.signature.status) for one in found if one.signature]
+
+
+@pytest.mark.parametrize("tag", [SIGNED_FILE_HANDED_IN, ISSUED_ON_PAPER])
+def test_an_entry_without_the_signers_id_is_found_by_the_decisions_signer(database, write, tag):
+    write((tag, VICE))
+    assert signatures(database, signer_id="pho-chu-tich") == [("pho-chu-tich", "current")]
+    assert signatures(database, signer_id="van-thu") == []
+
+
+def test_a_corrected_entry_without_the_id_is_not_given_the_present_signers(database, write):
+    write((ISSUED_ON_PAPER, OTHER), (ENTRY_CORRECTED, VICE))
+    assert signatures(database) == [("", "corrected"), ("pho-chu-tich", "current")]
+    assert signatures(database, signatures=True) == [("pho-chu-tich", "current")]
+
+
+def test_an_annulled_entry_is_no_signature_and_a_later_one_is(database, write):
+    wrong = OTHER | {"signer_id": "chu-tich"}
+    write((ISSUED_ON_PAPER, wrong), (ENTRY_CORRECTED, wrong), (ENTRY_ANNULLED, {}))
+    assert signatures(database, signatures=True) == []
+    write((ISSUED_ON_PAPER, VICE | {"signer_id": "pho-chu-tich"}))
+    assert signatures(database) == [("chu-tich", "annulled")] * 2 + [("pho-chu-tich", "current")]
+    assert signatures(database, signer_id="chu-tich") == []
+
+
+def test_a_paper_counts_on_its_own_date(database, write):
+    write((ISSUED_ON_PAPER, VICE | {"dated_on": "2023-10-31"}))
+    november = datetime(2023, 11, 1, tzinfo=HANOI)
+    assert signatures(database, signatures=True, since=november) == []
+    assert signatures(database, signatures=True, since=november - timedelta(days=1), before=november)
+
+
+def test_an_earlier_number_finds_its_decision_for_those_who_may_read_it(database, write):
+    write((ENTRY_CORRECTED, VICE | {"number_before": "07/QĐ-UBND", "number": "08/QĐ-UBND"}))
+    numbered = database.records.find_decisions_by_number
+    for typed in ("7/qd-ubnd", "07/QĐ-UBND", "7"):
+        assert [one.id for one in numbered(typed, EVERYTHING)] == ["d-1"]
+    assert numbered("7/TTr-UBND", EVERYTHING) == numbered("70", EVERYTHING) == ()
+    assert numbered("7", Visibility(everything=False)) == ()

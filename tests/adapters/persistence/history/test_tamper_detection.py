@@ -1,0 +1,217 @@
+"""Verification detects data covered by the audit log that was changed, removed or rolled back."""
+
+from datetime import date
+from io import BytesIO
+
+import pytest
+
+from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.persistence.cases import writer as case_writer
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.domain.ballot.ballot import Choice
+from suyton.domain.nomination import nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.person import AdmitPerson, EnterAbsence
+from suyton.domain.procedure import Act
+from suyton.domain.units.organisation import Bloc, BlocYear, Province, Unit, UnitEnding, UnitName
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.decisions.test_certificates import ADMINISTRATOR, BOUND, OWN
+from tests.adapters.persistence.organisation.test_own_rules import QUORUM, set_by
+from tests.adapters.persistence.plain_sql import read_column
+from tests.adapters.persistence.records.test_subject_records import EXCELLENT
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, STANDING, officer
+from tests.fixtures.province import rule_packs
+from tests.support.tampering import copy_of, put_back, tamper
+
+UNIT = "ban-dan-toc"
+NOMINATION = samples.new_nomination().chain
+BALLOT = samples.unit_ballot()
+
+
+def fill(database: Database) -> None:
+    """Fill the database with something of each kind that the audit log covers."""
+    bodies, unit = database.organisation, officer(UNIT)
+    bodies.save_province(Province("bac-kan", "Bắc Kạn", STANDING.account_id, "Sở Nội vụ", ""))
+    for unit_id in (UNIT, "so-y-te", "x"):
+        bodies.save_unit(Unit(unit_id, unit_id))
+    bodies.save_bloc(Bloc("vhxh", "Khối", "bac-kan"))
+    bodies.save_bloc_year(BlocYear("vhxh", 2024, "", "", (UNIT, "so-y-te")))
+    database.units.set_bloc_leaders("vhxh", 2024, (UNIT, "so-y-te"), STANDING, "lead", NOW)
+    name = UnitName("Sở Dân tộc", date(2023, 12, 1), "12/NQ")
+    database.units.rename_unit(UNIT, name, STANDING, "name", NOW)
+    database.units.merge_or_dissolve("x", UnitEnding(date(2023, 12, 1), "7/NQ", UNIT), STANDING, "end", NOW)
+    database.register.record_nomination(samples.proposed())
+    round_ = samples.opened_round()
+    database.register.record_round(round_)
+    database.register.record_round(samples.scored(round_.state, "u1", "95.5", "score"))
+    reviewed = samples.store(database, NominationStage.AWAITING_DECISION, "so-y-te")
+    database.register.record_decision(samples.drafted((reviewed,)))
+    database.box.open(BALLOT, "open", NOW)
+    yes = {one.nomination_id: Choice.YES for one in BALLOT.slate}
+    database.box.cast(BALLOT.id, officer("u1"), yes, "cast", NOW)
+    database.subject_records.declare(UNIT, "f1", EXCELLENT, None, unit, "fact", NOW)
+    database.subject_records.confirm(UNIT, "f1", STANDING, "confirm", NOW)
+    database.subject_records.close_year(UNIT, 2022, STANDING, "year", NOW)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
+    set_by(database, QUORUM, "rule")
+
+    fill_accounts(database)
+
+
+def fill_accounts(database: Database) -> None:
+    """Hoa is of the standing body, and Lan, a clerk, stands in for her."""
+    day, rules = date(2023, 11, 3), rule_packs().packs()[-1]
+    posts = {"hoa": f"standing_officer/{STANDING.account_id}", "lan": "records_clerk/bac-kan"}
+    for name, office in posts.items():
+        admit = AdmitPerson(ADMINISTRATOR, name, name.title(), office, day)
+        database.people.apply_request(admit.build_new_account("bac-kan", NOW), admit, f"admit-{name}", NOW, rules)
+    absence = EnterAbsence(ADMINISTRATOR, "lan", day, day, "Nghỉ phép")
+    database.people.apply_request(database.people.get_person("hoa"), absence, "away", NOW, rules)
+
+
+@pytest.fixture
+def populated(database: Database) -> Database:
+    fill(database)
+    assert found(database) == []
+    return database
+
+
+def found(database: Database) -> list[str]:
+    return [link.chain for link in database.records.find_broken_audit_links()]
+
+
+def rewritten(table: str, old: str, new: str, column: str = "state") -> str:
+    """Return what replaces a word inside a JSON column."""
+    changed = f"CAST(replace(CAST({column} AS TEXT), '{old}', '{new}') AS :json)"
+    return f"UPDATE {table} SET {column} = {changed}"
+
+
+ONE = f" WHERE unit_id = '{UNIT}'"
+GIVEN = (
+    "INSERT INTO appointments (account_id, role, scope_id, valid_from, valid_to, in_place_of) "
+    "VALUES ('lan', 'chairman', 'bac-kan', '2023-11-03T00:00:00.000000+00:00', "
+    "'2023-11-03T01:00:00.000000+00:00',"
+)
+CHANGED = {
+    f"UPDATE nominations SET stage = 'awarded'{ONE}": NOMINATION,
+    f"UPDATE nominations SET decision_number = '1/QĐ'{ONE}": NOMINATION,
+    f"UPDATE nominations SET honoured_name = 'Sở Y tế'{ONE}": NOMINATION,
+    rewritten("nominations", "in_bloc", "awarded") + f", stage = 'awarded'{ONE}": NOMINATION,
+    f"DELETE FROM nominations{ONE}": NOMINATION,
+    rewritten("rounds", "95.5", "99.5"): "round:2023.vhxh",
+    rewritten("cases_stood", "95.5", "99.5"): "round:2023.vhxh",
+    "UPDATE decisions SET number = '1/QĐ-UBND'": "decision:d-1",
+    rewritten("decisions", "so-y-te", "so-y-ta"): "decision:d-1",
+    "UPDATE ballots SET closes_at = opens_at": f"ballot:{BALLOT.id}",
+    "UPDATE ballots SET stage = 'void'": f"ballot:{BALLOT.id}",
+    rewritten("facts", "excellent", "good", "content"): f"subject:{UNIT}",
+    "UPDATE facts SET standing = 'struck'": f"subject:{UNIT}",
+    "DELETE FROM facts": f"subject:{UNIT}",
+    "DELETE FROM closed_years": f"subject:{UNIT}",
+    "UPDATE unit_names SET name = 'Sở Y tế'": f"unit:{UNIT}",
+    "DELETE FROM unit_endings": "unit:x",
+    "UPDATE bloc_years SET leader_unit_id = 'so-y-te'": "bloc:vhxh",
+    "UPDATE assignments SET signer_id = 'so-noi-vu'": "assignment:a1",
+    "UPDATE certificates SET holder = 'chu-tich'": f"certificate:{OWN.fingerprint}",
+    rewritten("own_rules", "3/4", "2/3", "content"): "province:bac-kan",
+    "UPDATE accounts SET active = NOT active WHERE id = 'lan'": "account:lan",
+    "UPDATE appointments SET role = 'chairman' WHERE account_id = 'hoa'": "account:hoa",
+    f"{GIVEN} '')": "account:lan",
+    f"{GIVEN} 'hoa')": "account:hoa",
+    f"{GIVEN} 'nobody')": "account:nobody",
+    "UPDATE appointments SET valid_to = NULL WHERE in_place_of = 'hoa'": "account:hoa",
+}
+
+
+@pytest.mark.parametrize("statement", CHANGED)
+def test_a_row_that_was_changed_without_an_audit_entry_is_found(populated, statement):
+    tamper(populated, statement)
+    assert found(populated) == [CHANGED[statement]]
+
+
+def test_the_state_saved_for_an_undo_is_verified_against_the_audit_log(populated):
+    samples.send_back(populated, samples.proposed().state)
+    assert found(populated) == []
+    tamper(populated, rewritten("states_before", "in_bloc", "awarded"))
+    assert found(populated) == [NOMINATION]
+
+
+def test_what_has_no_chain_any_more_is_known_by_its_subject(populated):
+    chains = {hashed.entry.chain for hashed in populated.records.list_audit_entries(HistoryFilter()).items}
+    tamper(populated, "DELETE FROM audit_entries", "DELETE FROM audit_chains")
+    assert set(found(populated)) == chains - {"bloc:vhxh", "account:lan"}
+
+
+def test_a_chain_cut_short_with_its_head_and_revision_set_back_is_found(populated):
+    samples.send_back(populated, samples.proposed().state)
+    tamper(
+        populated,
+        "DELETE FROM audit_entries WHERE chain = :chain AND sequence = 2",
+        "UPDATE audit_chains SET length = 1, hash = (SELECT hash FROM audit_entries "
+        "WHERE chain = :chain) WHERE chain = :chain",
+        f"UPDATE nominations SET revision = 1, drawn_revision = 1{ONE}",
+        chain=NOMINATION,
+    )
+    assert found(populated) == [NOMINATION]
+
+
+def test_a_case_set_back_with_all_that_belongs_to_it_is_known_by_the_last_check(populated):
+    before = copy_of(populated)
+    samples.send_back(populated, samples.proposed().state)
+    populated.marks.record_verified_chain_heads()
+    put_back(populated, before, but="audit_marks")
+    assert found(populated) == [NOMINATION]
+
+
+def test_an_old_copy_of_everything_is_detected_by_a_hash_stored_elsewhere(populated):
+    first, old = populated.marks.record_verified_chain_heads(), copy_of(populated)
+    samples.send_back(populated, samples.proposed().state)
+    second = populated.marks.record_verified_chain_heads()
+    assert populated.marks.record_verified_chain_heads() == second
+    assert populated.marks.old_chain_heads_match_hash(first)
+    assert populated.marks.old_chain_heads_match_hash(second)
+    put_back(populated, old)
+    assert found(populated) == []
+    assert populated.marks.old_chain_heads_match_hash(first)
+    assert not populated.marks.old_chain_heads_match_hash(second)
+
+
+def test_a_check_does_not_vouch_for_a_chain_that_does_not_hold(populated):
+    populated.marks.record_verified_chain_heads(failed_chains=[NOMINATION])
+    marked = read_column(populated, "SELECT chain FROM audit_marks")
+    assert NOMINATION not in marked
+    assert "bloc:vhxh" in marked
+
+
+def test_a_document_that_is_gone_or_altered_is_found(database, tmp_path, monkeypatch):
+    store = FolderStore(tmp_path, limit_mb=1)
+    paper = store.put(BytesIO(b"%PDF"), "application/pdf", "to-trinh.pdf", "submission_letter")
+    other = store.put(BytesIO(b"%PDF-2"), "application/pdf", "bao-cao.pdf", "achievement_report")
+    proposing = Act("k1", officer(UNIT), NOW, attachments=(paper, other))
+    new = samples.new_nomination()
+    database.register.record_nomination(nomination.apply_nomination_act(new, NominationAct.PROPOSE, proposing))
+    file = tmp_path / paper.sha256[:2] / paper.sha256
+
+    def faults() -> list[str]:
+        return [link.fault for link in database.records.find_broken_audit_links(store)]
+
+    assert faults() == []
+    file.write_bytes(b"%PDG")
+    assert faults() == [f"its document {paper.sha256} is altered"]
+    file.unlink()
+    assert faults() == [f"its document {paper.sha256} is missing"]
+    store.remove(other.sha256)
+    assert faults() == [f"its document {paper.sha256} is missing; its document {other.sha256} is missing"]
+    monkeypatch.setattr("suyton.adapters.persistence.history.verification.MAX_NAMED_DOCUMENTS", 1)
+    assert faults() == [f"its document {paper.sha256} is missing; 1 more are missing or altered"]
+
+
+def test_entries_from_before_there_were_hashes_still_verify(populated, monkeypatch):
+    monkeypatch.setattr(case_writer, "hash_case_state", lambda *_: "")
+    case = samples.propose(populated, "so-tu-phap")
+    assert found(populated) == []
+    monkeypatch.undo()
+    samples.send_back(populated, case)
+    assert found(populated) == []

@@ -1,0 +1,203 @@
+"""The schema that migrations make is the one the code describes, on both databases."""
+
+import subprocess
+import sys
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from alembic.autogenerate import compare_metadata
+from alembic.migration import MigrationContext
+from alembic.operations import Operations
+from sqlalchemy import MetaData, Table, insert, inspect, text, update
+
+from suyton.adapters.persistence.cases.writer import CaseWriter
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.maintenance.migrating import migrate_schema
+from suyton.adapters.persistence.migrations.list_columns import add_nomination_list_column
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, NominationFilter
+from suyton.adapters.persistence.schema_revision import (
+    REVISION_TABLE,
+    get_latest_migration_revision,
+    read_schema_revision,
+)
+from suyton.adapters.persistence.tables import Base
+from suyton.adapters.persistence.tables.base import get_type_adapter
+from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.domain.calendar import HANOI
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.record.identity import build_name_key
+from suyton.process import CannotStart
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.plain_sql import read_column, run_sql
+from tests.fixtures.database import new_postgres_database
+from tests.support.not_run import needs_postgresql
+
+ONLY_POSTGRESQL = ("ix_nominations_words", "ix_nominations_stood_under_way")
+"""Indexes that SQLite does not have; the first not every installation of PostgreSQL either."""
+ROOT = Path(__file__).parents[4]
+
+
+def test_migrations_make_the_tables_that_the_code_describes(database):
+    with database.engine.connect() as connection:
+        opts = {"compare_type": True, "include_name": lambda name, *_: name not in (*ONLY_POSTGRESQL, REVISION_TABLE)}
+        context = MigrationContext.configure(connection, opts=opts)
+        assert compare_metadata(context, Base.metadata) == []
+
+
+def test_a_migrated_database_is_ready_and_migrating_again_is_harmless(database):
+    assert database.records.is_database_ready()
+    database.migrate()
+    assert database.records.is_database_ready()
+
+
+def test_a_database_at_another_revision_is_not_ready(database):
+    run_sql(database, "UPDATE schema_revision SET version_num = '0000'")
+    assert not database.records.is_database_ready()
+    with pytest.raises(CannotStart, match="made by another version"):
+        database.migrate()
+
+
+def test_a_database_of_before_version_1_0_is_refused_and_stays_as_it_is(blank_url):
+    with Database.connect(blank_url) as before:
+        with before.engine.begin() as connection:
+            connection.execute(text("CREATE TABLE council_seats (id TEXT)"))
+            connection.execute(text("CREATE TABLE alembic_version (version_num VARCHAR(32))"))
+            connection.execute(text("INSERT INTO alembic_version VALUES ('0022')"))
+        with pytest.raises(CannotStart, match=r"from before version 1\.0"):
+            before.migrate()
+        assert set(inspect(before.engine).get_table_names()) == {"alembic_version", "council_seats"}
+
+
+@pytest.fixture(params=["sqlite", pytest.param("postgresql", marks=needs_postgresql)])
+def blank_url(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[str]:
+    """A database without any table."""
+    if request.param == "sqlite":
+        yield f"sqlite:///{tmp_path}/blank.sqlite"
+        return
+    with new_postgres_database(request.getfixturevalue("postgres_server")) as url:
+        yield url
+
+
+_MIGRATE = """
+import sys
+from suyton.adapters.persistence.database import Database
+with Database.connect(sys.argv[1]) as database:
+    database.migrate()
+    assert database.records.is_database_ready()
+"""
+
+
+def test_services_that_start_together_migrate_one_after_the_other(blank_url):
+    command = [sys.executable, "-c", _MIGRATE, blank_url]
+    started = [subprocess.Popen(command, cwd=ROOT, stderr=subprocess.PIPE) for _ in range(3)]
+    ended = [(process.communicate(timeout=60)[1], process.returncode) for process in started]
+    assert ended == [(b"", 0)] * 3
+
+
+def test_the_columns_of_cases_written_by_the_version_before_are_derived(blank_url):
+    stored = samples.proposed().state
+    with Database.connect(blank_url) as old:
+        migrate_schema(old.engine, "0001")
+        with old.engine.begin() as connection:
+            # As version 1.0 writes it: it knows nothing of the newer columns.
+            table = Table("nominations", MetaData(), autoload_with=connection)
+            whole = {name: getattr(NominationRow(state=stored), name) for name in table.c.keys()}  # noqa: SIM118
+            state = get_type_adapter(Nomination).dump_python(stored, mode="json")
+            connection.execute(insert(table).values(whole | {"state": state}))
+        old.migrate()
+        assert old.records.list_nomination_rows(NominationFilter()).items[0].unit_name == "Ban Dân tộc"
+        moved = replace(stored, unit_name="Ban Dân tộc và Tôn giáo", revision=stored.revision + 1)
+        state = get_type_adapter(Nomination).dump_python(moved, mode="json")
+        with old.engine.begin() as connection:
+            connection.execute(update(table).values(state=state, revision=moved.revision))
+        old.migrate()
+        assert old.records.list_nomination_rows(NominationFilter()).items[0].unit_name == moved.unit_name
+
+
+def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blank_url):
+    with Database.connect(blank_url) as database:
+        database.migrate()
+        database.register.record_nomination(samples.proposed("u1"))
+        with database.engine.begin() as connection:
+            on = "" if connection.dialect.name == "sqlite" else " ON audit_entries"
+            connection.execute(text(f"DROP TRIGGER nominations_stand{on}"))
+            for table in ("nominations", "nominations_stood"):
+                connection.execute(text(f"ALTER TABLE {table} DROP COLUMN decision_number"))
+            with Operations.context(MigrationContext.configure(connection)):
+                add_nomination_list_column("decision_number", "?")
+        database.migrate()
+        database.register.record_nomination(samples.proposed("u2"))
+
+        def list_numbers(wanted: NominationFilter) -> dict[str, str]:
+            lines = database.records.list_nomination_rows(wanted).items
+            return {one.unit_id: one.decision_number for one in lines}
+
+        that_day = samples.NOW.astimezone(HANOI).date()
+        assert list_numbers(NominationFilter()) == {"u1": "", "u2": ""}
+        assert list_numbers(NominationFilter(on=that_day)) == {"u1": "?", "u2": ""}
+
+
+def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url, monkeypatch):
+    monkeypatch.setattr(CaseWriter, "save_state_for_undo", lambda *_: None)  # its table came later
+    opened = samples.opened_round()
+    scored = samples.scored(opened.state, "u1", "95.5", "score")
+    with Database.connect(blank_url) as old:
+        migrate_schema(old.engine, "0024")
+        run_sql(old, "ALTER TABLE rounds ADD COLUMN derived_by TEXT")  # today's writer needs it
+        old.register.record_round(opened)
+        old.register.record_round(samples.dated(scored, samples.later(days=1)))
+        run_sql(old, "ALTER TABLE rounds DROP COLUMN derived_by")
+        old.migrate()
+        first, last = (samples.later(days=day).date() for day in (0, 1))
+        assert old.records.with_past_day(last).get_round(scored.state.id) == scored.state
+        assert old.records.with_past_day(last).count_cases_without_snapshot("round", EVERYTHING) == 0
+        assert old.records.with_past_day(first).list_rounds().items == ()
+        assert old.records.with_past_day(first).count_cases_without_snapshot("round", EVERYTHING) == 1
+        assert list(old.records.find_broken_audit_links()) == []
+
+
+def test_units_are_settled_where_their_blocs_are(blank_url):
+    rows: dict[str, dict[str, object]] = {
+        "provinces": {"id": "bac-kan", "standing_body_id": "so-noi-vu", "council_id": "hoi-dong"},
+        "units": {"id": "so-y-te"},
+        "blocs": {"id": "vhxh", "province_id": "bac-kan"},
+        "bloc_years": {"bloc_id": "vhxh", "year": 2023, "member_unit_ids": ["so-y-te"]},
+    }
+    with Database.connect(blank_url) as old:
+        migrate_schema(old.engine, "0002")
+        with old.engine.begin() as connection:
+            for name, given in rows.items():
+                table = Table(name, MetaData(), autoload_with=connection)
+                blank: dict[str, object] = dict.fromkeys(table.c.keys(), "")
+                connection.execute(insert(table).values(blank | given))
+        old.migrate()
+        assert old.records.list_round_ids_of_units_or_blocs(["so-y-te"]) == {"2023.vhxh"}
+        assert old.records.get_province_of_unit("so-y-te").id == "bac-kan"
+
+
+def test_a_blank_database_is_not_ready(blank_url):
+    with Database.connect(blank_url) as blank:
+        assert not blank.records.is_database_ready()
+
+
+def test_migrating_leaves_the_revision_that_the_released_api_needs_to_be_ready(blank_url):
+    with Database.connect(blank_url) as database:
+        migrate_schema(database.engine, "0036")
+        run_sql(database, f"ALTER TABLE {REVISION_TABLE} RENAME TO made")
+        run_sql(database, "CREATE TABLE alembic_version AS SELECT version_num FROM made")
+        run_sql(database, "DROP TABLE made")
+        assert read_schema_revision(database.engine) == "0036"
+        for _ in range(2):
+            database.migrate()
+        assert read_schema_revision(database.engine) == get_latest_migration_revision()
+        with database.engine.connect() as connection:
+            assert MigrationContext.configure(connection).get_current_revision() == "0036"
+
+
+def test_migrating_mends_the_name_key_of_a_record_that_an_old_worker_added(database):
+    columns = "id, kind, name, unit_id, standing_body_id"
+    run_sql(database, f"INSERT INTO subjects ({columns}) VALUES ('p', 'individual', 'Lý Thị Hà', 'u', 'b')")
+    database.migrate()
+    assert read_column(database, "SELECT name_key FROM subjects") == [build_name_key("Lý Thị Hà")]

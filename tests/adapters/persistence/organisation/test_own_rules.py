@@ -1,0 +1,104 @@
+"""A province's stored rules apply to new cases in every process; older cases keep their rules."""
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+
+from suyton.__main__ import run
+from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
+from suyton.domain.errors import RulesMissing, StaleRevision
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.rules.own import OwnRules
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import Ratio
+from suyton.domain.units.organisation import Council, Province
+from suyton.domain.units.own_rule_requests import OnOwnRules, SetDay, SetRule, TakeBackRule
+from suyton.domain.units.province_procedure import CentreStage
+from suyton.domain.units.province_settings import Centre
+from tests.adapters.persistence.decisions.test_certificates import ADMINISTRATOR
+from tests.adapters.persistence.samples import NOW, store
+from tests.factories.blanks import MERIT, pack_of
+from tests.fixtures.province import rule_packs
+
+PROVINCE = Province("bac-kan", "Tỉnh Bắc Kạn", "so-noi-vu", "Sở Nội vụ", "hd")
+QUORUM = SetRule(ADMINISTRATOR, "council_ballot.quorum", ("3/4",), "Quyết định 12/2026/QĐ-UBND", is_checked=True)
+DAY = SetDay(ADMINISTRATOR, date(2027, 6, 11), is_worked=False, occasion="Lễ", source="40/QĐ", is_checked=True)
+
+
+def set_by(database: Database, request: OnOwnRules, key: str, before: OwnRules | None = None) -> None:
+    """Set rules as the service does. ``before`` is a stale state that a slower user saw."""
+    account = Account(ADMINISTRATOR.account_id, "quan-tri", ADMINISTRATOR.name)
+    database.accounts.save_account(account, None)
+    own = database.rulebooks.get_province_rules(PROVINCE.id) if before is None else before
+    council = Council("hd", "Hội đồng", PROVINCE.id, "", ())
+    centre = Centre(PROVINCE, council, CentreStage.STANDING, NOW, rules=own)
+    database.centres.apply_request(centre, request, key, NOW, rule_packs().packs()[-1])
+
+
+def quorum(rulebook: Rulebook) -> Ratio:
+    return rulebook.award(MERIT).council_ballot.quorum
+
+
+def opened(database: Database, rulebooks: ArchivedRulebooks, unit: str) -> Nomination:
+    """A case that is opened now."""
+    rulebook = rulebooks.in_force(PROVINCE.id).select_rulebook_for_year(2025)
+    return store(database, NominationStage.IN_BLOC, unit, **pack_of(rulebook))
+
+
+@pytest.fixture
+def rulebooks(database: Database) -> ArchivedRulebooks:
+    return archive_rulebooks(rule_packs(), database.rulebooks)
+
+
+def test_the_next_case_goes_by_a_new_rule_in_every_process_and_an_older_one_does_not(database, rulebooks):
+    elsewhere = archive_rulebooks(rule_packs(), database.rulebooks)
+    older = opened(database, elsewhere, "so-y-te")
+    set_by(database, QUORUM, "k1")
+    newer = opened(database, elsewhere, "so-tu-phap")
+    for process in (rulebooks, elsewhere, archive_rulebooks(rule_packs(), database.rulebooks)):
+        assert [quorum(process.of(case)) for case in (older, newer)] == [Ratio(4, 5), Ratio(3, 4)]
+    assert quorum(rulebooks.in_force("cao-bang").packs()[-1]) == Ratio(4, 5), "its neighbour's own"
+
+
+def test_every_edition_can_be_read_when_others_have_followed(database, rulebooks):
+    set_by(database, QUORUM, "k1")
+    first = opened(database, rulebooks, "so-y-te")
+    set_by(database, TakeBackRule(ADMINISTRATOR, QUORUM.rule), "k2")
+    edition, rulebook = rulebooks.read(PROVINCE.id, first.pack_id)
+    assert (edition.id, edition.sha256, quorum(rulebook)) == (first.pack_id, first.pack_sha256, Ratio(3, 4))
+    assert rulebooks.in_force(PROVINCE.id).list_editions() == rule_packs().list_editions()
+    with pytest.raises(RulesMissing):
+        rulebooks.of(replace(first, pack_sha256="00" * 32))
+
+
+def test_a_day_off_counts_for_what_is_opened_next_without_another_edition(database, rulebooks):
+    before = rulebooks.in_force(PROVINCE.id).packs()[-1]
+    set_by(database, DAY, "k1")
+    after = rulebooks.in_force(PROVINCE.id).packs()[-1]
+    assert {*after.days_off} - {*before.days_off} == {DAY.day}
+    assert after.pack_id == before.pack_id
+
+
+def test_two_administrators_at_once_lose_nothing(database):
+    seen = database.rulebooks.get_province_rules(PROVINCE.id)
+    set_by(database, QUORUM, "k1", seen)
+    set_by(database, QUORUM, "k1", seen)  # sent twice
+    with pytest.raises(StaleRevision):
+        set_by(database, DAY, "k2", seen)
+    set_by(database, DAY, "k2")
+    own = database.rulebooks.get_province_rules(PROVINCE.id)
+    assert (own.edition, len(own.rules), len(own.days)) == (2, 1, 1)
+
+
+def test_the_command_prints_the_rules_from_the_database(database, database_url, monkeypatch, capsys):
+    database.organisation.save_province(PROVINCE)
+    set_by(database, QUORUM, "k1")
+    monkeypatch.setenv("SUYTON_DATABASE_URL", database_url)
+    assert run(["rules", "diff", "2026-10", "2026-10", "--province", PROVINCE.id]) == 0
+    output = capsys.readouterr().out
+    assert "ít nhất 3/4" in output
+    assert QUORUM.source in output

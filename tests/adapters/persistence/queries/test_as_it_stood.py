@@ -1,0 +1,184 @@
+"""A query as of a past day returns what it returned at the end of that day."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import date
+from itertools import cycle
+from random import Random
+
+import pytest
+
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.decisions.queries import DecisionFilter
+from suyton.adapters.persistence.queries.nomination_queries import CaseOrder, Facet, NominationFilter, Visibility
+from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.domain.ballot.ballot import Choice
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.errors import Unknown
+from suyton.domain.movement.movement import LaunchMovement, ReviewMovement
+from suyton.domain.nomination.nomination import Clock, Nomination
+from suyton.domain.nomination.procedure import NominationAct as Do
+from suyton.domain.nomination.procedure import NominationStage as Stage
+from suyton.domain.procedure import Act
+from suyton.domain.sitting.requests import Cancel
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.plain_sql import run_sql
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, LEADER, NOW, PAPER, STANDING, later, officer
+from tests.fixtures.province import rule_packs
+
+ROUND, BALLOT = samples.new_round(), samples.unit_ballot()
+UNITS = [f"u{number}" for number in range(4)]
+DAYS = 5
+NEXT = {
+    Stage.NEW: (Do.PROPOSE,),
+    Stage.IN_BLOC: (Do.RETURN, Do.WITHDRAW),
+    Stage.RETURNED: (Do.RESUBMIT, Do.WITHDRAW),
+    Stage.WITHDRAWN: (Do.PROPOSE,),
+}
+FILTERS = (
+    NominationFilter(),
+    NominationFilter(is_open=True),
+    NominationFilter(stages=(Stage.RETURNED,)),
+    NominationFilter(text="đơn vị u1"),
+    NominationFilter(visible_to=Visibility(False, unit_ids=("u1", "u2"))),
+)
+
+
+def _day(days: int) -> date:
+    return later(days=days).astimezone(HANOI).date()
+
+
+def _acts(chance: Random) -> Iterator[tuple[int, str, Do]]:
+    """Some acts on each day, each on some unit's case."""
+    stages = dict.fromkeys(UNITS, Stage.NEW)
+    for day in range(DAYS):
+        for _ in range(chance.randrange(1, 7)):
+            unit = chance.choice(UNITS)
+            what = chance.choice(NEXT[stages[unit]])
+            yield day, unit, what
+            to = {Do.RETURN: Stage.RETURNED, Do.WITHDRAW: Stage.WITHDRAWN}
+            stages[unit] = to.get(what, Stage.IN_BLOC)
+
+
+def _read_lists(database: Database, day: date | None) -> list[object]:
+    """Return all lists and statistics, now or as of a day."""
+    records = database.records
+    found: list[object] = []
+    for filters, order in zip((replace(one, on=day) for one in FILTERS), cycle(CaseOrder)):
+        found.append([replace(one, reason="") for one in records.list_nomination_rows(filters, order).items])
+        found.append(records.count_cases_by_facet(filters, Facet.AWARD))
+        found.append(records.count_cases_by_stage(filters, NOW))
+        found.append(records.compute_statistics(filters, NOW))
+        found.append([_without_unversioned(one) for one in records.list_nominations(filters).items])
+    return found
+
+
+def _without_unversioned(case: Nomination) -> Nomination:
+    """Drop the fields whose past values neither the audit log nor the lists store."""
+    return replace(case, summary="", due_because="", clock_left=None, last_act=None)
+
+
+@pytest.mark.parametrize("seed", [1, 2])
+def test_a_list_as_of_a_day_returns_what_it_returned_on_that_day(database, seed):
+    chance = Random(seed)
+    cases: dict[str, Nomination] = {unit: samples.new_nomination(unit) for unit in UNITS}
+    snapshots, today = {}, 0
+    for number, (day, unit, what) in enumerate(_acts(chance)):
+        for over in range(today, day):
+            snapshots[over] = _read_lists(database, None)
+        today = day
+        who = LEADER if what is Do.RETURN else officer(unit)
+        done = Act(f"k{number}", who, later(days=day, minutes=number), "Lý do", (PAPER,))
+        clock = Clock(later(days=chance.randrange(9))) if what is Do.RETURN else Clock()
+        cases[unit] = samples.move(database, cases[unit], what, done, clock)
+    for over, then in snapshots.items():
+        assert _read_lists(database, _day(over)) == then, over
+    assert _read_lists(database, _day(DAYS)) == _read_lists(database, None)
+    assert database.records.list_nomination_rows(NominationFilter(on=_day(-1))).items == ()
+
+    stages = [database.records.count_cases_by_facet(NominationFilter(on=_day(day)), Facet.STAGE) for day in snapshots]
+    run_sql(database, "DELETE FROM nominations_stood")
+    database.migrate()
+    assert stages == [
+        database.records.count_cases_by_facet(NominationFilter(on=_day(day)), Facet.STAGE) for day in snapshots
+    ]
+    assert list(database.records.find_broken_audit_links()) == []
+
+
+def _read_cases(records: RegisterQueries) -> list[object]:
+    """Read a round, its ballot, a sitting and a decision in full, now or as of a day."""
+    chains = ROUND.chain, f"ballot:{BALLOT.id}", "sitting:s-1", "decision:d-1"
+    elsewhere = Visibility(False, province_ids=("x",))
+    return [
+        records.list_rounds(),
+        records.list_ballot_views(ROUND.chain),
+        records.list_sittings(),
+        records.list_decisions(),
+        records.list_decision_rows(DecisionFilter(stage=DecisionStage.IN_SIGNING)),
+        records.list_decision_rows(DecisionFilter(visible_to=elsewhere)),
+        [records.list_chain_entries(one) for one in chains],
+        [records.list_case_tasks(one) for one in chains if records.list_chain_entries(one) and "ballot" not in one],
+    ]
+
+
+def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
+    repository, box, records = database.register, database.box, database.records
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    case = samples.store(database, Stage.AWAITING_DECISION)
+    to_review = samples.store(database, Stage.AWAITING_COUNCIL, "so-y-te")
+    repository.record_round(step := samples.opened_round())
+    repository.record_sitting(called := samples.convened((to_review,)))
+    snapshots = [_read_cases(records)]
+
+    scored = samples.scored(step.state, "u1", "95.5", "score")
+    repository.record_round(samples.dated(scored, later(days=1)))
+    submitted = samples.drafted((case,)).state
+    for drafted in (samples.drafted((case,)), samples.prepared(submitted)):
+        submitted = repository.record_decision(samples.dated(drafted, later(days=1))).decision
+    box.open(BALLOT, "open", later(days=1))
+    yes = {one.nomination_id: Choice.YES for one in BALLOT.slate}
+    box.cast(BALLOT.id, officer("u1"), yes, "cast-1", later(days=1))
+    snapshots.append(_read_cases(records))
+
+    box.extend(BALLOT.id, later(days=9), "longer", later(days=2))
+    box.cast(BALLOT.id, officer("u2"), yes, "cast-2", later(days=2))
+    for act in (samples.signed, samples.numbered):
+        submitted = repository.record_decision(act(submitted, later(days=2))).decision
+    cancelling = Cancel(STANDING, "Thiếu hồ sơ")
+    repository.record_sitting(samples.done(called.state, cancelling, "cancel", later(days=2)))
+    snapshots.append(_read_cases(records))
+
+    for day, then in enumerate(snapshots):
+        assert _read_cases(records.with_past_day(_day(day))) == then, day
+    with pytest.raises(Unknown):
+        records.with_past_day(_day(-1)).get_round(ROUND.id)
+    assert list(records.find_broken_audit_links()) == []
+
+
+def test_a_movement_is_read_as_of_a_day(database):
+    launch = LaunchMovement(STANDING, "Chuyển đổi số", _day(0), _day(9), "Mỗi đơn vị một việc.")
+    rules = rule_packs().packs()[-1]
+    begun = launch.build_new_movement("bac-kan", "so-noi-vu", NOW)
+    database.movements.apply_request(begun, launch, "launch", NOW, rules)
+    then = database.movements.list_movements()
+    review = ReviewMovement(STANDING, "Tốt")
+    database.movements.apply_request(begun, review, "review", later(days=1), rules)
+    assert database.movements.list_movements(_day(0)) == then != database.movements.list_movements()
+    assert database.movements.list_movements(_day(-1)) == ()
+    assert list(database.records.find_broken_audit_links()) == []
+
+
+def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(database):
+    samples.send_back(database, samples.propose(database), later(days=-3))
+    (there,) = database.records.list_nomination_rows(NominationFilter(on=_day(0))).items
+    assert there.stage is Stage.RETURNED
+    assert database.records.list_nomination_rows(NominationFilter(on=_day(-1))).items == ()
+
+
+def test_a_check_of_the_audit_log_finds_a_past_that_was_changed(database):
+    database.register.record_nomination(samples.proposed())
+    assert list(database.records.find_broken_audit_links()) == []
+    run_sql(database, "UPDATE nominations_stood SET stage = 'in_council'")
+    (broken,) = database.records.find_broken_audit_links()
+    assert "stored history" in broken.fault

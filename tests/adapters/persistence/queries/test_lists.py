@@ -1,0 +1,129 @@
+"""Rows of lists: what they show, how they are sorted, counted and found again."""
+
+from datetime import timedelta
+from functools import partial
+
+import pytest
+
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.queries.nomination_queries import (
+    EVERYTHING,
+    CaseOrder,
+    Facet,
+    NominationFilter,
+    StageCount,
+)
+from suyton.adapters.persistence.transactions import iterate_pages
+from suyton.domain.alphabet import vietnamese_sort_key
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.rules.terms import SubjectKind
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.plain_sql import run_sql
+from tests.adapters.persistence.samples import NOW, STANDING, act, later, officer
+
+
+@pytest.fixture
+def filled(database: Database) -> Database:
+    """Five returned dossiers, due at different times, two without a limit."""
+    for number, days in enumerate((3, None, 1, 2, None)):
+        case = samples.store(database, NominationStage.IN_BLOC, f"u{number}", proposed_at=later(minutes=number))
+        due_at = later(days=days) if days is not None else None
+        samples.send_back(database, case, later(hours=10 - number), due_at)
+    return database
+
+
+def test_a_line_says_of_a_case_what_its_state_says(filled):
+    for line in filled.records.list_nomination_rows(NominationFilter()).items:
+        state = filled.records.get_nomination(line.id)
+        for name in vars(line):
+            if name != "due_at":
+                assert getattr(line, name) == getattr(state, name), name
+        assert line.chain == state.chain
+        limits = [task.until for task in filled.records.list_case_tasks(line.chain)]
+        assert [line.due_at] == limits
+    assert filled.records.find_nomination_rows_by_id([], EVERYTHING) == {}
+    some = filled.records.list_nomination_rows(NominationFilter(), limit=2).items
+    assert filled.records.find_nomination_rows_by_id([*(one.id for one in some), "x"], EVERYTHING) == {
+        one.id: one for one in some
+    }
+
+
+@pytest.mark.parametrize(
+    ("order", "units"),
+    [(CaseOrder.NEWEST, "43210"), (CaseOrder.DUE, "23014"), (CaseOrder.NAME, "01234"), (CaseOrder.WAITING, "43210")],
+)
+@pytest.mark.parametrize("turned", [False, True])
+@pytest.mark.parametrize("limit", [1, 2, 5])
+def test_a_list_is_sorted_and_paged_both_ways(filled, order, units, turned, limit):
+    lines = partial(filled.records.list_nomination_rows, NominationFilter(), order, limit=limit, turned=turned)
+    listed = "".join(row.unit_id[1:] for page in iterate_pages(lines) for row in page)
+    assert listed == (units[::-1] if turned else units)
+
+
+def _units(database: Database, filters: NominationFilter) -> str:
+    found = database.records.list_nomination_rows(filters, CaseOrder.NAME).items
+    return "".join(line.unit_id[1:] for line in found)
+
+
+def _withdraw(database: Database, unit_id: str) -> None:
+    case = database.records.get_nomination(samples.new_nomination(unit_id).id)
+    out = act("out", officer(unit_id), later(hours=20), "Xin rút")
+    samples.move(database, case, NominationAct.WITHDRAW, out)
+
+
+def test_lists_are_narrowed_by_what_is_late_open_or_waits_for_somebody(filled):
+    assert _units(filled, NominationFilter(late=later(days=2, minutes=1))) == "23"
+    assert _units(filled, NominationFilter(unit_ids=("u1", "u4"))) == "14"
+    assert _units(filled, NominationFilter(subject_kind=SubjectKind.HOUSEHOLD)) == ""
+    assert _units(filled, NominationFilter(awaits=(officer("u3"), NOW))) == "3"
+    assert _units(filled, NominationFilter(awaits=(STANDING, NOW))) == ""
+    _withdraw(filled, "u3")
+    assert _units(filled, NominationFilter(is_open=True)) == "0124"
+    assert _units(filled, NominationFilter(late=later(days=9))) == "02"
+
+
+def test_stages_and_facets_are_counted(filled):
+    filled.register.record_nomination(samples.proposed("new", 2024))
+    now = later(days=1, hours=1)
+    assert filled.records.count_cases_by_stage(NominationFilter(), now) == {
+        NominationStage.RETURNED: StageCount(5, 1, later(hours=6)),
+        NominationStage.IN_BLOC: StageCount(1, 0, NOW),
+    }
+    assert filled.records.count_cases_by_facet(NominationFilter(), Facet.AWARD) == {samples.FLAG: 6}
+    worded = NominationFilter(year=2024, text="đơn vị")
+    assert filled.records.count_cases_by_facet(worded, Facet.AWARD) == {samples.FLAG: 1}
+    of_2024 = NominationFilter(year=2024, visible_to=EVERYTHING)
+    assert filled.records.count_cases_by_facet(of_2024, Facet.YEAR) == {2023: 5, 2024: 1}
+    assert filled.records.count_cases_by_facet(of_2024, Facet.STAGE) == {NominationStage.IN_BLOC: 1}
+    assert filled.records.count_cases_by_facet(of_2024, Facet.AWARD) == {samples.FLAG: 1}
+
+
+def test_counts_keep_step_with_whatever_is_written(filled):
+    _withdraw(filled, "u3")
+    by_stage = filled.records.count_cases_by_facet(NominationFilter(), Facet.STAGE)
+    assert by_stage == {NominationStage.RETURNED: 4, NominationStage.WITHDRAWN: 1}
+    still_open = NominationFilter(is_open=True)
+    assert filled.records.count_cases_by_facet(still_open, Facet.STAGE) == {NominationStage.RETURNED: 4}
+    run_sql(filled, "DELETE FROM nominations WHERE unit_id = 'u3'")
+    assert filled.records.count_cases_by_facet(NominationFilter(), Facet.STAGE) == {NominationStage.RETURNED: 4}
+
+
+def test_names_are_sorted_as_in_a_vietnamese_dictionary():
+    """Word by word, each by its letters and then its tone; people by their given name."""
+    units = ["Ban Dân tộc", "Bảo hiểm Xã hội", "Báo Bắc Kạn", "Công an", "Đài Truyền hình"]
+    units += ["Sở Tài chính", "Sở Tư pháp", "Sở Xây dựng", "Sở Y tế", "Tỉnh Đoàn", "Trường 2"]
+    assert sorted(set(units), key=vietnamese_sort_key) == units
+    people = ["Trần Văn An", "Lê Văn Anh", "Đỗ Ánh", "Nguyễn Thị Ân", "Lê Bình", "Hoàng Văn Đạt"]
+    people += ["Bà Lý Ngọc Hà", "Nguyễn Văn Hà (1985)", "Trần Thị Hà", "Lê Thị Hạ", "Phạm Văn Hạ"]
+    by_given_name = sorted(set(people), key=lambda one: vietnamese_sort_key(one, is_person=True))
+    assert by_given_name == people
+
+
+def test_a_persons_tasks_are_counted_by_what_they_are_on(filled):
+    filled.register.record_round(samples.opened_round())
+    counts = filled.records.count_tasks_by_case_type(officer("u2"), NOW + timedelta(days=1, hours=1))
+    assert {case_type: (one.tasks, one.late) for case_type, one in counts.items()} == {
+        "nomination": (1, 1),
+        "round": (1, 0),
+    }
+    assert filled.records.count_tasks_by_case_type(officer("nobody"), NOW) == {}

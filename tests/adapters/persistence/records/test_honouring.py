@@ -1,0 +1,384 @@
+"""An award writes its honour, a cancellation marks it; what one case uses, no other may."""
+
+from dataclasses import replace
+from datetime import date
+from functools import partial
+from typing import Any
+
+import pytest
+
+from suyton.adapters.features.reports.store import HONOURED_STAGES
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.errors import (
+    AchievementRewarded,
+    ActedOnSince,
+    AwardHeldOnce,
+    DomainError,
+    InitiativeUsed,
+    SubjectElsewhere,
+    Unknown,
+)
+from suyton.domain.nomination import nomination
+from suyton.domain.nomination.bodies import BodyAct, record_act_from_other_case
+from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.requests import (
+    AnswerComplaint,
+    Complain,
+    DestroyDossier,
+    KeepDossier,
+    RecordHigherDecision,
+    RecordUnitDecision,
+    Refuse,
+    TakeBack,
+)
+from suyton.domain.procedure import Act, Step
+from suyton.domain.rules.terms import Station, SubjectKind
+from suyton.domain.units.organisation import Unit
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.plain_sql import run_sql
+from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.samples import NOW, STANDING, act, done, move, store
+from tests.fixtures.province import rule_packs
+
+UNIT = "ban-dan-toc"
+CHAIN = f"subject:{UNIT}"
+
+
+def passed(case: Nomination) -> Step[Nomination]:
+    return nomination.apply_nomination_act(case, NominationAct.PASS_APPRAISAL, act(f"pass-{case.id}", STANDING))
+
+
+def in_appraisal(database: Database, id_: str, **claimed: Any) -> Nomination:
+    return store(database, NominationStage.IN_APPRAISAL, id=id_, **claimed)
+
+
+def let_pass(database: Database, case: Nomination) -> Nomination:
+    step = passed(case)
+    database.register.record_nomination(step)
+    return step.state
+
+
+def awarded(case: Nomination) -> Step[Nomination]:
+    chain = f"decision:{case.decision_id}"
+    return apply_signal(case, BodyAct(NominationAct.AWARD, chain, "w1", decision_number="2051/QĐ-UBND"))
+
+
+def cancelled(case: Nomination) -> Step[Nomination]:
+    facts = {"ground": CancellationGround.FALSE_DECLARATION.value}
+    return apply_signal(case, of_later(NominationAct.CANCEL, "99/QĐ-UBND", facts))
+
+
+def of_later(what: NominationAct, number: str, facts: dict[str, str]) -> BodyAct:
+    """A later decision changes the award."""
+    return BodyAct(what, "decision:later", "w2", "Sai", facts=facts, decision_number=number)
+
+
+def apply_signal(case: Nomination, body_act: BodyAct) -> Step[Nomination]:
+    act = Act(body_act.key, SYSTEM_ACTOR, NOW, body_act.reason)
+    return record_act_from_other_case(case, body_act, act, rule_packs().select_rulebook_for_year(2023))
+
+
+def test_an_award_leaves_one_honour_however_often_it_is_written(database):
+    step = awarded(store(database, NominationStage.IN_SIGNING, initiatives=("sk-1",)))
+    first = database.register.record_nomination(step)
+    assert database.register.record_nomination(step) == first
+    (honour,) = database.subject_records.record(UNIT).honours
+    assert (honour.award_id, honour.year) == (samples.FLAG, 2023)
+    assert honour.decision_number == "2051/QĐ-UBND"
+    assert (honour.decided_on, honour.initiatives) == (date(2023, 11, 2), ("sk-1",))
+    assert honour.nomination_id == step.state.id
+    (entry,) = database.records.list_chain_entries(CHAIN)
+    assert (entry.entry.tag, entry.entry.role) == ("decision:honour:granted", "process")
+
+
+@pytest.mark.parametrize(("subject_id", "name"), [("so-y-te", "Sở Y tế"), ("khoa-duoc", "Khoa Dược")])
+def test_an_award_that_another_unit_proposed_is_on_the_home_units_record(database, subject_id, name):
+    for id_, unit_name in ((UNIT, "Ban Dân tộc"), ("so-y-te", "Sở Y tế")):
+        database.organisation.save_unit(Unit(id_, unit_name))
+    nominee = {"home_unit_id": "so-y-te", "subject_id": subject_id, "subject_name": name, "achievement_id": "lu"}
+    case = let_pass(database, in_appraisal(database, "first", **nominee))
+    own = nominee | {"home_unit_id": ""}
+    with pytest.raises(AchievementRewarded):
+        let_pass(database, store(database, NominationStage.IN_APPRAISAL, "so-y-te", id="own", **own))
+
+    step = awarded(store(database, NominationStage.IN_SIGNING, **nominee | {"achievement_id": "bao"}))
+    database.register.record_nomination(step)
+    subjects = database.subject_records.list_subjects_once([UNIT, case.home_unit_id], with_people=True)
+    records = database.subject_records.read_records(subjects)
+    assert [(one.unit_id, one.subject_id) for one in records if one.honours] == [("so-y-te", subject_id)]
+    database.register.record_nomination(cancelled(step.state))
+    codes = {one.code for one in database.records.list_notices(samples.officer("so-y-te"), NOW).items}
+    assert {"awarded_through_other_unit", "award_through_other_unit_ended"} <= codes
+
+
+def test_a_units_own_decision_leaves_an_honour_of_the_day_it_says(database):
+    case = store(database, NominationStage.AWAITING_UNIT_DECISION)
+    own = RecordUnitDecision(samples.officer(UNIT), "12/QĐ-BDT", date(2023, 10, 30))
+    database.register.record_nomination(done(case, own, "own"))
+    (honour,) = database.subject_records.record(UNIT).honours
+    assert (honour.decision_number, honour.decided_on) == ("12/QĐ-BDT", date(2023, 10, 30))
+
+
+def test_a_cancelled_award_stays_on_record_and_counts_for_nothing(database):
+    case = store(database, NominationStage.IN_SIGNING, achievement_id="lu-2023")
+    step = awarded(case)
+    database.register.record_nomination(step)
+    off = cancelled(step.state)
+    first = database.register.record_nomination(off)
+    assert database.register.record_nomination(off) == first
+    (honour,) = database.subject_records.record(UNIT).honours
+    assert honour.cancelled
+    tags = [hashed.entry.tag for hashed in database.records.list_chain_entries(CHAIN)]
+    assert tags == ["decision:honour:granted", "decision:honour:annulled"]
+    assert list(database.records.find_broken_audit_links()) == []
+    let_pass(database, in_appraisal(database, "again", achievement_id="lu-2023"))
+
+
+def test_the_cancellation_of_an_award_from_before_records_is_written_all_the_same(database):
+    case = store(database, NominationStage.AWARDED)
+    run_sql(database, "DELETE FROM facts")
+    database.register.record_nomination(cancelled(case))
+    assert database.records.get_nomination(case.id).stage is NominationStage.IN_RECOVERY
+    assert database.subject_records.record(UNIT).honours == ()
+
+
+def test_a_person_has_a_record_from_the_first_proposal_on(database):
+    store(
+        database,
+        NominationStage.IN_BLOC,
+        subject_kind=SubjectKind.INDIVIDUAL,
+        subject_id="nguyen-van-a",
+        subject_name="Nguyễn Văn A",
+    )
+    subject = database.subject_records.subject("nguyen-van-a")
+    assert (subject.name, subject.unit_id, subject.kind) == ("Nguyễn Văn A", UNIT, "individual")
+
+
+def test_a_decision_that_corrects_a_name_corrects_it_on_the_record(database):
+    case = store(database, NominationStage.AWARDED, subject_id="nguyen-van-a", subject_name="Nguyễn Văn Á")
+    body_act = of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"})
+    database.register.record_nomination(apply_signal(case, body_act))
+    assert database.subject_records.subject("nguyen-van-a").name == "Nguyễn Văn A"
+
+
+def test_a_name_printed_for_a_unit_does_not_rename_its_record(database):
+    case = store(database, NominationStage.IN_SIGNING, subject_name="Ban Dân tộc tỉnh")
+    database.register.record_nomination(awarded(case))
+    assert database.subject_records.subject(UNIT).name == "Ban Dân tộc"
+
+
+def test_a_unit_cannot_put_forward_whom_another_unit_has_on_record(database):
+    person = {"subject_id": "nguyen-van-a", "subject_name": "Nguyễn Văn A"}
+    store(database, NominationStage.IN_BLOC, **person)
+    with pytest.raises(SubjectElsewhere):
+        store(database, NominationStage.IN_BLOC, "so-y-te", **person)
+    database.organisation.save_unit(Unit("so-y-te", "Sở Y tế"))
+    with pytest.raises(SubjectElsewhere):
+        store(database, NominationStage.IN_BLOC, id="n-2", subject_id="so-y-te", subject_name="X")
+    assert database.subject_records.subject("nguyen-van-a").unit_id == UNIT
+
+
+USES: dict[str, tuple[dict[str, Any], type[DomainError]]] = {
+    "achievement": ({"achievement_id": "lu-2023"}, AchievementRewarded),
+    "year": ({"rewards_year": True}, AchievementRewarded),
+    "award": ({"is_once_only": True}, AwardHeldOnce),
+    "initiative": ({"initiatives": ("sk-1", "sk-2")}, InitiativeUsed),
+}
+each_use = pytest.mark.parametrize("use", USES)
+
+
+@each_use
+def test_what_a_live_case_uses_is_refused_to_another_by_name(database, use):
+    claimed, refusal = USES[use]
+    first = in_appraisal(database, "n-1", **claimed)
+    second = in_appraisal(database, "n-2", **claimed)
+    step = passed(first)
+    assert database.register.record_nomination(step) == database.register.record_nomination(step)
+    with pytest.raises(refusal, match="n-1"):
+        let_pass(database, second)
+    assert database.records.get_nomination("n-2").stage is NominationStage.IN_APPRAISAL
+
+
+GRASSROOTS, PROVINCIAL = "grassroots_emulation_fighter", "provincial_emulation_fighter"
+FORM = "provincial_certificate_of_merit"
+
+
+@pytest.mark.parametrize(("had", "asked"), [(GRASSROOTS, PROVINCIAL), (GRASSROOTS, FORM), (FORM, PROVINCIAL)])
+def test_an_initiative_serves_several_titles_and_never_a_form_besides(database, had, asked):
+    def case(name: str, award_id: str) -> Nomination:
+        shared = () if award_id == FORM else (GRASSROOTS, PROVINCIAL)
+        claimed = {"initiatives": ("sk-1",), "shares_initiatives_with": shared}
+        return in_appraisal(database, name, award_id=award_id, **claimed)
+
+    first = let_pass(database, case("n-1", had))
+    second = passed(case("n-2", asked))
+    if FORM in (had, asked):
+        with pytest.raises(InitiativeUsed, match="n-1"):
+            database.register.record_nomination(second)
+        database.register.record_nomination(withdrawn(first))
+    database.register.record_nomination(second)
+
+
+def refused(case: Nomination) -> Step[Nomination]:
+    return done(case, Refuse(STANDING, "Chưa đủ tiêu chuẩn"), "no")
+
+
+def withdrawn(case: Nomination) -> Step[Nomination]:
+    unit = samples.officer(case.unit_id)
+    return nomination.apply_nomination_act(case, NominationAct.WITHDRAW, act("out", unit, reason="Xin rút"))
+
+
+@each_use
+@pytest.mark.parametrize("end", [refused, withdrawn])
+def test_a_case_that_ends_without_an_award_lets_go(database, use, end):
+    claimed, _ = USES[use]
+    first = let_pass(database, in_appraisal(database, "n-1", **claimed))
+    database.register.record_nomination(end(first))
+    let_pass(database, in_appraisal(database, "n-2", **claimed))
+
+
+def test_a_returned_case_keeps_what_it_uses_and_passes_again(database):
+    case = let_pass(database, in_appraisal(database, "n-1", initiatives=("sk-1",)))
+    back = move(database, case, NominationAct.RETURN, act("b", STANDING, reason="Thiếu"))
+    other = in_appraisal(database, "n-2", initiatives=("sk-1",))
+    with pytest.raises(InitiativeUsed):
+        let_pass(database, other)
+    again = move(database, back, NominationAct.RESUBMIT, act("again", samples.officer(UNIT)))
+    move(database, again, NominationAct.PASS_APPRAISAL, act("pass-2", STANDING))
+
+
+def test_an_awarded_case_is_named_with_its_decision(database):
+    case = let_pass(database, in_appraisal(database, "n-1", initiatives=("sk-1",)))
+    ready = replace(case, stage=NominationStage.IN_SIGNING)
+    database.register.record_nomination(awarded(ready))
+    other = in_appraisal(database, "n-2", year=2024, initiatives=("sk-1",))
+    with pytest.raises(InitiativeUsed, match="2051/QĐ-UBND"):
+        let_pass(database, other)
+
+
+def test_two_subjects_may_be_rewarded_for_one_deed_that_they_did_together(database):
+    deed = {"achievement_id": "lu-2023"}
+    for unit in (UNIT, "so-y-te"):
+        let_pass(database, store(database, NominationStage.IN_APPRAISAL, unit, **deed))
+
+
+def test_of_two_cases_appraised_at_once_with_one_initiative_one_passes(database):
+    cases = [
+        store(database, NominationStage.IN_APPRAISAL, unit, initiatives=(f"sk-{unit}", "sk-1", "sk-2"))
+        for unit in ("so-y-te", UNIT, "so-giao-duc")
+    ]
+    through, errors = race([partial(database.register.record_nomination, passed(case)) for case in cases])
+    assert len(through) == 1
+    assert [type(error) for error in errors] == [InitiativeUsed, InitiativeUsed]
+    stages = [database.records.get_nomination(case.id).stage for case in cases]
+    assert sorted(stages) == ["awaiting_council", "in_appraisal", "in_appraisal"]
+
+
+def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database):
+    """A pending request is no honour, and a refusal frees the facts that the case used."""
+    for unit, granted in ((UNIT, True), ("so-y-te", False)):
+        route = (Station.APPRAISAL, Station.FORWARDING)
+        forwarded = store(database, NominationStage.FORWARDED, unit, route=route)
+        answer = RecordHigherDecision(STANDING, granted, "1234/QĐ-TTg", date(2023, 9, 1), remark="-")
+        step = done(forwarded, answer, f"answer-{unit}")
+        database.register.record_nomination(step)
+    (honour,) = database.subject_records.record(UNIT).honours
+    assert (honour.decision_number, honour.decided_on) == ("1234/QĐ-TTg", date(2023, 9, 1))
+    with pytest.raises(Unknown):
+        database.subject_records.record("so-y-te")
+    assert (step.state.stage, step.state.reason) == (NominationStage.NOT_GRANTED, "-")
+    again = RecordHigherDecision(STANDING, True, "1235/QĐ-TTg", date(2023, 9, 2))
+    wrongly = database.records.get_nomination(honour.nomination_id)
+    database.register.record_nomination(done(wrongly, again, "again"))
+    (honour,) = database.subject_records.record(UNIT).honours
+    assert (honour.decision_number, honour.decided_on) == ("1235/QĐ-TTg", date(2023, 9, 2))
+    year = (date(2022, 12, 1), date(2023, 11, 30))
+    counted = database.records.count_by_report_category(NominationFilter(stages=HONOURED_STAGES, decided=year))
+    assert sum(counted.values()) == 1
+
+
+def record(database, case, *requests):
+    """Record each request on the case, and return the case after the last."""
+    for request in requests:
+        if isinstance(request, TakeBack):
+            request = replace(request, before=database.register.nomination_before(case))
+        step = done(case, request, f"act-{case.revision}")
+        database.register.record_nomination(step)
+        case = step.state
+    return case
+
+
+def record_signal(database, case, body_act):
+    step = apply_signal(case, body_act)
+    database.register.record_nomination(step)
+    return step.state
+
+
+PERSON = {"subject_id": "a", "subject_name": "Nguyễn Văn Á"}
+OWN_DECISION = RecordUnitDecision(samples.officer(UNIT), "12/QĐ-BDT", date(2023, 10, 30))
+
+
+def test_only_a_corrected_name_renames_the_record(database):
+    first, other = (store(database, NominationStage.AWARDED, id=id_, year=2020 + int(id_), **PERSON) for id_ in "12")
+    record_signal(database, first, of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"}))
+    for request in (
+        KeepDossier(STANDING, date(2020, 1, 1), "Tòa yêu cầu"),
+        DestroyDossier(samples.CLERK, "Hết hạn", date.min),
+    ):
+        other = record(database, other, request)
+        assert database.subject_records.subject("a").name == "Nguyễn Văn A"
+
+
+def test_a_name_put_right_in_a_new_proposal_reaches_the_record(database):
+    case = store(database, NominationStage.WITHDRAWN, **PERSON)
+    again = replace(case, subject_name="Nguyễn Văn A")
+    move(database, again, NominationAct.PROPOSE, act("again", samples.officer(UNIT)))
+    assert database.subject_records.subject("a").name == "Nguyễn Văn A"
+
+
+def test_an_undone_decision_leaves_no_cancelled_honour(database):
+    case = store(database, NominationStage.AWAITING_UNIT_DECISION)
+    record(database, case, OWN_DECISION, TakeBack(OWN_DECISION.actor))
+    assert database.subject_records.record(UNIT).honours == ()
+    assert list(database.records.find_broken_audit_links()) == []
+
+
+def test_an_honour_that_an_undo_restores_keeps_its_day(database):
+    case = store(database, NominationStage.AWAITING_UNIT_DECISION)
+    upheld = Complain(OWN_DECISION.actor, "Sai"), AnswerComplaint(STANDING, True, "Đúng")
+    record(database, case, OWN_DECISION, *upheld, TakeBack(STANDING))
+    (honour,) = database.subject_records.record(UNIT).honours
+    assert (honour.decided_on, honour.cancelled) == (OWN_DECISION.decided_on, False)
+
+
+def test_a_cancelled_honour_follows_the_corrected_number_of_its_grant(database):
+    step = awarded(store(database, NominationStage.IN_SIGNING, decision_id="d-1"))
+    database.register.record_nomination(step)
+    step = cancelled(step.state)
+    database.register.record_nomination(step)
+    facts = {"numbers_before": "2051/QĐ-UBND", "decided_on": "2023-11-01"}
+    body_act = of_later(NominationAct.NOTE_NUMBER, "2052/QĐ-UBND", facts)
+    record_signal(database, step.state, replace(body_act, source="decision:d-1", key="w3"))
+    (honour,) = database.subject_records.record(UNIT).honours
+    assert (honour.decision_number, honour.decided_on) == ("2052/QĐ-UBND", date(2023, 11, 1))
+    assert honour.cancelled
+    assert list(database.records.find_broken_audit_links()) == []
+
+
+def test_an_undo_does_not_bring_back_a_number_that_was_corrected_since(database):
+    letter = samples.drafted((store(database, NominationStage.AWAITING_DECISION, id="other"),))
+    corrected = {"number": "2/TTr", "numbers_before": ("1/TTr",), "dated_on": date(2023, 11, 2)}
+    database.register.record_decision(samples.altered(letter, **corrected))
+    sent = {"decision_id": letter.state.id, "decided_at": NOW}
+    upheld = Complain(OWN_DECISION.actor, "Sai"), AnswerComplaint(STANDING, True, "Đúng")
+    stale, current = (
+        record(database, store(database, NominationStage.FORWARDED, id=number, decision_number=number, **sent), *upheld)
+        for number in ("1/TTr", "2/TTr")
+    )
+    with pytest.raises(ActedOnSince):
+        record(database, stale, TakeBack(STANDING))
+    assert record(database, current, TakeBack(STANDING)).stage is NominationStage.FORWARDED

@@ -1,0 +1,166 @@
+"""Only the administrator binds and ends certificates."""
+
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+
+import pytest
+from cryptography.hazmat.primitives.serialization import Encoding
+
+from api.services.background.revocations import RevocationRefresher
+from suyton.demo import province
+from suyton.domain.decision.certificates import BoundCertificate
+from tests.api.callers import code, fresh_key, sign_in_client
+from tests.fixtures.province import actor
+from tests.support.papers.online_authority import online_authority
+from tests.support.papers.pki import VALID_FROM, Authority, Issued, government_chain
+
+
+def _pem(issued: Issued) -> str:
+    return issued.certificate.public_bytes(Encoding.PEM).decode()
+
+
+async def test_nobody_is_given_a_key_by_the_administrator_of_another_province(without_temporal, sqlite_database):
+    province.load_province_file(sqlite_database, path=Path("tests/pages/cao_bang.toml"))
+    issued = Authority.root("CA thử nghiệm").issue("Khóa của người khác")
+    keeper = await sign_in_client(without_temporal, "quan-tri")
+    for holder in ("cb-moi-viec", "seal:cao-bang"):
+        body = {"holder": holder, "certificate": _pem(issued)}
+        assert code(await keeper.act("/certificates", body)) == (404, "unknown"), holder
+        assert sqlite_database.certificates.bound_to(holder, datetime.now(UTC)) == ()
+
+
+async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(without_temporal):
+    issued = Authority.root("CA thử nghiệm").issue("Người ký mới")
+    body = {"holder": "pho-chu-tich", "certificate": _pem(issued)}
+    ending = f"/certificates/{issued.fingerprint}/end"
+    for login in ("pho-chu-tich", "so-noi-vu", "chu-tich", "ban-dan-toc"):
+        person = await sign_in_client(without_temporal, login)
+        assert code(await person.act("/certificates", body)) == (403, "not_authorised"), login
+        nobody = body | {"holder": "nobody"}
+        assert code(await person.act("/certificates", nobody)) == (403, "not_authorised"), login
+        assert await person.read_list("/certificates") == []
+    keeper = await sign_in_client(without_temporal, "quan-tri")
+    assert code(await keeper.act("/certificates", body | {"holder": "nobody"}))[0] == 404
+    unread = body | {"certificate": "-----BEGIN CERTIFICATE-----"}
+    assert code(await keeper.act("/certificates", unread)) == (422, "certificate_unreadable")
+    await keeper.do_twice("/certificates", body, 201)
+    taken = await keeper.act("/certificates", body)
+    assert code(taken) == (409, "certificate_taken")
+    assert taken.json()["facts"]["holder"] == "pho-chu-tich"
+    assert "pho-chu-tich" not in taken.json()["detail"], "people have names"
+    listed = await keeper.read_list("/certificates")
+    assert issued.fingerprint in {one["certificate"]["fingerprint"] for one in listed}
+
+    why = {"reason": "Mất thiết bị"}
+    signer = await sign_in_client(without_temporal, "pho-chu-tich")
+    assert code(await signer.act(ending, why)) == (403, "not_authorised")
+    assert code(await keeper.act(ending, {"reason": " "})) == (422, "reason_missing")
+    await keeper.do(ending, why)
+    assert code(await keeper.act(ending, why)) == (409, "wrong_stage")
+
+
+async def enter(keeper, *files):
+    for content in files:
+        answer = await keeper.client.post(
+            "/api/v1/certificates/authorities",
+            files={"file": ("ca.cer", content)},
+            headers=keeper.headers | {"Idempotency-Key": fresh_key()},
+        )
+        assert answer.status_code == 201, answer.text
+
+
+async def find_problem(keeper, issued):
+    listed = await keeper.read_list("/certificates")
+    (own,) = (one for one in listed if one["certificate"]["fingerprint"] == issued.fingerprint)
+    return own["problem"] and own["problem"]["facts"].get("cause", own["problem"]["code"])
+
+
+async def test_binding_names_what_is_missing_until_the_certificate_can_sign(admin):
+    root, authority = government_chain()
+    issued = authority.issue("Người ký mới")
+    body = {"holder": "pho-chu-tich", "certificate": _pem(issued)}
+    problem = (await admin.do("/certificates", body, 201, key="first"))["problem"]
+    assert problem["facts"]["cause"] == "issuer_unknown"
+    assert "“Co quan chung thuc so thu nghiem” issued it" in problem["detail"]
+    steps = {authority.own.der: "chain_incomplete", root.own.der: "list_missing"}
+    for file, cause in (steps | {authority.crl(): None}).items():
+        await enter(admin, file)
+        assert await find_problem(admin, issued) == cause
+
+    other = authority.issue("Người đã nghỉ")
+    for one in (issued, other):
+        authority.revoke(one, VALID_FROM)
+    await enter(admin, authority.crl())
+    refused = await admin.act("/certificates", body | {"certificate": _pem(other)})
+    assert code(refused) == (409, "certificate_revoked")
+    again = await admin.do("/certificates", body, 201, key="first")
+    assert again["problem"]["code"] == "certificate_revoked"
+
+
+async def test_a_certificate_may_be_bound_before_it_is_valid_but_not_after(admin):
+    authority, now = Authority.root("CA thử nghiệm"), datetime.now(UTC)
+    early = authority.issue("A", valid_from=now + timedelta(days=9))
+    late = authority.issue("B", valid_to=now - timedelta(days=9))
+    await admin.do("/certificates", {"holder": "chu-tich", "certificate": _pem(early)}, 201)
+    refused = await admin.act("/certificates", {"holder": "chu-tich", "certificate": _pem(late)})
+    assert code(refused) == (409, "certificate_expired")
+
+
+async def test_a_certificate_bound_without_its_file_gets_it_by_binding_again(admin, sqlite_database):
+    issued, now = Authority.root("CA thử nghiệm").issue("Người ký cũ"), datetime.now(UTC)
+    bound = BoundCertificate("chu-tich", "bac-kan", issued.described, now)
+    first = sqlite_database.certificates.bind(bound, actor("quan-tri"), "earlier", now)
+    assert await find_problem(admin, issued) == "file_missing"
+    body = {"holder": "chu-tich", "certificate": _pem(issued)}
+    taken = await admin.act("/certificates", body | {"holder": "pho-chu-tich"})
+    assert code(taken) == (409, "certificate_taken")
+    assert (await admin.do("/certificates", body, 201))["hash"] == first.hash
+    assert await find_problem(admin, issued) == "issuer_unknown"
+
+
+@pytest.fixture
+def refresher(without_temporal):
+    """The application's own background task, which this test client does not start."""
+    running = without_temporal._transport.app.state.container.background_tasks
+    return next(one for one in running if isinstance(one, RevocationRefresher))
+
+
+async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(admin, office, refresher):
+    switch, status = "/provinces/bac-kan/revocation-fetching", "/certificates/revocation-fetching"
+    assert code(await office.act(switch, {"is_fetching": True})) == (403, "not_authorised")
+    assert (await office.ask(status)).status_code == 404
+    with online_authority() as online:
+        issued = online.issue("Người ký mới")
+        await enter(admin, online.authority.own.der)
+        await admin.do("/certificates", {"holder": "chu-tich", "certificate": _pem(issued)}, 201)
+        await refresher.run_once()
+        assert await admin.read(status) == {"is_fetching": False, "sources": []}
+        assert (online.asked, await find_problem(admin, issued)) == ([], "list_missing")
+
+        receipt = await admin.do_twice(switch, {"is_fetching": True})
+        assert receipt["tag"] == "administrator:revocations:set"
+        for _ in range(2):  # the second finds nothing due
+            await refresher.run_once()
+        sources = (await admin.read(status))["sources"]
+        assert [(one["kind"], one["failure"]) for one in sources] == [("crl", None), ("ocsp", None)]
+        assert await find_problem(admin, issued) is None
+        revoked = online.issue("Người đã nghỉ")
+        online.authority.revoke(revoked, VALID_FROM)
+        body = {"holder": "chu-tich", "certificate": _pem(revoked)}
+        assert code(await office.act("/certificates", body)) == (403, "not_authorised")
+        assert len(online.asked) == 2
+        assert code(await admin.act("/certificates", body)) == (409, "certificate_revoked")
+
+        for is_fetching, expected_paths in ((True, ["/crl", "/ocsp"]), (False, [])):
+            online.asked.clear()
+            await admin.do(switch, {"is_fetching": is_fetching})
+            await refresher.run_once()
+            assert sorted(online.asked) == expected_paths
+
+
+async def test_the_background_task_remembers_revocations_while_nothing_is_fetched(admin, refresher, sqlite_database):
+    authority = Authority.root("CA thử nghiệm")
+    authority.revoke(authority.issue("Người đã nghỉ"), VALID_FROM)
+    await enter(admin, authority.own.der, authority.crl())
+    await refresher.run_once()
+    assert sqlite_database.revocations.count_seen_revocations() == 1

@@ -1,0 +1,186 @@
+"""Readiness reports what is wrong and whom it affects, with 503 only if nobody can be served."""
+
+import shutil
+import socket
+import time
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+from types import SimpleNamespace
+from unittest.mock import AsyncMock
+
+import httpx
+from sqlalchemy import event, text
+
+from api.services.background import service_health
+from suyton.adapters.features.portal.store import PortalBacklogItem
+from suyton.adapters.persistence.database import Database
+from suyton.cli.workers import check_local_workers
+from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
+from suyton.settings import Settings
+from suyton.version import VERSION
+from tests.adapters.persistence import samples
+from tests.fixtures.province import actor, settle
+from tests.fixtures.service import NO_SERVER, application, running, settings_for
+from tests.fixtures.temporal import running_dev_server
+from tests.support.in_process import visit
+from tests.support.papers.pki import Authority, write_trust
+from tests.support.waiting import until
+from workflows.connection import connect
+from workflows.worker_status import WorkerStatus
+
+NOW = datetime.now(UTC)
+SIGNER = "Chứng thư của văn phòng"
+
+
+async def readiness(settings: Settings, database: Database, address: str) -> httpx.Response:
+    """Return the readiness response of a new API process."""
+    app = application(settings, database, await connect(address, lazy=True))
+    async with visit(app) as caller:
+        return await caller.get("/health/ready", headers={"Accept-Language": "en"})
+
+
+def troubles(answer: httpx.Response) -> dict[str, str]:
+    return {one["code"]: one["said"] for one in answer.json()["troubles"]}
+
+
+async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(tmp_path, monkeypatch):
+    # Its certificates are plain ones, of no authority.
+    monkeypatch.setattr(service_health, "has_trusted_issuer_with_crl", lambda *_: True)
+    async with running_dev_server() as server:
+        address = server.client.service_client.config.target_host
+        settings = replace(settings_for(tmp_path), temporal_address=address)
+        assert not await check_local_workers(settings)
+        async with running(server.client, tmp_path) as service:
+            await until(lambda: check_local_workers(settings))  # once it has asked for its first task
+            assert [*(await check_local_workers(settings)).values()] == [None]
+            answer = await readiness(settings, service.database, address)
+            assert answer.json() == {
+                "status": "ok",
+                "register": "ok",
+                "engine": "ok",
+                "troubles": [],
+                "version": VERSION,
+            }
+    async with running_dev_server() as server:
+        address = server.client.service_client.config.target_host
+        with Database.connect(settings.database_url) as database:
+            found = troubles(await readiness(settings, database, address))
+    assert list(found) == ["worker_away"]
+    assert "everything else waits" in found["worker_away"]
+
+
+async def test_an_unresponsive_temporal_blocks_no_queries(sqlite_database, tmp_path):
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        address = f"127.0.0.1:{silent.getsockname()[1]}"
+        began = time.monotonic()
+        answer = await readiness(settings_for(tmp_path), sqlite_database, address)
+    assert (answer.status_code, answer.json()["engine"]) == (200, "away")
+    assert time.monotonic() - began < 20
+
+
+async def test_workers_that_are_given_no_work_are_no_workers(sqlite_database, tmp_path, monkeypatch):
+    async def upgraded_too_early(*_: object, **__: object) -> list[WorkerStatus]:
+        return [WorkerStatus("7@new", NOW, gets_tasks=False)]
+
+    monkeypatch.setattr(service_health, "list_worker_statuses", upgraded_too_early)
+    found = troubles(await readiness(settings_for(tmp_path), sqlite_database, NO_SERVER))
+    assert "set-current-version" in found["version_not_current"]
+
+
+async def test_each_trouble_is_named_while_queries_are_still_answered(sqlite_database, tmp_path, monkeypatch):
+    settle(sqlite_database)
+    authority = Authority.root("Cơ quan chứng thực")
+    trust = write_trust(tmp_path / "trust", authority)
+    ended = authority.crl(until=NOW - timedelta(hours=1))
+    (trust / "crls" / "0.crl").write_bytes(ended)
+    seal = authority.issue(SIGNER, valid_to=NOW + timedelta(days=9)).described
+    bound = BoundCertificate(seal_holder_id("bac-kan"), "bac-kan", seal, NOW)
+    sqlite_database.certificates.bind(bound, actor("quan-tri"), "bind", NOW)
+    untrusted = Authority.root("Nơi chưa được tin cậy").issue("Chủ tịch").described
+    theirs = BoundCertificate("chu-tich", "bac-kan", untrusted, NOW)
+    sqlite_database.certificates.bind(theirs, actor("quan-tri"), "bind another", NOW)
+    with sqlite_database.engine.begin() as connection:
+        connection.execute(text("UPDATE audit_chains SET length = 9"))
+    sqlite_database.verifications.verify("tonight")
+    monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=12 * 2**20))
+    settings = replace(settings_for(tmp_path), trust_dir=trust)
+
+    answer = await readiness(settings, sqlite_database, NO_SERVER)
+    found = troubles(answer)
+    assert (answer.status_code, answer.json()["status"]) == (200, "degraded")
+    assert (answer.json()["register"], answer.json()["engine"]) == ("ok", "away")
+    expected = {"engine_away", "disk_full", "revocations_ended", "certificates_end", "book_broken"}
+    expected |= {"authority_unknown"}
+    assert set(found) == expected
+    assert "signatures under that authority are refused" in found["revocations_ended"]
+    assert SIGNER not in answer.text
+
+    # A newer list beside the old one is enough.
+    (trust / "crls" / "new.crl").write_bytes(authority.crl())
+    again = await readiness(settings, sqlite_database, NO_SERVER)
+    assert set(troubles(again)) == expected - {"revocations_ended"}
+
+
+async def test_a_process_without_its_database_serves_nobody(tmp_path):
+    with Database.connect(f"sqlite:///{tmp_path}/blank.sqlite") as blank:
+        answer = await readiness(settings_for(tmp_path), blank, NO_SERVER)
+    assert (answer.status_code, answer.json()["register"]) == (503, "away")
+    assert "suyton migrate" in troubles(answer)["register_away"]
+
+
+async def test_dossiers_that_wait_for_the_public_service_portal_are_reported(sqlite_database, tmp_path):
+    untold = PortalBacklogItem("nomination:x", 7, "DongBoHoSoMC: error_code 99", NOW)
+    sqlite_database.untold.save_item(untold)
+    client = await connect(NO_SERVER, lazy=True)
+    filed = {"H03-5": "unknown, noun: unit"}
+    looked_at = service_health.ServiceHealth(settings_for(tmp_path), sqlite_database, client, lambda: filed)
+    named = {one.code: one.named for one in await looked_at.list_failed_checks()}["portal_waits"]
+    assert named == ("nomination:x: DongBoHoSoMC: error_code 99", "H03-5: unknown, noun: unit")
+
+
+async def test_polling_often_costs_the_database_nothing(sqlite_database, tmp_path, monkeypatch):
+    monkeypatch.setattr(service_health, "CACHE_SECONDS", 600)
+    queries: list[str] = []
+    event.listen(
+        sqlite_database.engine,
+        "before_cursor_execute",
+        lambda _connection, _cursor, statement, *_: queries.append(statement),
+    )
+    client = await connect(NO_SERVER, lazy=True)
+    looked_at = service_health.ServiceHealth(settings_for(tmp_path), sqlite_database, client)
+    first = await looked_at.list_failed_checks()
+    once = len(queries)
+    assert [await looked_at.list_failed_checks() for _ in range(50)] == [first] * 50
+    assert len(queries) == once > 0
+
+
+async def test_a_process_is_ready_on_the_schema_of_a_later_version(sqlite_database, tmp_path):
+    with sqlite_database.engine.begin() as connection:
+        connection.execute(text("UPDATE schema_revision SET version_num = '9999'"))
+    answer = await readiness(settings_for(tmp_path), sqlite_database, NO_SERVER)
+    assert (answer.status_code, answer.json()["register"]) == (200, "ok")
+
+
+async def test_an_older_worker_is_named_unless_an_upgrade_has_just_stopped_it(sqlite_database, tmp_path, monkeypatch):
+    async def find_codes(*workers):
+        monkeypatch.setattr(service_health, "list_worker_statuses", AsyncMock(return_value=workers))
+        monkeypatch.setattr(service_health, "sample_keys_in_use", AsyncMock(return_value=set()))
+        client = await connect(NO_SERVER, lazy=True)
+        health = service_health.ServiceHealth(settings_for(tmp_path), sqlite_database, client)
+        return {one.code: one.named for one in await health.list_failed_checks() if one.code.startswith("worker")}
+
+    later = datetime.now(UTC) + timedelta(hours=1)
+    stopped, running_on = WorkerStatus("1@old", NOW), WorkerStatus("1@old", later)
+    current, newer = (WorkerStatus("2@new", later, True, version, ()) for version in (VERSION, "99.0.0"))
+    assert await find_codes(stopped) == await find_codes(running_on, current) == {"worker_outdated": ("1@old",)}
+    assert await find_codes(stopped, current) == await find_codes(current, newer) == {}
+
+
+async def test_a_stale_list_column_is_no_broken_audit_log(sqlite_database, tmp_path):
+    sqlite_database.register.record_nomination(samples.proposed())
+    with sqlite_database.engine.begin() as connection:
+        connection.execute(text("UPDATE nominations SET sort_name = 'other', derived_by = ''"))
+    sqlite_database.verifications.verify("tonight")
+    found = troubles(await readiness(settings_for(tmp_path), sqlite_database, NO_SERVER))
+    assert "book_broken" not in found
+    assert "Run `suyton migrate`" in found["columns_stale"]

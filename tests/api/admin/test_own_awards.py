@@ -1,0 +1,115 @@
+"""An award that the province creates on its rules page works like one of the State's."""
+
+from datetime import datetime
+
+import httpx
+import pytest
+
+from suyton.domain.calendar import HANOI
+from tests.api.callers import code, sign_in_client
+from tests.api.decisions.test_wages import settled
+from tests.fixtures.service import running
+from tests.fixtures.temporal import running_dev_server
+from tests.pages.files import text_of
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import open_as, sign_in
+from tests.support.papers.plain_papers import SECRET
+
+RULES = "/provinces/bac-kan/rules"
+SOURCE = {"source": "Quyết định 71/2026/QĐ-UBND Điều 3", "is_checked": True}
+NAME = "=Sao <b>{x}</b> #v(9)"
+AWARD = "own_sao_b_x_b_v_9"
+TYPED = {
+    "name_vi": NAME,
+    "name_en": "Star",
+    "subjects": "individual",
+    "advised_by": "nobody",
+    "conditions": "never_held",
+    "standards": "Sống tại tỉnh từ 10 năm",
+    "prize_vnd": "20.000.000",
+    "source": SOURCE["source"],
+    "is_checked": "yes",
+}
+
+
+async def send_award_form(browser, url, typed):
+    form = (await open_as(browser, "quan-tri", url)).form("set_award")
+    return read_page((await browser.post(form.action, data=form.untouched | typed)).text)
+
+
+async def save_award(browser, url, typed):
+    review = (await send_award_form(browser, url, typed)).form("set_award")
+    assert (await browser.post(review.action, data=review.untouched)).status_code == 303
+
+
+async def test_an_award_is_created_and_changed_on_the_rules_page(without_temporal):
+    browser = without_temporal
+    refused = await send_award_form(browser, "/rules/own-award", TYPED | {"prize_multiple": "2"})
+    assert "Hãy chỉ nhập một mức" in refused.words
+    await save_award(browser, "/rules/own-award", TYPED)
+    assert "Đã có" in (await send_award_form(browser, "/rules/own-award", TYPED)).words
+    await save_award(browser, f"/rules/own-award?award_id={AWARD}", {"prize_vnd": "30000000"})
+    rules = (await open_page(browser, "/rules")).words
+    assert NAME in rules
+    assert "chỉ đối chiếu với bản trước sửa đổi" in rules
+    shown = (await open_page(browser, f"/rules/2026-10/awards/{AWARD}")).words
+    assert all(one in shown for one in (NAME, "30.000.000", "Chưa từng được tặng", TYPED["standards"]))
+    assert NAME in (await open_as(browser, "so-y-te", "/proposals")).words
+    assert (await browser.get("/rules/own-award")).status_code == 404
+
+
+async def test_the_medal_is_named_and_no_other_award_of_the_state(admin, without_temporal):
+    async def read_medal_page():
+        return (await open_as(without_temporal, "so-y-te", "/rules/2026-10")).words
+
+    naming = {"rule": "given_name", "award_id": "commemorative_medal"}
+    other = await admin.act(RULES, naming | SOURCE | {"award_id": "advanced_worker", "value": ["X"]})
+    assert code(other)[1] == "award_unknown"
+    await admin.do(RULES, naming | SOURCE | {"value": ["Kỷ niệm chương Vì Ba Bể", "Medal for Ba Bể"]})
+    assert "Vì Ba Bể" in await read_medal_page()
+    await (await sign_in_client(without_temporal, "quan-tri")).do(f"{RULES}/end", naming)
+    assert "Vì Ba Bể" not in await read_medal_page()
+
+
+@pytest.mark.timeout(600)
+async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
+    async with (
+        running_dev_server() as server,
+        running(server.client, tmp_path) as service,
+        httpx.AsyncClient(base_url=service.base_url, timeout=60) as client,
+        httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
+    ):
+        logins = ("quan-tri", "so-y-te", "so-noi-vu", "chu-tich", "van-thu")
+        keeper, unit, office, signer, clerk = [await sign_in_client(client, one) for one in logins]
+        await save_award(browser, "/rules/own-award", TYPED)
+        year = datetime.now(HANOI).year
+        proposal = {"award_id": AWARD, "subject_name": "Lê Thị Hạnh", "dossier": await unit.dossier()}
+        ids = [await unit.open_case("/nominations", proposal | {"year": one}) for one in (year, year - 1)]
+        first, second = (f"/nominations/{one}" for one in ids)
+        assert "đang có đề nghị khác" in (await office.ask(f"{second}/eligibility")).text
+        passing = {"remark": "Đủ hồ sơ"}
+        await settled(office, f"{first}/appraisal", passing)
+        assert "never_held.passed" in (await settled(office, f"{second}/appraisal", passing, 409)).text
+
+        await keeper.do(RULES, SOURCE | {"rule": "retired", "award_id": AWARD, "value": ["yes"]})
+        late = await unit.act("/nominations", proposal | {"subject_name": "Hà Văn Nam", "year": year})
+        assert code(late) == (422, "award_retired")
+
+        body = {"title": "Tặng danh hiệu", "award_id": AWARD, "signer_id": "chu-tich"}
+        draft = "/decisions/" + await office.open_case("/decisions", body | {"nomination_ids": ids[:1]})
+        await settled(signer, f"{draft}/preparation", {})
+        await settled(signer, f"{draft}/signature", {"secret": SECRET})
+        await settled(clerk, f"{draft}/issue", {"secret": SECRET})
+        table = " ".join(text_of((await office.ask(f"{draft}/drawn/money_table")).content).split())
+        assert NAME in table
+        assert "20.000.000" in table
+        assert "Mức lương cơ sở:" not in table
+
+        assert "#v(9)" in text_of((await office.ask(f"{draft}/drawn/certificate")).content).lower()
+        issued = await office.read(draft)
+        record = "/subjects/" + (await office.read(first))["subject_id"]
+        await sign_in(browser, "so-noi-vu")
+        for url in (first, draft, "/nominations", "/decisions", "/statistics", record, f"/verify/{issued['code']}"):
+            words = (await open_page(browser, url)).words
+            assert NAME in words, url
+            assert " own_" not in words, url  # no code in place of a name

@@ -1,0 +1,83 @@
+"""The administrator sets rules for their own province, and nobody else does."""
+
+from datetime import UTC, datetime
+
+import pytest
+
+from suyton.demo import province
+from suyton.demo.province_file import read_province_file
+from suyton.domain.authority import Role
+from tests.api.admin.test_merged_provinces import CAO_BANG
+from tests.api.callers import Json, code, sign_in_client
+
+HERE = "/provinces/bac-kan"
+QUORUM: Json = {
+    "rule": "council_ballot.quorum",
+    "value": ["3/4"],
+    "source": "Quyết định 12/2026/QĐ-UBND Điều 5",
+    "is_checked": True,
+}
+DAY: Json = {
+    "day": "2027-06-11",
+    "is_worked": False,
+    "occasion": "Ngày thành lập tỉnh",
+    "source": "Quyết định 40/QĐ-UBND",
+    "is_checked": False,
+}
+ACTS = {"/rules": QUORUM, "/rules/end": {"rule": QUORUM["rule"]}, "/days": DAY, "/days/end": {"day": DAY["day"]}}
+HELD = {
+    one.role: officer.account.login
+    for officer in read_province_file(province.BAC_KAN).officers
+    for one in officer.appointments
+}
+"""Of each role somebody who holds it."""
+
+
+async def test_a_rule_is_set_once_however_often_it_is_sent_and_taken_back(admin, sqlite_database):
+    plain = [one["id"] for one in await admin.read_list("/rules")]
+    await admin.do_twice(f"{HERE}/rules", QUORUM)
+    assert code(await admin.act(f"{HERE}/rules", QUORUM)) == (409, "already_so")
+    await admin.do(f"{HERE}/days", DAY)
+    own = await admin.read(f"{HERE}/rules")
+    assert [one["value"] for one in own["rules"]] == [["3/4"]]
+    assert [one["day"] for one in own["days"]] == [DAY["day"]]
+    now = (await admin.read_list("/rules"))[-1]["id"]
+    found = await admin.read_list("/rules/diff", a=plain[-1], b=now)
+    assert {one["after"]["facts"][0][1] for one in found} == {"3/4"}
+    for path in ("/rules/end", "/days/end"):
+        await admin.do(HERE + path, ACTS[path])
+    assert [one["id"] for one in await admin.read_list("/rules")] == plain
+    assert list(sqlite_database.records.find_broken_audit_links()) == []
+
+
+async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(admin):
+    below = QUORUM | {"value": ["1/2"]}
+    for language, words in (("vi", "không được thấp hơn"), ("en", "not for less")):
+        answer = await admin.act(f"{HERE}/rules", below, language=language)
+        assert code(answer) == (422, "rule_below_law")
+        assert words in answer.json()["detail"]
+        assert "Nghị định 152/2025/NĐ-CP" in answer.json()["detail"]
+        assert "2/3" in answer.json()["detail"]
+
+
+@pytest.mark.parametrize("role", sorted({*HELD} - {Role.ADMINISTRATOR}))
+async def test_no_other_role_sets_rules_and_each_may_read_them(without_temporal, sqlite_database, role):
+    someone = await sign_in_client(without_temporal, HELD[role])
+    for path, body in ACTS.items():
+        assert code(await someone.act(HERE + path, body)) == (403, "not_authorised"), path
+    assert (await someone.read(f"{HERE}/rules"))["edition"] == 0
+    assert not sqlite_database.records.list_chain_entries("province:bac-kan")
+
+
+async def test_a_neighbours_administrator_sets_rules_for_the_neighbour_alone(without_temporal, sqlite_database):
+    province.load_province_file(sqlite_database, path=CAO_BANG)
+    neighbour = await sign_in_client(without_temporal, "cb-moi-viec")
+    assert code(await neighbour.act(f"{HERE}/rules", QUORUM)) == (403, "not_authorised")
+    await neighbour.do("/provinces/cao-bang/rules", QUORUM)
+    year = datetime.now(UTC).year
+    results = [
+        (await who.read("/awards", year=year))["pack_id"]
+        for who in (neighbour, await sign_in_client(without_temporal, "ban-dan-toc"))
+    ]
+    assert results[0] != results[1]
+    assert results[0].startswith(results[1])

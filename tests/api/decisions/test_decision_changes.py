@@ -1,0 +1,121 @@
+"""Who may leave a name out, reassign a draft, or draft a correction or cancellation."""
+
+from collections.abc import Callable, Iterator
+from datetime import datetime
+from functools import partial
+from typing import Any
+
+from suyton.domain.calendar import HANOI
+from tests.api.callers import ApiClient, code, fresh_key, in_days, sign_in_client
+from tests.support.papers.plain_papers import SECRET, pdf
+
+STRANGERS = ("ban-dan-toc", "truong-khoi", "quan-tri", "uy-vien-01")
+MISPRINT = {"title": "Sửa đổi", "reason": "In sai tên"}
+
+
+async def issued(office: ApiClient) -> dict[str, Any]:
+    """A decision of the played story."""
+    items = await office.read_list("/decisions")
+    return next(one for one in items if one["stage"] == "issued" and one["kind"] == "grant")
+
+
+async def test_only_the_standing_body_drafts_a_change_and_only_of_what_was_granted(played, caller):
+    office = await sign_in_client(caller, "so-noi-vu")
+    decision = await issued(office)
+    named = decision["recipients"][0]["nomination_id"]
+    by = {"title": "Về việc cũ", "reason": "Kết luận 12", "signer_id": "chu-tich"}
+    corrects = by | {"names": {named: "Tên đúng"}}
+    cancels = by | {"nomination_ids": [named], "ground": "later_finding"}
+    here = f"/decisions/{decision['id']}"
+    for login in (*STRANGERS, "pho-chu-tich", "chu-tich"):
+        person = await sign_in_client(caller, login)
+        assert code(await person.act(f"{here}/corrections", corrects)) == (403, "not_authorised")
+        sees = (await person.ask(f"/nominations/{named}")).is_success
+        refusal = (403, "not_authorised") if sees else (404, "unknown")
+        assert code(await person.act(f"{here}/cancellations", cancels)) == refusal, login
+    same = by | {"names": {named: decision["recipients"][0]["unit_name"]}}
+    assert code(await office.act(f"{here}/corrections", same)) == (422, "name_unchanged")
+    groundless = cancels | {"ground": "dislike"}
+    assert code(await office.act(f"{here}/cancellations", groundless)) == (422, "request_invalid")
+    nobody = cancels | {"signer_id": "so-noi-vu"}
+    assert code(await office.act(f"{here}/cancellations", nobody)) == (403, "no_live_assignment")
+
+
+async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(played, caller):
+    office = await sign_in_client(caller, "so-noi-vu")
+    decision = await issued(office)
+    named = decision["recipients"][0]["nomination_id"]
+    body = MISPRINT | {"signer_id": "pho-chu-tich", "names": {named: "Tên đúng"}}
+    submitted = await office.do_twice(f"/decisions/{decision['id']}/corrections", body, 201)
+    here = f"/decisions/{submitted['chain'].removeprefix('decision:')}"
+    draft = await office.read(here)
+    assert (draft["kind"], draft["refers_to_number"]) == ("correct", decision["number"])
+    leave_out = {"nomination_id": named, "reason": "Chưa rõ"}
+    to_chairman = {"signer_id": "chu-tich", "reason": "Đi công tác"}
+    for path, act, other in (("strikes", leave_out, "so-noi-vu"), ("reassignment", to_chairman, "pho-chu-tich")):
+        for login in (*STRANGERS, other):
+            person = await sign_in_client(caller, login)
+            sees = (await person.ask(here)).is_success
+            refusal = (403, "not_authorised") if sees else (404, "unknown")
+            assert code(await person.act(f"{here}/{path}", act)) == refusal, login
+    vice = await sign_in_client(caller, "pho-chu-tich")
+    assert code(await vice.act(f"{here}/strikes", leave_out)) == (409, "last_recipient")
+    await office.do(f"{here}/reassignment", to_chairman)
+    assert code(await office.act(f"{here}/reassignment", to_chairman)) == (409, "same_signer")
+    chairman = await sign_in_client(caller, "chu-tich")
+    await chairman.do(f"{here}/sending-back", {"reason": "Không cần"})
+    assert (await office.read(f"/nominations/{named}"))["stage"] == "awarded"
+
+
+async def test_what_is_signed_or_issued_while_it_is_sent_again_does_not_stand_in_its_own_way(
+    played, caller, monkeypatch
+):
+    office = await sign_in_client(caller, "so-noi-vu")
+    decision = await issued(office)
+    names = {decision["recipients"][0]["nomination_id"]: "Tên in đúng"}
+    body = MISPRINT | {"signer_id": "chu-tich", "names": names}
+    draft = await office.open_case(f"/decisions/{decision['id']}/corrections", body)
+    records = played.database.records
+    for login, act in (("chu-tich", "signature"), ("van-thu", "issue")):
+        person, path, key = await sign_in_client(caller, login), f"/decisions/{draft}/{act}", fresh_key()
+        before = records.get_decision(draft)
+        receipt = await person.do(path, {"secret": SECRET}, key=key)
+        with monkeypatch.context() as patch:
+            # Written as soon as anything has been asked: that one answer is from before.
+            early = iter([True])
+            for name, answer in (("find_act_receipt", None), ("get_decision", before)):
+                ask = getattr(records, name)
+                patch.setattr(records, name, partial(_stale_then_current, early, answer, ask))
+            assert await person.do(path, {"secret": SECRET}, key=key) == receipt
+
+
+def _stale_then_current(early: Iterator[bool], before: object, query: Callable[..., object], *args: str) -> object:
+    return before if next(early, False) else query(*args)
+
+
+async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(played, caller):
+    office, clerk = await sign_in_client(caller, "so-noi-vu"), await sign_in_client(caller, "van-thu")
+    decision = await issued(office)
+    corrections = {decision["recipients"][0]["nomination_id"]: {"merit": "Đã cứu người"}}
+    body = MISPRINT | {"signer_id": "pho-chu-tich", "corrections": corrections}
+    draft = await office.open_case(f"/decisions/{decision['id']}/corrections", body)
+    here = f"/decisions/{draft}"
+    scan = (await clerk.upload("quet.pdf", "paper_original", pdf("scan"))).json()
+    entry = {"number": 4127, "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}
+    assert code(await office.act(f"{here}/paper-original", entry)) == (403, "not_authorised")
+    for wrong, refusal in (
+        ({"signed_on": in_days(2)[:10]}, (422, "day_ahead")),
+        ({"signed_on": "2001-01-01"}, (403, "no_live_assignment")),
+        ({"scan": None}, (422, "dossier_incomplete")),
+        ({"number": int(decision["number"].partition("/")[0])}, (409, "number_taken")),
+    ):
+        assert code(await clerk.act(f"{here}/paper-original", entry | wrong)) == refusal
+    await clerk.do_twice(f"{here}/paper-original", entry)
+    right = entry | {"number": 4128, "scan": None, "reason": "Gõ nhầm số"}
+    await clerk.do(f"{here}/paper-original/correction", right)
+    stored = played.database.records.get_decision(draft)
+    verification = (await caller.get(f"/api/v1/verify/{stored.code}")).json()
+    assert (verification["number"], verification["sha256"]) == ("4128/QĐ-UBND", scan["sha256"])
+    assert verification["is_on_paper"] is True
+    digital = await clerk.act(f"/decisions/{decision['id']}/paper-original/correction", right)
+    assert code(digital) == (409, "not_on_paper")

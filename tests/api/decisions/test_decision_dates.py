@@ -1,0 +1,79 @@
+"""A unit's or a higher level's decision is not older than what it follows, singly or in bulk."""
+
+from datetime import datetime, timedelta
+
+from suyton.domain.calendar import HANOI
+from tests.api.callers import code, sign_in_client
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import sign_in
+from tests.support.papers.plain_papers import SECRET
+from tests.support.waiting import until
+
+UNIT = "so-khoa-hoc"
+TODAY = datetime.now(HANOI).date()
+LAST_YEAR = TODAY.year - 1
+
+
+async def propose_worker(unit, name, **more):
+    proposal = {
+        "award_id": "advanced_worker",
+        "year": LAST_YEAR,
+        "subject_kind": "individual",
+        "occupation": "worker",
+        "subject_name": name,
+        "dossier": await unit.dossier(),
+    }
+    return await unit.open_case("/nominations", proposal | more)
+
+
+async def send_in_bulk(caller, login, act, case, typed):
+    """Send the form for many cases, and return the text of the page with its results."""
+    await sign_in(caller, login)
+    form = (await open_page(caller, "/many", {"act": act, "nomination_id": [case]})).form(act)
+    sent = await caller.post("/many", data={**form.fields, **typed})
+    return (await open_page(caller, sent.headers["location"])).text
+
+
+async def test_a_units_decision_may_precede_its_nomination_but_not_the_achievement(caller):
+    unit = await sign_in_client(caller, UNIT)
+    case = await propose_worker(unit, "Lê Văn An", achieved_from=f"{LAST_YEAR}-03-01")
+    path, number = f"/nominations/{case}/unit-decision", {"number": "12/QĐ-SKHCN"}
+    for day, refusal in (
+        (f"{LAST_YEAR - 20}-12-20", "day_before_award_year"),
+        (f"{LAST_YEAR - 1}-12-31", "day_before_award_year"),
+        (f"{LAST_YEAR}-02-28", "day_before_achievement"),
+    ):
+        assert code(await unit.act(path, number | {"decided_on": day})) == (422, refusal)
+    await unit.do_twice(path, number | {"decided_on": f"{LAST_YEAR}-03-01"})
+
+
+async def test_a_units_decision_for_many_has_the_same_check(caller, service):
+    case = await propose_worker(await sign_in_client(caller, UNIT), "Ma Thị Bình")
+    typed = {"number": "12/QĐ-SKHCN", "decided_on": f"{LAST_YEAR - 1}-12-20"}
+    page = await send_in_bulk(caller, UNIT, "record_unit_decision", case, typed)
+    assert f"Ngày 20/12/{LAST_YEAR - 1} ở trước năm xét khen thưởng {LAST_YEAR}" in page
+    assert service.database.records.get_nomination(case).stage == "awaiting_unit_decision"
+
+
+async def test_a_higher_levels_answer_and_its_correction_do_not_precede_the_letter(caller, service):
+    unit, office = await sign_in_client(caller, UNIT), await sign_in_client(caller, "so-noi-vu")
+    proposal = await unit.sudden_proposal(UNIT, "Cứu đê")
+    award = {"award_id": "prime_minister_certificate_of_merit"}
+    case = await unit.open_case("/nominations", proposal | award)
+    await office.do(f"/nominations/{case}/appraisal", {"remark": "Đã đối chiếu"})
+    draft = award | {"title": "Trình Thủ tướng", "nomination_ids": [case], "signer_id": "chu-tich"}
+    letter = await office.open_case("/decisions", draft)
+    for login, act in (("chu-tich", "signature"), ("van-thu", "issue")):
+        await (await sign_in_client(caller, login)).do(f"/decisions/{letter}/{act}", {"secret": SECRET})
+    await until(lambda: service.database.records.get_nomination(case).stage == "forwarded")
+
+    dated = service.database.records.get_decision(letter).dated_on
+    path = f"/nominations/{case}/higher-decision"
+    answer = {"granted": True, "number": "1234/QĐ-TTg", "decided_on": str(dated)}
+    early = answer | {"decided_on": str(dated - timedelta(days=1))}
+    assert code(await office.act(path, early)) == (422, "day_before_forwarding")
+    await office.do_twice(path, answer)
+    assert code(await office.act(path, early)) == (422, "day_before_forwarding")
+    typed = early | {"granted": "yes"}
+    page = await send_in_bulk(caller, "so-noi-vu", "record_higher_decision", case, typed)
+    assert f"ở trước ngày của tờ trình gửi cấp trên ({dated:%d/%m/%Y})" in page

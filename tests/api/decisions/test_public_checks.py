@@ -1,0 +1,47 @@
+"""Public file checks have a few slots of their own, and block no other requests."""
+
+import asyncio
+import threading
+from pathlib import Path
+
+from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
+from suyton.adapters.sandbox import MAX_CONCURRENT
+from suyton.domain.decision.signing import Examination
+from tests.api.accounts.test_sign_in import someone_at
+from tests.api.callers import API, code
+
+FILE = {"file": ("a.pdf", b"%PDF-1.7", "application/pdf")}
+
+
+async def test_of_fifty_files_at_once_few_are_examined_and_the_others_must_retry_later(without_temporal, monkeypatch):
+    over, examined = threading.Event(), threading.Semaphore(0)
+
+    def slowly(_: SandboxedExaminer, file: Path) -> Examination:
+        examined.release()
+        assert over.wait(60)
+        return Examination("", readable=False)
+
+    monkeypatch.setattr(SandboxedExaminer, "examine_signatures", slowly)
+    senders = [someone_at(f"198.51.100.{one}", without_temporal) for one in range(50)]
+    sent = [asyncio.create_task(one.post(f"{API}/verify", files=FILE)) for one in senders]
+    try:
+        for _ in range(MAX_CONCURRENT):
+            await asyncio.to_thread(examined.acquire)
+        refused = 0
+        async with asyncio.timeout(30):
+            for answered in asyncio.as_completed(sent):
+                answer = await answered
+                assert code(answer) == (503, "checker_busy")
+                assert int(answer.headers["retry-after"]) > 0
+                refused += 1
+                if refused == len(sent) - MAX_CONCURRENT:
+                    break
+        page = await without_temporal.post("/verify", files=FILE)
+        assert page.status_code == 503
+        assert int(page.headers["retry-after"]) > 0
+        assert (await without_temporal.get("/sign-in")).status_code == 200
+    finally:
+        over.set()
+    answers = [(await one).status_code for one in sent]
+    assert sorted(answers) == [200] * MAX_CONCURRENT + [503] * (50 - MAX_CONCURRENT)
+    assert (await without_temporal.post("/verify", files=FILE)).status_code == 200

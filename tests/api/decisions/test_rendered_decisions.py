@@ -1,0 +1,262 @@
+"""The papers that are rendered from an issued decision, and their content."""
+
+import io
+from dataclasses import replace
+from datetime import UTC, date, datetime
+from types import SimpleNamespace
+from typing import Any, cast
+
+import httpx
+import pypdf
+import pytest
+from pypdf.generic import DictionaryObject
+
+from api.services.papers import of_decisions, of_nominations
+from api.services.papers.of_decisions import (
+    DecisionPaper,
+    NoticePaper,
+    list_papers_for_reader,
+    list_renderable_decision_papers,
+    list_result_notices,
+)
+from api.services.papers.of_nominations import NominationPaper
+from api.services.papers.sources import PaperSources, Reader, RenderedFile
+from suyton.adapters.documents.offices import find_no_province_settings
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
+from suyton.adapters.rules import RulePacks
+from suyton.domain.authority import Role
+from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.errors import NotAuthorised, NotDrawn, Unknown
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
+from suyton.domain.units.organisation import Unit
+from tests.api.callers import MERIT, code, sign_in_client
+from tests.fixtures.service import Service
+from tests.pages.files import text_of
+from tests.pages.signing_in import open_as
+from tests.papers.earlier_states import OF_A_PERSON, ROUND, SITTING
+from tests.papers.samples import CANCEL, CORRECT, FLAG, FORWARD, GRANT, ISSUED, RULES
+from tests.support.papers.paper_sources import paper_sources
+from tests.support.people import person
+
+SEES = Visibility(everything=True)
+CLERK = Reader(person("van-thu", (Role.RECORDS_CLERK, "bac-kan")), datetime.now(UTC), SEES)
+DRAWN = {DecisionStage.IN_SIGNING, DecisionStage.SENT_BACK, DecisionStage.ISSUED}
+REPRINTED = {DecisionKind.GRANT, DecisionKind.CORRECT}
+OTHER = replace(CLERK, actor=person("kiem-toan", (Role.AUDITOR, "bac-kan")))
+PACKS = RulePacks.load(overlay="bac-kan")
+CODED = replace(ISSUED, stage=DecisionStage.ISSUED, code="7K3M9QXT2ABC", dated_on=date(2024, 1, 8))
+AWARDED = replace(
+    OF_A_PERSON,
+    id="n-2",
+    stage=NominationStage.AWARDED,
+    decision_id=CODED.id,
+    pack_id=RULES.pack_id,
+    pack_sha256=RULES.pack_sha256,
+)
+
+
+def sources_of(decision: Decision = CODED, nomination: Nomination = AWARDED, **more: Any) -> PaperSources:
+    """Build paper sources over a fake repository that holds only these cases."""
+    records = SimpleNamespace(
+        get_decision=lambda *_: decision,
+        list_decision_changes=lambda _: (),
+        get_nomination=lambda _: nomination,
+        get_sitting=lambda _: SITTING,
+        get_round=lambda _: ROUND,
+        get_province=lambda province_id, _: SimpleNamespace(id=province_id),
+        **more,
+    )
+    repository = SimpleNamespace(recipients_on=lambda decision, _: decision.recipients)
+    centres = SimpleNamespace(find_province_and_settings=find_no_province_settings)
+    database = SimpleNamespace(
+        records=records, subject_records=None, accounts=None, register=repository, centres=centres
+    )
+    return paper_sources(cast(Database, database), PACKS)
+
+
+def pdf_text(answer: RenderedFile) -> str:
+    return text_of(answer.content)
+
+
+def alt_texts(answer: RenderedFile) -> str:
+    """Return the alternative texts of the pictures, including the QR code."""
+    reader = pypdf.PdfReader(io.BytesIO(answer.content))
+    size = int(str(reader.trailer["/Size"]))
+    objects = (reader.get_object(number) for number in range(1, size))
+    return " ".join(str(one.get("/Alt", "")) for one in objects if isinstance(one, DictionaryObject))
+
+
+@pytest.mark.parametrize(
+    ("decision", "papers"),
+    [
+        (CODED, {"certificate", "certificate_overprint", "money_table"}),
+        (replace(CODED, total_vnd=0), {"certificate", "certificate_overprint"}),
+        (replace(FLAG, stage=DecisionStage.ISSUED, total_vnd=0), {"flag_order_sheet"}),
+        (replace(CODED, stage=DecisionStage.IN_SIGNING), {"draft", "printed_draft"}),
+        (replace(CODED, stage=DecisionStage.SENT_BACK), {"draft"}),
+        *((replace(CODED, stage=stage), set()) for stage in DecisionStage if stage not in DRAWN),
+        *((replace(CODED, kind=kind), set()) for kind in DecisionKind if kind not in REPRINTED),
+        (replace(CODED, kind=DecisionKind.CORRECT), {"certificate", "certificate_overprint"}),
+    ],
+)
+def test_only_an_issued_grant_has_papers_by_what_it_grants(decision, papers):
+    assert {one.value for one in list_renderable_decision_papers(sources_of(), decision)} == papers
+
+
+@pytest.mark.parametrize("kind", [DecisionPaper.CERTIFICATE, DecisionPaper.MONEY_TABLE])
+def test_a_paper_bears_the_number_and_the_day_of_the_decision(kind):
+    text = pdf_text(of_decisions.render_decision_pdf(sources_of(), CODED.id, kind, CLERK))
+    assert CODED.number in text
+    assert "ngày 08 tháng 01 năm 2024" in text
+    assert "Bà Nguyễn Thị Phượng Huyền" in text
+
+
+def test_a_certificate_says_where_it_can_be_verified():
+    kind = DecisionPaper.CERTIFICATE
+    coded = of_decisions.render_decision_pdf(sources_of(), "d", kind, CLERK)
+    assert "https://thidua.example.vn/verify/7K3M9QXT2ABC" in alt_texts(coded)
+    uncoded = sources_of(replace(CODED, code=""))
+    assert "verify" not in alt_texts(of_decisions.render_decision_pdf(uncoded, "d", kind, CLERK))
+
+
+def test_a_draft_is_hidden_outside_the_central_bodies():
+    sources = sources_of(replace(CODED, stage=DecisionStage.IN_SIGNING))
+    with pytest.raises(Unknown):
+        of_decisions.render_decision_pdf(
+            sources, "d", DecisionPaper.CERTIFICATE, replace(CLERK, visibility=Visibility(False))
+        )
+
+
+def test_only_who_prints_them_is_offered_certificates_and_gets_them():
+    assert set(list_papers_for_reader(sources_of(), CODED, CLERK)) == set(
+        list_renderable_decision_papers(sources_of(), CODED)
+    )
+    assert list_papers_for_reader(sources_of(), CODED, OTHER) == (DecisionPaper.MONEY_TABLE,)
+    for kind in (DecisionPaper.CERTIFICATE, DecisionPaper.CERTIFICATE_OVERPRINT):
+        with pytest.raises(NotAuthorised):
+            of_decisions.render_decision_pdf(sources_of(), CODED.id, kind, OTHER)
+    table = of_decisions.render_decision_pdf(sources_of(), CODED.id, DecisionPaper.MONEY_TABLE, OTHER)
+    assert CODED.number in pdf_text(table)
+
+
+def issued_merit(played: Service) -> Decision:
+    """The story's decision on certificates; other tests may have drafted corrections of it."""
+    decisions = played.database.records.list_decisions().items
+    merits = [one for one in decisions if one.award_id == MERIT]
+    return next(
+        one for one in merits if DecisionPaper.CERTIFICATE in list_renderable_decision_papers(sources_of(), one)
+    )
+
+
+@pytest.mark.parametrize("kind", ["certificate", "certificate_overprint"])
+async def test_only_who_prints_them_gets_certificates_over_http(played, caller, kind):
+    merit = issued_merit(played)
+    path = f"/decisions/{merit.id}/drawn/{kind}"
+    for login in ("so-noi-vu", "van-thu", merit.signer_id):
+        answer = await (await sign_in_client(caller, login)).ask(path)
+        assert (answer.status_code, answer.content[:5]) == (200, b"%PDF-"), login
+    for login in ("ban-dan-toc", "pho-khoi", "thu-ky", "uy-vien-01", "kiem-toan"):
+        answer = await (await sign_in_client(caller, login)).ask(path)
+        assert code(answer) == (403, "not_authorised"), login
+
+
+async def test_a_certificate_says_for_what_its_recipient_is_honoured(played, caller):
+    merit = issued_merit(played)
+    answer = await (await sign_in_client(caller, "van-thu")).ask(f"/decisions/{merit.id}/drawn/certificate")
+    pages = pypdf.PdfReader(io.BytesIO(answer.content)).pages
+    # Another test corrects the merit of the first.
+    *_, (page, last) = zip(pages, merit.standing, strict=True)
+    assert last.merit
+    assert last.merit in " ".join(page.extract_text().split())
+
+
+async def test_a_page_leads_to_certificates_only_for_who_prints_them(played):
+    merit = issued_merit(played)
+    page = f"/decisions/{merit.id}"
+    for login, offered in (("van-thu", True), ("kiem-toan", False)):
+        async with httpx.AsyncClient(base_url=played.base_url) as visitor:
+            links = (await open_as(visitor, login, page)).links
+        assert (f"{page}/papers/drawn/certificate" in links) is offered
+
+
+@pytest.mark.parametrize("stage", NominationStage)
+def test_a_notice_states_how_the_nomination_ended(stage):
+    found = list_result_notices(EVERYTHING, replace(AWARDED, stage=stage))
+    if stage is NominationStage.AWARDED:
+        assert found == (NoticePaper.NOTICE_OF_AWARD,)
+    elif stage in {"refused", "not_recommended", "not_acclaimed", "not_granted"}:
+        assert found == (NoticePaper.NOTICE_OF_NON_AWARD,)
+        assert stage in CLOSED_STAGES
+    else:
+        assert found == ()
+
+
+def test_a_notice_of_award_names_decision_and_recipient():
+    answer = of_decisions.render_result_notice(sources_of(), "n-2", NoticePaper.NOTICE_OF_AWARD, SEES)
+    text = pdf_text(answer)
+    assert CODED.number in text
+    assert "bà Nguyễn Thị Phượng Huyền" in text
+
+
+def test_no_notice_of_award_for_a_name_that_was_struck():
+    sources = sources_of(nomination=replace(AWARDED, id="n-3"))
+    with pytest.raises(NotDrawn):
+        of_decisions.render_result_notice(sources, "n-3", NoticePaper.NOTICE_OF_AWARD, SEES)
+
+
+@pytest.mark.parametrize(
+    ("stage", "count"),
+    [(NominationStage.NOT_RECOMMENDED, "2/5"), (NominationStage.NOT_ACCLAIMED, "1/4"), (NominationStage.REFUSED, "")],
+)
+def test_a_notice_of_non_award_shows_the_count_that_ended_the_case(stage, count):
+    case = replace(AWARDED, stage=stage, sitting_id="s-1", round_id="2023.vhxh")
+    sources = sources_of(nomination=case)
+    text = pdf_text(of_decisions.render_result_notice(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
+    assert (count in text) if count else ("Số phiếu đồng ý" not in text)
+
+
+def test_a_notice_gives_the_share_by_the_rules_of_its_round():
+    """By these a unit's own line is counted without it."""
+    rules = RulePacks.load(overlay="son-ha").select_rulebook_for_year(2024)
+    lines = (replace(one, award_id=MERIT, recused=1) for one in ROUND.tally.lines)
+    round_ = replace(ROUND, tally=replace(ROUND.tally, lines=tuple(lines)))
+    case = replace(AWARDED, stage=NominationStage.NOT_ACCLAIMED, round_id=round_.id)
+    sources = replace(sources_of(nomination=case), rulebooks=SimpleNamespace(of=lambda _: rules))
+    sources.records.get_round = lambda _: round_
+    text = pdf_text(of_decisions.render_result_notice(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
+    assert "1/3 (33,33%)" in text
+
+
+def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed():
+    renamed = Unit("so-y-te", "Sở Y tế và Dân số", "Sở YT&DS")
+    sources = sources_of(get_unit=lambda _: renamed)
+    kind = NominationPaper.SUBMISSION_LETTER
+    text = pdf_text(of_nominations.render_nomination_pdf(sources, "n-2", kind, CLERK))
+    assert "SỞ Y TẾ" in text
+    assert "TTr-SYT" in text
+    assert "Dân số" not in text
+
+
+@pytest.mark.parametrize("draft", [GRANT, FORWARD, CORRECT, CANCEL], ids=lambda one: one.kind)
+def test_a_draft_is_read_as_a_paper_before_it_is_signed(draft):
+    sources = sources_of(draft)
+    assert list_papers_for_reader(sources, draft, OTHER) == (DecisionPaper.DRAFT, DecisionPaper.PRINTED_DRAFT)
+    rendered = of_decisions.render_decision_pdf(sources, draft.id, DecisionPaper.DRAFT, OTHER)
+    assert draft.standing[0].unit_name in pdf_text(rendered)
+    assert "Signature" in (pypdf.PdfReader(io.BytesIO(rendered.content)).get_fields() or {})
+    printed = of_decisions.render_decision_pdf(sources, draft.id, DecisionPaper.PRINTED_DRAFT, OTHER)
+    number = pypdf.PdfReader(io.BytesIO(printed.content)).get_fields()["Number"]["/V"]
+    assert number.strip() == f"/{draft.symbol}"  # with room before it, to be written in
+    outside = replace(OTHER, visibility=Visibility(False))
+    with pytest.raises(Unknown):
+        of_decisions.render_decision_pdf(sources, draft.id, DecisionPaper.DRAFT, outside)
+
+
+def test_there_is_no_draft_to_read_once_it_is_signed():
+    signed = replace(CODED, stage=DecisionStage.SIGNED)
+    assert list_papers_for_reader(sources_of(signed), signed, CLERK) == ()
+    with pytest.raises(NotDrawn):
+        of_decisions.render_decision_pdf(sources_of(signed), signed.id, DecisionPaper.DRAFT, CLERK)

@@ -1,0 +1,137 @@
+"""Many drafts signed on one confirmation, then issued on one: each for itself, by the right person."""
+
+import asyncio
+from collections.abc import AsyncIterator
+
+import httpx
+import pytest
+
+from tests.api.callers import ApiClient, Json, code, fresh_key, sign_in_client
+from tests.fixtures.service import Service
+from tests.support.papers.plain_papers import SECRET
+
+
+async def drafted(caller: httpx.AsyncClient, *signers: str) -> list[str]:
+    """Submit one draft to each of these signers.
+
+    Each corrects a different award of the story, because a correction outdates a signed one for the same name.
+    """
+    office = await sign_in_client(caller, "so-noi-vu")
+    items = await office.read_list("/decisions")
+    granted = [one for one in items if one["stage"] == "issued" and one["kind"] == "grant"]
+    awards = [
+        (one["id"], recipient["nomination_id"])
+        for one in reversed(granted)
+        for recipient in one["recipients"]
+        if recipient["nomination_id"].startswith("2023.") and not recipient["struck"]
+    ]
+    ids = []
+    for number, signer in enumerate(signers):
+        decision_id, named = awards[number]
+        body = {
+            "title": f"Sửa đổi {number}",
+            "reason": "In sai tên",
+            "signer_id": signer,
+            "names": {named: f"Tên đúng {fresh_key()}"},
+        }
+        ids.append(await office.open_case(f"/decisions/{decision_id}/corrections", body))
+    return ids
+
+
+@pytest.fixture(autouse=True)
+async def desks_left_empty(caller: httpx.AsyncClient, played: Service) -> AsyncIterator[None]:
+    """What a test leaves on them goes back: other tests look for their own drafts there."""
+    yield
+    chairman = await sign_in_client(caller, "chu-tich")
+    for login in ("chu-tich", "pho-chu-tich", "van-thu"):
+        person = await sign_in_client(caller, login)
+        for task in await person.read_list("/tasks"):
+            if task["act"] in ("sign", "issue"):
+                here = f"/decisions/{task['subject'].removeprefix('decision:')}/sending-back"
+                await chairman.do(here, {"reason": "Thử xong"})
+
+
+def batch_of(ids: list[str], act: str = "sign", secret: str = SECRET, **more: bool) -> Json:
+    return {"act": act, "decision_ids": ids, "secret": secret, **more}
+
+
+async def ended(person: ApiClient, batch: Json) -> Json:
+    """The batch once it is over."""
+    for _ in range(600):
+        if batch["standing"] not in ("running", "stopping"):
+            break
+        await asyncio.sleep(0.05)
+        batch = await person.read(f"/signing-batches/{batch['id']}")
+    return batch
+
+
+async def run(person: ApiClient, body: Json) -> Json:
+    return await ended(person, await person.do("/signing-batches", body, 202))
+
+
+def results(batch: Json) -> list[tuple[str, str]]:
+    return [(one["standing"], one["error"]) for one in batch["items"]]
+
+
+async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(played, caller):
+    chairman, clerk = await sign_in_client(caller, "chu-tich"), await sign_in_client(caller, "van-thu")
+    first, other, last = await drafted(caller, "chu-tich", "pho-chu-tich", "chu-tich")
+    batch = await run(chairman, batch_of([first, other, "d-none", last]))
+    assert batch["standing"] == "finished"
+    assert results(batch) == [("done", ""), ("failed", "not_the_signer"), ("failed", "unknown"), ("done", "")]
+    assert (await chairman.read(f"/decisions/{other}"))["stage"] == "in_signing"
+    batch = await run(clerk, batch_of([last, other, first], "issue", publish=True))
+    assert results(batch) == [("done", ""), ("failed", "wrong_stage"), ("done", "")]
+    stored = [await clerk.read(f"/decisions/{one}") for one in (last, first)]
+    numbers = [int(one["number"].partition("/")[0]) for one in stored]
+    assert numbers[1] == numbers[0] + 1
+    assert all(one["published_at"] for one in stored)
+
+
+async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_else(played, caller):
+    chairman, key = await sign_in_client(caller, "chu-tich"), fresh_key()
+    (draft,) = await drafted(caller, "chu-tich")
+    answers = [await chairman.act("/signing-batches", batch_of([draft]), key=key) for _ in range(2)]
+    assert len({answer.json()["id"] for answer in answers}) == 1
+    assert results(await ended(chairman, answers[1].json())) == [("done", "")]
+    other = await chairman.act("/signing-batches", batch_of([draft], "issue"), key=key)
+    assert code(other) == (409, "idempotency_key_reused")
+
+
+async def test_a_batch_is_seen_and_stopped_by_whoever_began_it_alone(played, caller):
+    chairman = await sign_in_client(caller, "chu-tich")
+    begun = (await chairman.act("/signing-batches", batch_of(["d-none"]))).json()
+    for login in ("pho-chu-tich", "van-thu", "kiem-toan", "ban-dan-toc"):
+        other_user = await sign_in_client(caller, login)
+        where = f"/signing-batches/{begun['id']}"
+        assert code(await other_user.ask(where)) == (404, "unknown"), login
+        assert code(await other_user.act(f"{where}/stop", {})) == (404, "unknown"), login
+    own = await chairman.act(f"/signing-batches/{begun['id']}/stop", {})
+    assert own.status_code == 202
+    await ended(chairman, own.json())
+
+
+@pytest.mark.parametrize("act", ["sign", "issue"])
+async def test_a_batch_gives_nobody_an_authority_they_lack(played, caller, act):
+    (draft,) = await drafted(caller, "chu-tich")
+    for login in ("ban-dan-toc", "truong-khoi", "so-noi-vu", "kiem-toan", "uy-vien-01"):
+        batch = await run(await sign_in_client(caller, login), batch_of([draft], act))
+        assert results(batch)[0][0] == "failed", login
+        assert results(batch)[0][1] in ("not_authorised", "wrong_stage", "unknown"), login
+    chairman = await sign_in_client(caller, "chu-tich")
+    assert (await chairman.read(f"/decisions/{draft}"))["stage"] == "in_signing"
+
+
+async def test_a_wrong_secret_signs_nothing_and_is_not_tried_again(played, caller):
+    chairman = await sign_in_client(caller, "chu-tich")
+    drafts = await drafted(caller, "chu-tich", "chu-tich")
+    batch = await run(chairman, batch_of(drafts, secret="0000"))
+    assert batch["standing"] == "stopped"
+    assert results(batch) == [("failed", "wrong_secret"), ("waiting", "")]
+    assert (await chairman.read(f"/decisions/{drafts[0]}"))["stage"] == "in_signing"
+
+
+async def test_what_is_sent_is_looked_at_before_a_batch_begins(played, caller):
+    chairman = await sign_in_client(caller, "chu-tich")
+    for wrong in (batch_of([]), batch_of(["d-1"], "strike"), {"act": "sign"}):
+        assert code(await chairman.act("/signing-batches", wrong)) == (422, "request_invalid")

@@ -1,0 +1,282 @@
+"""A province signs digitally, on paper or both; acts, tasks and pages follow its choice."""
+
+import asyncio
+import re
+from dataclasses import replace
+from datetime import UTC, date, datetime
+
+import httpx
+import pytest
+
+from suyton.adapters.documents.configured import build_document_store
+from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
+from suyton.adapters.features.email.sender import SmtpMailer
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.certificates import seal_holder_id
+from suyton.domain.email_preferences import EmailPreferences
+from tests.api.callers import MERIT, code, fresh_key, sign_in_client
+from tests.fixtures.province import settle
+from tests.fixtures.service import running, settings_for
+from tests.fixtures.temporal import running_dev_server
+from tests.pages.page_reading import read_page, send
+from tests.pages.signing_in import open_as
+from tests.support.papers.plain_papers import SECRET, bound_to, pdf
+from tests.support.people import ADMINISTRATOR, LONG_AGO
+
+pytestmark = pytest.mark.timeout(300)
+
+MODE = "/provinces/bac-kan/signing"
+CERTIFIED, UNCERTIFIED, CLERK = "pho-chu-tich", "chu-tich", "van-thu"
+
+
+def without_the_chairmans_certificate(database):
+    settle(database)
+    for holder in (CERTIFIED, seal_holder_id("bac-kan")):
+        database.certificates.bind(bound_to(holder), ADMINISTRATOR, holder, LONG_AGO)
+
+
+@pytest.fixture(scope="module")
+async def site(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("signing-mode")
+    async with (
+        running_dev_server() as server,
+        running(server.client, folder, fill=without_the_chairmans_certificate) as service,
+    ):
+        yield service
+
+
+class Province:
+    """Acts by the API and opens pages, as any of the province's people."""
+
+    def __init__(self, api, browser):
+        self.api, self.browser, self.drafts = api, browser, []
+
+    async def act(self, login, path, body):
+        return await (await sign_in_client(self.api, login)).act(path, body)
+
+    async def do(self, login, path, body):
+        for _ in range(100):  # a nomination reaches its next stage a moment after the receipt
+            answer = await self.act(login, path, body)
+            if answer.is_success or code(answer)[1] not in {"wrong_stage", "nomination_not_ready"}:
+                break
+            await asyncio.sleep(0.1)
+        assert answer.is_success, answer.text
+        return answer.json()["chain"].partition(":")[2]
+
+    async def choose(self, mode):
+        await self.do("quan-tri", MODE, {"signing_mode": mode})
+
+    async def draft(self, signer):
+        unit = await sign_in_client(self.api, "so-y-te")
+        proposal = await unit.sudden_proposal("so-y-te", f"Cứu nạn {fresh_key()}")
+        case = await unit.open_case("/nominations", proposal)
+        await self.do("so-noi-vu", f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
+        body = {"title": "Tặng Bằng khen", "award_id": MERIT, "nomination_ids": [case]}
+        id_ = await self.do("so-noi-vu", "/decisions", body | {"signer_id": signer})
+        self.drafts.append(f"/decisions/{id_}")
+        return self.drafts[-1]
+
+    async def sheet(self):
+        clerk = await sign_in_client(self.api, CLERK)
+        scan = (await clerk.upload("scan.pdf", "paper_original", pdf(fresh_key()))).json()
+        today = datetime.now(HANOI).date().isoformat()
+        return {"number": int(fresh_key()[-5:]) + 1000, "signed_on": today, "scan": scan}
+
+    async def listed(self, login, path, draft):
+        every = await (await sign_in_client(self.api, login)).read_list(path)
+        return [one for one in every if one["subject"] == f"decision:{draft.rpartition('/')[2]}"]
+
+    async def tasks(self, login, draft):
+        return [one["act"] for one in await self.listed(login, "/tasks", draft)]
+
+    async def page(self, login, path):
+        return await open_as(self.browser, login, path)
+
+    async def asks_for_a_pin(self, login, *paths):
+        await self.page(login, "/tasks")
+        answers = [await self.browser.get(one, follow_redirects=True) for one in paths]
+        assert {one.status_code for one in answers} == {200}
+        return any('type="password"' in one.text or "PIN" in one.text for one in answers)
+
+
+@pytest.fixture
+async def province(site):
+    async with (
+        httpx.AsyncClient(base_url=site.base_url, timeout=60) as api,
+        httpx.AsyncClient(base_url=site.base_url, timeout=60) as browser,
+    ):
+        province = Province(api, browser)
+        yield province
+        for draft in province.drafts:  # an issued one refuses, and has no task left either
+            await province.act("chu-tich", f"{draft}/sending-back", {"reason": "Thử xong"})
+
+
+@pytest.fixture
+def no_keys(site):
+    container = site.app.state.container
+    site.app.state.container = replace(container, has_key=lambda _: False)
+    yield
+    site.app.state.container = container
+
+
+def acts_on(page):
+    return {one.value("act") for one in page.forms if "act" in one.fields}
+
+
+async def test_the_set_up_list_asks_for_the_mode_and_on_paper_for_no_certificates(without_temporal):
+    home = await open_as(without_temporal, "quan-tri", "/tasks")
+    assert "Hãy chọn ký số, ký trên giấy hay cả hai" in home.text
+    certificates = "Chữ ký số của người ký và của cơ quan", "Nơi cấp chứng thư"
+    assert all(one in home.text for one in certificates)
+    form = (await open_as(without_temporal, "quan-tri", MODE)).form("choose_signing_mode")
+    assert (await send(without_temporal, form, {"signing_mode": "paper"})).status_code == 303
+    home = await open_as(without_temporal, "quan-tri", "/tasks")
+    assert "Hãy chọn ký số" not in home.text
+    assert not any(one in home.text for one in certificates)
+    history = await open_as(without_temporal, "quan-tri", "/provinces/bac-kan")
+    assert "Chọn cách ký quyết định" in history.text
+
+
+async def test_only_the_administrator_chooses_and_until_then_both_ways_work(without_temporal, admin, unit):
+    clerk = await sign_in_client(without_temporal, CLERK)
+    view = await clerk.read(MODE)
+    assert (view["signing_mode"], view["chosen_at"]) == ("both", None)
+    assert code(await clerk.act(MODE, {"signing_mode": "paper"})) == (403, "not_authorised")
+    assert (await admin.act(MODE, {"signing_mode": "fax"})).status_code == 422
+    assert (await unit.ask(MODE)).status_code == 404
+    receipt = await admin.do_twice(MODE, {"signing_mode": "digital"})
+    assert receipt["tag"] == "administrator:signing_mode:chosen"
+    chosen = await clerk.read(MODE)
+    assert chosen["signing_mode"] == "digital"
+    await admin.do(MODE, {"signing_mode": "digital"})
+    assert await clerk.read(MODE) == chosen, "choosing it again reopens paper for no draft"
+
+
+async def test_on_paper_the_clerk_prints_and_nobody_signs_digitally(province):
+    await province.choose("paper")
+    draft = await province.draft(CERTIFIED)
+    assert await province.tasks(CERTIFIED, draft) == ["sign_on_paper"]
+    (task,) = await province.listed(CLERK, "/tasks", draft)
+    assert task["act"] == "issue_on_paper"
+    assert task["until"]
+    (notice,) = await province.listed(CLERK, "/notices", draft)
+    assert notice["code"] == "decision_to_print"
+
+    signed = await (await sign_in_client(province.api, CERTIFIED)).hand_in("signed_paper")
+    for path, body in (("signature", {"secret": SECRET}), ("signature", {"document": signed}), ("preparation", {})):
+        refused = await province.act(CERTIFIED, f"{draft}/{path}", body)
+        assert code(refused) == (409, "signs_on_paper")
+    assert code(await province.act("so-y-te", f"{draft}/preparation", {}))[1] != "signs_on_paper"
+
+    printed = f"{draft}/papers/drawn/printed_draft"
+    for login, offered in ((CERTIFIED, {"send_back"}), (CLERK, {"issue_on_paper"})):
+        page = await province.page(login, draft)
+        assert acts_on(page) & {"sign", "prepare", "send_back", "issue_on_paper"} == offered
+        assert "ký trên giấy" in page.text
+        assert f'class="button main" href="{printed}"' in (await province.browser.get(draft)).text
+        assert printed in (await province.page(login, "/tasks")).links
+        assert not await province.asks_for_a_pin(login, "/tasks", draft, "/signing", "/signing/all")
+
+    await province.do(CLERK, f"{draft}/paper-original", await province.sheet())
+    assert await province.tasks(CLERK, draft) == await province.tasks(CERTIFIED, draft) == []
+    issued = (await province.browser.get(draft)).text
+    assert issued.index("drawn/money_table") < issued.index("Các bản khác")
+
+
+async def test_the_clerks_e_mail_names_the_draft_to_print_and_its_limit(province, site):
+    await province.choose("paper")
+    site.database.letters.save_preferences(EmailPreferences(CLERK, "van-thu@example.vn", "vi", datetime.now(UTC)))
+    await province.draft(CERTIFIED)
+    SmtpMailer(site.database).deliver(date(2024, 3, 5))  # a working day
+    (message,) = site.database.letters.list_sent_emails(CLERK)
+    assert re.search(r"In dự thảo, ghi văn bản đã ký: Tặng Bằng khen, hạn .*\d", message.text)
+    assert "ký tay, rồi ghi văn bản đã ký" in message.text
+
+
+async def test_a_digital_province_takes_no_sheet_of_a_new_draft(province):
+    await province.choose("digital")
+    draft = await province.draft(UNCERTIFIED)
+    assert await province.tasks(CLERK, draft) == []
+    refused = await province.act(CLERK, f"{draft}/paper-original", await province.sheet())
+    assert code(refused) == (409, "signs_digitally")
+    await province.page(CLERK, "/tasks")
+    assert (await province.browser.get(f"{draft}/papers/drawn/printed_draft")).status_code == 409
+    page = await province.page(CLERK, draft)
+    assert "issue_on_paper" not in acts_on(page)
+    assert "chưa ký số được" in page.text
+    links = [*page.links, *(await province.page(CLERK, "/tasks")).links]
+    assert not [one for one in links if "printed_draft" in one or "#issue_on_paper" in one]
+
+
+async def test_drafts_under_way_go_on_after_a_change(province):
+    await province.choose("both")
+    signed, printed = await province.draft(CERTIFIED), await province.draft(CERTIFIED)
+    await province.do(CERTIFIED, f"{signed}/signature", {"secret": SECRET})
+    assert await province.tasks(CLERK, printed) == []
+
+    await province.choose("paper")
+    assert await province.tasks(CLERK, printed) == ["issue_on_paper"]
+    assert await province.tasks(CLERK, signed) == ["issue"]
+    assert "issue" in acts_on(await province.page(CLERK, signed))
+    await province.do(CLERK, f"{signed}/issue", {"secret": SECRET})
+
+    await province.choose("digital")
+    assert await province.tasks(CERTIFIED, printed) == ["sign"]
+    assert await province.tasks(CLERK, printed) == []
+    assert f"{printed}#issue_on_paper" in (await province.page(CLERK, "/tasks")).links
+    assert "issue_on_paper" in acts_on(await province.page(CLERK, printed))
+    await province.do(CLERK, f"{printed}/paper-original", await province.sheet())
+
+
+@pytest.mark.usefixtures("no_keys")
+async def test_with_both_a_signer_without_a_certificate_is_led_to_paper(province, site):
+    await province.choose("both")
+    draft = await province.draft(UNCERTIFIED)
+    assert await province.tasks(CLERK, draft) == ["issue_on_paper"]
+    site.database.laid_drafts.refresh_draft_tasks(datetime.now(UTC))
+    assert len(await province.listed(CLERK, "/notices", draft)) == 1
+    for path in ("/tasks", draft, "/signing"):
+        page = await province.page(UNCERTIFIED, path)
+        assert f"{draft}/papers/drawn/printed_draft" in page.links
+        assert "trên giấy" in page.text
+    assert not await province.asks_for_a_pin(UNCERTIFIED, draft, "/signing", "/signing/all")
+    other = {"signer_id": CERTIFIED, "reason": "Đi vắng"}
+    await province.do("so-noi-vu", f"{draft}/reassignment", other)
+    assert await province.tasks(CLERK, draft) == []
+
+
+@pytest.mark.usefixtures("no_keys")
+@pytest.mark.parametrize("mode", ["digital", "both"])
+async def test_without_a_key_in_the_service_nobody_is_asked_for_a_pin(province, mode):
+    await province.choose(mode)
+    draft = await province.draft(CERTIFIED)
+    pages = draft, "/signing", "/signing/test"
+    assert f"{draft}#prepare" in (await province.page(CERTIFIED, "/signing")).links
+    await province.do(CERTIFIED, f"{draft}/preparation", {})
+    assert f"{draft}#sign" in (await province.page(CERTIFIED, "/signing")).links
+    assert not await province.asks_for_a_pin(CERTIFIED, *pages, "/signing/all")
+    empty = await send(province.browser, (await province.page(CERTIFIED, draft)).form("sign"), {})
+    assert empty.status_code == 422
+    assert "PIN" not in read_page(empty.text).text
+
+    await province.do(CERTIFIED, f"{draft}/signature", {"secret": SECRET})
+    assert f"{draft}#number" in (await province.page(CLERK, "/signing")).links
+    assert not await province.asks_for_a_pin(CLERK, *pages, "/signing/all?act=issue")
+    await province.do(CLERK, f"{draft}/number", {})
+    assert "issue" in acts_on(await province.page(CLERK, draft))
+    assert not await province.asks_for_a_pin(CLERK, *pages)
+    await province.do(CLERK, f"{draft}/issue", {"secret": SECRET})
+
+
+async def test_whoever_has_a_key_in_the_service_is_asked_for_its_pin(province):
+    await province.choose("digital")
+    draft = await province.draft(CERTIFIED)
+    for path in (draft, "/signing", "/signing/all", "/signing/test"):
+        assert await province.asks_for_a_pin(CERTIFIED, path)
+
+
+def test_the_service_has_the_keys_that_are_in_its_folder(tmp_path):
+    (tmp_path / "seal_bac-kan.p12").touch()
+    settings = settings_for(tmp_path, signing_keys_dir=tmp_path)
+    has_key = build_decision_pdf_adapters(settings, build_document_store(settings)).has_key
+    assert (has_key(seal_holder_id("bac-kan")), has_key(CERTIFIED)) == (True, False)

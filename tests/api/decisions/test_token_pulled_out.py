@@ -1,0 +1,142 @@
+"""An unplugged token and a wrong PIN give different errors over HTTP, and change nothing."""
+
+from collections.abc import AsyncIterator
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import httpx
+import pytest
+from temporalio.testing import WorkflowEnvironment
+
+from api.app import create_app
+from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
+from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.persistence.database import Database
+from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import StoreFull
+from tests.api.callers import ApiClient, Json, code, fresh_key, sign_in_client
+from tests.fixtures.offices import office_on
+from tests.fixtures.province import rule_packs, settle
+from tests.fixtures.service import settings_for
+from tests.support.in_process import visit
+from tests.support.not_run import needs_softhsm
+from tests.support.papers.pki import Authority, write_trust
+from tests.support.papers.softhsm import PIN, SoftTokens
+from tests.support.people import ADMINISTRATOR, LONG_AGO
+from tests.workflows.test_real_papers import submit_for_signature
+
+pytestmark = needs_softhsm
+
+SIGNER, SEAL = "pho-chu-tich", seal_holder_id("bac-kan")
+
+
+@dataclass(frozen=True)
+class Counter:
+    """A decision before its signer, whose key and the office's seal lie on tokens."""
+
+    client: httpx.AsyncClient
+    database: Database
+    tokens: SoftTokens
+    decision_id: str
+
+    @property
+    def now(self) -> Decision:
+        return self.database.records.get_decision(self.decision_id)
+
+    @property
+    def stands(self) -> tuple[DecisionStage, str]:
+        """Its stage and number."""
+        return self.now.stage, self.now.number
+
+    @property
+    def audit_tags(self) -> list[str]:
+        """The tags of the decision's audit entries."""
+        chain = self.database.records.list_chain_entries(f"decision:{self.decision_id}")
+        return [hashed.entry.tag for hashed in chain]
+
+    async def act(self, who: ApiClient, act: str, secret: str, key: str) -> httpx.Response:
+        return await who.act(f"/decisions/{self.decision_id}/{act}", {"secret": secret}, key=key)
+
+    async def do(self, who: ApiClient, act: str, key: str) -> Json:
+        return await who.do(f"/decisions/{self.decision_id}/{act}", {"secret": PIN}, key=key)
+
+
+@pytest.fixture
+async def counter(
+    dev_server: WorkflowEnvironment, sqlite_database: Database, tokens: SoftTokens, tmp_path: Path
+) -> AsyncIterator[Counter]:
+    settle(sqlite_database)
+    keys, trust = tmp_path / "keys", tmp_path / "trust"
+    _plug_in(tokens, sqlite_database, keys, trust)
+    settings = replace(settings_for(tmp_path), signing_keys_dir=keys, trust_dir=trust)
+    paperwork = build_decision_pdf_adapters(settings, FolderStore(tmp_path / "documents", 5))
+    async with office_on(dev_server, sqlite_database, paperwork=paperwork) as office:
+        decision = await submit_for_signature(office)
+        app = create_app(
+            settings, database=sqlite_database, paperwork=paperwork, rulebooks=rule_packs(), client=office.client
+        )
+        async with visit(app) as client:
+            yield Counter(client, sqlite_database, tokens, decision)
+
+
+def _plug_in(tokens: SoftTokens, database: Database, keys: Path, trust: Path) -> None:
+    """A token for the signer and one for the seal, their certificates bound and trusted."""
+    authority = Authority.root("CA thử nghiệm")
+    write_trust(trust, authority)
+    keys.mkdir()
+    for holder in (SIGNER, SEAL):
+        label = holder.replace(":", "_")
+        issued = authority.issue(f"Thẻ của {label}")
+        tokens.plug_in(label)
+        tokens.put(label, issued)
+        lines = (f'module = "{tokens.module}"', f'token = "{label}"', 'key = "key"')
+        (keys / f"{label}.toml").write_text("\n".join(lines), encoding="utf-8")
+        bound = BoundCertificate(holder, "bac-kan", issued.described, LONG_AGO)
+        database.certificates.bind(bound, ADMINISTRATOR, f"token:{holder}", LONG_AGO)
+
+
+async def refused_twice(counter: Counter, who: ApiClient, act: str, key: str) -> None:
+    """Try without the token, then with a wrong PIN; decision and audit log must not change."""
+    before = counter.now, counter.audit_tags
+    counter.tokens.pull_out()
+    try:
+        absent = await counter.act(who, act, PIN, key)
+    finally:
+        counter.tokens.put_back()
+    assert code(absent) == (409, "token_absent")
+    wrong = await counter.act(who, act, "000000", key)
+    assert code(wrong) == (422, "wrong_secret")
+    assert PIN not in absent.text + wrong.text
+    assert (counter.now, counter.audit_tags) == before
+
+
+def _no_room(*_: object) -> DocumentReference:
+    raise StoreFull()
+
+
+async def test_a_key_out_of_reach_signs_nothing_and_spends_no_number(counter, monkeypatch):
+    signer, clerk = [await sign_in_client(counter.client, login) for login in (SIGNER, "van-thu")]
+    # The paper is drawn once, so that what is compared is signing alone.
+    await signer.do(f"/decisions/{counter.decision_id}/preparation", {})
+
+    key = fresh_key()
+    await refused_twice(counter, signer, "signature", key)
+    assert counter.stands == (DecisionStage.IN_SIGNING, "")
+    receipt = await counter.do(signer, "signature", key)
+    assert counter.stands == (DecisionStage.SIGNED, "")
+    assert await counter.do(signer, "signature", key) == receipt
+
+    key = fresh_key()
+    await refused_twice(counter, clerk, "issue", key)
+    assert counter.stands == (DecisionStage.SIGNED, "")
+    with monkeypatch.context() as there:
+        there.setattr(FolderStore, "put", _no_room)
+        full = await counter.act(clerk, "issue", PIN, key)
+    # Numbered in the book, and not on its paper: the same form makes that good.
+    assert code(full) == (503, "unsettled")
+    assert counter.stands == (DecisionStage.NUMBERED, "01/QĐ-UBND")
+    await counter.do(clerk, "issue", key)
+    assert counter.stands == (DecisionStage.ISSUED, "01/QĐ-UBND")

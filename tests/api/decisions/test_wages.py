@@ -1,0 +1,124 @@
+"""A wage that is entered later reaches every draft, and nothing that is signed."""
+
+import asyncio
+from datetime import datetime
+
+import httpx
+import pytest
+
+from suyton.domain.calendar import HANOI
+from tests.api.callers import MERIT, ApiClient, Json, code, fresh_key, sign_in_client
+from tests.fixtures.service import running
+from tests.fixtures.temporal import running_dev_server
+from tests.pages.files import text_of
+from tests.pages.page_reading import FormRead, PageRead, open_page
+from tests.pages.signing_in import sign_in
+from tests.support.papers.plain_papers import SECRET
+
+KINDS = ["collective"] * 2 + ["enterprise"] + ["individual"] * 3 + ["household"]
+PAPERS = ("submission_letter", "achievement_report", "achievement_confirmation")
+
+
+@pytest.mark.timeout(600)
+async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed(tmp_path):
+    """By hand: 3, 1.5 and 2.25 times the wage, rounded up to ten thousand.
+
+    At 2,530,000: 3 x 7,590,000 + 3 x 3,800,000 + 5,700,000 = 39,870,000.
+    At 2,750,000: 3 x 8,250,000 + 3 x 4,130,000 + 6,190,000 = 43,330,000.
+    """
+    async with (
+        running_dev_server() as server,
+        running(server.client, tmp_path) as service,
+        httpx.AsyncClient(base_url=service.base_url, timeout=60) as client,
+        httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
+    ):
+        keeper, office = await sign_in_client(client, "quan-tri"), await sign_in_client(client, "so-noi-vu")
+        signer, clerk = await sign_in_client(client, "chu-tich"), await sign_in_client(client, "van-thu")
+        await enter_wage(keeper, "2530000")
+        cases = await propose(await sign_in_client(client, "so-y-te"))
+        for case in cases:
+            await settled(office, f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
+        body = {"title": "Tặng Bằng khen", "award_id": MERIT, "signer_id": "chu-tich"}
+        submitted = await settled(office, "/decisions", body | {"nomination_ids": cases}, 201)
+        draft = "/decisions/" + submitted.json()["chain"].removeprefix("decision:")
+
+        await sign_in(browser, "chu-tich")
+        await settled(signer, f"{draft}/preparation", {})
+        id_ = draft.rpartition("/")[2]
+        form = (await open_page(browser, "/signing")).form("sign")
+        assert "39.870.000 đ" in read_words(form)
+        await note_read(browser, id_, form)
+        assert (await open_page(browser, "/signing")).form("sign").value("decision_id") == id_
+
+        await enter_wage(keeper, "2750000")
+        page = await open_page(browser, "/signing")
+        assert "mức lương cơ sở đổi từ 2.530.000 thành 2.750.000 đồng" in read_words(page)
+        assert page.form("sign").value("decision_id") == "", "it is read again"
+        assert "43.330.000 đ" in read_words(page.form("sign"))
+        refused = await settled(signer, f"{draft}/signature", {"secret": SECRET}, 409)
+        assert code(refused) == (409, "read_otherwise")
+        form = (await open_page(browser, "/signing")).form("sign")
+        await note_read(browser, id_, form)
+        await settled(signer, f"{draft}/signature", {"secret": SECRET})
+
+        await enter_wage(keeper, "2900000")
+        await settled(clerk, f"{draft}/issue", {"secret": SECRET})
+        paid = await office.read(draft)
+        assert paid["total_vnd"] == 43_330_000
+        table = await office.ask(f"{draft}/drawn/money_table")
+        table_text = text_of(table.content)
+        for sum_vnd in ("8.250.000", "4.130.000", "6.190.000", "43.330.000", "2.750.000"):
+            assert sum_vnd in table_text
+
+
+async def settled(person: ApiClient, path: str, body: Json, status: int = 200) -> httpx.Response:
+    """The answer to an act, which is sent again as long as its result is still being recorded."""
+    key = fresh_key()
+    for _ in range(60):
+        answer = await person.act(path, body, key=key)
+        if answer.status_code != 503:
+            break
+        await asyncio.sleep(0.5)
+    assert answer.status_code == status, answer.text
+    return answer
+
+
+def read_words(part: PageRead | FormRead) -> str:
+    return " ".join(part.text.split())
+
+
+async def note_read(browser: httpx.AsyncClient, decision_id: str, form: FormRead) -> None:
+    """Send what the form says of the paper that lies open, as whoever has read it does."""
+    noted = await browser.post(f"/signing/papers/{decision_id}/reading?act=sign", data=form.given)
+    assert noted.status_code == 303, noted.text
+
+
+async def enter_wage(keeper: ApiClient, vnd: str) -> None:
+    today = datetime.now(HANOI).date()
+    wage: Json = {
+        "rule": "money.base_wage",
+        "value": [vnd, today.isoformat()],
+        "source": "Nghị định về mức lương cơ sở",
+        "is_checked": False,
+    }
+    await keeper.do("/provinces/bac-kan/rules", wage)
+    await keeper.ask("/rules")  # pages ask for the rules now and then; this has them asked now
+
+
+async def propose(unit: ApiClient) -> list[str]:
+    """Everyone of the list, each for a deed of their own."""
+    dossier = [await unit.hand_in(one) for one in PAPERS]
+    cases = []
+    for number, kind in enumerate(KINDS):
+        body = {
+            "award_id": MERIT,
+            "kind": "sudden",
+            "subject_kind": kind,
+            "subject_name": f"Tên {number}",
+            "achievement": f"Việc {number}",
+            "summary": "Cứu hộ trong lũ.",
+            "dossier": dossier,
+        }
+        answer = await settled(unit, "/nominations", body, 201)
+        cases.append(answer.json()["chain"].removeprefix("nomination:"))
+    return cases

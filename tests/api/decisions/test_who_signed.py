@@ -1,0 +1,204 @@
+"""Every view names the signer of a paper as its signer, and the clerk as who entered it."""
+
+import csv
+import re
+from dataclasses import dataclass
+from datetime import datetime
+from itertools import count
+from zipfile import ZipFile
+
+import pytest
+from pypdfium2 import PdfDocument
+
+from suyton.__main__ import run
+from suyton.cli.terminal import Terminal
+from suyton.domain.calendar import HANOI
+from tests.api.callers import MERIT, ApiClient, sign_in_client
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import sign_in
+from tests.support.papers.plain_papers import pdf
+from tests.support.waiting import until
+
+SIGNER, CHAIRMAN = "Vi Thị Hoài An", "Lường Minh Khải"
+NUMBERS = count(3217, 10)
+
+
+@dataclass
+class Paper:
+    """A decision that the clerk has entered as signed by the vice-chairman."""
+
+    id: str
+    nomination: str
+    entry: dict
+    clerk: ApiClient
+    clerk_name: str
+
+    async def correct(self, records, **right):
+        body = self.entry | right | {"scan": None, "reason": "Ghi nhầm"}
+        await self.clerk.do(f"/decisions/{self.id}/paper-original/correction", body)
+        number = f"{body['number']}/QĐ-UBND"
+        await until(lambda: records.get_nomination(self.nomination).decision_number == number)
+
+
+@pytest.fixture
+def records(service):
+    return service.database.records
+
+
+async def enter_paper(caller, service, unit_id, name):
+    unit, office = await sign_in_client(caller, unit_id), await sign_in_client(caller, "so-noi-vu")
+    person = {"subject_kind": "individual", "occupation": "worker", "subject_name": name}
+    proposal = await unit.sudden_proposal(unit_id, f"Cứu người ({name})") | person
+    case = await unit.open_case("/nominations", proposal)
+    await office.do(f"/nominations/{case}/appraisal", {"remark": "Đã đối chiếu"})
+    draft = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": "pho-chu-tich"}
+    id_ = await office.open_case("/decisions", draft | {"nomination_ids": [case]})
+    clerk = await sign_in_client(caller, "van-thu")
+    scan = (await clerk.upload("quet.pdf", "paper_original", pdf(id_))).json()
+    entry = {"number": next(NUMBERS), "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}
+    await clerk.do(f"/decisions/{id_}/paper-original", entry)
+    await until(lambda: service.database.records.get_nomination(case).stage == "awarded")
+    return Paper(id_, case, entry, clerk, service.database.accounts.get_account("van-thu").name)
+
+
+async def ask(caller, question):
+    """Return the answer in large type with its grounds, and the whole page."""
+    sent = await caller.get("/history", params={"q": question})
+    html = (await caller.get(sent.headers["location"])).text
+    answer = html.partition('<div class="answer">')[2].partition("</div>")[0]
+    return read_page(answer).words, read_page(html).words
+
+
+async def test_the_auditor_sees_the_signer_and_who_entered_the_paper(caller, service):
+    paper = await enter_paper(caller, service, "so-y-te", "Giàng A Sử")
+    number, clerk = f"{paper.entry['number']}/QĐ-UBND", paper.clerk_name
+    await sign_in(caller, "kiem-toan")
+    for question in (
+        "Ai đã ký cho Sở Y tế, thay mặt ai?",
+        "Ai ký cho Giàng A Sử",
+        f"ai ky giang a su nam {datetime.now(HANOI).year}",
+        f"Ai ký quyết định {number}?",
+        f"{SIGNER} đã ký gì cho Sở Y tế?",
+        f"Ai ký thay {CHAIRMAN} cho Sở Y tế?",
+    ):
+        answer, page = await ask(caller, question)
+        assert answer.startswith(f"{SIGNER} ký"), question
+        assert f"thay mặt {CHAIRMAN}" in answer
+        assert f". Người ghi: {clerk}." in answer
+        assert "Chưa hiểu" not in page
+    assert (await ask(caller, f"{clerk} đã ký gì?"))[0].startswith("Không tìm thấy việc “Ký”")
+    issued, _ = await ask(caller, f"Ai ban hành {number}?")
+    assert issued.startswith(f"{clerk} ban hành")
+    assert CHAIRMAN not in issued
+    for path in ("/history?act=signed", "/history.csv?act=signed", f"/decisions/{paper.id}/history"):
+        assert f"{SIGNER} ký thay Chủ tịch; người ghi: {clerk}" in (await caller.get(path)).text
+    await sign_in(caller, "van-thu")
+    assert f"{SIGNER} ký thay Chủ tịch; người ghi" in (await open_page(caller, "/recent")).text
+
+
+async def test_after_a_correction_the_corrected_signer_is_named_once(caller, service, records):
+    paper = await enter_paper(caller, service, "so-khoa-hoc", "Lý Thị Mây")
+    old = paper.entry["number"]
+    await paper.correct(records, number=old + 1, signer_id="chu-tich")
+    await sign_in(caller, "kiem-toan")
+    for question in ("Ai ký cho Lý Thị Mây", f"Ai ký {old}/QĐ-UBND", f"Ai ký quyết định số {old}?", f"ai ky {old}"):
+        answer, _ = await ask(caller, question)
+        assert answer.startswith(f"{CHAIRMAN} ký Quyết định {old + 1}/QĐ-UBND"), question
+        assert SIGNER not in answer
+    assert (await ask(caller, f"{SIGNER} ký cho Lý Thị Mây"))[0].startswith("Không tìm thấy việc “Ký”")
+    history = (await open_page(caller, f"/nominations/{paper.nomination}/history")).text
+    assert history.count(f"{CHAIRMAN} ký, {old + 1}/QĐ-UBND; người ghi: {paper.clerk_name}") == 2
+    assert history.count("(theo lần sửa sau đó)") == 1
+    assert f"{paper.clerk_name} ký" not in history
+    own = (await open_page(caller, f"/decisions/{paper.id}/history")).text
+    assert f"ghi người ký là {SIGNER}; lần ghi này sau đó có sửa đổi" in own
+    exceptions = [
+        row
+        for row in csv.reader((await caller.get("/exceptions.csv")).text.splitlines())
+        if f"{old + 1}/QĐ-UBND" in row[2]
+    ]
+    assert {row[4] for row in exceptions} == {paper.clerk_name}
+    assert any(re.search(r"Ngày văn bản: \d\d/", row[5]) for row in exceptions)
+    by_number = await caller.get("/search", params={"q": f"{old}/QĐ-UBND"})
+    assert by_number.headers["location"] == f"/decisions/{paper.id}"
+    assert f"/decisions/{paper.id}" in (await open_page(caller, "/search", {"q": old})).links
+
+
+async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(caller, service, records):
+    paper = await enter_paper(caller, service, "so-xay-dung", "Bàn Văn Lộc")
+    here, question = f"/decisions/{paper.id}/paper-original", "Ai ký cho Bàn Văn Lộc"
+    signer = await sign_in_client(caller, "pho-chu-tich")
+    await signer.do(f"{here}/annulment", {"reason": "Tôi chưa ký"})
+    await until(lambda: records.get_nomination(paper.nomination).stage == "in_signing")
+    await sign_in(caller, "kiem-toan")
+    assert (await ask(caller, question))[0].startswith("Không tìm thấy việc “Ký”")
+    assert (await ask(caller, f"Ai ký {paper.entry['number']}/QĐ-UBND"))[0].startswith("Không tìm thấy việc “Ký”")
+    history = (await open_page(caller, f"/nominations/{paper.nomination}/history")).text
+    assert f"ghi người ký là {SIGNER}; việc ghi này đã bị hủy" in history
+    assert f"{SIGNER} ký" not in history
+
+    scan = (await paper.clerk.upload("moi.pdf", "paper_original", pdf("ký lại"))).json()
+    await paper.clerk.do(here, paper.entry | {"scan": scan, "signer_id": "chu-tich"})
+    answer, _ = await ask(caller, question)
+    assert answer.startswith(f"{CHAIRMAN} ký Quyết định")
+    assert SIGNER not in answer
+
+
+async def test_api_clients_find_signatures_by_their_signer(caller, service, records):
+    paper = await enter_paper(caller, service, "bao-hiem", "Hà Văn Tú")
+    await paper.correct(records, number=paper.entry["number"] + 1, signer_id="chu-tich")
+    auditor, chain = await sign_in_client(caller, "kiem-toan"), f"decision:{paper.id}"
+    *_, first, second = await auditor.read_list("/history", chain=chain)
+    assert first["entry"]["account_id"] == second["entry"]["account_id"] == "van-thu"
+    assert (first["signature"]["name"], first["signature"]["status"]) == (SIGNER, "corrected")
+    assert second["signature"] == {
+        "name": CHAIRMAN,
+        "account_id": "chu-tich",
+        "capacity": "chairman",
+        "on_behalf_of": "",
+        "entered_by": paper.clerk_name,
+        "dated_on": paper.entry["signed_on"],
+        "status": "current",
+        "is_from_later_correction": False,
+    }
+    for signer, signed in (("chu-tich", [second]), ("pho-chu-tich", []), ("van-thu", [])):
+        assert await auditor.read_list("/history", chain=chain, signer_id=signer) == signed
+    lines = await auditor.read_list(f"/nominations/{paper.nomination}/history")
+    assert [one["caused_by"]["account_id"] for one in lines[-2:]] == ["chu-tich"] * 2
+    formatted = Terminal("en").format_signer_and_enterer(second["signature"])
+    assert formatted == f"Signed by {CHAIRMAN}; entered by {paper.clerk_name}"
+
+
+async def test_events_and_the_case_file_name_the_signer(caller, service, tmp_path, capsys):
+    paper = await enter_paper(caller, service, "so-lao-dong", "Nông Thị Huệ")
+    auditor = await sign_in_client(caller, "kiem-toan")
+    params = {"case": f"decision:{paper.id}", "type": "clerk:decision:issued_on_paper", "wait": 20}
+    (event,) = (await auditor.read("/events", **params))["items"]
+    assert (await auditor.read(f"/events/{event['place']}"))["signature"]["name"] == SIGNER
+
+    file = tmp_path / "case.zip"
+    file.write_bytes((await auditor.ask(f"/decisions/{paper.id}/case-file")).content)
+    with ZipFile(file) as archive:
+        (name,) = [one for one in archive.namelist() if one == "history.pdf"]
+        pages = PdfDocument(archive.read(name))
+    text = " ".join(" ".join(one.get_textpage().get_text_range() for one in pages).split())
+    assert f"{SIGNER} ký thay Chủ tịch; người ghi: {paper.clerk_name}" in text
+    assert run(["verify", "case", str(file), "--lang", "vi"]) == 0
+    assert f"(Người ký: {SIGNER})" in capsys.readouterr().out
+
+
+async def test_an_officials_name_means_the_nominee_after_for(caller, service):
+    clerk = service.database.accounts.get_account("van-thu").name
+    await enter_paper(caller, service, "so-giao-duc", clerk)
+    await sign_in(caller, "kiem-toan")
+    assert (await ask(caller, f"Ai ký cho bà {clerk}?"))[0].startswith(f"{SIGNER} ký")
+    assert (await ask(caller, f"{clerk} đã ký gì?"))[0].startswith("Không tìm thấy việc “Ký”")
+
+
+async def test_a_unit_learns_nothing_of_another_units_nominee_by_name(caller, service):
+    await enter_paper(caller, service, "so-van-hoa", "Triệu Mùi Pham")
+    await sign_in(caller, "ban-dan-toc")
+    sent = await caller.get("/history", params={"q": "Ai ký cho Triệu Mùi Pham"})
+    assert "honoured" not in sent.headers["location"]
+    page = await open_page(caller, "/history", {"honoured": "Triệu Mùi Pham"})
+    assert "Không có kết quả" in page.text

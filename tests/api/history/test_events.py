@@ -1,0 +1,140 @@
+"""A follower of the event feed misses nothing that they may see, however they follow it."""
+
+import asyncio
+import json
+from collections.abc import AsyncIterator
+from pathlib import Path
+
+import httpx
+import pytest
+
+from api.services.background.live_updates import MAX_STREAMS_PER_USER
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.history import order as audit_order
+from tests.adapters.persistence import samples
+from tests.api.callers import API, ApiClient, Json, code, sign_in_client
+from tests.fixtures.browser import served
+from tests.fixtures.province import settle
+from tests.support.in_process import build_app
+
+UNITS = ("so-y-te", "so-tu-phap", "ban-dan-toc")
+"""The one in the middle belongs to another bloc than the cases."""
+
+
+async def followed(caller: ApiClient, after: int = 0, **params: object) -> tuple[list[Json], int]:
+    """Read the feed to its end, and return the events and the final position."""
+    events: list[Json] = []
+    reached = after
+    while True:
+        batch = await caller.read("/events", after=reached, **params)
+        events += batch["items"]
+        if batch["reached"] == reached:
+            return events, reached
+        reached = batch["reached"]
+
+
+async def test_a_follower_from_the_start_has_all_that_the_database_has(auditor, sqlite_database):
+    for unit in UNITS:
+        samples.propose(sqlite_database, unit)
+    events, reached = await followed(auditor, limit=2)
+    placed = sqlite_database.order.list_entries_after(0, 100)
+    assert [(event["place"], event["type"], event["case"]) for event in events] == [
+        (one.place, one.sealed.entry.tag, one.sealed.entry.chain) for one in placed
+    ]
+    assert reached == len(placed) > len(UNITS)
+    assert code(await auditor.ask("/events", after=reached + 1)) == (404, "unknown")
+
+
+async def test_hidden_events_are_skipped_as_in_the_history(without_temporal, sqlite_database, monkeypatch):
+    monkeypatch.setattr(audit_order, "BATCH_SIZE", 1)
+    for unit in UNITS:
+        samples.propose(sqlite_database, unit)
+    caller = await sign_in_client(without_temporal, UNITS[1])
+    events, reached = await followed(caller)
+    seen = {hashed["entry"]["chain"] for hashed in await caller.read_list("/history")}
+    assert {event["case"] for event in events} == seen
+    assert [event["place"] for event in events] == [reached - 1]
+    (link,) = (event["link"].partition(API)[2] for event in events)
+    assert (await caller.read(link))["entry"]["chain"] in seen
+    assert code(await caller.ask(f"/events/{reached}")) == (404, "unknown")
+
+
+async def test_events_are_filtered_by_type_and_by_case(auditor, sqlite_database):
+    for unit in UNITS:
+        samples.propose(sqlite_database, unit)
+    (*_, last), reached = await followed(auditor)
+    assert await followed(auditor, case=last["case"]) == ([last], reached)
+    assert await followed(auditor, type="clerk:decision:issued") == ([], reached)
+
+
+@pytest.mark.parametrize("told_of", ["last", "nobody"])
+async def test_a_restored_database_reuses_no_position(auditor, sqlite_database, told_of):
+    samples.propose(sqlite_database, UNITS[0])
+    events, saved_position = await followed(auditor)
+    lost = saved_position + 5
+    """Others heard of so many more, which the backup does not have."""
+    for unit in UNITS[1:]:
+        sqlite_database.order.skip_positions_after_restore(lost if told_of == "last" else None)
+        samples.propose(sqlite_database, unit)
+        back = await auditor.ask("/events", after=lost)
+        assert code(back) == (404, "unknown")
+        assert back.json()["facts"]["reached"] == str(saved_position)
+        (event,), reached = await followed(auditor, after=saved_position)
+        assert event["place"] == reached > lost
+        linked = await auditor.read(event["link"].partition(API)[2])
+        assert linked["entry"]["chain"] == event["case"]
+        events.append(event)
+        saved_position, lost = reached, reached + 5
+    assert (await followed(auditor))[0] == events
+    assert sqlite_database.order.assign_and_get_last_position() == len(events), "the log counts on without a gap"
+
+
+@pytest.fixture
+async def follower(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[ApiClient]:
+    """Return an auditor's client on a real server, where waits interleave with background tasks."""
+    settle(sqlite_database)
+    app = await build_app(sqlite_database, tmp_path)
+    async with served(app) as url, httpx.AsyncClient(base_url=url, timeout=30) as caller:
+        yield await sign_in_client(caller, "kiem-toan")
+
+
+async def test_many_wait_without_a_connection_and_are_notified_at_once(follower, sqlite_database):
+    before = sqlite_database.order.assign_and_get_last_position()
+    waiting = [asyncio.create_task(follower.ask("/events", after=before, wait=30)) for _ in range(MAX_STREAMS_PER_USER)]
+    await asyncio.sleep(1)
+    assert (await follower.ask("/me")).status_code == 200, "they hold no connection"
+    assert not any(one.done() for one in waiting)
+    assert sqlite_database.connections < MAX_STREAMS_PER_USER
+    once_more = await follower.ask("/events", after=before, wait=30)
+    assert code(once_more) == (429, "too_many_requests")
+    samples.propose(sqlite_database, UNITS[0])
+    received = [answer.json() for answer in await asyncio.gather(*waiting)]
+    assert {one["reached"] for one in received} == {before + 1}
+    assert all(len(one["items"]) == 1 for one in received)
+    nothing = await follower.ask("/events", after=before + 1, wait=1)
+    assert nothing.json() == {"items": [], "reached": before + 1}
+
+
+async def test_a_stream_that_broke_off_goes_on_where_it_was(follower, sqlite_database):
+    before = sqlite_database.order.assign_and_get_last_position()
+    samples.propose(sqlite_database, UNITS[0])
+    *_, first = await streamed(follower, before + 1)
+    samples.propose(sqlite_database, UNITS[1])
+    samples.propose(sqlite_database, UNITS[2])
+    more = await streamed(follower, 2, **{"Last-Event-ID": str(first["place"])})
+    assert [event["place"] - before for event in (first, *more)] == [1, 2, 3]
+    lost = await follower.client.get(f"{API}/events/stream", headers={**follower.headers, "Last-Event-ID": "99"})
+    assert code(lost) == (404, "unknown")
+
+
+async def streamed(caller: ApiClient, count: int, **headers: str) -> list[Json]:
+    """Read this many events from a stream, then disconnect."""
+    received: list[Json] = []
+    stream = caller.client.stream("GET", f"{API}/events/stream", headers=caller.headers | headers)
+    async with stream as answer:
+        async for line in answer.aiter_lines():
+            if line.startswith("data:"):
+                received.append(json.loads(line.removeprefix("data:")))
+            if len(received) == count:
+                break
+    return received

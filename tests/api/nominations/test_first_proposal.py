@@ -1,0 +1,85 @@
+"""On the way to a first proposal, each incomplete request is answered with what is missing."""
+
+import pytest
+
+from tests.api.callers import API, KINDS, MERIT, code, fresh_key, sign_in_client
+from tests.fixtures.province import PASSWORD, get_this_year
+from tests.support.papers.plain_papers import pdf
+
+ENGLISH = {"Accept-Language": "en"}
+YEAR = get_this_year()
+LABOUR = "excellent_labour_collective"
+SIGN_IN = {"login": "so-y-te", "password": PASSWORD}
+
+
+async def test_routes_that_require_a_token_explain_how_to_get_one(without_temporal):
+    anonymous = await without_temporal.post(f"{API}/nominations", headers=ENGLISH)
+    assert code(anonymous) == (401, "not_signed_in")
+    assert "POST /api/v1/tokens" in anonymous.json()["detail"]
+    unnamed = await without_temporal.post(f"{API}/session", content=b"{}", headers=ENGLISH)
+    assert "Content-Type: application/json" in unnamed.json()["detail"]
+    half = await without_temporal.post(f"{API}/tokens", json={"login": "a"}, headers=ENGLISH)
+    assert half.json()["detail"] == "Missing: password. Add it and send again."
+    token = (await without_temporal.post(f"{API}/tokens", data=SIGN_IN)).text
+    me = await without_temporal.get(f"{API}/me", headers={"Authorization": f"Bearer {token}"})
+    assert me.json()["account"]["login"] == "so-y-te"
+
+
+@pytest.mark.parametrize(
+    ("sent", "refused", "told"),
+    [
+        ({}, "request_invalid", "award_id"),
+        ({"award_id": "nobel"}, "award_unknown", LABOUR),
+        ({"award_id": LABOUR}, "dossier_incomplete", "Submission letter"),
+        ({"award_id": LABOUR, "round_id": "2023.vhxh"}, "step_missing", "/api/v1/rounds"),
+        ({"award_id": MERIT}, "bloc_takes_none", "Sở Y tế"),
+        ({"award_id": MERIT, "kind": "sudden"}, "achievement_nameless", "name of the exceptional"),
+        ({"award_id": MERIT, "subject_kind": "individual"}, "subject_nameless", "name is missing"),
+        ({"award_id": "commemorative_medal"}, "subject_nameless", "name is missing"),
+        (
+            {"award_id": "commemorative_medal", "subject_name": "Nguyễn Văn A"},
+            "dossier_incomplete",
+            "Achievement report",
+        ),
+        ({"award_id": LABOUR, "summary": "Giỏi 🎉"}, "sign_unprintable", '"concerns":["summary"]'),
+        ({"award_id": LABOUR, "is_posthumous": True}, "particular_unfit", "Posthumous award"),
+    ],
+)
+async def test_each_refusal_names_what_lacks(without_temporal, sent, refused, told):
+    unit = await sign_in_client(without_temporal, "so-y-te")
+    answer = await unit.act("/nominations", sent)
+    assert code(answer)[1] == refused
+    assert told in answer.text  # the sentence says names, the facts beside it the codes to send
+
+
+async def test_who_speaks_for_no_unit_is_asked_for_which(office):
+    answer = await office.act("/nominations", {"award_id": LABOUR})
+    assert code(answer) == (422, "unit_needed")
+    assert answer.json()["concerns"] == ["unit_id"]
+
+
+async def test_an_award_and_its_papers_are_enough(caller):
+    """As one form; sent again, in whichever form, it is the same act."""
+    unit = await sign_in_client(caller, "so-giao-duc")
+    papers = {kind: (f"{kind}.pdf", pdf(kind)) for kind in KINDS}
+    headers = unit.headers | {"Idempotency-Key": fresh_key()}
+    first, again = [
+        await caller.post(f"{API}/nominations", data={"award_id": LABOUR}, files=papers, headers=headers)
+        for _ in range(2)
+    ]
+    assert first.status_code == 201, first.text
+    assert again.json() == first.json()
+    case = (await caller.get(first.headers["location"], headers=unit.headers)).json()
+    assert case["id"] == f"{YEAR}.so-giao-duc.{LABOUR}"
+    assert {one["kind"] for one in case["dossier"]} == set(KINDS)
+
+
+async def test_a_person_is_put_forward_by_name(caller):
+    unit = await sign_in_client(caller, "so-giao-duc")
+    printed = {"honorific": "mr", "post": "Bác sĩ", "address": "Bệnh viện tỉnh"}
+    proposed = {"award_id": "advanced_worker", "subject_name": "Nguyễn Văn A", **printed}
+    sent = await unit.act("/nominations", proposed | {"dossier": await unit.dossier()})
+    assert sent.status_code == 201, sent.text
+    case = (await caller.get(sent.headers["location"], headers=unit.headers)).json()
+    assert (case["subject_kind"], case["subject_name"]) == ("individual", "Nguyễn Văn A")
+    assert case["particulars"].items() >= printed.items()

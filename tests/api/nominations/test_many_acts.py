@@ -1,0 +1,109 @@
+"""One form acts on many cases through the whole service, and each gets its own audit entry."""
+
+import httpx
+
+from tests.api.callers import sign_in_client
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as, sign_in
+from tests.support.papers.plain_papers import pdf
+
+UNITS = ("so-khoa-hoc", "bao-hiem")
+
+
+async def proposed(caller: httpx.AsyncClient, unit_id: str, deed: str = "Chống bão") -> str:
+    """A case that lies before the standing body at once."""
+    unit = await sign_in_client(caller, unit_id)
+    return await unit.open_case("/nominations", await unit.sudden_proposal(unit_id, deed))
+
+
+async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothing(caller, service):
+    cases = [await proposed(caller, unit) for unit in UNITS]
+    await sign_in(caller, "so-noi-vu")
+    ticked = {"act": "return_for_supplement", "nomination_id": cases}
+    form = (await open_page(caller, "/many", ticked)).form("return_for_supplement")
+    sent = {**form.fields, "reason": "Thiếu biên bản bình xét"}
+    results = {(await caller.post("/many", data=sent)).headers["location"] for _ in range(2)}
+    assert "2 xong, 0 chưa được, 0 chưa làm" in (await caller.get(results.pop())).text
+    assert not results
+    for case in cases:
+        tags = [one.entry.tag for one in service.database.records.list_chain_entries(f"nomination:{case}")]
+        assert tags.count("standing:nomination:returned") == 1
+
+
+async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(caller, service):
+    unit = await sign_in_client(caller, "so-khoa-hoc")
+    fields = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
+    cases = []
+    for name in ("Lê Văn An", "Ma Thị Bình", "Vi Văn Cường"):
+        proposal = {**fields, "subject_name": name, "dossier": await unit.dossier()}
+        cases.append(await unit.open_case("/nominations", proposal))
+    links = (await open_as(caller, "so-khoa-hoc", "/tasks")).links
+    (together,) = [one for one in links if one.startswith("/many?act=record_unit_decision")]
+    form = (await open_page(caller, together)).form("record_unit_decision")
+    assert set(cases) == set(form.fields["nomination_id"])
+    named = {"nomination_id": cases[:2], "number": "12/QĐ-SKHCN", "decided_on": "2026-01-05"}
+    paper = {"paper:award_decision": ("qd.pdf", pdf(), "application/pdf")}
+    done = await caller.post("/many", data={**form.fields, **named}, files=paper)
+    assert done.status_code == 303
+    records = service.database.records
+    assert [records.get_nomination(one).decision_number for one in cases] == ["12/QĐ-SKHCN"] * 2 + [""]
+    last = records.list_chain_entries(f"nomination:{cases[0]}")[-1].entry
+    assert [one.kind for one in last.attachments] == ["award_decision"]
+
+
+async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(caller, service):
+    cases = [await proposed(caller, unit, "Cứu rừng") for unit in UNITS]
+    await sign_in(caller, "so-noi-vu")
+    ticked = {"act": "pass_appraisal", "nomination_id": cases}
+    page = await open_page(caller, "/many", ticked)
+    assert "2 hồ sơ còn điều kiện chưa rõ: cần một lý do chung" in page.text
+    form = page.form("pass_appraisal")
+    assert (await caller.post("/many", data=form.untouched)).status_code == 422
+    sent = {**form.untouched, "remark": "Đã đối chiếu bản giấy"}
+    assert (await caller.post("/many", data=sent)).status_code == 303
+    stages = {service.database.records.get_nomination(one).stage for one in cases}
+    assert "in_appraisal" not in stages
+
+
+async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(caller, service):
+    case = await proposed(caller, "so-khoa-hoc", "Dập dịch")
+    tax = "Xác nhận của Thuế tỉnh"
+    await sign_in(caller, "so-noi-vu")
+    form = (await open_page(caller, f"/nominations/{case}")).form("return_for_supplement")
+    ticked = {"to_bring": ["selection_minutes", tax], "reason.phrase": ""}
+    await caller.post(form.action, data={**form.fields, **ticked})
+    returned = service.database.records.get_nomination(case)
+    assert returned.reason == f"Cần bổ sung hoặc làm lại: Biên bản bình xét, {tax}."
+    unit = await sign_in_client(caller, "so-khoa-hoc")
+    sent = {"dossier": [(await unit.upload("m.pdf", "selection_minutes", pdf("mới"))).json()]}
+    answer = await unit.act(f"/nominations/{case}/resubmission", sent)
+    assert answer.json()["facts"]["missing"] == tax
+    form = (await open_as(caller, "so-khoa-hoc", f"/nominations/{case}")).form("resubmit")
+    files = {f"paper:{kind}": ("x.pdf", pdf(f"mới {kind}"), "application/pdf") for kind in returned.to_bring}
+    await caller.post(form.action, data=form.fields, files=files)
+    sent_again = service.database.records.get_nomination(case)
+    assert (sent_again.stage, sent_again.to_bring) == ("in_appraisal", ())
+    assert tax in {paper.kind for paper in sent_again.dossier}
+
+
+async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(caller, service):
+    cases = [await proposed(caller, unit, "Phòng dịch") for unit in UNITS]
+    await sign_in(caller, "so-noi-vu")
+    records = service.database.records
+
+    async def settle(act: str, **sent: object) -> None:
+        ticked = {"act": act, "nomination_id": cases, "agency_id": "Công an tỉnh"}
+        form = (await open_page(caller, "/many", ticked)).form(act)
+        assert (await caller.post("/many", data={**form.fields, **sent})).status_code == 303
+
+    letter = {"letter": "12/SNV ngày 02/12", "question": "Có vi phạm không?", "question.phrase": ""}
+    await settle("consult", agency_id="Công an tỉnh, Thanh tra tỉnh", answer_by="", **letter)
+    for case in cases:
+        agency_names = [one.agency_name for one in records.get_nomination(case).consultations]
+        assert agency_names == ["Công an tỉnh", "Thanh tra tỉnh"]
+    page = await open_page(caller, "/tasks?only=asked")
+    assert "Công an tỉnh trả lời (2)" in page.text
+    await settle("answer_consultation", agrees="yes", remark="Không có vi phạm")
+    for case in cases:
+        (left,) = records.get_nomination(case).open_consultations
+        assert left.agency_name == "Thanh tra tỉnh"

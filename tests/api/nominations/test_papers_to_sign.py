@@ -1,0 +1,109 @@
+"""The papers that a proposal requires are generated from the form before it is submitted."""
+
+import io
+import re
+from dataclasses import replace
+from datetime import UTC, date, datetime
+from html import unescape
+
+import docx
+import pytest
+
+from suyton.domain.authority import Role
+from suyton.domain.documents import DocumentReference
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.record.record import Discipline
+from tests.adapters.persistence.samples import someone, store
+from tests.api.callers import API, MERIT, code, fresh_key, sign_in_client
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import sign_in
+from tests.support.papers.plain_papers import pdf
+
+PROPOSAL_BODY = {"award_id": MERIT, "unit_id": "so-khoa-hoc", "kind": "sudden", "achievement": "Chở đò"}
+
+
+def text_of(word: bytes) -> str:
+    return "\n".join(one.text for one in docx.Document(io.BytesIO(word)).paragraphs)
+
+
+async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(caller):
+    await sign_in(caller, "so-khoa-hoc")
+    params = {name: PROPOSAL_BODY[name] for name in ("award_id", "unit_id", "kind")}
+    page = (await caller.get("/proposals", params=params)).text
+    form = read_page(page).form("propose")
+    typed = {**form.fields, "achievement": "Chở đò", "summary": "Đưa 40 người qua lũ"}
+    typed["subject_kind"] = "collective"
+    (way,) = re.findall(r'formaction="(.+?report\.docx.+?)"', page)
+    given = await caller.post(unescape(way), data={**typed, "review": "keep"}, follow_redirects=True)
+    assert "Đưa 40 người qua lũ" in text_of(given.content)
+
+
+async def test_an_api_client_gets_them_without_a_dossier(caller):
+    unit = await sign_in_client(caller, "so-khoa-hoc")
+    letter = await unit.act("/nominations/drafts/submission_letter", PROPOSAL_BODY)
+    assert "kính đề nghị" in text_of(letter.content)
+
+
+REPORT = "/nominations/drafts/achievement_report"
+PERSON = {"subject_kind": "individual", "occupation": "worker", "subject_name": "Lý Văn Năm"}
+
+
+async def test_somebody_without_a_record_gets_a_report(without_temporal):
+    unit = await sign_in_client(without_temporal, "so-khoa-hoc")
+    assert "Lý Văn Năm" in text_of((await unit.act(REPORT, PROPOSAL_BODY | PERSON)).content)
+
+
+async def test_a_draft_shows_no_record_of_another_unit(without_temporal, sqlite_database):
+    store(sqlite_database, NominationStage.IN_APPRAISAL, "so-y-te", subject_id="nam")
+    unit = await sign_in_client(without_temporal, "so-khoa-hoc")
+    for subject_id in ("nam", "ban-dan-toc"):
+        refused = await unit.act(REPORT, PROPOSAL_BODY | PERSON | {"subject_id": subject_id})
+        assert code(refused) == (404, "unknown")
+
+
+async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evidence_is_noted(caller, service):
+    unit, office = await sign_in_client(caller, "so-khoa-hoc"), await sign_in_client(caller, "so-noi-vu")
+    proposal = await unit.sudden_proposal("so-khoa-hoc", "Vớt người") | PERSON
+    case = await unit.open_case("/nominations", proposal)
+    database, long_ago = service.database, datetime(2020, 1, 1, tzinfo=UTC)
+    subject = database.records.get_nomination(case).subject_id
+    body = someone("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
+    body = replace(body, appointments=(replace(body.appointments[0], valid_from=long_ago),))
+    measure = Discipline("warning", date(2019, 1, 1), date(2019, 7, 1))
+    evidence = DocumentReference(**(await unit.dossier())[0])
+    database.subject_records.declare(subject, "measure", measure, evidence, body, "d", long_ago)
+    database.subject_records.confirm(subject, "measure", body, "c", long_ago)
+    for reader in (unit, office):
+        assert (await reader.ask(f"/nominations/{case}/drafts/achievement_report")).is_success
+    assert [who for _, who in database.personal.list_discipline_record_readers(subject)] == ["so-noi-vu"]
+    for login, url in {
+        "thu-ky": f"/nominations/{case}/eligibility",
+        "kiem-toan": f"/documents/{evidence.sha256}",
+    }.items():
+        assert (await (await sign_in_client(caller, login)).ask(url)).is_success
+        assert login in dict(map(reversed, database.personal.list_discipline_record_readers(subject)))
+
+
+@pytest.mark.parametrize("kind", ["a" * 1500, "a\x7fb"])
+async def test_a_form_names_no_kind_of_paper_that_json_could_not(without_temporal, kind):
+    unit = await sign_in_client(without_temporal, "so-khoa-hoc")
+    headers = unit.headers | {"Idempotency-Key": fresh_key()}
+    files = {kind: ("a.pdf", pdf("A paper"))}
+    sent = await without_temporal.post(f"{API}/nominations", data=PROPOSAL_BODY, files=files, headers=headers)
+    assert code(sent) == (422, "request_invalid")
+    assert "dossier" in sent.text
+
+
+async def test_reading_a_disciplinary_measure_by_a_verdict_is_noted(without_temporal, sqlite_database):
+    records, unit_id, now = sqlite_database.subject_records, "ban-dan-toc", datetime.now(UTC)
+    body = sqlite_database.accounts.get_actor("so-noi-vu")
+    measure = Discipline("warning", date(2019, 1, 1), date(2019, 7, 1))
+    records.declare(unit_id, "measure", measure, None, body, "d", now)
+    records.confirm(unit_id, "measure", body, "c", now)
+    params = {"award_id": "provincial_certificate_of_merit", "year": 2025, "subject_id": unit_id}
+    for login in (unit_id, "so-noi-vu"):
+        await (await sign_in_client(without_temporal, login)).do("/what-if", params)
+    await sign_in(without_temporal, "kiem-toan")
+    await open_page(without_temporal, "/what-if", params | {"judge": "yes"})
+    readers = {who for _, who in sqlite_database.personal.list_discipline_record_readers(unit_id)}
+    assert readers == {"so-noi-vu", "kiem-toan"}

@@ -1,0 +1,136 @@
+"""While a long list places its nominations, its progress is shown and dependent acts wait."""
+
+import asyncio
+
+import httpx
+import pytest
+
+from api.services.temporal import placing, sender
+from api.web.auth.identity import LANGUAGE_COOKIE
+from suyton.domain.nomination.procedure import NominationAct
+from tests.api.callers import MERIT, code, fresh_key, in_days, sign_in_client
+from tests.factories.long_lists import enter_appraised
+from tests.fixtures.service import running
+from tests.fixtures.temporal import running_dev_server
+from tests.pages.signing_in import sign_in
+from tests.support.held_signals import BATCH, NAMES, HeldSignals, release
+from tests.support.papers.plain_papers import SECRET
+from tests.support.waiting import until
+
+A = NominationAct
+UNIT = "ban-dan-toc"
+
+
+@pytest.fixture
+async def service(tmp_path):
+    async with running_dev_server() as server, running(server.client, tmp_path) as own:
+        yield own
+
+
+@pytest.fixture
+def waits(monkeypatch):
+    """Notes each time that an act begins to wait, and lets it wait however slow the machine is."""
+    begun = []
+
+    def wait(count):
+        begun.append(count)
+        return placing.wait_for_nomination_updates(count)
+
+    monkeypatch.setattr(sender, "wait_for_nomination_updates", wait)
+    monkeypatch.setattr(placing, "STALLED_SECONDS", 60)
+    return begun
+
+
+@pytest.mark.proof
+async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(service, caller, waits, monkeypatch):
+    held = HeldSignals({A.PLACE_ON_AGENDA, A.RECOMMEND, A.PLACE_ON_DECISION, A.AWARD, A.CANCEL})
+    held.install(monkeypatch)
+    container = service.app.state.container
+    ids = await enter_appraised(service.database, container.rulebooks, container.repairs, [UNIT], NAMES)
+    logins = ("thu-ky", "so-noi-vu", "pho-chu-tich", "van-thu", UNIT)
+    secretary, office, signer, clerk, unit = [await sign_in_client(caller, one) for one in logins]
+
+    async def after(path, act, next_act):
+        """Send the next act while the list is held, and see that it waits and is then done."""
+        progress = {"placed": BATCH, "total": NAMES}
+        await until(lambda: office.read(f"{path}/placing"), lambda now: now == progress)
+        before, sent = len(waits), asyncio.create_task(next_act)
+        await until(lambda: len(waits) > before or sent.done())
+        assert not sent.done(), sent.result()
+        case_type, _, case_id = path[1:].partition("s/")
+        await release(service.client, f"{case_type}:{case_id}", act)
+        return await sent
+
+    async def sign_and_issue(path):
+        await signer.do(f"{path}/signature", {"secret": SECRET})
+        key = fresh_key()
+        receipt = await clerk.do(f"{path}/issue", {"secret": SECRET}, key=key)
+        assert await clerk.do(f"{path}/issue", {"secret": SECRET}, key=key) == receipt
+
+    body = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(0.001), "nomination_ids": ids}
+    receipt = await secretary.do_twice("/sittings", body, 201)
+    sitting = f"/sittings/{receipt['chain'].partition(':')[2]}"
+    assert waits == []
+    await until(lambda: office.read(f"{sitting}/placing"), lambda now: now["placed"] == BATCH)
+    await check_page(service, sitting)
+    assert code(await unit.ask(f"{sitting}/placing")) == (404, "unknown")
+
+    seats = [one["account_id"] for one in (await secretary.read(sitting))["seats"]]
+    presence = {"present": seats, "closes_at": in_days(1), "postpone_to": in_days(7)}
+    await after(sitting, A.PLACE_ON_AGENDA, secretary.do(f"{sitting}/presence", presence))
+    ballot = (await secretary.read(sitting))["ballot_id"]
+    for seat in seats:
+        member = await sign_in_client(caller, seat)
+        paper = await member.act(f"/ballots/{ballot}/papers", {"choices": dict.fromkeys(ids, "yes")})
+        assert paper.is_success, paper.text
+    await until(lambda: secretary.read(sitting), lambda now: now["stage"] == "concluded")
+
+    body = {"award_id": MERIT, "title": "Tặng", "nomination_ids": ids, "signer_id": "pho-chu-tich"}
+    grant = f"/decisions/{await after(sitting, A.RECOMMEND, office.open_case('/decisions', body))}"
+    await until(lambda: office.read(f"{grant}/placing"), lambda now: now["placed"] == BATCH)
+    await check_page(service, grant)
+    await after(grant, A.PLACE_ON_DECISION, sign_and_issue(grant))
+    assert code(await unit.ask(f"{grant}/placing")) == (404, "unknown")
+
+    body = {"title": "Hủy", "signer_id": "pho-chu-tich", "nomination_ids": ids, "reason": "Sai"}
+    cancelling = office.open_case(f"{grant}/cancellations", body | {"ground": "false_declaration"})
+    cancellation = f"/decisions/{await after(grant, A.AWARD, cancelling)}"
+    await sign_and_issue(cancellation)
+
+    last = (await office.read(cancellation))["recipients"][-1]["nomination_id"]
+    recovery = {"artefact_returned": True, "money_returned_vnd": 0, "reason": "Biên bản số 3"}
+    await after(cancellation, A.CANCEL, office.do(f"/nominations/{last}/recovery", recovery))
+    assert await office.read(f"{cancellation}/placing") == {"placed": NAMES, "total": NAMES}
+
+
+async def check_page(service, path):
+    texts = {"en": f"{BATCH} of {NAMES} added", "vi": f"Đã cập nhật {BATCH}/{NAMES} hồ sơ"}
+    async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as browser:
+        await sign_in(browser, "so-noi-vu")
+        for language, progress in texts.items():
+            browser.cookies.set(LANGUAGE_COOKIE, language)
+            assert progress in (await browser.get(path)).text
+
+
+@pytest.mark.parametrize(("counts", "is_placed"), [([3, 3, 2, 1, 0], True), ([3, 2] + [2] * 9, False)])
+async def test_an_act_waits_only_while_the_placing_advances(monkeypatch, counts, is_placed):
+    clock = iter(range(0, 1000, 4))
+    monkeypatch.setattr(placing, "POLL_SECONDS", 0)
+    monkeypatch.setattr(placing, "monotonic", lambda: next(clock))
+    assert await placing.wait_for_nomination_updates(iter(counts).__next__) is is_placed
+
+
+async def test_an_act_is_not_sent_if_its_caller_was_dismissed_while_it_waited(service, caller, monkeypatch):
+    container = service.app.state.container
+    ids = await enter_appraised(service.database, container.rulebooks, container.repairs, [UNIT], 1)
+    secretary, administrator = [await sign_in_client(caller, one) for one in ("thu-ky", "quan-tri")]
+
+    async def dismiss(_):
+        await administrator.do("/people/thu-ky/dismissal", {"reason": "Nghỉ việc"})
+        return True
+
+    monkeypatch.setattr(type(service.database.records), "count_nominations_awaiting_update", lambda *_: 1)
+    monkeypatch.setattr(sender, "wait_for_nomination_updates", dismiss)
+    body = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(1), "nomination_ids": ids}
+    assert code(await secretary.act("/sittings", body)) == (503, "unsettled")
+    assert service.database.records.get_nomination(ids[0]).stage == "awaiting_council"

@@ -1,0 +1,220 @@
+"""A case explains itself wherever it stands: where, why, who is awaited, what stops it."""
+
+from dataclasses import replace
+from datetime import datetime, timedelta
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from suyton.domain.audit import Entry
+from suyton.domain.authority import Role
+from suyton.domain.nomination.explanation import (
+    Explanation,
+    StationStanding,
+    explain_case_status,
+    explain_station_rules,
+    find_last_station_stage,
+    map_station_exit_times,
+)
+from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Hold, HoldCause, Lateness
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.rules.terms import (
+    LAST_STATION_BY_AUTHORITY,
+    Citation,
+    CutOff,
+    GeneralRule,
+    GeneralRuleId,
+    Limit,
+    Station,
+)
+from suyton.wording import LANGUAGES, Wording
+from tests.domain.cases import DAY, NOW, UNIT, award_rule, nomination, rulebook
+from tests.domain.nomination.test_routes import routes
+from tests.fixtures.province import rule_packs
+
+S = NominationStage
+HERE, DONE, TO_COME = StationStanding.HERE, StationStanding.DONE, StationStanding.TO_COME
+WORDING = Wording.load()
+HOLD_RULE = Citation("Art. of holds", confirmed=True)
+CONSULTING = Limit(10, Citation("Art. of opinions", confirmed=True))
+APPRAISING = Citation("Art. of appraisal", confirmed=True)
+LAST_DAY = CutOff(3, 31, 1, Citation("Art. of the last day", confirmed=False))
+BOOK = replace(
+    rulebook(replace(award_rule(), cut_off=LAST_DAY)),
+    general=(GeneralRule(GeneralRuleId.HOLD, HOLD_RULE),),
+    limits={"consultation_limit_working_days": CONSULTING},
+    appraisal_limit_working_days=Limit(20, APPRAISING),
+)
+
+
+def why(case: Nomination, left_at: NominationStage | None = None) -> Explanation:
+    return explain_case_status(case, BOOK, list_open_tasks(case), NOW, left_at)
+
+
+def standings(found: Explanation) -> list[StationStanding]:
+    return [stop.standing for stop in found.route]
+
+
+def codes(found: Explanation, *parts: str) -> list[str]:
+    return [line.code for part in parts for line in getattr(found, part)]
+
+
+def test_a_case_in_the_bloc_waits_for_its_leader_and_says_by_which_share_it_will_be_carried():
+    found = why(nomination(S.IN_BLOC))
+    assert standings(found) == [HERE, TO_COME, TO_COME, TO_COME]
+    assert [(one.act, one.role) for one in found.awaited] == [("open_ballot", Role.BLOC_LEADER)]
+    vote = found.route[0].rules[1]
+    assert (vote.code, dict(vote.facts)["threshold"]) == ("vote_secret", "1/2")
+    assert dict(found.ahead[0].facts) == {"station": Station.APPRAISAL}
+
+
+def test_a_case_in_appraisal_says_until_when_and_by_which_article():
+    case = replace(nomination(S.IN_APPRAISAL), due_at=NOW + DAY, due_because="Art. of appraisal")
+    found = why(case)
+    assert standings(found) == [DONE, HERE, TO_COME, TO_COME]
+    (one,) = found.awaited
+    assert (one.act, one.until, one.late) == ("pass_appraisal", NOW + DAY, False)
+    assert (one.source, one.confirmed) == ("Art. of appraisal", True)
+    assert codes(found, "clocks") == ["clock_runs"]
+
+
+def test_an_expired_limit_is_reported_as_expired():
+    case = replace(nomination(S.IN_APPRAISAL), due_at=NOW - DAY, due_because="Art. of appraisal")
+    found = why(case)
+    assert found.awaited[0].late
+    assert codes(found, "clocks") == ["clock_overdue"]
+
+
+def test_a_returned_case_names_who_returned_it_and_that_their_clock_stands():
+    case = replace(
+        nomination(S.RETURNED),
+        returned_from=S.IN_APPRAISAL,
+        reason="Thiếu xác nhận",
+        due_at=NOW + DAY,
+        due_because="made for a test",
+    )
+    found = why(case)
+    assert standings(found) == [DONE, HERE, TO_COME, TO_COME]
+    assert dict(found.stopped[0].facts) == {"by": "standing_officer", "reason": "Thiếu xác nhận"}
+    assert [(one.act, one.scope_id) for one in found.awaited] == [("resubmit", UNIT)]
+    assert codes(found, "clocks", "ahead") == ["clock_runs", "clock_stopped_returned", "back_to"]
+
+
+def test_a_held_case_names_the_matter_its_rule_and_the_days_left():
+    hold = Hold("h1", HoldCause.PRESS, NOW, "Báo nêu")
+    case = replace(nomination(S.IN_APPRAISAL), holds=(hold,), clock_left=7, due_because="Art. of appraisal")
+    found = why(case)
+    assert [(line.code, line.source) for line in found.stopped] == [("held", "Art. of holds")]
+    assert [(line.code, dict(line.facts)) for line in found.clocks] == [("clock_stopped", {"days": "7"})]
+    assert found.awaited[0].act == "close_hold"
+
+
+def test_an_open_consultation_is_awaited_by_the_limit_on_opinions():
+    consultation = Consultation("c1", "cong-an-tinh", "Công an", "Ý kiến?", NOW, NOW + DAY)
+    silent = replace(consultation, id="c2", answer=AgencyAnswer.SILENT)
+    found = why(replace(nomination(S.IN_APPRAISAL), consultations=(consultation, silent)))
+    assert codes(found, "stopped") == ["agency_awaited", "agency_silent"]
+    asking = [one for one in found.awaited if one.act == "answer_consultation"]
+    assert {one.source for one in asking} == {"Art. of opinions"}
+
+
+def test_a_late_case_names_the_last_day_and_who_may_let_it_in():
+    late = Lateness(NOW - DAY, NOW)
+    found = why(replace(nomination(S.IN_APPRAISAL), lateness=late))
+    (line,) = found.stopped
+    assert (line.code, line.source, line.confirmed) == ("late", "Art. of the last day", False)
+    assert dict(line.facts)["role"] == "chairman"
+    waived = replace(late, waived_by="Chủ tịch")
+    assert why(replace(nomination(S.IN_APPRAISAL), lateness=waived)).stopped == ()
+
+
+@pytest.mark.parametrize(("stage", "expected"), [(S.IN_COUNCIL, "cast"), (S.IN_SIGNING, "sign"), (S.IN_BALLOT, "cast")])
+def test_before_a_body_the_body_is_awaited(stage, expected):
+    assert [one.act for one in why(nomination(stage)).awaited] == [expected]
+
+
+def test_an_awarded_case_has_walked_its_whole_route():
+    found = why(replace(nomination(S.AWARDED), outcome="awarded", decided_at=NOW))
+    assert set(standings(found)) == {DONE}
+    assert found.outcome is not None
+    assert (found.outcome.code, found.awaited) == ("ended_as", ())
+    assert codes(found, "dates") == ["achieved_year", "not_received", "decided"]
+
+
+def test_a_refused_case_ended_where_the_audit_log_says_it_was():
+    found = why(nomination(S.REFUSED), left_at=S.AWAITING_COUNCIL)
+    ended, beyond = StationStanding.ENDED_HERE, StationStanding.NOT_REACHED
+    assert standings(found) == [DONE, DONE, ended, beyond]
+
+
+def entry(before: str, after: str, at: datetime = NOW) -> Entry:
+    return Entry("nomination:1", "k", "t", at, "", "", "", "", before, after)
+
+
+def test_a_station_was_left_when_the_case_last_went_on_from_it():
+    way = ("in_bloc", "in_ballot", "in_appraisal", "in_council", "in_appraisal", "in_council")
+    entries = [entry("", stage, NOW + day * DAY) for day, stage in enumerate(way)]
+    left = map_station_exit_times(nomination(S.IN_COUNCIL), entries)
+    assert left == {Station.BLOC: NOW + 2 * DAY, Station.APPRAISAL: NOW + 5 * DAY}
+
+
+def test_the_audit_log_gives_the_last_station_although_the_dossier_was_returned_before_it_ended():
+    entries = [entry("in_bloc", "in_appraisal"), entry("in_appraisal", "returned")]
+    assert find_last_station_stage([*entries, entry("returned", "withdrawn")]) is S.IN_APPRAISAL
+    assert find_last_station_stage([]) is None
+
+
+def format_explanation(found: Explanation) -> list[str]:
+    lines = [found.pack, *found.dates, *found.clocks, *found.stopped, *found.ahead]
+    lines += [line for stop in found.route for line in stop.rules]
+    lines += [found.outcome] if found.outcome else []
+    return [
+        WORDING.format_message(language, f"explanation.{line.code}", **dict(line.facts))
+        for line in lines
+        for language in LANGUAGES
+    ]
+
+
+@given(
+    route=routes(),
+    stage=st.sampled_from(NominationStage),
+    returned_from=st.sampled_from([S.IN_BLOC, S.IN_APPRAISAL, S.IN_COUNCIL]),
+    held=st.booleans(),
+    days=st.integers(-3, 3),
+)
+def test_every_stage_of_every_route_names_someone_awaited_or_an_outcome(route, stage, returned_from, held, days):
+    case = replace(
+        nomination(stage),
+        route=route,
+        returned_from=returned_from if stage is S.RETURNED else None,
+        holds=(Hold("h1", HoldCause.PRESS, NOW, "a matter"),) if held else (),
+        due_at=NOW + timedelta(days=days),
+    )
+    found = why(case)
+    assert found.awaited or found.outcome
+    assert [stop.station for stop in found.route] == list(route)
+    assert all(stop.rules for stop in found.route)
+    assert not [sentence for sentence in format_explanation(found) if "{" in sentence]
+
+
+@pytest.mark.parametrize(
+    ("award_id", "clause"),
+    [
+        ("provincial_emulation_flag", "Điều 79 khoản 4"),
+        ("excellent_labour_collective", "Điều 79 khoản 4"),
+        ("provincial_emulation_fighter", "Điều 79 khoản 4"),
+        ("commemorative_medal", "Điều 79 khoản 4"),
+        ("state_order", "Điều 77"),
+        ("letter_of_praise", "Điều 80 khoản 1"),
+        ("government_emulation_flag", "Điều 78 khoản 1"),
+        ("cultural_village", "Điều 80 khoản 2"),
+    ],
+)
+def test_who_decides_is_explained_by_the_clause_that_says_so(award_id, clause):
+    year_rules = rule_packs().select_rulebook_for_year(2024)
+    award = year_rules.award(award_id)
+    first_rule = explain_station_rules(LAST_STATION_BY_AUTHORITY[award.decided_by], award, year_rules)[0]
+    assert (first_rule.source, first_rule.confirmed) == (f"Luật 06/2022/QH15 {clause}", True)

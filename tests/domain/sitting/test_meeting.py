@@ -1,0 +1,53 @@
+"""Where a vote is held and who counts it: what is stored, and what the audit log records."""
+
+import pytest
+
+from suyton.domain.ballot.ballot import Meeting, build_meeting_audit_facts, build_meeting_place_and_tellers
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.round.requests import OpenBallot
+from suyton.domain.sitting.requests import RecordPresence
+from tests.domain.cases import DAY, NOW, bloc_round, done, proposed
+from tests.domain.round.test_bloc_round import LEADER
+from tests.domain.sitting.test_sitting import RULES
+from tests.domain.sitting_cases import CONVENED, SECRETARY, members
+
+MET = Meeting("Hội trường A", ("Nguyễn Văn Đếm", "Trần Thị Ghi"))
+
+
+@pytest.mark.parametrize(
+    ("place", "tellers", "kept"),
+    [
+        (" Hội  trường A ", (" Nguyễn Văn  Đếm", "", "Trần Thị Ghi", "Nguyễn Văn Đếm"), MET),
+        ("Hội trường A", (), Meeting("Hội trường A")),
+        ("", ("Nguyễn Văn Đếm",), Meeting("", ("Nguyễn Văn Đếm",))),
+        ("  ", ("", " "), None),
+    ],
+)
+def test_texts_are_trimmed_and_every_name_stands_once(place, tellers, kept):
+    assert build_meeting_place_and_tellers(place, tellers) == kept
+
+
+def test_the_audit_log_records_what_was_entered_and_nothing_else():
+    assert build_meeting_audit_facts(MET) == {"place": "Hội trường A", "tellers": "Nguyễn Văn Đếm, Trần Thị Ghi"}
+    assert build_meeting_audit_facts(Meeting("Hội trường A")) == {"place": "Hội trường A"}
+    assert build_meeting_audit_facts(None) == {}
+
+
+def test_a_conference_stores_what_its_leader_enters_when_the_ballot_opens():
+    adopted = bloc_round(RoundStage.ADOPTED)
+    request = OpenBallot(LEADER, NOW + DAY, "Hội  trường A", MET.tellers, proposed())
+    step = done(adopted, request)
+    assert step.state.meeting == MET
+    assert step.entry.facts["tellers"] == "Nguyễn Văn Đếm, Trần Thị Ghi"
+    silent = done(adopted, OpenBallot(LEADER, NOW + DAY, nominations=proposed()))
+    assert silent.state.meeting is None
+    assert not {"place", "tellers"} & set(silent.entry.facts)
+
+
+@pytest.mark.parametrize(("there", "kept"), [(12, MET), (11, None)])
+def test_a_sitting_stores_the_meeting_details_with_the_presence_unless_it_is_put_off(there, kept):
+    present, until = members(there), NOW + 2 * DAY
+    presence = RecordPresence(SECRETARY, present, until, NOW + 7 * DAY, place=MET.place, tellers=MET.tellers)
+    step = done(CONVENED, presence, RULES)
+    assert step.state.meeting == kept
+    assert ("place" in step.entry.facts) is (kept is not None)

@@ -1,0 +1,122 @@
+"""The administrator's page of certificates."""
+
+import httpx
+
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as, sign_in
+from tests.support.papers.online_authority import online_authority
+from tests.support.papers.pki import Authority, pack
+from tests.support.papers.plain_papers import SECRET, bind_plain, signed_by
+
+
+async def test_a_signers_certificate_is_bound_from_its_file_and_ended(visitor):
+    authority = Authority.root("CA thử nghiệm")
+    issued = authority.issue("Phó Chủ tịch mới")
+    page = await open_as(visitor, "quan-tri", "/certificates")
+    assert "Chữ ký số của cơ quan" in page.text
+    form = page.form("bind")
+    typed = form.fields | {"holder": "pho-chu-tich"}
+    wrong = {"certificate": ("a.txt", b"not one")}
+    refused = await visitor.post(form.action, data=typed, files=wrong)
+    assert refused.status_code == 422
+    assert "a.txt không có chứng thư" in refused.text
+    nothing = await visitor.post(form.action, data=typed, files={"certificate": ("", b"")})
+    assert "Hãy chọn một tệp" in nothing.text
+    file = {"certificate": ("pho-chu-tich.cer", issued.der)}
+    assert (await visitor.post(form.action, data=typed, files=file)).status_code == 303
+
+    page = await open_page(visitor, "/certificates")
+    assert "Phó Chủ tịch mới" in page.text
+    assert "nơi cấp “CA thử nghiệm” chưa có trong hệ thống" in page.text
+    assert "Chưa ký được" in page.text
+    await enters(visitor, "ca.cer", authority.own.der)
+    assert "chưa có danh sách thu hồi hay" in (await open_page(visitor, "/certificates")).text
+    await enters(visitor, "ca.crl", authority.crl())
+    trusted = (await visitor.get(AUTHORITIES)).text
+    assert "CA thử nghiệm" in trusted
+    page = await open_page(visitor, "/certificates")
+    assert "Chưa ký được" not in page.text
+    (ending,) = [form for form in page.forms if issued.fingerprint in form.action]
+    why = ending.fields | {"reason": "Mất thiết bị"}
+    assert (await visitor.post(ending.action, data=why)).status_code == 303
+    page = await open_page(visitor, "/certificates")
+    assert [form for form in page.forms if issued.fingerprint in form.action] == []
+
+
+async def test_signing_is_tried_on_a_page_of_no_value(visitor, populated):
+    """By the PIN of a key that the service reaches, or with the page signed elsewhere."""
+    bind_plain(populated.database)
+    for login, field in (("pho-chu-tich", "Signature"), ("van-thu", "Seal")):
+        visitor.cookies.clear()
+        page = await open_as(visitor, login, "/signing/test")
+        assert "Chưa thử ký" in page.text
+        here, outside = (one for one in page.forms if "/signing/test/" in one.action)
+        wrong = await visitor.post(here.action, data=here.fields | {"secret": "0"})
+        assert "Mật khẩu hoặc mã PIN không đúng" in wrong.text
+        blank = (await visitor.get(f"{outside.action}/papers/test")).content
+        unsigned = {"signed": ("a.pdf", blank)}
+        refused = await visitor.post(outside.action, data=outside.fields, files=unsigned)
+        assert "Tệp không có chữ ký hợp lệ" in refused.text
+        if field == "Seal":
+            signed = signed_by(blank, field, outside.action.rpartition("/")[2])
+            done = await visitor.post(outside.action, data=outside.fields, files={"signed": ("a.pdf", signed)})
+        else:
+            done = await visitor.post(here.action, data=here.fields | {"secret": SECRET})
+        assert done.status_code == 303, done.text
+        assert "Đã thử ký được" in (await open_page(visitor, done.headers["location"])).text
+
+
+AUTHORITIES = "/provinces/bac-kan/authorities"
+
+
+async def enters(visitor: httpx.AsyncClient, name: str, content: bytes) -> None:
+    """Hand in an authority's file; anything else is refused."""
+    form = (await open_page(visitor, AUTHORITIES)).form("enter_authority")
+    refused = await visitor.post(form.action, data=form.fields, files={"file": (name, b"x")})
+    assert f"Tệp {name} bị thiếu một phần, hoặc không phải chứng thư của nơi cấp" in refused.text
+    done = await visitor.post(form.action, data=form.fields, files={"file": (name, content)})
+    assert done.status_code == 303, done.text
+
+
+async def test_a_p7b_file_adds_each_of_its_authorities(visitor):
+    root = Authority.root("CA gốc quốc gia")
+    await sign_in(visitor, "quan-tri")
+    await enters(visitor, "chuoi.p7b", pack("DER p7b", root.below("CA cấp dưới").own, root.own))
+    page = await open_page(visitor, AUTHORITIES)
+    assert "CA gốc quốc gia - chuoi.p7b" in page.text
+    assert "CA cấp dưới - chuoi.p7b" in page.text
+
+
+async def test_a_certificate_that_can_never_sign_is_refused_with_its_cause(visitor):
+    authority = Authority.root("CA cũ", "md5")
+    form = (await open_as(visitor, "quan-tri", "/certificates")).form("bind")
+    await enters(visitor, "ca.cer", authority.own.der)
+    file = {"certificate": ("a.cer", authority.issue("Phó Chủ tịch mới").der)}
+    refused = await visitor.post(form.action, data=form.fields | {"holder": "chu-tich"}, files=file)
+    assert refused.status_code == 409
+    assert "nơi cấp “CA cũ” đã ký bằng thuật toán yếu" in refused.text
+
+
+async def test_the_administrator_turns_online_revocation_on_and_sees_each_source(visitor):
+    page = await open_as(visitor, "quan-tri", AUTHORITIES)
+    assert "Đang tắt." in page.text
+    form = page.form("fetch_revocations")
+    done = await visitor.post(form.action, data=form.fields | {"is_fetching": "yes"})
+    assert done.status_code == 303, done.text
+    with online_authority() as online:
+        online.replies["/crl"] = 404, b""
+        await enters(visitor, "ca.cer", online.authority.own.der)
+        form = (await open_page(visitor, "/certificates")).form("bind")
+        file = {"certificate": ("a.cer", online.issue("Phó Chủ tịch mới").der)}
+        await visitor.post(form.action, data=form.fields | {"holder": "chu-tich"}, files=file)
+        page = await open_page(visitor, AUTHORITIES)
+    assert "Máy chủ trả về mã HTTP 404." in page.text
+    assert "OCSP cho Phó Chủ tịch mới" in page.text
+    assert "Xác nhận OCSP đến" in page.text
+
+
+async def test_nobody_else_finds_the_page(visitor):
+    for login in ("chu-tich", "kiem-toan", "so-noi-vu"):
+        visitor.cookies.clear()
+        await sign_in(visitor, login)
+        assert (await visitor.get("/certificates")).status_code == 404, login

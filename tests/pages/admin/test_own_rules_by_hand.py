@@ -1,0 +1,60 @@
+"""A province's own rule, by hand, in a real browser: seen before it counts, and counted from then on."""
+
+import pytest
+
+from tests.fixtures.service import running
+from tests.fixtures.temporal import running_dev_server
+from tests.pages.decisions.test_decisions_by_hand import AWARD, propose
+from tests.pages.hands import Hand, hand
+from tests.support.not_run import needs_chromium
+
+SOURCE = "Quyết định 12/2026/QĐ-UBND Điều 5"
+
+
+@needs_chromium
+@pytest.mark.timeout(300)
+async def test_the_next_nomination_goes_by_a_quorum_that_was_set_and_an_older_one_does_not(browser, tmp_path):
+    async with (
+        running_dev_server() as server,
+        running(server.client, tmp_path) as service,
+        hand(browser, service.base_url, "quan-tri") as keeper,
+    ):
+        await propose(browser, service.base_url, "so-y-te")
+        await set_quorum(keeper)
+        await compare(keeper)
+        await propose(browser, service.base_url, "so-khoa-hoc")
+        async with hand(browser, service.base_url, "so-noi-vu") as office:
+            for unit, share in (("so-y-te", "4/5"), ("so-khoa-hoc", "3/4")):
+                await open_rules_of(office, unit)
+                await office.sees(f"ít nhất {share} tổng số thành viên bỏ phiếu")
+
+
+async def set_quorum(keeper: Hand) -> None:
+    await keeper.open("/tasks")
+    await keeper.follow("Quy định")
+    await keeper.follow("Đặt quy định riêng")
+    await keeper.follow("Tỷ lệ tham gia")
+    form = keeper.page.locator("form#set_rule")
+    await form.locator("[name=value]").fill("1/2")
+    await form.locator("[name=source]").fill(SOURCE)
+    await form.get_by_label("Có").check()
+    await form.locator("button").click()
+    await keeper.sees("Tỉnh được đặt mức cao hơn, không được thấp hơn")
+    await form.locator("[name=value]").fill("3/4")
+    await form.locator("button").click()
+    await keeper.sees("Xem lại trước khi gửi", "ít nhất 4/5", "ít nhất 3/4", "mở từ lúc này")
+    await keeper.page.locator("form.last-look button:not([name])").click()
+    await keeper.sees("Đã ghi nhận: Đặt quy định riêng", SOURCE)
+
+
+async def compare(keeper: Hand) -> None:
+    await keeper.page.locator("#changes ~ ul, ul").get_by_role("link", name="So sánh").click()
+    await keeper.sees("So sánh hai bộ quy định", "3 điểm khác nhau", "ít nhất 4/5", "ít nhất 3/4")
+
+
+async def open_rules_of(office: Hand, unit: str) -> None:
+    """Open the rules that judge this unit's nomination."""
+    await office.open("/nominations")
+    link = office.page.locator(f'main a[href*="{unit}"]').first
+    await office.open(f"{await link.get_attribute('href')}/history")
+    await office.page.locator(f'a[href^="/rules/"][href$="{AWARD}"]').first.click()

@@ -1,0 +1,56 @@
+"""A name typed in capitals comes back with its usual writing, wherever it is entered."""
+
+from io import BytesIO
+
+import pytest
+from openpyxl import load_workbook
+
+from tests.pages.admin.test_people_pages import NEW
+from tests.pages.files import saved
+from tests.pages.page_reading import read_page, send
+from tests.pages.signing_in import open_as
+
+UNIT = "ban-dan-toc"
+MEDAL = f"/proposals?year=2024&unit_id={UNIT}&award_id=commemorative_medal&kind=long_service"
+PERSON = {"occupation": "worker", "summary": "Giỏi", "subject_kind": "individual"}
+FOUNDED = {"decision_number": "1/QĐ-UBND", "kind": "department"}
+
+
+@pytest.mark.parametrize(
+    ("login", "address", "act", "field", "typed", "better"),
+    [
+        ("so-noi-vu", "/units", "found_unit", "name", "SỞ NGOẠI VỤ", "Sở Ngoại vụ"),
+        (
+            *("so-noi-vu", f"/units/{UNIT}", "rename_unit", "name"),
+            *("SỞ DÂN TỘC VÀ TÔN GIÁO", "Sở Dân tộc và Tôn giáo"),
+        ),
+        ("so-noi-vu", "/blocs", "found_bloc", "name", "KHỐI THI ĐUA SỐ MỘT", "Khối thi đua Số một"),
+        ("quan-tri", "/people", "admit_person", "name", "NGUYỄN VĂN AN", "Nguyễn Văn An"),
+        (UNIT, MEDAL, "propose", "subject_name", "NGUYỄN VĂN AN", "Nguyễn Văn An"),
+    ],
+)
+async def test_a_form_asks_whether_it_is_meant_so(clerk, login, address, act, field, typed, better):
+    form = (await open_as(clerk, login, address)).form(act)
+    known = {"found_unit": FOUNDED, "admit_person": NEW, "propose": PERSON}.get(act, {})
+    answer = await send(clerk, form, {**known, field: typed})
+    assert answer.status_code == 422, answer.text
+    assert f"ví dụ “{better}”" in answer.text
+    answer = await send(clerk, form, {**known, field: better})
+    assert "viết hoa toàn bộ" not in answer.text
+
+
+async def test_an_abbreviation_is_taken_as_it_is(clerk):
+    form = (await open_as(clerk, "so-noi-vu", "/units")).form("found_unit")
+    answer = await send(clerk, form, FOUNDED | {"name": "VNPT CMC"})
+    assert answer.status_code == 303, answer.text
+
+
+async def test_a_list_names_each_cell_if_capitals_are_not_converted(clerk):
+    form = (await open_as(clerk, "quan-tri", "/lists/people")).form("enter_people")
+    workbook = load_workbook(BytesIO((await clerk.get("/lists/people.xlsx")).content))
+    page = workbook.worksheets[0]
+    page["A4"], page["C4"] = "TRẦN THỊ BÌNH", page["C4"].value or "Cán bộ đơn vị, Ban Dân tộc"
+    sent = {"paper:people_list": ("people.xlsx", saved(workbook))}
+    answer = await send(clerk, form, {"fix_capitals.guess": "yes"}, sent)
+    assert answer.status_code == 422
+    assert "A4: Tên đang viết hoa toàn bộ" in read_page(answer.text).words

@@ -1,0 +1,163 @@
+"""A review that no longer says what its act would do is shown again, and nothing is recorded."""
+
+from datetime import timedelta
+from decimal import Decimal
+
+import pytest
+
+from suyton.domain.calendar import HANOI
+from suyton.domain.features.exemplars.requests import ReportUptake
+from tests.api.callers import code, sign_in_client
+from tests.factories.blanks import MERIT
+from tests.factories.populated import AWAITED, AWARDED, MODEL
+from tests.factories.registrar import PAPER
+from tests.pages.nominations.test_proposals_act import form_for, submit
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import open_as, sign_in
+from tests.support.papers.plain_papers import pdf
+
+CHANGED = "dữ liệu đã thay đổi sau lần xem trước"
+SOURCE = {"source": "Quyết định 12/2026/QĐ-UBND Điều 5"}
+
+
+@pytest.fixture
+def today(populated):
+    return populated.now.astimezone(HANOI).date()
+
+
+async def send(visitor, form, **typed):
+    return await visitor.post(form.action, data=form.untouched | typed)
+
+
+async def review(visitor, login, address, act, **typed):
+    page = await (open_as(visitor, login, address) if login else open_page(visitor, address))
+    form = page.form(act)
+    return read_page((await send(visitor, form, **{"review": "first"} | typed)).text).form(act)
+
+
+async def confirm_after_change(visitor, outdated):
+    """Confirm an outdated review, then the new one twice; return the words of the new one."""
+    answer = await send(visitor, outdated)
+    assert answer.status_code == 200, read_page(answer.text).words
+    current = read_page(answer.text)
+    assert CHANGED in current.words
+    for _ in range(2):
+        assert (await send(visitor, current.form(outdated.value("act")))).status_code == 303
+    return current.words
+
+
+async def test_a_rule_that_a_colleague_has_set_meanwhile(visitor):
+    rule = {"rule": "council_ballot.quorum", **SOURCE}
+    url = "/rules/own/council_ballot.quorum"
+    reviewed = await review(visitor, "quan-tri", url, "set_rule", value="3/4", is_checked="yes", **rule)
+    keeper = await sign_in_client(visitor, "quan-tri")
+    await keeper.do("/provinces/bac-kan/rules", rule | {"value": ["9/10"], "is_checked": True})
+    assert "9/10" in await confirm_after_change(visitor, reviewed)
+
+
+async def test_office_details_that_a_colleague_has_changed(visitor):
+    url = "/provinces/bac-kan/office"
+    reviewed = await review(visitor, "quan-tri", url, "enter_office", standing_name="Ban Thi đua")
+    keeper = await sign_in_client(visitor, "quan-tri")
+    await keeper.do("/provinces/bac-kan/office", {"standing_name": "Phòng Thi đua"})
+    await confirm_after_change(visitor, reviewed)
+
+
+async def test_a_merger_into_a_unit_that_has_another_name_now(visitor, today):
+    ending = {"effective_on": str(today), "decision_number": "7/NQ", "successor_id": "so-y-te"}
+    reviewed = await review(visitor, "so-noi-vu", "/units/bao-hiem", "merge_unit", **ending)
+    office = await sign_in_client(visitor, "so-noi-vu")
+    await office.do("/units/so-y-te/spelling", {"name": "Sở Y tế và Dân số"})
+    assert "Sở Y tế và Dân số" in await confirm_after_change(visitor, reviewed)
+
+
+async def test_an_office_whose_holder_is_another_now(visitor, populated, today):
+    given = {"office": "chairman/bac-kan", "begins_on": str(today + timedelta(30))}
+    reviewed = await review(visitor, "quan-tri", "/people/uy-vien-02", "appoint", review="", **given)
+    keeper = await sign_in_client(visitor, "quan-tri")
+    sooner = {"begins_on": str(today + timedelta(20)), "replaces": "chu-tich"}
+    await keeper.do("/people/so-van-hoa/offices", given | sooner)
+    assert populated.actor("so-van-hoa").name in await confirm_after_change(visitor, reviewed)
+
+
+async def test_a_proposal_of_a_unit_that_has_another_name_now(clerk, populated):
+    form = await form_for(clerk, MERIT, "sudden")
+    typed = {"achievement": "Chống lũ", "summary": "Cứu người\ntrong đêm", "review": "first"}
+    typed |= {"subject_kind": "individual", "ground_id": "person_sudden"}
+    typed |= {"subject_name": "Hoàng Thị Lan", "occupation": "worker"}
+    lacking = read_page((await submit(clerk, form, typed)).text).links
+    papers = [one.removeprefix("#propose-") for one in lacking if "#propose-paper:" in one]
+    files = dict.fromkeys(papers, ("a.pdf", pdf(), "application/pdf"))
+    reviewed = read_page((await submit(clerk, form, typed, files)).text).form("propose")
+    office = populated.actor("so-noi-vu")
+    populated.database.units.correct_name_spelling("ban-dan-toc", "Ban Dân tộc tỉnh", "", office, "k", populated.now)
+    assert "Ban Dân tộc tỉnh" in await confirm_after_change(clerk, reviewed)
+
+
+async def test_changes_of_a_name_that_was_corrected_meanwhile(clerk, populated):
+    typed = {"signer_id": "chu-tich", "reason": "Kết luận 12", "nomination_id": AWARDED}
+    typed |= {"ground": "forged_evidence", f"name:{AWARDED}": "Ban Tôn giáo"}
+    forms = [("/decisions/d-0", "cancel_decision"), ("/decisions/d-0/corrections", "correct_decision")]
+    await sign_in(clerk, "so-noi-vu")
+    reviewed = [await review(clerk, "", *form, **typed) for form in forms]
+    populated.sealed(populated.database.records.get_decision("d-8"))
+    for outdated in reviewed:
+        assert "(đúng)" in await confirm_after_change(clerk, outdated)
+
+
+async def test_a_leaving_is_refused_if_the_account_got_another_role(visitor, populated, today):
+    form = (await open_as(visitor, "quan-tri", "/people/so-tu-phap/leaving")).form("dismiss_person")
+    keeper = await sign_in_client(visitor, "quan-tri")
+    given = {"office": "records_clerk/bac-kan", "begins_on": str(today)}
+    await keeper.do("/people/so-tu-phap/offices", given)
+    leaving = {"last_day": str(today + timedelta(9)), "reason": "Nghỉ hưu"}
+    refused = await send(visitor, form, **leaving)
+    assert refused.status_code == 409
+    form = read_page(refused.text).form("dismiss_person")
+    assert (await send(visitor, form)).status_code == 303
+
+
+async def test_a_result_that_was_reported_again_is_not_confirmed(visitor, populated):
+    def report(reached):
+        request = ReportUptake(populated.actor(AWAITED), AWAITED, Decimal(reached), PAPER)
+        key = f"report-{reached}"
+        populated.database.exemplars.apply_request(MODEL, request, key, populated.now, populated.rulebook)
+
+    report(6)
+    form = (await open_as(visitor, "so-noi-vu", f"/exemplars/{MODEL}/edit")).form("confirm_uptake")
+    report(1)
+    refused = await send(visitor, form, unit_id=AWAITED, is_confirmed="yes")
+    assert refused.status_code == 409
+    form = read_page(refused.text).form("confirm_uptake")
+    assert (await send(visitor, form)).status_code == 303
+
+
+@pytest.mark.parametrize(
+    ("login", "chain", "path", "body"),
+    [
+        ("van-thu", "province:bac-kan", "/provinces/bac-kan/register", {"is_shared": True}),
+        ("quan-tri", "account:so-lao-dong", "/people/so-lao-dong/name", {"name": "Hà Văn Tý"}),
+        ("quan-tri", "subscription:s-vanthu", "/subscriptions/s-vanthu/end", {"reason": "Cũ"}),
+        ("so-noi-vu", f"exemplar:{MODEL}", f"/exemplars/{MODEL}/end", {"reason": "Bãi bỏ"}),
+        (
+            "so-noi-vu",
+            "unit:cao-dang",
+            "/units/cao-dang/dissolution",
+            {"ended_on": "2026-07-01", "decision_number": "8/NQ"},
+        ),
+    ],
+)
+async def test_the_api_takes_a_revision_of_cases_without_a_workflow(visitor, populated, login, chain, path, body):
+    caller, revision = await sign_in_client(visitor, login), len(populated.database.records.list_chain_entries(chain))
+    refused = await caller.act(f"{path}?expected_revision={revision + 1}", body)
+    assert code(refused) == (409, "case_changed")
+    await caller.do_twice(f"{path}?expected_revision={revision}", body)
+
+
+async def test_a_model_is_destroyed_at_the_revision_of_its_review(visitor, populated):
+    office = await sign_in_client(visitor, "so-noi-vu")
+    await office.act(f"/exemplars/{MODEL}/end", {"reason": "Bãi bỏ"})  # unless it has ended
+    reviewed = await review(visitor, "so-noi-vu", f"/exemplars/{MODEL}/edit", "forget_exemplar")
+    assert (await send(visitor, reviewed, seen=int(reviewed.value("seen")) - 1)).is_client_error
+    assert (await send(visitor, reviewed)).status_code == 303
+    assert populated.database.records.get_exemplar(MODEL).stage == "forgotten"

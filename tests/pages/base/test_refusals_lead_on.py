@@ -1,0 +1,44 @@
+"""A caller who is too early, or asks for what is not theirs, is told what to do instead."""
+
+import pytest
+
+from tests.api.callers import code, sign_in_client
+from tests.pages.nominations.test_casework import CASE
+from tests.pages.signing_in import open_as
+
+
+async def test_the_secretary_is_led_to_convene_the_council(visitor):
+    secretary = await sign_in_client(visitor, "thu-ky")
+    waiting = (await secretary.read_list("/nominations", stage="awaiting_council"))[0]
+    link = (await secretary.read(f"/nominations/{waiting['id']}"))["next_acts"][0]
+    assert (link["href"], link["role"]) == ("/api/v1/sittings", "council_secretary")
+    assert link["body"] == {"council_id": "hoi-dong-tdkt", "nomination_ids": [waiting["id"]]}
+
+    auditor = await sign_in_client(visitor, "kiem-toan")
+    assert (await auditor.read(f"/nominations/{waiting['id']}"))["next_acts"] == []
+    assert "Có hồ sơ đang chờ Hội đồng" in (await open_as(visitor, "thu-ky", "/tasks")).words
+
+
+@pytest.mark.parametrize("path", ["/nominations?officer=mine", "/nominations?officer=unassigned", f"{CASE}/officer"])
+async def test_a_unit_is_told_that_it_cannot_see_who_has_a_dossier(visitor, path):
+    unit = await sign_in_client(visitor, "so-van-hoa")
+    assert code(await visitor.get(f"/api/v1{path}", headers=unit.headers)) == (403, "officer_hidden")
+
+
+async def test_a_hidden_case_stays_unknown_when_its_officer_is_asked_for(visitor):
+    outsider = await sign_in_client(visitor, "so-nong-nghiep")
+    assert code(await outsider.ask(f"{CASE}/officer")) == (404, "unknown")
+
+
+async def test_an_empty_signature_is_told_which_fields_to_send(visitor):
+    signer = await sign_in_client(visitor, "pho-chu-tich")
+    problem = (await signer.act("/decisions/d-1/signature", {}, language="vi")).json()
+    assert problem["detail"] == "Hãy gửi đúng một trong hai trường: “secret” hoặc “document”."
+
+
+def test_every_field_of_an_upload_form_is_described(app):
+    operations = (one for path in app.openapi()["paths"].values() for one in path.values())
+    forms = (one.get("requestBody", {}).get("content", {}).get("multipart/form-data") for one in operations)
+    fields = [field for form in forms if form for field in form["schema"]["properties"].items()]
+    assert fields
+    assert [name for name, field in fields if "description" not in field] == []

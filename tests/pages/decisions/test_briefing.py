@@ -1,0 +1,186 @@
+"""The signer reads who, for what, the votes, the sum and anything unusual; namesakes differ wherever they are listed."""
+
+from dataclasses import replace
+
+from sqlalchemy import update
+from sqlalchemy.orm import Session
+
+from api.services.queries import briefings
+from suyton.adapters.persistence.tables.bodies import AccountRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
+from suyton.adapters.persistence.tables.records import SubjectRow
+from suyton.domain.authority import Role
+from suyton.domain.ballot.paper_count import PaperCount
+from suyton.domain.decision.briefing import UnusualKind, list_unusual_facts
+from suyton.domain.namesakes import tell_namesakes_apart
+from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Lateness, Objection, Publication
+from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
+from suyton.domain.nomination.summary import CaseSummary, UnclearPass
+from suyton.domain.record.record import Honour
+from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.sitting.state import DifferingOpinion
+from tests.factories.blanks import MERIT
+from tests.factories.people_office import PeopleOffice
+from tests.factories.registrar import PAPER
+from tests.pages.decisions.test_citations_and_namesakes import FLOOD, HUONG, store_draft
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as
+from tests.support.statements import sent_to
+
+SIGNER = "pho-chu-tich"
+
+
+def change_state(there, row_type, case_id, **changes):
+    with Session(there.database.engine) as session, session.begin():
+        row = session.get(row_type, case_id)
+        row.state = replace(row.state, **changes)
+
+
+def build_objected_publication(there):
+    return Publication(7, objections=(Objection("o1", "Số liệu sai", there.now, "Đã xác minh"),))
+
+
+async def test_the_card_shows_both_votes_and_says_when_one_came_from_paper(visitor, populated):
+    words = (await open_as(visitor, SIGNER, "/signing?decision_id=d-1")).words
+    for text in ("Khối 10/10 đồng ý", "Hội đồng 13/15 đồng ý", "Không ghi nhận điều gì"):
+        assert text in words
+
+    ballot_id, now = populated.database.records.get_sitting("s-0").ballot_id, populated.now
+    count = PaperCount(ballot_id, now, 13, (), PAPER, "thu-ky", "A", now, Role.COUNCIL_SECRETARY, confirmed_by="b")
+    change_state(populated, SittingRow, "s-0", paper_counts=(count,))
+    for url in ("/signing?decision_id=d-1", "/decisions/d-1"):
+        assert "của Hội đồng nhập từ biên bản giấy" in (await open_page(visitor, url)).words
+
+
+async def test_a_long_decision_begins_with_its_unusual_names_at_no_more_queries(visitor, populated, monkeypatch):
+    monkeypatch.setattr("suyton.adapters.rules.archived_rulebooks.CACHE_MAX_AGE_SECONDS", 3600)
+    queries, sizes = [], {"d-31": 2, "d-32": 40}
+    for decision_id, size in sizes.items():  # first both, so that each has namesakes
+        store_draft(populated, decision_id, [(f"Lò Văn {nth}", "", FLOOD) for nth in range(1, size + 1)])
+    for decision_id, size in sizes.items():
+        change_state(
+            populated, NominationRow, f"{decision_id}-{size}", publication=build_objected_publication(populated)
+        )
+        await open_as(visitor, SIGNER, f"/decisions/{decision_id}")
+        with sent_to(populated.database.engine) as sent:
+            words = (await open_page(visitor, f"/decisions/{decision_id}")).words
+        queries.append(len(sent))
+    assert queries[0] == queries[1]
+    assert words.index("Lò Văn 40, ") < words.index("Số liệu sai") < words.index("37 trường hợp khác")
+    assert words.index("Số liệu sai") < words.index("Lò Văn 2, ")
+
+
+def test_unusual_facts_are_listed_gravest_first(populated):
+    now, case = populated.now, populated.database.records.get_nomination(f"2023.vhxh.ban-dan-toc.{MERIT}")
+    entries = [one.entry for one in populated.database.records.list_chain_entries(case.chain)]
+    summary = CaseSummary(case.id, case.honoured_name, MERIT, 2023, False, "", "", (), None, None)
+    assert list_unusual_facts(case, entries, summary) == ()
+
+    (receipt_tag,) = list_audit_tags(NominationAct.SET_DAY_OF_RECEIPT)
+    entries.append(replace(entries[-1], tag=receipt_tag))
+    opinion = Consultation("c1", "", "Ban Thường vụ", "", now, now, AgencyAnswer.NEGATIVE, is_required=True)
+    case = replace(
+        case,
+        consultations=(opinion,),
+        publication=build_objected_publication(populated),
+        lateness=Lateness(now, now, "Sơn", "Lũ"),
+    )
+    unproven = replace(summary, unclear=UnclearPass((), "Sơn", "Đã xem bản giấy"))
+    assert [one.kind for one in list_unusual_facts(case, entries, unproven, is_over_allowance=True)] == [
+        UnusualKind.NEGATIVE_AFTER_COUNCIL,
+        UnusualKind.OBJECTION,
+        UnusualKind.OVER_ALLOWANCE,
+        UnusualKind.LATENESS_WAIVED,
+        UnusualKind.RECEIPT_CHANGED,
+        UnusualKind.CHECK_OVERRIDDEN,
+    ]
+
+
+def test_a_namesake_gets_the_first_detail_of_their_own():
+    names = {"a": HUONG, "b": HUONG.lower(), "c": HUONG, "d": "Lò Văn Sử"}
+    details = {"a": ("Trạm A", "1985"), "b": ("Trạm A", "1990"), "c": ("Trạm B", "1985"), "d": ("Trạm A", "")}
+    assert tell_namesakes_apart(names, details) == {
+        "a": f"{HUONG} (Trạm A, 1985)",
+        "b": f"{HUONG.lower()} (1990)",
+        "c": f"{HUONG} (Trạm B)",
+        "d": "Lò Văn Sử",
+    }
+
+
+async def test_namesakes_differ_on_the_card_in_lists_and_among_accounts(visitor, populated):
+    store_draft(populated, "d-33", [(HUONG, "Bác sĩ", FLOOD)] * 2)
+    with Session(populated.database.engine) as session, session.begin():
+        for nth, birth in ((1, "1985-03-08"), (2, "1990")):
+            record = {"kind": SubjectKind.INDIVIDUAL, "unit_id": "so-y-te", "standing_body_id": "so-noi-vu"}
+            session.merge(SubjectRow(id=f"d-33-person-{nth}", name=HUONG, birth=birth, earlier_id="", **record))
+        session.execute(update(AccountRow).where(AccountRow.id.in_(("chu-tich", SIGNER))).values(name="Lê Minh"))
+    for url in ("/decisions/d-33", "/nominations?text=huong", "/tasks", f"/decisions/new?award_id={MERIT}"):
+        words = (await open_as(visitor, "so-noi-vu", url)).words
+        assert "Sở Y tế (1985)" in words, url
+        assert "Sở Y tế (1990)" in words, url
+    assert "Lê Minh, Chủ tịch UBND tỉnh" in words
+    assert "Lê Minh, Phó Chủ tịch UBND tỉnh" in words
+    assert "Lê Minh (Phó Chủ tịch UBND tỉnh)" in (await open_as(visitor, "so-noi-vu", "/decisions/d-33")).words
+
+
+async def test_the_card_shows_a_members_differing_opinion_on_the_case_or_the_whole_agenda(visitor, populated):
+    case_id = populated.database.records.get_decision("d-1").standing[0].nomination_id
+    said = {case_id: "Báo cáo chép lại", "": "Họp quá gấp", "another": "Về người khác"}
+    differing = tuple(DifferingOpinion("uy-vien-06", "Lý Đăng", text, populated.now, on) for on, text in said.items())
+    change_state(populated, SittingRow, "s-0", differing=differing)
+    words = (await open_as(visitor, SIGNER, "/signing?decision_id=d-1")).words
+    assert [text in words for text in said.values()] == [True, True, False]
+    assert "Thành viên Hội đồng có ý kiến khác: Lý Đăng" in words
+
+
+def store_once_only_draft(there, decision_id, name):
+    draft = store_draft(there, decision_id, [(name, "", FLOOD)])
+    change_state(there, NominationRow, f"{decision_id}-1", is_once_only=True)
+    return draft
+
+
+def import_earlier_award(there, name, unit_id):
+    office = PeopleOffice(there.database, there.rulebook, there.now)
+    office.act = there.act  # so that no idempotency key is used twice
+    office.import_facts(Honour(MERIT, 2019), name=name, unit_id=unit_id)
+
+
+async def test_the_card_warns_of_a_once_only_award_on_a_namesakes_record(visitor, populated):
+    store_once_only_draft(populated, "d-34", "Ma Văn Kín")
+    assert "Có hồ sơ trùng tên" not in (await open_as(visitor, SIGNER, "/decisions/d-34")).words
+    import_earlier_award(populated, "Ma Văn Kín", "ban-dan-toc")
+    assert "Có hồ sơ trùng tên" in (await open_page(visitor, "/decisions/d-34")).words
+
+
+async def test_after_the_signature_the_card_stays_only_if_a_condition_is_not_met(visitor, populated):
+    populated.signed(store_once_only_draft(populated, "d-36", "Hà Thị Yến"))
+    assert 'id="briefing"' not in (await open_as(visitor, "so-noi-vu", "/decisions/d-36")).text
+    import_earlier_award(populated, "Hà Thị Yến", "so-y-te")
+    assert "Không còn đủ điều kiện" in (await open_page(visitor, "/decisions/d-36")).words
+
+
+async def test_the_card_says_that_a_prize_was_reduced_and_that_none_is_left(visitor, populated, monkeypatch):
+    monkeypatch.setattr("api.pages.decisions.decisions.add_expected_prizes", lambda _, decisions, at: decisions)
+    (recipient,) = store_draft(populated, "d-37", [("Nông Văn Dền", "", FLOOD)]).recipients
+    reduced = replace(recipient, prize_vnd=0, paid_before_vnd=2_340_000)
+    change_state(populated, DecisionRow, "d-37", recipients=(reduced,))
+    words = (await open_as(visitor, SIGNER, "/decisions/d-37")).words
+    assert "Tiền thưởng bị trừ" in words
+    assert "Quyết định này không kèm tiền thưởng" in words
+
+
+async def test_unchecked_legal_bases_are_put_to_the_drafter_and_not_to_the_signer(visitor):
+    notice = "chưa đối chiếu được với văn bản chính thức"
+    assert notice in (await open_as(visitor, "so-noi-vu", "/decisions/d-1")).words
+    for url in ("/decisions/d-1", "/signing?decision_id=d-1"):
+        assert notice not in (await open_as(visitor, SIGNER, url)).words
+
+
+async def test_the_card_misses_no_vote_on_a_route_without_one(visitor, monkeypatch):
+    load = briefings.load_case_summaries
+
+    def load_without_votes(*arguments):
+        return {id_: replace(one, votes=(), needs_vote=False) for id_, one in load(*arguments).items()}
+
+    monkeypatch.setattr(briefings, "load_case_summaries", load_without_votes)
+    assert "không phải qua bỏ phiếu" in (await open_as(visitor, SIGNER, "/signing?decision_id=d-1")).words

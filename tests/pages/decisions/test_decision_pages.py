@@ -1,0 +1,72 @@
+"""A draft of several names on its page."""
+
+from dataclasses import replace
+from datetime import UTC, datetime
+
+from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.domain.authority import SYSTEM_ACTOR, Appointment, Role
+from suyton.domain.decision.decision import DecisionKind, strike_nomination
+from suyton.domain.decision.requests import SendBack, StrikeRecipient
+from tests.pages.decisions.test_citations_and_namesakes import store_draft
+from tests.pages.page_reading import send
+from tests.pages.signing_in import open_as, sign_in
+
+UNITS = ("so-giao-duc", "ban-dan-toc")
+
+
+async def test_the_signer_leaves_out_one_of_several_names(clerk, recorded, populated):
+    names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
+    populated.correcting("d-9", "d-0", populated.database.register.nominations_named(names))
+    page = await open_as(clerk, "pho-chu-tich", "/decisions/d-9")
+    struck = {"nomination_id": names[1], "reason": "Chờ xác minh"}
+    answer = await send(clerk, page.form("strike_recipient"), struck)
+    assert answer.status_code == 303, answer.text
+    signer = populated.actor("pho-chu-tich")
+    assert recorded.last == ("d-9", StrikeRecipient(signer, names[1], "Chờ xác minh"))
+    acts = (await open_as(clerk, "so-noi-vu", "/decisions/d-9")).acts
+    assert "reassign" in acts
+    assert "strike_recipient" not in acts
+
+
+async def test_a_draft_that_names_nobody_any_more_can_still_be_read(clerk, populated):
+    draft = populated.database.records.get_decision("d-1")
+    withdrawn = populated.act(SYSTEM_ACTOR, "Đơn vị rút")
+    lapsed = populated.record_and_reload(strike_nomination(draft, draft.recipients[0].nomination_id, withdrawn))
+    assert lapsed.standing == ()
+    await sign_in(clerk, "so-noi-vu")
+    assert "Đơn vị rút" in (await clerk.get("/decisions/d-1/recipients")).text
+
+
+async def test_only_who_may_sign_today_is_offered_as_signer(clerk, populated):
+    accounts = populated.database.accounts
+    accounts.save_account(Account("pct-2", "pct-2", "Nông Văn Hai"), "x" * 12)
+    office = Appointment(Role.VICE_CHAIRMAN, "bac-kan", datetime(2020, 1, 1, tzinfo=UTC))
+    accounts.add_appointment("pct-2", office)
+    await sign_in(clerk, "so-noi-vu")
+    page = (await clerk.get("/decisions/d-0")).text
+    assert 'value="pho-chu-tich"' in page
+    assert 'value="pct-2"' not in page
+    assert "Nông Văn Hai, Phó Chủ tịch UBND tỉnh: chưa được phân công" in page
+
+
+async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_submitted_again(clerk, populated):
+    names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
+    populated.correcting("d-10", "d-0", populated.database.register.nominations_named(names))
+    draft = populated.database.records.get_decision("d-10")
+    granting = replace(draft, kind=DecisionKind.GRANT, title="Tặng Bằng khen", proposal="Tờ trình 9")
+    populated.done(granting, SendBack(populated.actor("pho-chu-tich"), "Sai tên đơn vị"))
+    page = await open_as(clerk, "so-noi-vu", "/decisions/d-10")
+    assert "Sai tên đơn vị" in page.text
+    assert "ỦY BAN NHÂN DÂN" in page.text, "the paper itself"
+    assert "/decisions/new?sent_back=d-10" in page.links
+    assert (await clerk.get("/decisions/new?sent_back=d-10")).status_code == 200
+
+
+async def test_a_drafts_standard_title_follows_the_ticked_cases(clerk, recorded, populated):
+    store_draft(populated, "d-50", [("Lò Văn Sử", "", "Tốt")])  # leaves a case that awaits a decision
+    page = await open_as(clerk, "so-noi-vu", "/decisions/new?award_id=provincial_certificate_of_merit")
+    form, stale = page.form("draft"), "Tặng Bằng khen năm 1999"
+    for standard, year in ((stale, "2023"), ("another sentence", "1999")):
+        typed = {"title": stale, "standard_title": standard, "signer_id": "pho-chu-tich"}
+        await clerk.post(form.action, data=form.untouched | typed)
+        assert f"năm {year}" in repr(recorded.last)

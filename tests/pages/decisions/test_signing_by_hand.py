@@ -1,0 +1,47 @@
+"""Many decisions signed by hand, in a real browser: some read, signed, watched, all issued."""
+
+import pytest
+
+from suyton.demo.stories.council_story import KEY_PASSWORD
+from suyton.domain.decision.procedure import DecisionStage
+from tests.api.decisions.test_signing_batches import drafted
+from tests.pages.hands import Hand, hand
+from tests.support.not_run import needs_chromium
+
+
+@needs_chromium
+@pytest.mark.timeout(120)
+async def test_papers_are_read_signed_in_part_and_issued_on_one_confirmation_each(played, caller, browser):
+    first, _, last = await drafted(caller, "chu-tich", "chu-tich", "chu-tich")
+    async with hand(browser, played.base_url, "chu-tich") as chairman:
+        for decision in (first, last):
+            await chairman.open(f"/signing?decision_id={decision}")
+            await chairman.sees("Sửa đổi")
+            await press(chairman, "Đã đọc, xem văn bản sau")
+        await confirm(chairman, "0000", "Ký 2 văn bản đã đọc")
+        await chairman.sees("không đúng nên chưa ký")
+        await confirm(chairman, KEY_PASSWORD, "Ký 2 văn bản đã đọc")
+        await chairman.page.wait_for_url("**/signing/*")
+        await chairman.sees("Đã ký 2/2 văn bản", "Đã xong")
+        await chairman.follow("Làm tiếp")
+        await chairman.do("send_back", {"reason": "Thử xong"})
+        await chairman.sees("Không có văn bản nào chờ ký")
+    async with hand(browser, played.base_url, "van-thu") as clerk:
+        await clerk.open("/signing")
+        await clerk.follow("xem lại trước")
+        await confirm(clerk, KEY_PASSWORD, "Ban hành")
+        await clerk.page.wait_for_url("**/signing/*")
+        await clerk.sees("Đã ban hành", "/QĐ-UBND", "Đã xong")
+    issued = played.database.records.find_decisions_by_id([first, last]).values()
+    assert {one.stage for one in issued} == {DecisionStage.ISSUED}
+
+
+async def confirm(person: Hand, secret: str, button: str) -> None:
+    """Type the PIN and sign."""
+    await person.page.locator('[name="secret"]').fill(secret)
+    await press(person, button)
+
+
+async def press(person: Hand, button: str) -> None:
+    async with person.page.expect_navigation():
+        await person.page.locator("main").get_by_role("button", name=button).click()

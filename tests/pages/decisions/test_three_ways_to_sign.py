@@ -1,0 +1,462 @@
+"""A new province takes a nomination through bloc, council and vice-chairman, in each way to sign.
+
+Each time the public check, the certificate, the money table and the audit log agree with the paper.
+Everything goes through the running service, with real PDFs and signatures.
+"""
+
+import asyncio
+import re
+from dataclasses import dataclass, field
+from datetime import UTC, date, datetime, timedelta
+from hashlib import sha256
+from io import BytesIO
+from pathlib import Path
+
+import httpx
+import pytest
+from pypdf import PdfReader
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.calendar import HANOI, format_official_date
+from suyton.domain.decision.certificates import seal_holder_id
+from suyton.ports.documents import DATE, NUMBER, SEAL, SIGNATURE
+from tests.api.callers import API, MERIT, ApiClient, Json, code, fresh_key, in_days, sign_in_client
+from tests.fixtures.province import get_this_year
+from tests.fixtures.service import running
+from tests.fixtures.temporal import running_dev_server
+from tests.pages.page_reading import read_page
+from tests.support.not_run import needs_itext, needs_poppler
+from tests.support.papers.itext import OwnBox
+from tests.support.papers.paper_office import photograph
+from tests.support.papers.pki import Authority, Issued, government_chain, write_keys
+from tests.support.papers.poppler import sign_with_poppler
+
+pytestmark = pytest.mark.timeout(300)
+
+PROVINCE, COUNCIL = "tinh-son-ha", "tinh-son-ha-hoi-dong"
+UNITS = {"so-y-te": "Sở Y tế", "so-xay-dung": "Sở Xây dựng", "so-tu-phap": "Sở Tư pháp"}
+"""Each unit's officer has the unit's id as their login. The first unit leads the bloc."""
+ADMINISTRATOR, CHAIRMAN, SIGNER, CLERK = "quan-tri", "chu-tich", "pho-chu-tich", "van-thu"
+OFFICER, SECRETARY, AUDITOR = "chuyen-vien", "thu-ky", "kiem-toan"
+MEMBERS = ("uy-vien-1", "uy-vien-2", "uy-vien-3")
+PEOPLE = {
+    CHAIRMAN: ("Lò Văn Khải", f"chairman/{PROVINCE}"),
+    SIGNER: ("Hà Thị Minh Thu", f"vice_chairman/{PROVINCE}"),
+    CLERK: ("Bùi Thị Ngọc", f"records_clerk/{PROVINCE}"),
+    AUDITOR: ("Trịnh Văn Sơn", f"auditor/{PROVINCE}"),
+    OFFICER: ("Phan Thanh Tùng", f"standing_officer/{PROVINCE}-thuong-truc"),
+    SECRETARY: ("Đặng Thu Hà", f"council_secretary/{COUNCIL}"),
+    **{one: (f"Ủy viên {one[-1]}", f"council_member/{COUNCIL}") for one in MEMBERS},
+    **{one: (f"Cán bộ {name}", f"unit_officer/{one}") for one, name in UNITS.items()},
+}
+PASSWORD, PIN = "con mèo ngủ trên mái nhà", "mã của khóa"
+
+
+def today() -> date:
+    return datetime.now(HANOI).date()
+
+
+@dataclass
+class Province:
+    """The running service as its people use it. ``api`` never has a session; ``browser`` may."""
+
+    api: httpx.AsyncClient
+    browser: httpx.AsyncClient
+    keys_dir: Path
+    bloc: str = ""
+    _programs: dict[str, ApiClient] = field(default_factory=dict)
+
+    async def person(self, login: str) -> ApiClient:
+        if login not in self._programs:
+            self._programs[login] = await sign_in_client(self.api, login, PASSWORD)
+        return self._programs[login]
+
+    async def act(self, login: str, path: str, body: Json) -> httpx.Response:
+        return await (await self.person(login)).act(path, body)
+
+    async def do(self, login: str, path: str, body: Json) -> str:
+        """Do an act that must succeed, and return the id of what it was done to."""
+        answer = await self.act(login, path, body)
+        assert answer.is_success, answer.text
+        return answer.json().get("chain", "").partition(":")[2]
+
+    async def read(self, login: str, path: str) -> Json:
+        return await (await self.person(login)).read(path)
+
+    async def download(self, login: str, path: str) -> bytes:
+        answer = await (await self.person(login)).ask(path)
+        assert answer.status_code == 200, answer.text
+        return answer.content
+
+    async def upload(self, login: str, kind: str, pdf: bytes) -> Json:
+        answer = await (await self.person(login)).upload(f"{kind}.pdf", kind, pdf)
+        assert answer.is_success, answer.text
+        return answer.json()
+
+    async def wait_for(self, stage: str, *nominations: str) -> None:
+        """Wait until the workflows have brought these nominations to a stage."""
+        for one in nominations:
+            for _ in range(600):
+                if (found := (await self.read(AUDITOR, f"/nominations/{one}"))["stage"]) == stage:
+                    break
+                await asyncio.sleep(0.1)
+            assert found == stage
+
+    async def sign_in(self, login: str) -> None:
+        answer = await self.browser.post("/sign-in", data={"login": login, "password": PASSWORD})
+        assert answer.status_code == 303, answer.text
+
+    async def join(self, link: str) -> None:
+        chosen = {"password": PASSWORD, "again": PASSWORD}
+        answer = await self.browser.post(f"/join/{link.rpartition('/')[2]}", data=chosen)
+        assert answer.status_code == 303, answer.text
+        self.browser.cookies.clear()
+
+
+@pytest.fixture
+async def province(tmp_path):
+    """A service that began empty, with a province whose vice-chairman may sign."""
+    async with (
+        running_dev_server() as server,
+        running(server.client, tmp_path, fill=Database.migrate, real_papers=True) as service,
+        httpx.AsyncClient(base_url=service.base_url, timeout=60) as api,
+        httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
+    ):
+        new = Province(api, browser, tmp_path / "keys")
+        link = service.database.credentials.get_or_create_first_admin_link(datetime.now(UTC))
+        assert link is not None
+        await new.join(link.code)
+        await set_up(new)
+        yield new
+
+
+# --- the route -----------------------------------------------------------------------------------
+
+
+async def set_up(province: Province) -> None:
+    """Enter the province with its units, bloc, people, council and signing authority."""
+
+    async def enter(path: str, **body: object) -> str:
+        return await province.do(ADMINISTRATOR, path, body)
+
+    await enter(
+        "/provinces",
+        name="Tỉnh Sơn Hà",
+        standing_body_name="Sở Nội vụ",
+        council_name="Hội đồng Thi đua - Khen thưởng tỉnh Sơn Hà",
+        keeper_name="Đinh Quang Minh",
+    )
+    for name in UNITS.values():
+        await enter("/units", name=name, decision_number="12/NQ-HĐND")
+    province.bloc = await enter("/blocs", name="Khối thi đua các sở")
+    leader, deputy, _ = UNITS
+    await enter(
+        f"/blocs/{province.bloc}/years/{get_this_year()}/leaders",
+        leader_unit_id=leader,
+        deputy_unit_id=deputy,
+        member_unit_ids=list(UNITS),
+    )
+    for login, (name, office) in PEOPLE.items():
+        await enter("/people", login=login, name=name, office=office, begins_on=str(today()))
+        await province.join((await province.read(ADMINISTRATOR, f"/people/{login}/link"))["address"])
+    await enter(f"/provinces/{PROVINCE}/council", founding_decision="12/QĐ-UBND", chair=MEMBERS[0])
+    await province.do(CHAIRMAN, "/assignments", {"signer_id": SIGNER})
+
+
+async def enter_certificates(province: Province, root: Authority, issuer: Authority) -> dict[str, Issued]:
+    """Trust a chain, and bind a certificate each to the signer and the seal; return them by field."""
+    for number, one in enumerate((root, issuer)):
+        await enter_authority_file(province, f"ca-{number}.cer", one.own.der)
+        await enter_authority_file(province, f"ca-{number}.crl", one.crl())
+    keys = {SIGNATURE: issuer.issue(PEOPLE[SIGNER][0], "rsa"), SEAL: issuer.issue("Ủy ban nhân dân tỉnh Sơn Hà", "rsa")}
+    for holder, key in zip((SIGNER, seal_holder_id(PROVINCE)), keys.values(), strict=True):
+        bound = {"holder": holder, "certificate": key.pem.decode()}
+        await province.do(ADMINISTRATOR, "/certificates", bound)
+    return keys
+
+
+async def enter_authority_file(province: Province, name: str, content: bytes) -> None:
+    headers = (await province.person(ADMINISTRATOR)).headers | {"Idempotency-Key": fresh_key()}
+    answer = await province.api.post(
+        f"{API}/certificates/authorities", files={"file": (name, content)}, headers=headers
+    )
+    assert answer.is_success, answer.text
+
+
+async def pass_bloc(province: Province, units: tuple[str, ...]) -> list[str]:
+    """Have these units nominate themselves and the bloc endorse them; return the nominations."""
+    leader, *others = UNITS
+    opening = {"bloc_id": province.bloc, "year": get_this_year(), "scores_due_at": in_days(10)}
+    round_id = await province.do(leader, "/rounds", opening)
+    path, nominations = f"/rounds/{round_id}", []
+    for unit in units:
+        proposal = {"round_id": round_id, "award_id": MERIT, "summary": "Vượt mọi chỉ tiêu năm."}
+        dossier = await (await province.person(unit)).dossier()
+        nominations.append(await province.do(unit, "/nominations", proposal | {"dossier": dossier}))
+    scores = [{"unit_id": unit, "score": str(98 - place)} for place, unit in enumerate(UNITS)]
+    for score in scores:
+        await province.do(score["unit_id"], f"{path}/self-scores", score)
+    for score, checker in zip(scores, [*others, leader], strict=True):
+        check = score | {"by_unit_id": checker, "reason": "Đúng theo minh chứng."}
+        await province.do(checker, f"{path}/cross-checks", check)
+    await province.do(leader, f"{path}/adoption", {"finals": scores})
+    await province.do(leader, f"{path}/ballot", {"closes_at": in_days(1)})
+    await vote_yes(province, tuple(UNITS), path, nominations)
+    await province.wait_for("acclaimed", *nominations)
+    minutes = await (await province.person(leader)).hand_in("selection_minutes")
+    await province.do(leader, f"{path}/report", {"minutes": [minutes]})
+    await province.wait_for("in_appraisal", *nominations)
+    return nominations
+
+
+async def pass_council(province: Province, nominations: list[str]) -> None:
+    for one in nominations:
+        await province.do(OFFICER, f"/nominations/{one}/appraisal", {"remark": "Đủ điều kiện."})
+    await province.wait_for("awaiting_council", *nominations)
+    calling = {"council_id": COUNCIL, "meets_at": in_days(0.001), "nomination_ids": nominations}
+    path = f"/sittings/{await province.do(SECRETARY, '/sittings', calling)}"
+    await province.wait_for("in_council", *nominations)
+    presence = {"present": MEMBERS, "closes_at": in_days(1), "postpone_to": in_days(7)}
+    await province.do(SECRETARY, f"{path}/presence", presence)
+    await vote_yes(province, MEMBERS, path, nominations)
+    await province.wait_for("awaiting_decision", *nominations)
+
+
+async def vote_yes(province: Province, voters: tuple[str, ...], case: str, nominations: list[str]) -> None:
+    ballot = (await province.read(voters[0], case))["ballot_id"]
+    for voter in voters:
+        choices = dict.fromkeys(nominations, "yes")
+        await province.do(voter, f"/ballots/{ballot}/papers", {"choices": choices})
+
+
+async def bring_to_signer(province: Province, units: tuple[str, ...] = ("so-y-te",)) -> str:
+    """Take these units' nominations through bloc and council; return the path of their draft."""
+    nominations = await pass_bloc(province, units)
+    await pass_council(province, nominations)
+    draft = {
+        "award_id": MERIT,
+        "title": f"Tặng Bằng khen năm {get_this_year()}",
+        "nomination_ids": nominations,
+        "signer_id": SIGNER,
+    }
+    decision = await province.do(OFFICER, "/decisions", draft)
+    await province.wait_for("in_signing", *nominations)
+    return f"/decisions/{decision}"
+
+
+# --- the comparisons -----------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class Paper:
+    """What somebody reads who holds the issued decision; none of it comes from the database."""
+
+    file: bytes
+    """The issued file: the sealed PDF, or the scan."""
+    number: str
+    day: date
+    signer: str
+    units: list[str]
+    total: str
+    """As printed, such as ``4.680.000``."""
+    signatures: tuple[str, ...] = ()
+    """The fingerprints of the certificates with which it was signed digitally."""
+
+
+def text_of(pdf: bytes) -> str:
+    return " ".join(" ".join(page.extract_text() for page in PdfReader(BytesIO(pdf)).pages).split())
+
+
+def units_in(text: str) -> list[str]:
+    return [name for name in UNITS.values() if name.casefold() in text.casefold()]
+
+
+def read_print(pdf: bytes) -> tuple[str, list[str], str]:
+    """Read the signer, the honoured units and the total prize from a decision's printed text."""
+    text = text_of(pdf)
+    (signer,) = (name for name, _ in PEOPLE.values() if name in text)
+    total = max(re.findall(r"(\d[\d.]*) đồng", text), key=lambda one: int(one.replace(".", "")))
+    return signer, units_in(text), total
+
+
+def read_sealed(pdf: bytes, keys: dict[str, Issued]) -> Paper:
+    """Read a decision that was signed and sealed with these keys."""
+    fields = PdfReader(BytesIO(pdf)).get_fields() or {}
+    day, month, year = map(int, re.findall(r"\d+", fields[DATE]["/V"]))
+    signatures = tuple(key.fingerprint for key in keys.values())
+    return Paper(pdf, fields[NUMBER]["/V"], date(year, month, day), *read_print(pdf), signatures)
+
+
+def words_of(page: httpx.Response) -> str:
+    assert page.status_code == 200, page.text
+    return " ".join(read_page(page.text).text.split())
+
+
+async def verify_file(province: Province, url: str, pdf: bytes) -> httpx.Response:
+    return await province.api.post(url, files={"file": ("van-ban.pdf", pdf, "application/pdf")})
+
+
+async def compare_public_check(province: Province, decision: str, paper: Paper) -> None:
+    """Compare ``/verify`` with the paper, by code and by file, as JSON and as a page."""
+    url = f"/verify/{(await province.read(CLERK, decision))['code']}"
+    by_file = (await verify_file(province, f"{API}/verify", paper.file)).json()
+    assert by_file["stage"] == "issued"
+    signatures = by_file["examination"]["signatures"]
+    assert [(one["fingerprint"], one["fault"]) for one in signatures] == [(one, "") for one in paper.signatures]
+    for found in (await province.api.get(API + url)).json(), by_file["standing"]:
+        assert (found["number"], found["dated_on"]) == (paper.number, str(paper.day))
+        assert (found["signer_name"], found["recipients"]) == (paper.signer, paper.units)
+        assert found["sha256"] == sha256(paper.file).hexdigest()
+    for page in await province.api.get(url), await verify_file(province, "/verify", paper.file):
+        text = words_of(page)
+        assert "do tỉnh ban hành và còn hiệu lực" in text
+        assert f"{paper.number}, ngày {paper.day:%d/%m/%Y}" in text
+        assert f"Người ký {paper.signer}" in text
+        assert units_in(text) == paper.units
+        assert 'class="late"' not in page.text, "no check on the page has failed"
+
+
+async def compare_certificate(province: Province, decision: str, paper: Paper) -> None:
+    text = text_of(await province.download(OFFICER, f"{decision}/drawn/certificate"))
+    assert f"Quyết định số: {paper.number} {format_official_date(paper.day).capitalize()}" in text
+    assert f"KT. CHỦ TỊCH PHÓ CHỦ TỊCH {paper.signer}" in text
+    assert units_in(text) == paper.units
+
+
+async def compare_money_table(province: Province, decision: str, paper: Paper) -> None:
+    text = text_of(await province.download(OFFICER, f"{decision}/drawn/money_table"))
+    assert f"Quyết định số {paper.number} {format_official_date(paper.day)}" in text
+    assert f"Tổng cộng {paper.total} " in text
+    assert units_in(text) == paper.units
+
+
+async def compare_who_signed(province: Province, paper: Paper) -> None:
+    """Ask the history, as the auditor, who signed: it must name the signer and nobody else."""
+    await province.sign_in(AUDITOR)
+    question = {"q": f"Ai ký Quyết định số {paper.number}?"}
+    text = words_of(await province.browser.get("/history", params=question, follow_redirects=True))
+    assert [name for name, _ in PEOPLE.values() if f"{name} ký" in text] == [paper.signer]
+
+
+async def compare_all(province: Province, decision: str, paper: Paper) -> None:
+    await compare_public_check(province, decision, paper)
+    await compare_certificate(province, decision, paper)
+    await compare_money_table(province, decision, paper)
+    await compare_who_signed(province, paper)
+
+
+# --- the runs ------------------------------------------------------------------------------------
+
+
+@needs_itext
+async def test_signed_and_sealed_with_itext_under_a_sha1_chain(province, itext):
+    keys = await enter_certificates(province, *government_chain())
+    decision = await bring_to_signer(province)
+
+    await province.do(SIGNER, f"{decision}/preparation", {})
+    prepared = await province.download(SIGNER, f"{decision}/papers/prepared")
+    box = OwnBox.on_field(prepared, SIGNATURE)
+
+    # The chain may use SHA-1, the document may not.
+    weak = itext.sign(prepared, keys[SIGNATURE], box, certify=2, digest="SHA-1")
+    document = await province.upload(SIGNER, "signed_paper", weak)
+    refusal = await province.act(SIGNER, f"{decision}/signature", {"document": document})
+    assert code(refusal) == (422, "weak_digest")
+    page_text = words_of(await verify_file(province, "/verify", weak))
+    assert "thuật toán không còn an toàn" in page_text
+    assert "Nội dung đã ký còn nguyên vẹn" in page_text
+
+    signed = itext.sign(prepared, keys[SIGNATURE], box, certify=2)
+    document = await province.upload(SIGNER, "signed_paper", signed)
+    await province.do(SIGNER, f"{decision}/signature", {"document": document})
+
+    await province.do(CLERK, f"{decision}/number", {})
+    numbered = await province.download(CLERK, f"{decision}/papers/numbered")
+    sealed = itext.sign(numbered, keys[SEAL], OwnBox.on_field(numbered, SEAL))
+    document = await province.upload(CLERK, "sealed_paper", sealed)
+    await province.do(CLERK, f"{decision}/issue", {"document": document, "publish": True})
+
+    paper = read_sealed(sealed, keys)
+    assert (paper.signer, paper.units) == (PEOPLE[SIGNER][0], ["Sở Y tế"])
+    await compare_all(province, decision, paper)
+
+
+@needs_poppler
+async def test_signed_and_sealed_with_poppler(province):
+    keys = await enter_certificates(province, *government_chain())
+    decision = await bring_to_signer(province)
+
+    await province.do(SIGNER, f"{decision}/preparation", {})
+    prepared = await province.download(SIGNER, f"{decision}/papers/prepared")
+    document = await province.upload(SIGNER, "signed_paper", sign_with_poppler(prepared, keys[SIGNATURE]))
+    await province.do(SIGNER, f"{decision}/signature", {"document": document})
+
+    await province.do(CLERK, f"{decision}/number", {})
+    sealed = sign_with_poppler(await province.download(CLERK, f"{decision}/papers/numbered"), keys[SEAL])
+    document = await province.upload(CLERK, "sealed_paper", sealed)
+    await province.do(CLERK, f"{decision}/issue", {"document": document, "publish": True})
+
+    await compare_public_check(province, decision, read_sealed(sealed, keys))
+
+
+async def keep_keys(province: Province) -> tuple[Authority, dict[str, Issued]]:
+    """Give the service the keys of signer and seal; return their authority and them."""
+    root = Authority.root("CA gốc thử nghiệm")
+    issuer = root.below("CA thử nghiệm")
+    keys = await enter_certificates(province, root, issuer)
+    write_keys(province.keys_dir, {SIGNER: keys[SIGNATURE], seal_holder_id(PROVINCE): keys[SEAL]}, PIN)
+    return issuer, keys
+
+
+async def test_signed_and_sealed_with_keys_in_the_service(province):
+    _, keys = await keep_keys(province)
+    decision = await bring_to_signer(province)
+
+    await province.do(SIGNER, f"{decision}/signature", {"secret": PIN})
+    await province.do(CLERK, f"{decision}/issue", {"secret": PIN, "publish": True})
+
+    paper = read_sealed(await province.download(CLERK, f"{decision}/papers/issued"), keys)
+    assert (paper.signer, paper.units) == (PEOPLE[SIGNER][0], ["Sở Y tế"])
+    await compare_all(province, decision, paper)
+
+
+async def test_signed_on_paper_with_a_withdrawal_between_print_and_entry(province):
+    decision = await bring_to_signer(province, ("so-y-te", "so-xay-dung"))
+    clerk = await province.person(CLERK)
+
+    async def sign_by_hand(printed: bytes) -> Json:
+        uploads = [await clerk.upload("trang.jpg", "paper_original", one) for one in photograph(printed)]
+        return {"number": 41, "signed_on": str(today()), "photos": [one.json() for one in uploads]}
+
+    first_print = await province.download(CLERK, f"{decision}/drawn/printed_draft")
+    assert read_print(first_print)[1] == ["Sở Y tế", "Sở Xây dựng"]
+    recipients = (await province.read(CLERK, decision))["recipients"]
+    (leaving,) = (one["nomination_id"] for one in recipients if one["unit_id"] == "so-xay-dung")
+    await province.do("so-xay-dung", f"/nominations/{leaving}/withdrawal", {"reason": "Xin rút."})
+    refusal = await province.act(CLERK, f"{decision}/paper-original", await sign_by_hand(first_print))
+    assert code(refusal) == (409, "draft_changed")
+    assert "Sở Xây dựng is no longer named" in refusal.text
+
+    second_print = await province.download(CLERK, f"{decision}/drawn/printed_draft")
+    await province.do(CLERK, f"{decision}/paper-original", await sign_by_hand(second_print))
+
+    scan = await province.download(CLERK, f"{decision}/papers/issued")
+    paper = Paper(scan, "41/QĐ-UBND", today(), *read_print(second_print))
+    assert (paper.signer, paper.units) == (PEOPLE[SIGNER][0], ["Sở Y tế"])
+    await compare_all(province, decision, paper)
+
+
+async def test_a_signature_that_turns_out_revoked_gets_no_number_and_is_sent_back(province):
+    issuer, keys = await keep_keys(province)
+    decision = await bring_to_signer(province)
+    await province.do(SIGNER, f"{decision}/signature", {"secret": PIN})
+
+    now = datetime.now(UTC)
+    issuer.revoke(keys[SIGNATURE], now - timedelta(days=1))
+    await enter_authority_file(province, "newer.crl", issuer.crl(now))
+
+    for act, body in ("number", {}), ("issue", {"secret": PIN}):
+        refusal = await province.act(CLERK, f"{decision}/{act}", body)
+        assert code(refusal) == (409, "earlier_signature_invalid")
+    await province.do(SIGNER, f"{decision}/sending-back", {"reason": "Chứng thư đã bị thu hồi."})
+    assert not (await province.read(CLERK, decision))["number"]

@@ -1,0 +1,156 @@
+"""What a parent unit or a substitute does is seen: by the unit, the auditor and `suyton verify`."""
+
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+from decimal import Decimal
+
+import pytest
+
+from api.features.reports.exceptions_service import find_exceptions
+from api.services.visibility import log_discipline_read
+from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
+from suyton.domain.authority import Appointment, Role
+from suyton.domain.ballot.paper_count import PaperVotes
+from suyton.domain.calendar import HANOI
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.requests import Withdraw
+from suyton.domain.round.requests import SubmitSelfScore
+from suyton.domain.sitting.requests import ConfirmPaperCount, EnterPaperCount
+from suyton.domain.units.organisation import UnitEnding
+from tests.factories.blanks import FLAG
+from tests.factories.databases import open_test_database
+from tests.factories.registrar import FILE, Registrar
+from tests.pages.signing_in import open_as
+from tests.support.invariants import list_violations
+from tests.support.not_run import needs_postgresql
+
+CHILD, MEMBER, OUTSIDER = "so-giao-duc", "so-khoa-hoc", "so-tai-chinh"
+"""A unit, another member of its bloc, and a unit of another bloc."""
+LONG_AGO = datetime(2020, 1, 1, tzinfo=UTC)
+
+
+@pytest.fixture
+def province(sqlite_database):
+    return Registrar.begin(sqlite_database)
+
+
+def set_parent(there, parent_id, actor=None):
+    act = there.act(actor or there.actor("quan-tri"))
+    there.database.units.set_unit_parent(CHILD, parent_id, act.actor, act.key, act.at)
+
+
+def as_in_1_1(there, login):
+    """Return the parent's officer as version 1.1 saw them: with the child's role as if it were their own."""
+    return replace(there.actor(login), appointments=(Appointment(Role.UNIT_OFFICER, CHILD, LONG_AGO),))
+
+
+def list_exceptions(there, kind):
+    now = there.act(None).at
+    years = {now.astimezone(HANOI).year, (now - timedelta(days=1)).astimezone(HANOI).year}
+    found = (find_exceptions(there.database, ExceptionFilter(year, now, EVERYTHING)) for year in years)
+    return [one for year in found for one in year.load_page(None, limit=500).items if one.kind == kind]
+
+
+def list_actor_violations(there):
+    found = list_violations(there.database)
+    return [(one.invariant, one.subject) for one in found if one.invariant in {"two_accounts", "visibility"}]
+
+
+def test_a_unit_is_told_of_its_parent_and_of_what_that_does_for_it(province):
+    round_ = province.round("vhxh", 2023, "truong-khoi")
+    set_parent(province, OUTSIDER)
+    province.done(round_, SubmitSelfScore(province.actor(OUTSIDER), CHILD, Decimal(90)))
+    set_parent(province, "")
+    notices = province.database.records.list_notices(province.actor(CHILD), province.now).items
+    assert [one.code for one in notices] == ["parent_removed", "parent_acted", "parent_set"]
+    (listed,) = list_exceptions(province, "by_parent")
+    assert (listed.details, listed.entry.entry.facts["inherited_from"]) == ({"inherited_from": OUTSIDER}, OUTSIDER)
+    assert list_actor_violations(province) == []
+
+
+def test_a_parent_or_substitute_who_reads_a_disciplinary_measure_is_logged(province):
+    set_parent(province, OUTSIDER)
+    province.database.accounts.add_appointment(MEMBER, Appointment(Role.UNIT_OFFICER, CHILD, LONG_AGO, None, CHILD))
+    readers = province.database.personal
+    for login in (CHILD, MEMBER, OUTSIDER):
+        log_discipline_read(readers, CHILD, CHILD, province.actor(login), province.now)
+    assert {account_id for _, account_id in readers.list_discipline_record_readers(CHILD)} == {MEMBER, OUTSIDER}
+
+
+def check_tasks_and_acts_of_parents(there):
+    round_ = there.round("vhxh", 2023, "truong-khoi")
+    case = there.proposed(round_, CHILD, FLAG)
+    for parent_id, has_say in ((OUTSIDER, True), (MEMBER, False)):
+        set_parent(there, parent_id)
+        tasks = there.database.records.list_user_tasks(there.actor(parent_id), there.now)
+        assert any(task.scope_id == CHILD for task in tasks) is has_say
+        round_ = there.done(round_, SubmitSelfScore(as_in_1_1(there, parent_id), CHILD, Decimal(10)))
+        assert list_actor_violations(there) == ([] if has_say else [("two_accounts", round_.chain)])
+        round_ = there.record_and_reload(forget_scores(there, round_))
+    there.done(case, Withdraw(as_in_1_1(there, MEMBER), "Rút"))
+    assert list_actor_violations(there) == [("two_accounts", round_.chain), ("two_accounts", case.chain)]
+    listed = list_exceptions(there, "by_parent")
+    assert [one.details["inherited_from"] for one in listed] == [MEMBER, MEMBER, OUTSIDER]
+    assert listed[0].name == case.honoured_name
+
+
+def forget_scores(there, round_):
+    """Let the child's task to score recur."""
+    request = SubmitSelfScore(there.actor(CHILD), CHILD, Decimal(1))
+    step = request.validate_and_apply(round_, there.act(request.actor), there.rulebook)
+    return replace(step, state=replace(step.state, scores=tuple(line.unscored for line in round_.scores)))
+
+
+def test_in_a_shared_round_a_parent_has_no_task_and_its_earlier_acts_are_reported(province):
+    check_tasks_and_acts_of_parents(province)
+
+
+@needs_postgresql
+def test_postgresql_finds_the_same(postgres_url, tmp_path):
+    with open_test_database(tmp_path, postgres_url) as database:
+        check_tasks_and_acts_of_parents(Registrar.begin(database))
+
+
+def test_an_act_of_a_former_parent_is_reported(province):
+    case = province.proposed(province.round("vhxh", 2023, "truong-khoi"), CHILD, FLAG)
+    set_parent(province, OUTSIDER)
+    act = province.act(province.actor("so-noi-vu"))
+    ending = UnitEnding(act.at.date() - timedelta(days=1), "1", MEMBER)
+    province.database.units.merge_or_dissolve(CHILD, ending, act.actor, act.key, act.at)
+    province.done(case, Withdraw(province.actor(MEMBER), "Rút"))
+    assert list_actor_violations(province) == []
+    withdrawn = province.database.records.get_nomination(case.id)
+    province.moved(withdrawn, NominationAct.PROPOSE, province.act(as_in_1_1(province, OUTSIDER)))
+    assert list_actor_violations(province) == [("visibility", case.chain)]
+
+
+def test_a_role_gained_through_a_parent_is_reported_even_after_the_parent_is_removed(province):
+    admin = province.actor("quan-tri")
+    province.database.accounts.add_appointment(admin.account_id, Appointment(Role.UNIT_OFFICER, OUTSIDER, LONG_AGO))
+    set_parent(province, MEMBER, admin)
+    assert list_actor_violations(province) == []
+    set_parent(province, OUTSIDER, admin)
+    set_parent(province, "", admin)
+    assert list_actor_violations(province) == [("two_accounts", f"unit:{CHILD}")]
+
+
+def test_a_count_that_its_authors_substitute_confirmed_is_reported(there):
+    case = there.database.records.get_nomination("2023.vhxh.so-van-hoa.provincial_certificate_of_merit")
+    sitting, _ = there.convene("s-paper", [there.appraise(case)])
+    secretary, present = there.actor("thu-ky"), tuple(seat.account_id for seat in sitting.voting)
+    votes = (PaperVotes(case.id, sitting.members),)
+    sitting = there.done(sitting, EnterPaperCount(secretary, LONG_AGO, sitting.members, votes, present, 0, FILE))
+    held = tuple(replace(one, in_place_of=secretary.account_id) for one in secretary.appointments)
+    substitute = replace(there.actor(MEMBER), appointments=held)
+    there.done(sitting, ConfirmPaperCount(substitute, sitting.paper_counts[0].ballot_id))
+    assert list_actor_violations(there) == [("two_accounts", sitting.chain)]
+
+
+async def test_the_history_and_the_notices_name_the_parent(visitor, populated):
+    set_parent(populated, OUTSIDER)
+    case = populated.proposed(populated.database.records.get_round("2023.vhxh"), CHILD, FLAG)
+    populated.done(case, Withdraw(populated.actor(OUTSIDER), "Rút"))
+    parent = populated.database.records.get_unit(OUTSIDER).name
+    assert f"thuộc đơn vị cấp trên {parent}" in (await open_as(visitor, CHILD, f"/nominations/{case.id}/history")).words
+    assert f"thuộc {parent} đã làm thay" in (await visitor.get("/notices")).text

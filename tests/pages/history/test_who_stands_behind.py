@@ -1,0 +1,60 @@
+"""A case's history names the people behind its automatic entries, on pages and in the API."""
+
+import httpx
+import pytest
+
+from suyton.adapters.persistence.history.queries import HistoryFilter
+from tests.api.callers import Json, sign_in_client
+from tests.factories.blanks import FLAG, MERIT
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import sign_in
+from tests.support.statements import sent_to
+
+AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
+SIGNER = "Vi Thị Hoài An"
+
+
+async def causes(visitor: httpx.AsyncClient, login: str, case: str = AWARDED) -> dict[str, Json]:
+    """What the lines of a case's history follow from, by their tags."""
+    reader = await sign_in_client(visitor, login)
+    lines = await reader.read_list(f"/nominations/{case}/history")
+    return {one["entry"]["tag"]: one["caused_by"] for one in lines}
+
+
+async def test_the_api_reports_who_signed_for_whom_and_under_which_number(visitor):
+    found = await causes(visitor, "kiem-toan")
+    signed = found["decision:nomination:awarded"]
+    assert signed["tag"] == "signer:decision:signed"
+    assert (signed["name"], signed["capacity"]) == (SIGNER, "for_the_chairman")
+    assert (signed["on_behalf_of"], signed["number"]) == ("chu-tich", "01/QĐ-UBND")
+    assert found["unit:nomination:proposed"] is None
+
+
+@pytest.mark.parametrize(
+    ("language", "said"),
+    [("vi", f"{SIGNER} ký thay Chủ tịch, 01/QĐ-UBND"), ("en", f"Signed by {SIGNER} for the Chairman, 01/QĐ-UBND")],
+)
+async def test_the_page_says_so_in_one_line(visitor, language, said):
+    await sign_in(visitor, "kiem-toan")
+    await visitor.post("/language", data={"language": language, "next": "/"})
+    page = await open_page(visitor, f"/nominations/{AWARDED}/history")
+    assert said in page.text
+
+
+async def test_only_the_central_bodies_see_who_chaired_the_council(visitor):
+    recommended = "council:nomination:recommended"
+    chaired = (await causes(visitor, "kiem-toan"))[recommended]
+    assert (chaired["capacity"], bool(chaired["name"])) == ("chair", True)
+    assert (await causes(visitor, "ban-dan-toc"))[recommended] is None
+    # An issued decision is public among the accounts, a draft is not.
+    assert (await causes(visitor, "ban-dan-toc"))["decision:nomination:awarded"]["name"] == SIGNER
+    drafted = await causes(visitor, "so-giao-duc", f"2023.vhxh.so-giao-duc.{MERIT}")
+    assert drafted["decision:nomination:listed"] is None
+
+
+def test_a_page_of_lines_costs_one_question_more(populated):
+    records = populated.database.records
+    with sent_to(populated.database.engine) as sent:
+        lines = records.list_audit_entries(HistoryFilter(noun="nomination"), limit=100).items
+    assert len([one for one in lines if one.caused_by]) > 20
+    assert len(sent) == 2

@@ -1,0 +1,171 @@
+"""Everyone's first page, and the lists that people work from."""
+
+import csv
+import re
+from dataclasses import replace
+from datetime import UTC, date, datetime, timedelta
+from io import BytesIO, StringIO
+
+import pytest
+from openpyxl import load_workbook
+
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
+from suyton.domain.nomination.requests import Consult
+from suyton.domain.units.organisation import UnitName
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as, sign_in
+from tests.support.in_process import build_app, visit
+
+FLAG_OF_UNIT = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
+WAITS_FOR_OFFICE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
+
+
+@pytest.mark.parametrize(
+    ("login", "said"),
+    [
+        ("so-noi-vu", "Mở việc gấp nhất"),
+        ("ban-dan-toc", "Đang nhận đề nghị"),
+        ("van-phong", "Quyết định khi số phiếu bằng nhau"),
+        ("pho-chu-tich", "1 quyết định chờ ký"),
+        ("van-thu", "1 quyết định chờ đóng dấu"),
+        ("uy-vien-02", "Phiên họp đang diễn ra và sắp tới"),
+        ("kiem-toan", "Ai đã ký quyết định nào"),
+        ("quan-tri", "Người và vai trò"),
+    ],
+)
+async def test_each_role_comes_home_to_its_own_work(visitor, login, said):
+    assert said in (await open_as(visitor, login, "/tasks")).words
+
+
+async def test_a_unit_reads_why_its_dossier_came_back(visitor):
+    assert "Bị trả lại: Thiếu xác nhận thuế" in (await open_as(visitor, "so-y-te", "/tasks")).words
+
+
+async def test_the_queue_is_filtered_by_its_url_and_shows_the_case_that_it_names(visitor):
+    whole = (await open_as(visitor, "so-noi-vu", "/tasks")).words
+    assert "Xác nhận thông tin" in whole
+    narrowed = f"/tasks?act=pass_appraisal&case=nomination:{WAITS_FOR_OFFICE}"
+    one = (await open_page(visitor, narrowed)).words
+    side_panel = one[one.rindex("Đang chờ") :]
+    assert "Sở Văn hóa" in one
+    assert "1 giấy tờ" in side_panel
+    assert len(re.findall("Chọn Sở", (await visitor.get("/tasks?act=pass_appraisal")).text)) == 1
+
+
+async def test_a_list_is_found_by_words_without_diacritics_and_sorted_both_ways(visitor):
+    assert "3 đề nghị" in (await open_as(visitor, "so-noi-vu", "/nominations?text=dan+toc")).words
+    rising = (await open_page(visitor, "/nominations?order=name")).words
+    falling = (await open_page(visitor, "/nominations?order=-name")).words
+    names = ("Ban Dân tộc, Cờ thi đua", "Trường Cao đẳng")
+    assert [name in rising for name in names] == [name in falling for name in names]
+    assert rising.index("Ban Dân tộc") < rising.index("Trường Cao đẳng")
+    assert falling.rindex("Ban Dân tộc") > falling.index("Trường Cao đẳng")
+
+
+async def test_a_renamed_units_cases_are_found_by_every_name(there, tmp_path):
+    name = UnitName("Sở Sức khỏe", date(2024, 1, 1), "12/QĐ-UBND")
+    there.database.units.rename_unit("so-y-te", name, there.actor("so-noi-vu"), "r-1", there.now)
+    own = await build_app(there.database, tmp_path)
+    async with visit(own) as visitor:
+        await sign_in(visitor, "so-noi-vu")
+        for text in ("so y te", "suc khoe"):
+            page = await visitor.get("/nominations", params={"text": text})
+            assert "/nominations/2023.vhxh.so-y-te.provincial_certificate_of_merit" in page.text
+
+
+async def test_choices_stand_in_the_order_of_the_alphabet(visitor):
+    await sign_in(visitor, "so-noi-vu")
+    blocs = re.findall(r"Khối thi đua ([^<\n]+)", (await visitor.get("/nominations")).text)
+    choices = [one.strip() for one in blocs if one.strip()]
+    assert choices == ["Kinh tế", "Nội chính", "Văn hóa - Xã hội"]
+
+
+async def test_a_file_holds_exactly_what_the_list_shows(visitor):
+    await sign_in(visitor, "so-noi-vu")
+    query = "text=dan+toc&award_id=provincial_emulation_flag"
+    as_text = (await visitor.get(f"/nominations.csv?{query}")).content.decode("utf-8-sig")
+    rows = list(csv.reader(StringIO(as_text)))
+    assert [row[0] for row in rows] == ["Tập thể, cá nhân", "Ban Dân tộc", "Ban Dân tộc"]
+    workbook = load_workbook(BytesIO((await visitor.get(f"/nominations.xlsx?{query}")).content))
+    assert [[str(cell or "") for cell in row][:5] for row in workbook.worksheets[0].values] == [row[:5] for row in rows]
+
+
+async def test_a_unit_finds_nothing_that_it_may_not_read(visitor):
+    await sign_in(visitor, "so-cong-thuong")
+    assert "Ban Dân tộc" not in (await visitor.get("/nominations.csv")).text
+    found = (await open_page(visitor, "/search?q=ban+dan+toc")).words
+    assert "Đề nghị 3" not in found
+    assert "Đơn vị 1" in found
+
+
+async def test_the_number_of_a_decision_leads_straight_to_it(visitor):
+    await sign_in(visitor, "ban-dan-toc")
+    answer = await visitor.get("/search", params={"q": "01/qd-ubnd"})
+    assert answer.headers["location"] == "/decisions/d-0"
+
+
+async def test_a_mistyped_url_shows_what_there_is(visitor):
+    await sign_in(visitor, "so-noi-vu")
+    answer = await visitor.get("/nominations/2023.vhxh.ban-dan-toc.co")
+    assert answer.status_code == 404
+    assert "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag" in answer.text
+    anonymous = await visitor.get("/khong-co")
+    assert anonymous.status_code == 404
+
+
+async def test_a_page_is_bookmarked_under_a_name_with_a_count_and_dropped_again(visitor):
+    await sign_in(visitor, "kiem-toan")
+    url = "/nominations?only=open&award_id=provincial_emulation_flag"
+    form = next(one for one in (await open_page(visitor, url)).forms if one.action == "/links")
+    sent = {name: form.value(name) for name in ("csrf", "key", "address")}
+    saved = await visitor.post("/links", data={**sent, "name": "Cờ đang xét"})
+    assert saved.headers["location"] == url
+    page = await visitor.get("/decisions")
+    assert re.search(r'Cờ đang xét<data value="1"', page.text)
+    elsewhere = await visitor.post("/links", data={**sent, "address": "https://elsewhere.test/", "name": "Nơi khác"})
+    assert elsewhere.headers["location"] == "/"
+    for drop in re.findall(r"/links/\d+/drop", (await visitor.get("/links")).text):
+        await visitor.post(drop, data=sent)
+    assert "Cờ đang xét" not in (await visitor.get("/decisions")).text
+
+
+async def test_notices_are_new_until_they_are_looked_at(visitor, populated):
+    await sign_in(visitor, "ban-dan-toc")
+    await visitor.get("/notices")
+    case = populated.database.records.get_nomination(FLAG_OF_UNIT)
+    replace(populated, now=datetime.now(UTC)).send_notice(case, "nomination_returned", reason="Thiếu chữ ký")
+    assert "Thông báo, 1 mới" in (await visitor.get("/tasks")).text
+    assert 'class="new"' in (await visitor.get("/notices")).text
+    assert "Thông báo, 1 mới" not in (await visitor.get("/tasks")).text
+    assert 'class="new"' not in (await visitor.get("/notices")).text
+
+
+async def test_what_waits_for_an_agency_is_not_asked_of_the_office(visitor, populated):
+    """It is listed last and says who is awaited, also as a task in the API."""
+    case = populated.database.records.get_nomination(WAITS_FOR_OFFICE)
+    asking = Consult(populated.actor("so-noi-vu"), "so-cong-thuong", "Có vi phạm không?", "Sở CT")
+    populated.done(case, asking)
+    page = (await open_as(visitor, "so-noi-vu", "/tasks?act=pass_appraisal")).words
+    assert "Chờ Sở Công Thương cho ý kiến" in page
+    assert "Mở việc gấp nhất" not in page
+    tasks = (await visitor.get("/api/v1/tasks")).json()["items"]
+    assert [one["awaits"] for one in tasks if one["awaits"]] == [["so-cong-thuong"]]
+    assert tasks[-1]["subject"] == case.chain
+
+
+async def test_the_secretary_sees_a_coming_sitting_but_gets_its_task_only_on_its_day(visitor, there):
+    records, secretary = there.database.records, there.actor("thu-ky")
+    sitting = next(one for one in records.list_open_sittings(EVERYTHING) if one.stage == "convened")
+    for days_before, has_task in ((2, False), (0, True)):
+        tasks = records.list_user_tasks(secretary, sitting.meets_at - timedelta(days=days_before))
+        assert (sitting.chain in {one.subject for one in tasks}) is has_task
+    assert f"/sittings/{sitting.id}" in (await open_as(visitor, "thu-ky", "/tasks")).links
+
+
+async def test_the_standing_body_is_led_to_a_bloc_that_has_no_members_for_the_year(visitor):
+    for login, count in (("so-noi-vu", 1), ("thu-ky", 0)):
+        links = (await open_as(visitor, login, "/tasks")).links
+        found = [one for one in links if re.fullmatch(r"/blocs/vhxh\?year=\d{4}#act", one)]
+        assert len(found) == count
+        for url in found:
+            assert (await open_page(visitor, url)).form("rotate_bloc").value("year") in url

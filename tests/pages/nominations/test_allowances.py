@@ -1,0 +1,134 @@
+"""Allowances are set on pages, and their use is shown on the form, in a list's preview and on the case."""
+
+import pytest
+
+from api.services.acts.openings import CaseOpener
+from api.services.queries.briefings import load_briefings
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, NominationFilter
+from suyton.domain.decision.decision import build_recipients
+from tests.api.callers import code, sign_in_client
+from tests.factories.blanks import FLAG, blank_decision
+from tests.fixtures.province import get_this_year
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import open_as
+from tests.pages.test_pages_render import check
+
+YEAR = get_this_year()
+MERIT, UNIT = "provincial_certificate_of_merit", "so-y-te"
+HEADINGS = "Họ và tên\tChức vụ\tHình thức\tThành tích"
+
+
+@pytest.fixture(autouse=True)
+def store_proposals_without_temporal(monkeypatch, populated):
+    async def record(_self, sent_act, _workflow, build_case):
+        case, request = build_case(), sent_act.request
+        act = request.to_act(sent_act.id, populated.now)
+        return populated.database.register.record_nomination(
+            request.validate_and_apply(case.nomination, act, case.rulebook)
+        )
+
+    monkeypatch.setattr(CaseOpener, "_start_case_workflow", record)
+
+
+async def submit(visitor, form, **typed):
+    return await visitor.post(form.action, data=form.untouched | typed)
+
+
+async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(visitor, populated, app):
+    form = (await open_as(visitor, "quan-tri", "/rules/own/allowance")).form("set_allowance")
+    typed = {"name": "Mỗi sở", "award_id": MERIT, "per": "unit", "if_exceeded": "reason", "is_checked": "yes"}
+    typed |= {"source": "Quy chế 12", "unit_ids": UNIT, "recipients": "individuals", "review": "first"}
+    assert "số suất hoặc tỷ lệ" in (await submit(visitor, form, **typed)).text
+    review = read_page((await submit(visitor, form, number="1", **typed)).text)
+    assert "nhiều nhất 1 cho mỗi đơn vị đề nghị; chỉ cho Sở Y tế" in review.words
+    assert (await submit(visitor, review.form("set_allowance"))).status_code == 303
+    for url in ("/rules", "/rules/own/allowance.moi-so", f"/rules/2026-10/awards/{MERIT}"):
+        check(page := await open_page(visitor, url), url)
+        assert "nhiều nhất 1 cho mỗi đơn vị" in page.words
+
+    officer = await sign_in_client(visitor, UNIT)
+    rows = (f"{name}\tBác sĩ\tBằng khen\tTốt" for name in ("Kim Văn Một", "Kim Văn Hai"))
+    body = {"pasted": "\n".join((HEADINGS, *rows)), "year": YEAR, "dossier": await officer.dossier()}
+    preview = await officer.do("/lists/proposals/preview", body)
+    assert not preview["is_ready"]
+    assert "Kim Văn Hai is over the allowance: 1 of 1 used" in str(preview)
+    assert "2 of 1 used" in str(preview["changes"])
+    await officer.do("/lists/proposals", body | {"allowance_reason": "Chống dịch"})
+
+    cases = populated.database.records.list_nominations(NominationFilter(text="kim van")).items
+    draft = blank_decision("d-9", MERIT, "Tặng Bằng khen", populated.now, recipients=build_recipients(cases))
+    first, second = load_briefings(populated.database, app.state.container.rulebooks, EVERYTHING, [draft])[
+        "d-9"
+    ].unusual_first
+    assert ([(one.kind, one.text) for one in first.unusual], second.unusual) == ([("over_allowance", "Chống dịch")], ())
+
+    third = {"award_id": MERIT, "year": YEAR, "subject_kind": "individual", "subject_name": "Kim Văn Ba"}
+    (status,) = (await officer.do("/allowances/preview", third))["items"]
+    assert (status["used"], status["size"], status["needs_reason"]) == (2, 1, True)
+    assert code(await officer.act("/nominations", third | {"dossier": body["dossier"]})) == (
+        409,
+        "allowance_reason_needed",
+    )
+
+    page = await open_as(visitor, UNIT, f"/proposals?unit_id={UNIT}&award_id={MERIT}&subject_kind=individual")
+    assert "đã dùng 2/1 suất của đơn vị" in page.words
+    assert "allowance_reason" in page.form("propose").fields
+
+    listed = await open_as(visitor, "so-noi-vu", "/allowances")
+    assert ("Kim Văn Hai" in listed.words, "Kim Văn Một" in listed.words) == (True, False)
+    (over,) = (await visitor.get("/api/v1/allowances/exceeded", params={"year": YEAR})).json()["items"]
+    assert over["reason"]["text"] == "Chống dịch"
+    exceptions = (await open_page(visitor, f"/exceptions?kind=over_allowance&year={YEAR}")).words
+    assert all(text in exceptions for text in ("Kim Văn Hai", "2 đề nghị, hạn mức của đơn vị là 1", "Chống dịch"))
+    assert "Kim Văn Một" not in exceptions
+    case = await open_page(visitor, f"/nominations/{over['nomination_id']}")
+    assert all(text in case.words for text in ("Vượt hạn mức.", "đã dùng 2/1", "Chống dịch"))
+    assert "justify_excess" in case.acts
+
+    assert "Kim Văn" not in (await open_as(visitor, "ban-dan-toc", "/allowances")).words
+    assert (await visitor.get(f"/api/v1/nominations/{over['nomination_id']}/allowances")).status_code == 404
+
+
+async def test_the_standing_body_sets_and_removes_an_allowance_on_a_movements_page(visitor, populated):
+    movement = populated.database.movements.list_movements()[0]
+    url = f"/movements/{movement.id}"
+    form = (await open_as(visitor, "so-noi-vu", url)).form("set_movement_allowance")
+    typed = {"name": "Khác", "award_id": MERIT, "per": "unit", "number": "2", "other_units": "yes"}
+    assert (await submit(visitor, form, if_exceeded="refuse", **typed)).status_code == 303
+
+    proposal = {"unit_id": UNIT, "award_id": MERIT, "kind": "movement", "achievement": movement.name}
+    assert "set_movement_allowance" not in (await open_as(visitor, UNIT, url)).acts
+    assert "đã dùng 0/2 suất của đơn vị" in (await open_page(visitor, "/proposals", proposal)).words
+
+    check(page := await open_as(visitor, "so-noi-vu", url), url)
+    removal = page.form("remove_movement_allowance")
+    assert (await submit(visitor, removal, name="khac", reason="Sửa kế hoạch")).status_code == 303
+    assert populated.database.movements.get_movement(movement.id).allowances == ()
+
+
+async def test_a_blocs_own_number_of_flags_is_refused_until_the_quota_allows_it(visitor, populated):
+    form = (await open_as(visitor, "quan-tri", "/rules/own/allowance")).form("set_allowance")
+    source = {"source": "Hướng dẫn A.VI", "is_checked": "no", "review": "first"}
+    typed = {"name": "Khối lớn", "award_id": FLAG, "per": "bloc", "bloc_ids": "vhxh", "number": "3"}
+    typed |= {"if_exceeded": "refuse", **source}
+    assert "hạn mức 3 không thể đạt được" in read_page((await submit(visitor, form, **typed)).text).words
+
+    quota = (await open_page(visitor, f"/rules/own/bloc_ballot.quota?award_id={FLAG}")).form("set_rule")
+    review = read_page((await submit(visitor, quota, value="3", **source)).text)
+    assert "tập thể dẫn đầu phong trào thi đua của cụm, khối thi đua do Bộ" in review.words
+    assert (await submit(visitor, review.form("set_rule"))).status_code == 303
+    review = read_page((await submit(visitor, form, **typed)).text)
+    assert "nhiều nhất 3 cho mỗi khối; chỉ cho Khối thi đua Văn hóa - Xã hội" in review.words
+    assert (await submit(visitor, review.form("set_allowance"))).status_code == 303
+
+    change = (await open_page(visitor, f"/rules/own/allowance.khoi-lon?award_id={FLAG}")).form("set_allowance")
+    review = read_page((await submit(visitor, change, number="2", review="first")).text)
+    for number in (3, 2):
+        assert f"nhiều nhất {number} cho mỗi khối; chỉ cho Khối thi đua Văn hóa - Xã hội" in review.words
+    assert "không thể vượt" in review.words
+
+
+async def test_the_set_up_list_names_earlier_awards_and_where_they_are_imported(visitor, populated):
+    words = (await open_as(visitor, "quan-tri", "/tasks")).words
+    assert "Khen thưởng trước đây" in words
+    assert "/history-imports" in words

@@ -1,0 +1,211 @@
+"""Every place that sums up a case says the same, as far as its reader may see."""
+
+import csv
+from dataclasses import replace
+from datetime import date
+from io import StringIO
+from zipfile import ZipFile
+
+import pytest
+from pypdfium2 import PdfDocument
+from sqlalchemy import update
+
+from api.features.archive.downloads import build_case_file
+from api.services.queries.case_summaries import load_case_summaries
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.ballots import RollRow
+from suyton.adapters.persistence.tables.cases import DecisionRow
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import CorrectedDetails, DecisionKind, build_change_recipients
+from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.summary import APPRAISAL_TAGS
+from suyton.domain.record.record import Discipline
+from tests.factories.blanks import FLAG, MERIT
+from tests.factories.registrar import PAPER
+from tests.pages.decisions.test_briefing import change_state
+from tests.pages.signing_in import open_as
+from tests.support.tampering import unguarded
+
+AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
+TO_SIGN = f"2023.vhxh.so-giao-duc.{MERIT}"
+ON_BALLOT = f"2023.vhxh.ban-dan-toc.{MERIT}"
+ANSWER = "/history?unit_id={}&year=2023&about=voted"
+PRIZE = 7_590_000
+UNCLEAR = "kết quả xếp loại năm 2022"
+
+
+def load_summary(app, case):
+    container = app.state.container
+    return load_case_summaries(container.records, container.rulebooks, EVERYTHING, [case])[case.id]
+
+
+def read_cover_page(app, case):
+    container = app.state.container
+    with build_case_file(container, case) as file, ZipFile(file) as archive:
+        return " ".join(PdfDocument(archive.read("history.pdf"))[0].get_textpage().get_text_range().split())
+
+
+@pytest.fixture(scope="module", autouse=True)
+def passed_with_an_unclear_rating(populated):
+    facts = {"verdict": "cannot_tell", "open_questions": "rating:2022"}
+    with unguarded(populated.database) as connection:
+        chains = [f"nomination:{one}" for one in (TO_SIGN, ON_BALLOT)]
+        passes = update(EntryRow).where(EntryRow.chain.in_(chains), EntryRow.tag.in_(APPRAISAL_TAGS))
+        connection.execute(passes.values(facts=facts))
+
+
+@pytest.fixture(scope="module", autouse=True)
+def awarded_with_a_prize(populated):
+    (recipient,) = populated.database.records.get_decision("d-0").recipients
+    change_state(populated, DecisionRow, "d-0", recipients=(replace(recipient, prize_vnd=PRIZE),), total_vnd=PRIZE)
+
+
+async def test_an_award_is_the_same_on_its_page_in_the_answer_and_in_the_case_file(visitor, app, populated):
+    decision = populated.database.records.get_decision("d-0")
+    counted = populated.database.records.list_chain_entries("ballot:2023.vhxh.b1")[-1].entry.at
+    facts = (
+        f"10/10 đồng ý · kiểm phiếu ngày {counted.astimezone(HANOI):%d/%m/%Y}",
+        "13/15 đồng ý, 2 không bỏ phiếu",
+        f"01/QĐ-UBND ngày {decision.dated_on:%d/%m/%Y}",
+        "Vi Thị Hoài An, ký thay Chủ tịch",
+        "7.590.000 đồng",
+        decision.recipients[0].merit,
+    )
+    urls = f"/nominations/{AWARDED}", ANSWER.format("ban-dan-toc")
+    for text in (
+        *[(await open_as(visitor, "kiem-toan", url)).words for url in urls],
+        read_cover_page(app, populated.database.records.get_nomination(AWARDED)),
+    ):
+        assert [one for one in facts if one not in text] == []
+
+
+async def test_the_signer_reads_the_same_votes_and_unclear_conditions_as_the_auditor(visitor):
+    for login, url in (
+        ("pho-chu-tich", "/signing?decision_id=d-1"),
+        ("kiem-toan", f"/nominations/{TO_SIGN}"),
+        ("kiem-toan", ANSWER.format("so-giao-duc")),
+    ):
+        words = (await open_as(visitor, login, url)).words
+        for fact in ("10/10 đồng ý · kiểm phiếu ngày", "13/15 đồng ý, 2 không bỏ phiếu", UNCLEAR):
+            assert fact in words, url
+
+
+async def test_the_councils_ballot_names_the_unclear_conditions(visitor, populated):
+    ballot_id = populated.database.records.get_sitting("s-1").ballot_id
+    words = (await open_as(visitor, "uy-vien-01", f"/ballots/{ballot_id}")).words
+    assert f"Chưa có căn cứ khi thẩm định: {UNCLEAR}" in words
+    assert "khối 10/10 đồng ý" in words
+    assert "đều đủ điều kiện" not in words
+
+
+@pytest.mark.parametrize(("login", "seen"), [("so-giao-duc", [True, False, True]), ("so-y-te", [True, False, False])])
+async def test_a_unit_sees_no_council_vote_and_no_other_units_conditions(visitor, login, seen):
+    words = (await open_as(visitor, login, f"/nominations/{TO_SIGN}/history")).words
+    summary = words.partition("Giấy tờ")[0]
+    assert [one in summary for one in ("10/10 đồng ý", "13/15", UNCLEAR)] == seen
+
+
+async def test_a_vote_accounts_for_every_member(app, populated):
+    votes = load_summary(app, populated.database.records.get_nomination(AWARDED)).votes
+    assert [one.yes + one.no + one.abstain + one.recused + one.not_cast for one in votes] == [10, 15]
+
+
+async def test_a_pass_that_was_undone_is_not_shown(app, populated):
+    case = populated.database.records.get_nomination(ON_BALLOT)
+    assert load_summary(app, case).unclear
+    assert load_summary(app, replace(case, stage=NominationStage.IN_APPRAISAL)).unclear is None
+
+
+async def test_a_vote_before_a_return_is_marked(app, populated):
+    case = populated.database.records.get_nomination(TO_SIGN)
+    returned = replace(case, stage=NominationStage.RETURNED, returned_from=NominationStage.IN_APPRAISAL)
+    assert [[vote.is_superseded for vote in load_summary(app, one).votes] for one in (case, returned)] == [
+        [False, False],
+        [False, True],
+    ]
+
+
+async def test_the_ballot_shows_the_units_own_summary(visitor, populated):
+    ballot_id = populated.database.records.get_sitting("s-1").ballot_id
+    assert (
+        "Dẫn đầu phong trào thi đua của khối." in (await open_as(visitor, "uy-vien-01", f"/ballots/{ballot_id}")).words
+    )
+
+
+async def test_the_council_is_told_of_a_condition_that_has_failed_since_the_appraisal(visitor, populated):
+    records, office = populated.database.subject_records, populated.actor("so-noi-vu")
+    populated.database.rulebooks.save_rulebooks([populated.rulebook], populated.now)
+    measure = Discipline("warning", date(2023, 6, 1))
+    records.declare("ban-dan-toc", "f-warning", measure, PAPER, office, "declare-warning", populated.now)
+    records.confirm("ban-dan-toc", "f-warning", office, "confirm-warning", populated.now)
+    ballot_id = populated.database.records.get_sitting("s-1").ballot_id
+    for url in (f"/ballots/{ballot_id}", f"/nominations/{ON_BALLOT}"):
+        assert "Không còn đủ điều kiện" in (await open_as(visitor, "uy-vien-01", url)).words, url
+    assert "Không còn đủ điều kiện" not in (await open_as(visitor, "so-y-te", f"/nominations/{ON_BALLOT}")).words
+
+
+async def test_a_decisions_cover_page_sums_it_up(app, populated):
+    cover = read_cover_page(app, populated.database.records.get_decision("d-0"))
+    assert [
+        one for one in ("01/QĐ-UBND ngày", "Ban Dân tộc", "Vi Thị Hoài An", "7.590.000 đồng") if one not in cover
+    ] == []
+
+
+async def test_a_signed_decision_is_not_said_to_await_its_signature(visitor, populated):
+    populated.signed(populated.database.records.get_decision("d-1"))
+    words = (await open_as(visitor, "kiem-toan", f"/nominations/{TO_SIGN}")).words.partition("Giấy tờ")[0]
+    assert ("Chưa ban hành" in words, "Vi Thị Hoài An" in words, "Đang trình ký" in words) == (True, True, False)
+
+
+async def test_the_summary_follows_a_correction_and_a_cancellation(visitor, app, populated):
+    records = populated.database.records
+    case = records.get_nomination(AWARDED)
+    details = {AWARDED: CorrectedDetails(merit="Đã cứu ba người")}
+    recipients = build_change_recipients(records.get_decision("d-0"), (case,), {}, details)
+    terms = {"explanation": "Sai", "published_at": None}
+    draft = populated.changing("d-21", "d-0", (case,), {}, kind=DecisionKind.CORRECT, recipients=recipients, **terms)
+    correction = populated.issued(draft)
+    ground = CancellationGround.FALSE_DECLARATION
+    cancellation = populated.issued(
+        populated.changing("d-22", "d-0", (case,), {}, kind=DecisionKind.CANCEL, ground=ground, **terms)
+    )
+    facts = (
+        "Đã cứu ba người",
+        "01/QĐ-UBND",
+        correction.number,
+        cancellation.number,
+        "Đã sửa đổi bằng",
+        "Đã hủy bỏ bằng",
+        "phải thu hồi 7.590.000 đồng",
+    )
+    asked = await open_as(visitor, "kiem-toan", "/history?chain=decision:d-0&about=cancelled")
+    for text in (asked.words, read_cover_page(app, replace(case, stage=NominationStage.IN_RECOVERY))):
+        assert [one for one in facts if one not in text] == []
+    header, *rows = csv.reader(StringIO((await visitor.get("/decisions.csv")).content.decode("utf-8-sig")))
+    cancelled = dict(zip(header, next(one for one in rows if cancellation.number in one), strict=True))
+    assert [cancelled[one] for one in ("Tiền thưởng", "Loại quyết định", "Tiền phải thu hồi")] == [
+        "",
+        "Hủy bỏ",
+        str(PRIZE),
+    ]
+
+
+async def test_the_agenda_warns_of_what_the_ballot_does(visitor, populated):
+    assert UNCLEAR in (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
+
+
+async def test_a_case_history_leads_to_the_confirmations_on_the_record(visitor):
+    page = await open_as(visitor, "kiem-toan", f"/nominations/{AWARDED}/history")
+    assert "/subjects/ban-dan-toc" in page.links
+
+
+async def test_an_ended_sitting_marks_who_cast_no_vote_and_calls_its_time_planned(visitor, populated):
+    sitting = populated.database.records.get_sitting("s-0")
+    with unguarded(populated.database) as connection:
+        roll = update(RollRow).where(RollRow.ballot_id == sitting.ballot_id, RollRow.voter_id != "uy-vien-03")
+        connection.execute(roll.values(has_voted=True))
+    words = (await open_as(visitor, "kiem-toan", "/sittings/s-0/people")).words
+    assert words.count("Không có phiếu có mặt") == 1
+    assert "Triệu tập vào" in words

@@ -1,0 +1,35 @@
+"""Wherever a due date is shown, the clause it rests on stands beside it."""
+
+from tests.fixtures.province import rule_packs
+from tests.pages.nominations.test_case_page import text
+from tests.pages.signing_in import sign_in
+
+BOOK = rule_packs().select_rulebook_for_year(2023)
+APPRAISAL = BOOK.appraisal_limit_working_days.citation.source
+SIGNING = BOOK.signing_limit_working_days.citation.source
+RETURNED = "2023.vhxh.so-y-te.provincial_certificate_of_merit"
+SET_BY_BODY = "hạn tự đặt, không theo quy định nào"
+
+
+async def test_the_case_beside_the_queue_says_why_it_is_due(visitor):
+    assert f"theo {APPRAISAL}" in await text(visitor, "so-noi-vu", "/tasks?act=pass_appraisal")
+
+
+async def test_a_returned_case_says_until_when_and_that_its_clock_stands_still(visitor):
+    page = await text(visitor, "so-noi-vu", f"/nominations/{RETURNED}/history")
+    assert "theo mức chung của Suy Tôn, vì tỉnh chưa đặt riêng" in page
+    assert "Thời hạn của cơ quan xét đang dừng vì hồ sơ đã trả lại" in page
+
+
+async def test_a_round_says_that_its_leader_set_the_day(visitor):
+    assert SET_BY_BODY in await text(visitor, "ban-dan-toc", "/rounds/2024.vhxh")
+
+
+async def test_the_api_returns_the_clause_too(visitor):
+    await sign_in(visitor, "so-noi-vu")
+    tasks = (await visitor.get("/api/v1/tasks")).json()["items"]
+    appraising = next(one for one in tasks if one["act"] == "pass_appraisal")
+    assert (appraising["because"], appraising["late"]) == (APPRAISAL, False)
+    where = appraising["subject"].partition(":")[2]
+    awaited = (await visitor.get(f"/api/v1/nominations/{where}/awaited")).json()["items"]
+    assert [one["because"] for one in awaited] == [APPRAISAL]

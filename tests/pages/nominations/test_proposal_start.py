@@ -1,0 +1,172 @@
+"""A proposal from the two questions to the appraiser: suggestions, the citation, and declared facts."""
+
+import re
+from dataclasses import replace
+from datetime import UTC, datetime
+from html import unescape
+from io import BytesIO
+from zipfile import ZipFile
+
+import pytest
+
+from api.schemas.examples import example_receipt
+from api.services.acts.openings import CaseOpener
+from suyton.domain import errors
+from suyton.domain.movement.movement import ReportMovement
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.requests import Resubmit
+from suyton.domain.procedure import Act
+from suyton.papers.merits import format_merit_citation
+from tests.api.callers import MERIT, code, sign_in_client
+from tests.factories.registrar import PAPER
+from tests.pages.page_reading import open_page, read_page, without_papers
+from tests.pages.signing_in import open_as
+from tests.support.papers.plain_papers import pdf
+
+UNIT = "ban-dan-toc"
+OWN_MERIT = "Đã dũng cảm cứu ba người trong lũ"
+TYPED = {"occupation": "worker", "achievement": "Cứu người", "summary": "Cứu ba người", "review": "first"}
+
+
+@pytest.fixture
+def proposed(populated, monkeypatch):
+    """The proposed cases by idempotency key, stored as their workflow would."""
+    cases = {}
+
+    async def store_once(_opener, sent_act, _workflow, build_case):
+        if sent_act.key not in cases:
+            act = replace(populated.act(sent_act.request.actor, "", PAPER), key=f"{UNIT}:{sent_act.key}")
+            cases[sent_act.key] = draft = build_case().nomination
+            populated.moved(draft, NominationAct.PROPOSE, act)
+        return example_receipt(cases[sent_act.key].chain, "unit:nomination:proposed", "in_appraisal")
+
+    monkeypatch.setattr(CaseOpener, "_start_case_workflow", store_once)
+    return cases
+
+
+async def find_form_url(visitor, name):
+    start = await open_as(visitor, UNIT, "/proposals")
+    occasion = next(one for form in start.forms for one in form.fields.get("occasion", ()) if "sudden" in one)
+    page = await open_page(visitor, "/proposals", {"subject_name": name, "occasion": occasion})
+    assert "Còn thiếu" in page.words
+    return next(link for link in page.links if "ground_id" in link and f"={MERIT}" in link)
+
+
+async def send_form(visitor, form, typed):
+    files = {name: ("a.pdf", pdf(), "application/pdf") for name in form.fields if name.startswith("paper:")}
+    return await visitor.post(form.action, data=without_papers(form.untouched) | TYPED | typed, files=files)
+
+
+async def test_declared_facts_and_the_citation_reach_the_appraiser_once(visitor, populated, proposed):
+    form = (await open_page(visitor, await find_form_url(visitor, "Lò Thị Mơ"))).form("propose")
+    ticks = {name: "yes" for name in form.fields if name.startswith("fact:attestation")}
+    review = read_page((await send_form(visitor, form, ticks | {"merit": f" {OWN_MERIT}\n"})).text)
+    assert "được xác nhận Đủ điều kiện" in review.words.replace("nhậnĐủ", "nhận Đủ")
+    for _ in range(2):
+        assert (await visitor.post(form.action, data=review.form("propose").fields)).status_code == 303
+    (case,) = proposed.values()
+    assert (case.subject_name, format_merit_citation(case)) == ("Lò Thị Mơ", OWN_MERIT)
+    assert len(populated.database.subject_records.file(case.subject_id).facts) == len(ticks) > 0
+
+    url = f"/nominations/{case.id}/eligibility"
+    assert "confirm_facts" not in (await open_page(visitor, url)).acts
+    page = await open_as(visitor, "so-noi-vu", url)
+    assert OWN_MERIT in page.words
+    confirmation = page.form("confirm_facts")
+    for _ in range(2):
+        assert (await visitor.post(confirmation.action, data=confirmation.untouched)).status_code == 303
+    appraiser = await sign_in_client(visitor, "so-noi-vu")
+    assert (await appraiser.read(url))["answer"] == "eligible"
+
+
+@pytest.mark.parametrize(
+    ("field", "value"),
+    [("merit", "a" * 251), ("merit", "Giỏi 🎉"), ("fact:initiative:name", "Cầu tạm"), ("fact:share:x:2024:value", "9")],
+    ids=["too long", "unprintable", "incomplete fact", "unreadable fact"],
+)
+async def test_a_refusal_records_nothing_and_keeps_what_was_typed(visitor, proposed, field, value):
+    form = (await open_page(visitor, await find_form_url(visitor, "Lò Thị Mận"))).form("propose")
+    tick = next(name for name in form.fields if name.startswith("fact:attestation"))
+    answer = await send_form(visitor, form, {tick: "yes", "merit": OWN_MERIT, field: value, "review": ""})
+    again = read_page(answer.text).form("propose")
+    assert (answer.status_code, proposed) == (422, {})
+    assert again.untouched[tick] == ["yes"]
+    assert again.untouched["merit"][0] == (value if field == "merit" else OWN_MERIT)
+    assert len(again.fields["kept"]) == sum(name.startswith("paper:") for name in form.fields)
+
+
+async def test_an_unchanged_citation_follows_the_form(visitor):
+    url = await find_form_url(visitor, "Lò Thị Na")
+    form = (await open_page(visitor, url)).form("propose")
+    again = read_page((await send_form(visitor, form, {"review": "look"})).text).form("propose")
+    assert again.untouched["merit"][0] == "Đã lập thành tích xuất sắc đột xuất: Cứu người"
+    assert "Soạn tờ trình (Word)" in again.text
+
+
+async def test_each_nominee_has_a_draft_of_their_own(visitor, populated, proposed):
+    urls = {name: await find_form_url(visitor, name) for name in ("Trần Văn Một", "Lý Thị Hai")}
+    for name, url in urls.items():
+        form = (await open_page(visitor, url)).form("propose")
+        assert (form.value("subject_name"), form.untouched["summary"][0]) == (name, "")
+        await send_form(visitor, form, {"summary": f"{name} cứu người", "review": "look"})
+    for name, url in urls.items():
+        form = (await open_page(visitor, url)).form("propose")
+        assert form.untouched["summary"][0] == f"{name} cứu người"
+        paper_url = re.search(r'formaction="([^"]*docx[^"]*)"', (await visitor.get(url)).text)[1]
+        paper = await visitor.post(unescape(paper_url), data=without_papers(form.untouched) | {"review": "keep"})
+        paper = await visitor.get(paper.headers["location"])
+        assert name in ZipFile(BytesIO(paper.content)).read("word/document.xml").decode()
+
+    review = read_page((await send_form(visitor, form, {})).text)
+    assert (await visitor.post(form.action, data=review.form("propose").fields)).status_code == 303
+    drafts = populated.database.form_drafts.list_drafts(UNIT, datetime.now(UTC))
+    (left,) = (one for one in drafts if one.title.endswith(tuple(urls)))
+    assert (await open_page(visitor, left.place)).form("propose").value("subject_name") == "Trần Văn Một"
+
+
+async def test_the_api_takes_a_citation_and_a_resubmission_changes_it(visitor, populated, proposed):
+    unit = await sign_in_client(visitor, UNIT)
+    body = await unit.sudden_proposal(UNIT, "Chở đò")
+    assert code(await unit.act("/nominations", body | {"merit": "a" * 251})) == (422, "merit_too_long")
+    await unit.do("/nominations", body | {"merit": OWN_MERIT}, 201)
+    (case,) = proposed.values()
+    assert (await unit.read(f"/nominations/{case.id}"))["merit"] == OWN_MERIT
+
+    def resubmit(merit):
+        actor = populated.actor(UNIT)
+        change = Resubmit(actor, merit=merit).apply_change(case, Act("k", actor, populated.now), populated.rulebook)
+        return change.state.merit
+
+    assert (resubmit(""), resubmit("Đã  chở đò")) == (OWN_MERIT, "Đã chở đò")
+    with pytest.raises(errors.MeritTooLong):
+        resubmit("a" * 251)
+
+
+async def test_a_nomination_from_a_movement_has_its_result_and_dates(visitor, populated):
+    movements = populated.database.movements
+    movement = movements.get_movement("chuyen-doi-so-2026-2030")
+    report = ReportMovement(populated.actor(UNIT), unit_id=UNIT, achieved="120 thủ tục trực tuyến", percent=110)
+    movements.apply_request(movement, report, "report", populated.now, populated.rulebook)
+    url = f"/proposals?unit_id={UNIT}&award_id={MERIT}&kind=movement&achievement={movement.name}"
+    form = (await open_as(visitor, UNIT, url)).form("propose")
+    assert (form.value("achieved_from"), form.value("achieved_to")) == ("2026-02-01", "2030-12-31")
+    assert "120 thủ tục trực tuyến. Đạt 110%" in form.untouched["summary"][0]
+
+
+async def test_long_service_does_not_ask_for_a_foreigners_contribution(visitor):
+    start = await open_as(visitor, UNIT, "/proposals")
+    occasion = next(one for form in start.forms for one in form.fields.get("occasion", ()) if "long_service" in one)
+    page = await open_page(visitor, "/proposals", {"subject_name": "Lò Văn Lâu", "occasion": occasion})
+    assert "đóng góp vào sự phát triển của tỉnh" in page.words.lower()
+
+
+async def test_changing_the_award_keeps_the_nominee_the_text_and_the_files(visitor, populated):
+    url = await find_form_url(visitor, "Lò Văn Đổi")
+    form = (await open_page(visitor, url)).form("propose")
+    assert "Thôn văn hóa" not in (await visitor.get(url.replace("sudden", "merit"))).text
+    answer = await send_form(visitor, replace(form, action="/proposals?award_id=letter_of_praise"), {"review": "look"})
+    moved = read_page(answer.text).form("propose")
+    wanted = {"award_id": "letter_of_praise", "subject_name": "Lò Văn Đổi", "subject_kind": "individual"}
+    assert {name: moved.value(name) for name in wanted} == wanted
+    assert TYPED["summary"] in answer.text
+    assert "a.pdf" in answer.text

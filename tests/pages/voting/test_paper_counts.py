@@ -1,0 +1,174 @@
+"""A vote on paper is entered and confirmed on its page, and is then marked wherever its count is shown."""
+
+from dataclasses import replace
+from datetime import datetime
+from io import BytesIO
+
+import pytest
+from pypdf import PdfReader
+
+from api.services.papers.of_meetings import list_sitting_paper_kinds
+from api.services.temporal.sender import SentAct
+from api.services.visibility import get_visible_sitting
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
+from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.ballot.paper_count import PaperVotes, tally_paper_count
+from suyton.domain.calendar import HANOI
+from suyton.domain.errors import DayTooEarly
+from suyton.domain.nomination.bodies import record_act_from_other_case
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.requests import AnnulPaperVote, TakeBack
+from suyton.domain.procedure import Step
+from suyton.domain.round import outcomes as round_outcomes
+from suyton.domain.round.bloc_round import record_ballot_tally
+from suyton.domain.round.paper_vote import tally_bloc_paper_count
+from suyton.domain.round.requests import ConfirmPaperCount, EnterPaperCount
+from suyton.domain.sitting import outcomes as sitting_outcomes
+from suyton.domain.sitting import requests as of_sitting
+from suyton.domain.sitting.paper_vote import build_paper_ballot
+from suyton.domain.sitting.sitting import record_sitting_tally
+from tests.factories.blanks import MERIT
+from tests.factories.registrar import FILE
+from tests.pages.page_reading import open_page, send
+from tests.pages.signing_in import open_as
+from tests.support.papers.plain_papers import pdf
+
+IN_APPRAISAL = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
+MARK = "không kiểm phiếu lại được"
+ANNULLED = "Kết quả đã bị hủy"
+SCAN = {"paper:ballot_minutes": ("bien-ban.pdf", pdf(), "application/pdf")}
+
+
+async def test_the_secretary_enters_the_count_and_the_standing_body_confirms_it(clerk, populated, recorded):
+    case = populated.appraise(populated.database.records.get_nomination(IN_APPRAISAL))
+    (sitting, _), url = populated.convene("s-paper", [case]), "/sittings/s-paper"
+    form = (await open_as(clerk, "thu-ky", f"{url}/paper-count")).form("enter_paper_count")
+    typed = {f"yes:{item.nomination_id}": str(sitting.members) for item in sitting.agenda}
+    typed |= {"held_at": "2023-12-15T09:00", "ballot_papers": str(sitting.members)}
+    typed |= {"present": [seat.account_id for seat in sitting.voting]}
+    assert (await send(clerk, form, typed, SCAN)).status_code == 303
+    sitting = populated.done(sitting, replace(recorded.last[1], asked=""))
+    assert "confirm_paper_count" not in (await open_page(clerk, f"{url}/paper-count")).acts
+    await open_as(clerk, "so-noi-vu", url)
+    assert f"{url}/paper-count" in (await clerk.get("/tasks")).text
+
+    form = (await open_page(clerk, f"{url}/paper-count")).form("confirm_paper_count")
+    assert (await send(clerk, form, {})).status_code == 303
+    sitting = populated.done(sitting, recorded.last[1])
+    (count,) = sitting.paper_counts
+    tally = tally_paper_count(build_paper_ballot(sitting, count, populated.rulebook), count)
+    sitting = populated.record_and_reload(record_sitting_tally(sitting, tally, populated.act(SYSTEM_ACTOR)))
+    votes = f"/nominations/{sitting.agenda[0].nomination_id}/votes"
+    for page in (url, f"{url}/minutes", f"{url}/wall", f"{url}/history", votes):
+        assert MARK in (await open_page(clerk, page)).text, page
+    assert list_sitting_paper_kinds(sitting) == ("submission_to_chairman",)
+    assert (await clerk.get(f"{url}/papers/submission_to_chairman")).status_code == 200
+
+
+async def test_a_blocs_count_is_shown_to_the_second_person_and_then_marked(visitor, populated):
+    leader, url = populated.actor("pho-khoi"), "/rounds/2024.vhxh"
+    round_ = populated.scored(populated.database.records.get_round("2024.vhxh"), "pho-khoi")
+    case, units = populated.proposed(round_, "so-van-hoa", MERIT), len(round_.scores)
+    assert "enter_paper_count" in (await open_as(visitor, "pho-khoi", f"{url}/paper-count")).acts
+    votes = (PaperVotes(case.id, units),)
+    round_ = populated.done(round_, EnterPaperCount(leader, round_.stage_since, units, votes, FILE, (case,)))
+    assert "open_ballot" not in (await open_page(visitor, url)).acts
+    assert "confirm_paper_count" in (await open_as(visitor, "so-noi-vu", f"{url}/paper-count")).acts
+    confirmation = ConfirmPaperCount(populated.actor("so-noi-vu"), round_.paper_counts[0].ballot_id, (case,))
+    round_ = populated.done(round_, confirmation)
+    tally = tally_bloc_paper_count(round_, round_.paper_counts[0], (case,), populated.rulebook)
+    round_ = populated.record_and_reload(record_ballot_tally(round_, tally, populated.act(SYSTEM_ACTOR)))
+    for page in (url, f"{url}/ballots", f"{url}/papers", f"/nominations/{case.id}/votes"):
+        assert MARK in (await open_page(visitor, page)).text, page
+
+    populated.process(case, NominationAct.PLACE_ON_SLATE)
+    pass_on_results(populated, round_outcomes.list_acts_on_count(round_, tally))
+    annul(populated, case.id)
+    for page in (f"{url}/ballots", f"/nominations/{case.id}/votes"):
+        assert ANNULLED in (await open_page(visitor, page)).words, page
+    for path in ("/rounds", url, f"{url}/minutes"):
+        assert '"annulled"' in (await visitor.get(f"/api/v1{path}")).text, path
+
+
+async def test_while_a_ballot_is_open_here_the_page_says_what_to_do(clerk):
+    page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te/paper-count")
+    assert "enter_paper_count" not in page.acts
+    assert "Đang có cuộc bỏ phiếu trên hệ thống" in page.text
+
+
+def store_appraised(there, case_id, unit_name):
+    like = there.database.records.get_nomination(IN_APPRAISAL)
+    entry = there.database.records.list_chain_entries(like.chain)[0].entry
+    case = replace(like, id=case_id, revision=1, unit_name=unit_name, last_act=None, rewards_year=False)
+    case = replace(case, stage=NominationStage.AWAITING_COUNCIL, sitting_id="")
+    return there.record_and_reload(Step(case, replace(entry, chain=case.chain)))
+
+
+def pass_on_results(there, acts):
+    for nomination_id, body_act in acts:
+        case, act = there.database.records.get_nomination(nomination_id), there.act(SYSTEM_ACTOR, body_act.reason)
+        there.record_and_reload(
+            record_act_from_other_case(case, body_act, replace(act, key=body_act.key), there.rulebook)
+        )
+
+
+def build_council_entry(there, sitting, held_at):
+    votes = tuple(PaperVotes(item.nomination_id, sitting.members) for item in sitting.agenda)
+    present = tuple(seat.account_id for seat in sitting.voting)
+    return of_sitting.EnterPaperCount(there.actor("thu-ky"), held_at, sitting.members, votes, present, 0, FILE)
+
+
+def recommend_on_paper(there, sitting_id, cases):
+    sitting, _ = there.convene(sitting_id, cases)
+    sitting = there.done(sitting, build_council_entry(there, sitting, sitting.stage_since))
+    sitting = there.done(
+        sitting, of_sitting.ConfirmPaperCount(there.actor("so-noi-vu"), sitting.paper_counts[0].ballot_id)
+    )
+    (count,) = sitting.paper_counts
+    tally = tally_paper_count(build_paper_ballot(sitting, count, there.rulebook), count)
+    pass_on_results(there, sitting_outcomes.list_acts_on_count(there.conclude(sitting, tally), tally))
+
+
+def annul(there, nomination_id):
+    case = there.database.records.get_nomination(nomination_id)
+    return there.done(case, AnnulPaperVote(there.actor("so-noi-vu"), "Nhập nhầm"))
+
+
+def list_results(there, sitting_id):
+    sitting = get_visible_sitting(there.database.records, EVERYTHING, sitting_id)
+    return [line.result for line in sitting.tally.lines]
+
+
+async def test_an_annulled_result_is_marked_on_its_sitting_and_left_out_of_the_submission(visitor, populated):
+    kept, wrong = store_appraised(populated, "kept", "Sở Văn hóa"), store_appraised(populated, "wrong", "Sở Nhập Nhầm")
+    recommend_on_paper(populated, "s-first", [kept, wrong])
+    before = populated.database.records.get_nomination(wrong.id)
+    annulled = annul(populated, wrong.id)
+    assert list_results(populated, "s-first") == ["carried", "annulled"]
+    populated.done(annulled, TakeBack(populated.actor("so-noi-vu"), before=before))
+    assert list_results(populated, "s-first") == ["carried", "carried"]
+
+    recommend_on_paper(populated, "s-again", [annul(populated, wrong.id)])
+    assert list_results(populated, "s-again") == ["carried"]
+    for part in ("", "/minutes"):
+        assert ANNULLED in (await open_as(visitor, "so-noi-vu", f"/sittings/s-first{part}")).words
+    assert wrong.unit_name not in (await open_page(visitor, "/sittings/s-first/wall")).words
+    for path in ("", "/s-first", "/s-first/minutes"):
+        assert '"annulled"' in (await visitor.get(f"/api/v1/sittings{path}")).text, path
+    submission = PdfReader(BytesIO((await visitor.get("/sittings/s-first/papers/submission_to_chairman")).content))
+    text = " ".join(word for page in submission.pages for word in page.extract_text().split())
+    assert ("Văn hóa" in text, "Nhầm" in text) == (True, False)
+
+
+async def test_a_councils_vote_is_not_older_than_the_achievements_that_it_judged(populated, app):
+    case = store_appraised(populated, "early", "Sở Y tế")
+    sitting, _ = populated.convene("s-early", [case])
+
+    async def enter(*day):
+        act = SentAct(sitting.id, build_council_entry(populated, sitting, datetime(*day, tzinfo=HANOI)), "key")
+        return populated.done(sitting, await app.state.container.acts.enricher.enrich_request(act))
+
+    with pytest.raises(DayTooEarly) as refusal:
+        await enter(2022, 12, 31)
+    assert refusal.value.facts["first"] == "2023-01-01"
+    assert (await enter(2023, 1, 1)).paper_counts

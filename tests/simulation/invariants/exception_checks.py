@@ -1,0 +1,61 @@
+"""Checks that the auditor's exceptions list each departure from the usual way, and say whom it concerns."""
+
+import json
+from collections.abc import Iterator
+from typing import Any
+
+from tests.simulation.checks import Finding, Turn
+from tests.simulation.invariants.actor_checks import is_done_by_parent
+from tests.simulation.invariants.award_checks import Irregular
+from tests.simulation.offices import Offices
+from tests.simulation.view import View
+from tests.simulation.world import World
+
+_RULE = "exceptions"
+_DEPARTURES = {"record.join", "record.part", "fact.strike", "nomination.close_consultation"}
+
+
+class ExceptionChecks:
+    def __init__(self, world: World, view: View, offices: Offices) -> None:
+        self._world, self._view, self._offices = world, view, offices
+
+    async def check_act(self, turn: Turn, irregular: list[Irregular]) -> list[Finding]:
+        """Check an accepted act, and the awards that it has made despite something."""
+        found, year = [], turn.step.at.year
+        departures = list(self._list_departures(turn))
+        rows = await self._read(f"year={year}") if departures else []
+        for what, entry in departures:
+            own = [one for one in rows if one["chain"] == entry.chain and _get_sequence(one) == entry.sequence]
+            record = self._view.records.get(entry.chain.removeprefix("subject:"))
+            if not own:
+                found.append(Finding(_RULE, f"{what} is not listed", entry.chain))
+            elif record and record.name not in json.dumps(own, ensure_ascii=False):
+                found.append(Finding(_RULE, "a row does not say whose record it is about", entry.chain))
+        for one in irregular:
+            if not await self._is_award_listed(one.case, year):
+                found.append(Finding(_RULE, f"{one.why} is not listed", one.case.id))
+        return found
+
+    def _list_departures(self, turn: Turn) -> Iterator[tuple[str, Any]]:
+        step = turn.step
+        if step.move in _DEPARTURES or (step.move == "nomination.answer_complaint" and step.body["upheld"]):
+            yield step.move, self._view.find_entry(turn.answer)
+        for entry in self._view.entries:
+            if is_done_by_parent(entry, self._offices):
+                yield "a parent's act for its child", entry
+
+    async def _is_award_listed(self, case, year: int) -> bool:
+        """Return whether there is a row besides that for an appraisal with open questions."""
+        rows = await self._read(f"year={year}&kind=against_record")
+        rows += await self._read(f"year={case.year}&kind=over_allowance")
+        chains = {case.chain, f"decision:{case.decision_id}"}
+        return any(one["chain"] in chains and "nomination:appraised" not in str(one["entry"]) for one in rows)
+
+    async def _read(self, query: str) -> list[dict[str, Any]]:
+        """Read the newest rows."""
+        answer = await self._world.request("kiem-toan", f"/exceptions?{query}&limit=50")
+        return answer.raise_for_status().json()["items"]
+
+
+def _get_sequence(row: dict[str, Any]) -> int | None:
+    return row["entry"] and row["entry"]["sequence"]

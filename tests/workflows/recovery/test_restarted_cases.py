@@ -1,0 +1,334 @@
+"""Cases that Temporal has lost restart from the database, at any stage.
+
+After every step of a whole year Temporal loses all running workflows, as if it had been restored from an older backup.
+The year must end as any other.
+"""
+
+import asyncio
+import sqlite3
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager, closing, suppress
+from dataclasses import replace
+from datetime import timedelta
+from functools import partial
+from pathlib import Path
+
+import pytest
+from sqlalchemy.orm import Session
+from temporalio import workflow
+from temporalio.client import Client
+from temporalio.service import RPCError
+from temporalio.testing import WorkflowEnvironment
+
+from api.services.background.tasks import run_act_with_retries
+from api.services.temporal.repairs import CaseGap, Gap
+from api.services.temporal.sender import ActSender, SentAct
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.domain.authority import Role
+from suyton.domain.ballot.ballot import Choice
+from suyton.domain.decision.requests import Prepare
+from suyton.domain.errors import Unavailable
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.round.requests import OpenBallot
+from suyton.domain.sitting.requests import SetAsideItem
+from suyton.domain.sitting.state import Aside
+from suyton.process import find_free_port
+from tests.fixtures.offices import office_on
+from tests.fixtures.temporal import running_dev_server
+from tests.support.case_driver import UNITS
+from tests.support.office import Office
+from tests.support.servers.processes import copy_in_use, processes, put_back, temporal_server
+from tests.workflows.test_lists_and_withdrawal import withdraw
+from tests.workflows.test_time import count_notices
+from workflows.bloc_round import BlocRoundWorkflow
+from workflows.connection import connect
+
+
+@pytest.fixture(scope="module")
+async def dev_server() -> AsyncIterator[WorkflowEnvironment]:
+    """One of its own: whoever compares asks every case, and those of other tests answer nobody."""
+    async with running_dev_server() as environment:
+        yield environment
+
+
+async def lose(office: Office, *chains: str) -> None:
+    """End these workflows, or all that this office's cases still have."""
+    for chain in chains or office.database.registered.list_open_case_chains():
+        await office.client.get_workflow_handle(chain).terminate("lost")
+        office.started[chain] = chain
+
+
+async def differing(office: Office) -> list[CaseGap]:
+    """Return where database and Temporal differ on this office's cases; Temporal is shared."""
+    ours = {*office.database.registered.list_open_case_chains(), *office.started.values()}
+    return [one for one in await office.repairs.list_out_of_sync_cases() if one.chain in ours]
+
+
+async def lose_and_restart(office: Office) -> None:
+    """Lose every running workflow, and repair it."""
+    await lose(office)
+    found = await differing(office)
+    assert {one.chain for one in found} == set(office.database.registered.list_open_case_chains())
+    assert {one.gap for one in found} == {Gap.GONE}
+    await office.repairs.restart_workflows(found)
+    assert await differing(office) == []
+
+
+async def test_a_year_comes_out_as_any_other_when_temporal_loses_everything_after_each_step(office):
+    await office.open_round()
+    one, other = names = [await office.propose(unit) for unit in UNITS[:2]]
+    await lose_and_restart(office)
+    await office.score()
+    await lose_and_restart(office)
+    await office.put_to_vote(*names)
+    voters = office.officers
+    await office.vote(voters[:2], names)
+    await lose_and_restart(office)
+    await office.vote(voters[2:], names)
+    await office.reaches(names, "acclaimed")
+    await lose_and_restart(office)
+    await office.send_up(*names)
+    await lose_and_restart(office)
+    await office.appraise(*names)
+    await lose_and_restart(office)
+    sitting = await office.put_on_agenda(*names)
+    await lose_and_restart(office)
+    present, absent = office.members[:14], office.members[14]
+    await office.attend(sitting, present)
+    await office.vote(present[:7], names)
+    await lose_and_restart(office)
+    await office.vote(present[7:], names)
+    await office.opine(sitting, absent, dict.fromkeys(names, Choice.YES))
+    await office.reaches(names, "awaiting_decision")
+    await lose_and_restart(office)
+    drafted = await office.lay(*names)
+    await lose_and_restart(office)
+    await office.prepare_and_sign(drafted)
+    await lose_and_restart(office)
+    await office.number(drafted)
+    await lose_and_restart(office)
+    await office.issue(drafted)
+    await office.reaches((one, other), "awarded")
+    assert await differing(office) == []
+    assert list(office.database.records.find_broken_audit_links()) == []
+
+
+async def test_a_nomination_that_was_lost_while_its_bloc_voted_receives_the_result(office):
+    lost, other = names = await office.bring(2, "in_bloc")
+    await lose(office, f"nomination:{lost}")
+    await office.put_to_vote(other)
+    await office.vote(office.officers, names)
+    await office.reaches(other, "acclaimed")
+    await office.send_up(other)
+    assert office.stage(lost) == "in_bloc"
+    found = await differing(office)
+    gaps = {one.chain: one.gap for one in found}
+    assert gaps == {f"nomination:{lost}": Gap.GONE, office.round_chain: Gap.UNHEARD}
+    await office.repairs.restart_workflows(found)
+    await office.reaches(lost, "in_appraisal")
+    assert await differing(office) == []
+
+
+async def test_a_winner_goes_on_although_the_report_overtakes_its_repair(office, monkeypatch):
+    load = BlocRoundWorkflow._load_nominations
+
+    async def load_after_report(self):
+        if workflow.current_update_info() is None:  # the round is resending its signals
+            await workflow.wait_condition(lambda: self._state.is_closed)
+            await workflow.sleep(1)
+        return await load(self)
+
+    monkeypatch.setattr(BlocRoundWorkflow, "_load_nominations", load_after_report)
+    lost, other = names = await office.bring(2, "in_bloc")
+    await lose(office, f"nomination:{lost}")
+    await office.put_to_vote(other)
+    await office.vote(office.officers, names)
+    await office.reaches(other, "acclaimed")
+    await office.repairs.restart_workflows(await differing(office))
+    await office.send_up(other)
+    await office.reaches(lost, "in_appraisal")
+
+
+async def test_repair_frees_an_item_that_the_office_had_set_aside_as_withdrawn(office, monkeypatch):
+    sitting, nomination = await office.bring_to_council()
+    monkeypatch.delattr(SetAsideItem, "check_before_accepting")  # as in the release that allowed it
+    await office.set_aside(sitting, nomination, Aside.WITHDRAWN)
+    await office.concludes(sitting)
+    await office.client.get_workflow_handle(f"sitting:{sitting}").result()
+    assert office.stage(nomination) == "in_council"
+    found = await differing(office)
+    assert [(one.chain, one.gap) for one in found] == [(f"sitting:{sitting}", Gap.UNHEARD)]
+    await office.repairs.restart_workflows(found)
+    await office.reaches(nomination, "awaiting_council")
+
+
+async def test_a_case_that_knows_less_than_the_database_restarts_and_signals_what_follows(office):
+    name = await office.bring_one("in_bloc")
+    request = OpenBallot(office.leader, await office.soon(days=9))
+    opening = replace(request, nominations=office.database.register.nominations_named([name]))
+    await office.forget(office.round, opening)
+    (found,) = await differing(office)
+    assert (found.chain, found.gap) == (office.round_chain, Gap.BEHIND)
+    assert found.registered == found.known + 1
+    # The box was never set up: nobody could vote.
+    await asyncio.gather(office.repairs.restart_workflows([found]), office.repairs.restart_workflows([found]))
+    await office.reaches(name, "in_ballot")
+    await office.acclaim(name)
+
+
+async def test_a_case_of_which_the_database_has_lost_acts_is_reported_and_left_as_it_is(office, tmp_path):
+    await office.open_round()
+    older = tmp_path / "older.sqlite"
+    with closing(sqlite3.connect(older)) as older_db:
+        _connection(office.database).backup(older_db)
+        await office.score()
+        older_db.backup(_connection(office.database))
+    (found,) = await differing(office)
+    assert (found.chain, found.gap, found.registered) == (office.round_chain, Gap.AHEAD, 1)
+    assert found.known > found.registered
+    assert not await office.repairs.restart_if_lost(office.round_chain)
+    await office.repairs.restart_workflows([found])  # somebody has decided to give those acts up
+    await office.score()
+    assert await differing(office) == []
+
+
+@asynccontextmanager
+async def restored_under_workers(database: Database, folder: Path) -> AsyncIterator[Office]:
+    """Run an office whose Temporal was restored from an older backup while its workers kept running.
+
+    Temporal has lost the bloc's scores, and the workers have not.
+    """
+    port, temporal_db, backup = find_free_port(), folder / "engine.db", folder / "backup.db"
+    server = temporal_server(port, temporal_db)
+    with processes(folder, {}) as started:
+        started.start("engine", server)
+        environment = WorkflowEnvironment.from_client(await reached(port))
+        async with office_on(environment, database) as office:
+            await office.open_round()
+            await office.propose(UNITS[0])
+            await wait_until_idle(office)
+            copy_in_use(temporal_db, backup)
+            await office.score()
+            await wait_until_idle(office)
+            started.kill("engine")
+            put_back(backup, temporal_db)
+            started.start("engine", server)
+            await reached(port)
+            yield office
+
+
+async def test_a_worker_that_remembers_more_than_temporal_hides_no_loss(sqlite_database, tmp_path):
+    async with restored_under_workers(sqlite_database, tmp_path) as office:
+        (found,) = await differing(office)
+        assert (found.chain, found.gap) == (office.round_chain, Gap.REMEMBERED)
+        await office.repairs.restart_workflows([found])
+        await office.put_to_vote(office.of(UNITS[0]))
+        await office.acclaim(office.of(UNITS[0]))
+
+
+async def test_an_act_on_a_case_that_a_worker_remembers_too_well_is_done(sqlite_database, tmp_path):
+    async with restored_under_workers(sqlite_database, tmp_path) as office:
+        sender = ActSender(office.client, sqlite_database, office.repairs)
+        named = sqlite_database.register.nominations_named([office.of(UNITS[0])])
+        opening = OpenBallot(office.leader, await office.soon(days=9), nominations=named)
+        await run_act_with_retries(partial(sender.send_act, SentAct(office.round_id, opening, "open")))
+        await office.reaches(office.of(UNITS[0]), "in_ballot")
+
+
+async def wait_until_idle(office: Office) -> None:
+    """Wait until the round has no step in flight: a worker that loses one forgets the case."""
+    handle = office.client.get_workflow_handle(office.round_chain)
+    while True:
+        run = (await handle.describe()).raw_description
+        if not (run.HasField("pending_workflow_task") or run.pending_activities):
+            return
+        await asyncio.sleep(0.05)
+
+
+async def reached(port: int) -> Client:
+    """A client of a server that is being started."""
+    while True:
+        with suppress(RuntimeError, RPCError):
+            client = await connect(f"127.0.0.1:{port}")
+            await client.count_workflows("")
+            return client
+        await asyncio.sleep(0.1)
+
+
+async def test_a_unit_that_waits_for_a_lost_draft_to_strike_it_is_let_go(office):
+    leaving, staying = names = await office.bring(2, "awaiting_decision")
+    drafted = await office.lay(*names)
+    await lose(office, f"decision:{drafted}")
+    going = asyncio.create_task(withdraw(office, leaving))
+    await asyncio.sleep(0.5)
+    assert office.stage(leaving) == "in_signing"
+    await office.repairs.restart_lost_parent_cases(f"nomination:{leaving}")
+    assert await going == "withdrawn"
+    await office.sign(drafted)
+    await office.reaches(staying, "awarded")
+
+
+def _connection(database: Database) -> sqlite3.Connection:
+    connection = database.engine.raw_connection().driver_connection
+    assert isinstance(connection, sqlite3.Connection)
+    return connection
+
+
+async def restart_late(office: Office, chain: str, delay: timedelta) -> None:
+    """Lose a case, and restart it only after a while."""
+    handle = office.client.get_workflow_handle(chain)
+    await handle.query("known")  # between its tasks: see close() of tests.fixtures.offices
+    await handle.terminate("lost")
+    await office.environment.sleep(delay)
+    await office.repairs.restart_workflows([CaseGap(chain, Gap.GONE, 1)])
+
+
+async def test_an_open_ballot_closes_at_its_deadline_and_is_counted_though_it_was_lost(time_skipping, sqlite_database):
+    async with office_on(time_skipping, sqlite_database) as office:
+        name = await office.bring_one("in_bloc")
+        await office.open_ballot(timedelta(days=2))
+        await office.reaches(name, "in_ballot")
+        await office.vote(office.officers[:4], [name])
+        await restart_late(office, office.round_chain, timedelta(days=1))
+        await office.environment.sleep(timedelta(hours=23))
+        assert office.stage(name) == "in_ballot"
+        await office.environment.sleep(timedelta(hours=2))
+        await office.reaches(name, "acclaimed")
+
+
+async def test_a_limit_that_passed_while_a_case_was_lost_is_called_late_once(time_skipping, sqlite_database):
+    async with office_on(time_skipping, sqlite_database) as office:
+        name = await office.bring_one("in_appraisal")
+        await restart_late(office, f"nomination:{name}", timedelta(days=60))
+        await office.environment.sleep(timedelta(days=60))
+        standing = await count_notices(office, Role.STANDING_OFFICER, "so-noi-vu")
+        assert standing["nomination_overdue"] == 1
+        await restart_late(office, f"nomination:{name}", timedelta(days=1))
+        await office.environment.sleep(timedelta(days=1))
+        assert await count_notices(office, Role.STANDING_OFFICER, "so-noi-vu") == standing
+
+
+async def test_an_act_that_came_too_early_is_accepted_when_it_is_sent_again(dev_server, sqlite_database, monkeypatch):
+    """Temporal would repeat its first refusal for good; the signer has waited, and sends it again."""
+    monkeypatch.setattr("workflows.decision.PLACED_WITHIN", timedelta(0))
+    async with office_on(dev_server, sqlite_database) as office:
+        nomination = await office.bring_one("awaiting_decision")
+        draft = await office.lay(nomination)
+        sender = ActSender(office.client, sqlite_database, office.repairs)
+        signing = SentAct(draft, Prepare(office.signer).with_input_hash(), "key")
+        placed = sqlite_database.records.get_nomination(nomination)
+        on_its_way = replace(placed, stage=NominationStage.AWAITING_DECISION, decision_id="")
+        stored_as(sqlite_database, on_its_way)
+        with pytest.raises(Unavailable):
+            await sender.send_act(signing)
+        stored_as(sqlite_database, placed)
+        receipt = await sender.send_act(signing)
+        assert (receipt.tag, receipt.key) == ("signer:decision:prepared", signing.id)
+
+
+def stored_as(database: Database, nomination: Nomination) -> None:
+    """Return what the database has of a nomination, whatever its workflow knows."""
+    with Session(database.engine) as session, session.begin():
+        session.merge(NominationRow(state=nomination))

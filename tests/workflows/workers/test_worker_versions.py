@@ -1,0 +1,66 @@
+"""Workers are upgraded version by version, and a running case moves on with them."""
+
+import asyncio
+from collections.abc import Mapping
+from dataclasses import replace
+
+import pytest
+from temporalio.api.workflowservice.v1 import SetWorkerDeploymentCurrentVersionRequest
+from temporalio.client import Client, RPCError
+from temporalio.testing import WorkflowEnvironment
+from temporalio.worker import Worker
+
+from suyton.adapters.persistence.database import Database
+from tests.fixtures.offices import office_of
+from tests.fixtures.temporal import running_dev_server
+from tests.support.papers.plain_papers import plain_paperwork
+from tests.support.waiting import until
+from worker import build_worker
+from workflows.base.ids import DEPLOYMENT, TASK_QUEUE
+from workflows.connection import list_temporal_workers
+
+
+async def worker_of(server: WorkflowEnvironment, database: Database, version: str) -> Worker:
+    """A worker of its own process, as far as Temporal can see."""
+    client = await Client.connect(
+        server.client.service_client.config.target_host, data_converter=server.client.data_converter, identity=version
+    )
+    return build_worker(client, database, plain_paperwork(), version=version)
+
+
+async def make_current(client: Client, version: str) -> None:
+    """Make the version current as an operator does, once Temporal knows of it."""
+    request = SetWorkerDeploymentCurrentVersionRequest(
+        namespace=client.namespace, deployment_name=DEPLOYMENT, build_id=version
+    )
+    while True:
+        try:
+            await client.workflow_service.set_worker_deployment_current_version(request)
+        except RPCError:
+            await asyncio.sleep(0.1)
+        else:
+            return
+
+
+async def are(client: Client, expected: Mapping[str, bool]) -> None:
+    await until(lambda: list_temporal_workers(client), lambda found: found == expected)
+
+
+@pytest.mark.timeout(60)
+async def test_a_running_case_goes_on_with_the_version_that_is_current(sqlite_database):
+    async with running_dev_server() as server:
+        client = server.client
+        office = replace(office_of(server, sqlite_database), task_queue=TASK_QUEUE)
+        async with await worker_of(server, sqlite_database, "1"):
+            await are(client, {"1": False})
+            await make_current(client, "1")
+            await are(client, {"1": True})
+            await office.open_round()
+            async with await worker_of(server, sqlite_database, "2"):
+                await are(client, {"1": True, "2": False})
+                await make_current(client, "2")
+                await are(client, {"1": False, "2": True})
+                await office.score()
+        case = client.get_workflow_handle(f"round:{office.round_id}")
+        found = (await case.describe()).raw_description.workflow_execution_info.versioning_info
+        assert found.deployment_version.build_id == "2"
