@@ -21,6 +21,7 @@ from pydantic import BaseModel, Field, create_model
 from api.schemas import examples
 from api.schemas.fields import (
     Attachment,
+    CleanText,
     Count,
     Day,
     Files,
@@ -35,21 +36,23 @@ from api.schemas.fields import (
     Year,
     build_example_config,
 )
+from api.schemas.request_bodies import Explained
 from api.services.acts.dispatcher import Acts
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
 from api.web.field_descriptions import SOURCE_CLASSES
-from api.web.openapi import build_workflow_act_openapi_args
+from api.web.openapi import build_database_act_openapi_args, build_workflow_act_openapi_args
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Role
-from suyton.domain.case_types import CASE_TYPES
+from suyton.domain.case_types import CASE_TYPES, get_case_type_name
+from suyton.domain.decision.assignment import Assign, PaperDecision
 from suyton.domain.decision.decision import CorrectedDetails
 from suyton.domain.documents import DocumentReference
 from suyton.domain.openings import Convening, Correction, Opening
-from suyton.domain.request import Request, get_request_name, map_field_markers, map_input_field_types
+from suyton.domain.request import BaseRequest, Request, get_request_name, map_field_markers, map_input_field_types
 from suyton.domain.sitting.state import Guest
 
-AnyRequest = type[Request[Any]]
+AnyRequest = type[BaseRequest]
 ActClass = AnyRequest | type[Opening]
 
 ExpectedRevision = Annotated[
@@ -63,6 +66,7 @@ ExpectedRevision = Annotated[
 OpenCase = Callable[[Actor, str, Any], Awaitable[Receipt]]
 
 _NESTED_SCHEMAS: Mapping[tuple[type, type], str] = {
+    (Assign, PaperDecision): "PaperDecision",
     (Convening, Guest): "Invited",
     (Correction, CorrectedDetails): "CorrectedText",
 }
@@ -77,9 +81,11 @@ def add_act_routes(router: APIRouter, requests: Iterable[AnyRequest]) -> None:
 
 
 def _add_act_route(router: APIRouter, request_class: AnyRequest) -> None:
-    case_id = f"{request_class.procedure.noun}_id"
+    endpoint = request_class.endpoint
+    case_id = request_class.id_parameter or f"{request_class.procedure.noun}_id"
 
     async def handle(
+        response: Response,
         caller: SignedIn,
         key: IdempotencyKey,
         container: AppContainer,
@@ -88,13 +94,14 @@ def _add_act_route(router: APIRouter, request_class: AnyRequest) -> None:
     ) -> Receipt:
         values = read_act_fields(request_class, inputs)
         request = request_class(caller.actor, expected_revision=expected_revision, **values)
+        if endpoint.status == 201:
+            response.headers["Location"] = f"{router.prefix}/{quote(inputs[case_id])}"
         return await container.acts.perform_act(inputs[case_id], key, request)
 
     path = f"/{{{case_id}}}{request_class.endpoint.path}"
     _set_handler_signature(handle, request_class, path)
-    router.post(path, name=get_request_name(request_class), **_build_openapi_arguments(request_class, "case_changed"))(
-        handle
-    )
+    described = _build_openapi_arguments(request_class, "case_changed", status=endpoint.status)
+    router.post(path, name=endpoint.name or get_request_name(request_class), **described)(handle)
 
 
 def add_case_creation_route(
@@ -129,10 +136,14 @@ def add_case_creation_route(
 def _set_handler_signature(handler: Callable[..., Any], kind: ActClass, path: str, schema_name: str = "") -> None:
     """Replace ``**inputs`` by path parameters and body in the signature that FastAPI reads."""
     hints: dict[str, Any] = dict.fromkeys(_list_path_parameters(path), str)
+    if "year" in hints:
+        hints["year"] = Year if "year" in map_field_markers(_get_request_class(kind)) else int
     if body := build_body_model(kind, schema_name):
         hints["body"] = body
     inputs = [Parameter(n, Parameter.POSITIONAL_OR_KEYWORD, annotation=hints[n]) for n in hints]
     *others, _ = signature(handler).parameters.values()
+    if not issubclass(kind, Request) and "case_changed" not in _list_refusals(kind):
+        others = [one for one in others if one.name != "expected_revision"]
     handler.__signature__ = signature(handler).replace(parameters=[*inputs, *others])  # type: ignore[attr-defined]
     handler.__doc__ = kind.__doc__
 
@@ -145,10 +156,14 @@ def _get_request_class(act_class: ActClass) -> AnyRequest:
     return act_class.first_act if issubclass(act_class, Opening) else act_class
 
 
+def _list_refusals(act_class: ActClass) -> set[str]:
+    return {code for base in act_class.__mro__ for code in vars(base).get("refusals", "").split()}
+
+
 def _build_openapi_arguments(act_class: ActClass, *error_codes: str, status: int = 200) -> dict[str, Any]:
     request = _get_request_class(act_class)
     rows = [row for row in request.procedure.transitions if row.act is request.act]
-    codes = {code for base in act_class.__mro__ for code in vars(base).get("refusals", "").split()}
+    codes = _list_refusals(act_class)
     if any(row.needs_reason for row in rows):
         codes.add("reason_missing")
     if request.procedure.noun in {"round", "nomination"} and any(Role.UNIT_OFFICER in row.roles for row in rows):
@@ -156,8 +171,10 @@ def _build_openapi_arguments(act_class: ActClass, *error_codes: str, status: int
     if {"files", "file"} & {*map_field_markers(request).values()}:
         codes.add("document_missing")
     stage = act_class.endpoint.stage or rows[0].to or min(rows[0].at)
-    noun = request.procedure.noun
+    noun = get_case_type_name(request.procedure)
     receipt = examples.example_receipt(f"{noun}:{CASE_TYPES[noun].example_id}", rows[0].tag, stage)
+    if not issubclass(request, Request):
+        return build_database_act_openapi_args(act_class.endpoint.summary, receipt, *codes, status=status)
     return build_workflow_act_openapi_args(act_class.endpoint.summary, receipt, *codes, *error_codes, status=status)
 
 
@@ -169,7 +186,10 @@ def build_body_model(act_class: ActClass, schema_name: str = "") -> type[BaseMod
     in_path = _list_path_parameters(act_class.endpoint.path)
     cls: type = act_class  # mypy does not take a union of classes as hashable
     hints = {name: one for name, one in map_input_field_types(cls).items() if name not in in_path}
-    if not hints:
+    schema_name = schema_name or act_class.endpoint.schema
+    if schema_name == Explained.__name__:  # several acts share this published body
+        return Explained
+    if not (hints or schema_name):
         return None
     name = schema_name or _get_request_class(act_class).procedure.noun.capitalize() + act_class.__name__
     definitions = _build_model_fields(act_class, hints, act_class.endpoint.defaults)
@@ -197,6 +217,9 @@ _TYPES_BY_MARKER: Mapping[str, Any] = {
     "remark": Text,
     "text": Text,
     "line": Line,
+    "id": Id,
+    "ids": tuple[Id, ...],
+    "id or empty": Annotated[str, Field(max_length=200), CleanText],
     "year": Year,
     "figure": Points,
     "files": Files,

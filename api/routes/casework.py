@@ -1,26 +1,22 @@
 """Routes for the standing body's work on a dossier: which officer has it, and what to compare it with."""
 
-from functools import partial
-
+from api.routes.act_endpoints import add_act_routes
 from api.routes.query_params import CallerVisibility
 from api.schemas import examples
-from api.schemas.request_bodies import OfficerAssignment, OfficerRelease
 from api.schemas.responses import Listed
 from api.services.queries.casework import CaseworkStatus, CopyHint, get_casework_status, list_copy_hints
 from api.services.visibility import get_visible_nomination
-from api.web.auth.identity import IdempotencyKey, SignedIn
+from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer, Container
-from api.web.openapi import build_database_act_openapi_args, build_list_route_openapi_args, build_route_openapi_args
+from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.domain.audit import Receipt, SealedEntry
+from suyton.domain.audit import SealedEntry
 from suyton.domain.errors import OfficerHidden
-from suyton.domain.nomination.casework import ASSIGNED_TAG, RELEASED_TAG, CaseOfficer, build_casework_chain
+from suyton.domain.nomination.casework import AssignOfficer, CaseOfficer, ReleaseOfficer, build_casework_chain
 from suyton.domain.nomination.nomination import Nomination
 
 router = create_json_router("/nominations", tags=["nominations"])
-
-_example_receipt = partial(examples.example_receipt, build_casework_chain(examples.NOMINATION.id))
 _EXAMPLE = CaseworkStatus(CaseOfficer("so-noi-vu", "Chuyên viên Sở Nội vụ", examples.AT), ("so-noi-vu",))
 
 
@@ -59,37 +55,6 @@ def list_officer_history(
     return Listed(items=list(container.records.list_chain_entries(build_casework_chain(case.id), visibility)))
 
 
-@router.post(
-    "/{nomination_id}/officer",
-    name="assign_officer",
-    **build_database_act_openapi_args(
-        "Take a dossier, or give it to a colleague",
-        _example_receipt(ASSIGNED_TAG, "assigned"),
-        *("dossier_taken", "not_a_colleague", "no_work_left"),
-    ),
-)
-def assign_officer(
-    nomination_id: str, body: OfficerAssignment, caller: SignedIn, key: IdempotencyKey, container: AppContainer
-) -> Receipt:
-    """Name the officer who works on the dossier, and notify them. Every officer can still act on it."""
-    officer_id = body.officer_id or caller.account.id
-    return container.acts.casework.set_officer(caller.actor, key, nomination_id, officer_id, body.instead_of or "")
-
-
-@router.post(
-    "/{nomination_id}/officer-release",
-    name="release_officer",
-    **build_database_act_openapi_args(
-        "Leave a dossier unassigned", _example_receipt(RELEASED_TAG, "unassigned"), "dossier_taken", "wrong_stage"
-    ),
-)
-def release_officer(
-    nomination_id: str, body: OfficerRelease, caller: SignedIn, key: IdempotencyKey, container: AppContainer
-) -> Receipt:
-    """Put the dossier back among the unassigned ones."""
-    return container.acts.casework.set_officer(caller.actor, key, nomination_id, "", body.instead_of or "")
-
-
 @router.get(
     "/{nomination_id}/possible-copies",
     name="possible_copies",
@@ -106,3 +71,6 @@ def list_possible_copies(
     """List the duplicates in other units or years, as a hint for the appraiser. They never cause a refusal."""
     case = get_visible_nomination(container.records, visibility, nomination_id)
     return Listed(items=list_copy_hints(container.database, case, visibility, caller.actor, caller.at))
+
+
+add_act_routes(router, [AssignOfficer, ReleaseOfficer])

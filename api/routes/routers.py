@@ -60,6 +60,7 @@ ROUTERS = (
     certificates.certificates_router,
     subject_records.router,
     units.router,
+    units.blocs_router,
     list_imports.router,
     history_imports.router,
     inbox.router,

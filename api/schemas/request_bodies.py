@@ -12,7 +12,6 @@ from api.schemas.fields import (
     Files,
     Id,
     Line,
-    Moment,
     Reason,
     RequestBody,
     Slug,
@@ -139,34 +138,6 @@ MULTIPART_PROPOSAL = {
 """The OpenAPI description of a proposal sent as a form, with one file field per kind of document."""
 
 
-class PaperDecision(RequestBody):
-    """A decision on paper, with its scan."""
-
-    number: Line
-    decided_on: Day
-    scan: Attachment | None = None
-    photos: Annotated[Files, Field(description="One photo per page, in place of `scan`.")] = ()
-
-    model_config = build_example_config(
-        number="15/QĐ-UBND", decided_on="2024-01-02", scan=example_file("assignment_scan", "phan-cong.pdf")
-    )
-
-
-class NewAssignment(RequestBody):
-    signer_id: Id
-    valid_from: Annotated[
-        Moment | None, Field(description="By default now; with `paper` its day, and not earlier.")
-    ] = None
-    valid_to: Moment | None = None
-    paper: Annotated[
-        PaperDecision | None, Field(description="What the Chairman has signed by hand, where his office enters it.")
-    ] = None
-
-    model_config = build_example_config(
-        signer_id="pho-chu-tich", valid_from="2024-01-01T00:00:00+07:00", valid_to="2025-01-01T00:00:00+07:00"
-    )
-
-
 class NewCertificate(RequestBody):
     """``holder`` is an account's id, or ``seal:`` and a province's id for the seal of its office."""
 
@@ -184,32 +155,6 @@ class Explained(RequestBody):
     reason: Reason
 
     model_config = build_example_config(reason="Bản kê khai thiếu số quyết định.")
-
-
-class AssignmentRevocation(Explained):
-    """Why a signing authority ends, and from when."""
-
-    from_start: Annotated[
-        bool, Field(description="Void a wrong entry from paper for its whole period, even a past one.")
-    ] = False
-
-
-class OfficerRelease(RequestBody):
-    """The officer whose dossier becomes unassigned."""
-
-    instead_of: Annotated[
-        Id | None, Field(description="The account of the colleague who has the dossier now, if one does.")
-    ] = None
-
-    model_config = build_example_config(instead_of="so-noi-vu")
-
-
-class OfficerAssignment(OfficerRelease):
-    """Who is to work on a dossier. An empty object takes an unassigned dossier."""
-
-    officer_id: Annotated[Id | None, Field(description="The new officer's account; by default the caller's.")] = None
-
-    model_config = build_example_config(officer_id="so-noi-vu")
 
 
 class Vote(RequestBody):

@@ -8,13 +8,8 @@ from typing import Annotated, Generic, TypeVar
 from pydantic import BaseModel, Field, SecretStr
 
 from api.schemas.fields import (
-    CleanText,
-    Day,
     Id,
-    Line,
-    Name,
     RequestBody,
-    Text,
     build_example_config,
     build_from_attributes,
 )
@@ -288,97 +283,6 @@ class BatchShown:
     def from_batch(cls, batch: SigningBatch, at: datetime) -> "BatchShown":
         items = tuple(build_from_attributes(ItemShown, one) for one in batch.items)
         return build_from_attributes(cls, batch, standing=batch.get_status_at(at), items=items)
-
-
-class NewName(RequestBody):
-    """A unit's new name, its first day, and the number of the decision that gives it."""
-
-    name: Text
-    short_name: Text = ""
-    valid_from: Day
-    decision_number: Text
-
-    model_config = build_example_config(
-        name="Sở Dân tộc và Tôn giáo", short_name="Sở DT&TG", valid_from="2025-03-01", decision_number="12/NQ-HĐND"
-    )
-
-
-class Spelling(RequestBody):
-    """The unit's present name as it should have been typed."""
-
-    name: Name
-    short_name: Line = ""
-
-    model_config = build_example_config(name="Sở Y tế", short_name="SYT")
-
-
-class Merger(RequestBody):
-    """A unit's merger. ``ended_on`` is the first day on which it no longer exists."""
-
-    successor_id: Id
-    ended_on: Day
-    decision_number: Text
-
-    model_config = build_example_config(
-        successor_id="so-y-te", ended_on="2025-07-01", decision_number="1683/NQ-UBTVQH15"
-    )
-
-
-class Dissolution(RequestBody):
-    """A unit's dissolution. ``ended_on`` is the first day on which it no longer exists."""
-
-    ended_on: Day
-    decision_number: Text
-
-    model_config = build_example_config(ended_on="2025-07-01", decision_number="9/QĐ-UBND")
-
-
-class NewUnit(RequestBody):
-    """A new unit, with the number of the decision that founded it."""
-
-    name: Name
-    short_name: Text = ""
-    decision_number: Text
-    kind: UnitKind | None = None
-
-    model_config = build_example_config(
-        name="Sở Dân tộc và Tôn giáo", short_name="Sở DT&TG", decision_number="12/NQ-HĐND"
-    )
-
-
-class KindOfUnit(RequestBody):
-    """A unit's kind."""
-
-    kind: UnitKind
-
-    model_config = build_example_config(kind="department")
-
-
-class UnitParent(RequestBody):
-    """The unit that a unit is under."""
-
-    parent_id: Annotated[str, Field(max_length=200, description="One of `GET /units`; empty for no parent."), CleanText]
-
-    model_config = build_example_config(parent_id="so-y-te")
-
-
-class NewBloc(RequestBody):
-    """A new bloc."""
-
-    name: Name
-
-    model_config = build_example_config(name="Khối thi đua các xã, phường")
-
-
-class Leaders(RequestBody):
-    """Two different members of the bloc in that year; without ``member_unit_ids`` its members are
-    those of the year before."""
-
-    leader_unit_id: Id
-    deputy_unit_id: Id
-    member_unit_ids: tuple[Id, ...] = ()
-
-    model_config = build_example_config(leader_unit_id="so-khoa-hoc", deputy_unit_id="so-lao-dong")
 
 
 @dataclass(frozen=True)

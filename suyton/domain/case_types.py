@@ -51,8 +51,8 @@ CASE_TYPES = {
     "bloc": CaseType((blocs.PROCEDURE,), "/blocs/{}", "vhxh"),
     "province": CaseType((units_province_procedure.PROCEDURE,), "/provinces/{}", "bac-kan"),
     "account": CaseType((person.PROCEDURE,), "/people/{}", "van-thu"),
-    "assignment": CaseType((assignment.PROCEDURE,), "/assignments#{}"),
-    "certificate": CaseType((certificates.PROCEDURE,)),
+    "assignment": CaseType((assignment.PROCEDURE,), "/assignments#{}", "a-1"),
+    "certificate": CaseType((certificates.PROCEDURE,), example_id="3b1f0c5e" * 8),
     "subscription": CaseType((subscription.PROCEDURE,), "/subscriptions/{}", "s-5f0c2b1e9a", has_tasks=True),
     "casework": CaseType((casework.PROCEDURE,), "/nominations/{}", EXAMPLE_ID),
     "service": CaseType((), "/condition"),
@@ -61,3 +61,7 @@ CASE_TYPES = {
 
 PROCEDURES = tuple(one for case_type in CASE_TYPES.values() for one in case_type.procedures)
 """All procedures, in the order in which their events are documented."""
+
+
+def get_case_type_name(procedure: Procedure[Any, Any]) -> str:
+    return next(name for name, one in CASE_TYPES.items() if procedure in one.procedures)

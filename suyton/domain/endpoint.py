@@ -28,6 +28,11 @@ class Endpoint:
     """The stage in the example receipt, if not the one that the act's first transition suggests."""
     defaults: Mapping[str, object] = field(default_factory=dict)
     """Defaults in the JSON body for fields that the class requires."""
+    name: str = ""
+    """The published name of the operation, if it is not the act's."""
+    schema: str = ""
+    """The published name of the body's schema, if it is not derived from the class."""
+    status: int = 200
 
 
 class HasEndpoint:

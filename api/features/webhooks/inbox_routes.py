@@ -4,7 +4,6 @@ An event's type is the act's audit tag, and its data are the operation's body an
 Its source and id form the idempotency key. If the act is refused, so is the event.
 """
 
-import inspect
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Annotated, Any, Literal, Union
@@ -12,7 +11,6 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal, Union
 from fastapi import Response
 from fastapi.routing import APIRoute
 from pydantic import BaseModel, ConfigDict, Field, create_model
-from starlette.concurrency import run_in_threadpool
 
 from api.routes import nominations, subject_records
 from api.routes.admin import units
@@ -129,9 +127,5 @@ async def receive_cloud_event(told: AnyEvent, caller: SignedIn, container: AppCo
     api_client = replace(caller, told_by=told.source_and_id)
     kwargs[route.dependant.body_params[0].name] = told.data
     kwargs |= {"caller": api_client, "key": told.source_and_id, "container": container}
-    if "response" in inspect.signature(route.endpoint).parameters:
-        kwargs["response"] = Response()
-    if inspect.iscoroutinefunction(route.endpoint):
-        receipt: Receipt = await route.endpoint(**kwargs)
-        return receipt
-    return await run_in_threadpool(route.endpoint, **kwargs)
+    receipt: Receipt = await route.endpoint(**kwargs, response=Response())
+    return receipt

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from fastapi import HTTPException
 from starlette.responses import Response
 
+from api.pages.base.act_forms import submit_request
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form
@@ -12,7 +13,7 @@ from api.services.background.service_health import EXPIRY_WARNING_PERIOD
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
 from suyton.domain.authority import Role
-from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
+from suyton.domain.decision.certificates import BoundCertificate, Unbind, seal_holder_id
 
 router = create_page_router("/certificates")
 
@@ -77,8 +78,6 @@ async def bind_certificate(ctx: SignedIn, form: Form) -> AnyReceipt:
 
 @router.post("/{fingerprint}/end")
 @form_route(list_certificates, "/certificates")
-def unbind_certificate(fingerprint: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+async def unbind_certificate(fingerprint: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Unbind a certificate from its holder; signatures already made stay valid."""
-    return ctx.container.acts.certificates.unbind_certificate(
-        ctx.actor, form.idempotency_key, fingerprint, form.get_text("reason")
-    )
+    return await submit_request(ctx, form, fingerprint, Unbind, form.get_text("reason"))

@@ -4,9 +4,9 @@ from dataclasses import dataclass
 from datetime import date, time
 from functools import partial
 
-from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
+from api.pages.base.act_forms import submit_request
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.formatting import Options
@@ -19,10 +19,10 @@ from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.alphabet import vietnamese_sort_key
-from suyton.domain.authority import PaperAssignment, Role
+from suyton.domain.authority import Role
 from suyton.domain.decision import assignment as assigning
+from suyton.domain.decision.assignment import Assign, PaperDecision, RevokeAssignment
 from suyton.domain.decision.decision import SIGNER_TASKS
-from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.changes import (
     PROCEDURE,
@@ -33,8 +33,16 @@ from suyton.domain.units.changes import (
     get_unit_stage,
 )
 from suyton.domain.units.kinds import guess_unit_kind
-from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistory, UnitName
-from workflows.base.ids import build_update_id
+from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistory
+from suyton.domain.units.requests import (
+    ClassifyUnit,
+    DissolveUnit,
+    FoundUnit,
+    MergeUnit,
+    RenameUnit,
+    RespellUnit,
+    SetUnitParent,
+)
 
 assignments_router = create_page_router("/assignments")
 
@@ -103,19 +111,16 @@ async def assign_signer(ctx: SignedIn, form: Form) -> AnyReceipt:
         values = read_fields_collecting_errors(
             {"number": partial(form.require_text, "number"), "decided_on": partial(form.parse_date, "decided_on")}
         )
-        paper = PaperAssignment(**values)
-    assign = ctx.container.acts.assignments.delegate_signing_authority
-    return await run_in_threadpool(
-        assign, ctx.actor, form.idempotency_key, province_id, signer_id, period, paper, scans
-    )
+        paper = PaperDecision(**values, photos=tuple(scans))
+    request = Assign(ctx.actor, signer_id, *period, paper, province_id)
+    return await ctx.container.acts.assignments.assign(ctx.actor, form.idempotency_key, request)
 
 
 @assignments_router.post("/{assignment_id}/revocation")
 @form_route(list_signing_assignments, "/assignments")
-def revoke_signing_assignment(assignment_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    act = Act(build_update_id(ctx.actor.account_id, form.idempotency_key), ctx.actor, ctx.now, form.get_text("reason"))
-    from_start = bool(form.get_text("from_start"))
-    return ctx.container.database.accounts.revoke_assignment(assignment_id, act, from_start=from_start)
+async def revoke_signing_assignment(assignment_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    reason, from_start = form.get_text("reason"), bool(form.get_text("from_start"))
+    return await submit_request(ctx, form, assignment_id, RevokeAssignment, reason, from_start)
 
 
 router = create_page_router("/units")
@@ -169,14 +174,9 @@ def list_unit_kind_options(ctx: PageContext) -> Options:
 @router.post("")
 @form_route(list_units)
 async def create_unit(ctx: SignedIn, form: Form) -> AnyReceipt:
-    return await ctx.container.acts.units.create_unit(
-        ctx.actor,
-        form.idempotency_key,
-        form.require_name_not_all_caps("name"),
-        form.get_text("short_name"),
-        form.require_text("decision_number"),
-        form.parse_choice("kind", UnitKind),
-    )
+    name, number = form.require_name_not_all_caps("name"), form.require_text("decision_number")
+    request = FoundUnit(ctx.actor, name, number, form.get_text("short_name"), form.parse_choice("kind", UnitKind))
+    return await ctx.container.acts.units.create_unit(ctx.actor, form.idempotency_key, request)
 
 
 @router.post("/kinds")
@@ -225,27 +225,22 @@ def show_unit(unit_id: str, ctx: SignedIn) -> Response:
 @router.post("/{unit_id}/kind")
 @form_route(show_unit, "/units/{unit_id}")
 async def set_unit_kind(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    kind = form.parse_choice("kind", UnitKind)
-    return await ctx.container.acts.units.set_unit_kind(ctx.actor, form.idempotency_key, unit_id, kind)
+    return await submit_request(ctx, form, unit_id, ClassifyUnit, form.parse_choice("kind", UnitKind))
 
 
 @router.post("/{unit_id}/parent")
 @form_route(show_unit, "/units/{unit_id}")
 async def set_unit_parent(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    parent_id = form.get_text("parent_id")
-    return await ctx.container.acts.units.set_unit_parent(ctx.actor, form.idempotency_key, unit_id, parent_id)
+    return await submit_request(ctx, form, unit_id, SetUnitParent, form.get_text("parent_id"))
 
 
 @router.post("/{unit_id}/names")
 @form_route(show_unit, "/units/{unit_id}")
 async def rename_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    name = UnitName(
-        form.require_name_not_all_caps("name"),
-        form.parse_date("effective_on"),
-        form.get_text("decision_number"),
-        form.get_text("short_name"),
+    name, day = form.require_name_not_all_caps("name"), form.parse_date("effective_on")
+    return await submit_request(
+        ctx, form, unit_id, RenameUnit, name, day, form.get_text("decision_number"), form.get_text("short_name")
     )
-    return await ctx.container.acts.units.rename_unit(ctx.actor, form.idempotency_key, unit_id, name)
 
 
 @router.post("/{unit_id}/spelling")
@@ -253,7 +248,7 @@ async def rename_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 async def correct_unit_spelling(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Correct the spelling of a unit's name; unlike renaming, this needs no decision."""
     name, short_name = form.require_name_not_all_caps("name"), form.get_text("short_name")
-    return await ctx.container.acts.units.correct_unit_name(ctx.actor, form.idempotency_key, unit_id, name, short_name)
+    return await submit_request(ctx, form, unit_id, RespellUnit, name, short_name)
 
 
 @router.post("/{unit_id}/ending")
@@ -263,7 +258,11 @@ async def merge_or_dissolve_unit(unit_id: str, ctx: SignedIn, form: Form) -> Any
         form.parse_date("effective_on"), form.get_text("decision_number"), form.get_text("successor_id")
     )
     await require_review_confirmed(ctx, form, lambda: _build_merge_or_dissolve_review(ctx, unit_id, ending))
-    return await ctx.container.acts.units.merge_or_dissolve_unit(ctx.actor, form.idempotency_key, unit_id, ending)
+    if ending.successor_id:
+        return await submit_request(
+            ctx, form, unit_id, MergeUnit, ending.successor_id, ending.ended_on, ending.decision_number
+        )
+    return await submit_request(ctx, form, unit_id, DissolveUnit, ending.ended_on, ending.decision_number)
 
 
 def _build_merge_or_dissolve_review(ctx: PageContext, unit_id: str, ending: UnitEnding) -> Review:

@@ -44,7 +44,15 @@ from suyton.domain.nomination.requests import Consult, ReturnForSupplement
 from suyton.domain.openings import Opening
 from suyton.domain.person import AdmitPerson, RenamePerson, Successor
 from suyton.domain.procedure import STATE_RESTORING_ACTS, UNDO_ACTS
-from suyton.domain.request import Figure, Request, RequestT, get_request_name, map_field_markers, map_input_field_types
+from suyton.domain.request import (
+    BaseRequest,
+    Figure,
+    Request,
+    RequestT,
+    get_request_name,
+    map_field_markers,
+    map_input_field_types,
+)
 from suyton.domain.sitting.state import Guest
 from suyton.domain.units.document_settings import OwnBasis
 from suyton.domain.units.province_settings import FoundProvince
@@ -274,6 +282,13 @@ async def submit_act_form(
     return await handle_submitted_form(
         ctx, review_and_submit_act, redirect_to=redirect_to or build_case_url(case), render_form=render_form
     )
+
+
+async def submit_request(
+    ctx: PageContext, form: Form, case_id: str, kind: type[BaseRequest], *values: Any
+) -> AnyReceipt:
+    """Submit an act whose fields the page has read from a form of its own."""
+    return await ctx.container.acts.perform_act(case_id, form.idempotency_key, kind(ctx.actor, *values))
 
 
 def list_agency_options(ctx: PageContext, excluded_id: str = "") -> Options:

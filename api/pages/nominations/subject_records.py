@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, fields, replace
-from datetime import date, datetime
+from datetime import date
 from functools import partial
 from typing import Any
 
@@ -11,11 +11,11 @@ from starlette.datastructures import FormData
 from starlette.responses import Response
 
 from api.errors import get_http_status
+from api.pages.base.act_forms import submit_request
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.forms import AnyReceipt, Form, FormError, RedisplayedForm, find_choice, parse_year
 from api.schemas.subject_records import parse_fact
-from api.services.acts.openings import derive_id_from_key
 from api.services.queries.finding_text import translate_fact_used_by_rule
 from api.services.visibility import (
     get_visible_subject_facts,
@@ -26,7 +26,7 @@ from api.services.visibility import (
 )
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
-from suyton.domain.authority import Actor, Role
+from suyton.domain.authority import Role
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.explanation import (
     Foresight,
@@ -69,9 +69,18 @@ from suyton.domain.record.record import (
     SubjectRecord,
     build_initiative_id,
 )
+from suyton.domain.record.requests import (
+    CarryRecord,
+    CloseYear,
+    ConfirmFact,
+    CorrectRecordDetails,
+    DeclareFact,
+    JoinRecords,
+    PartRecords,
+    StrikeFact,
+)
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import CommendationKind, Ratio, SubjectKind
-from workflows.base.ids import build_update_id
 
 
 @dataclass(frozen=True)
@@ -441,69 +450,49 @@ async def declare_fact(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt
     typed = build_fact_content(kind, form.get_fields_with_prefix("fact:"), subject.unit_id)
     content = parse_fact(kind, typed)
     papers = await store_uploaded_files(ctx, form)
-    await run_in_threadpool(ctx.container.file_access.check_may_attach, ctx.actor, papers)
-    actor, idempotency_key, at = _get_actor_update_id_and_time(ctx, form)
-    fact = derive_id_from_key(idempotency_key, "f"), content, next(iter(papers), None)
-    declare = ctx.container.database.subject_records.declare
-    return await run_in_threadpool(declare, subject_id, *fact, actor, idempotency_key, at)
+    return await submit_request(ctx, form, subject_id, DeclareFact, content, next(iter(papers), None))
 
 
 @router.post("/{subject_id}/facts/{fact_id}/confirm")
 @form_route(show_subject_record, "/subjects/{subject_id}")
-def confirm_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    return ctx.container.database.subject_records.confirm(
-        subject_id, fact_id, *_get_actor_update_id_and_time(ctx, form)
-    )
+async def confirm_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    return await submit_request(ctx, form, subject_id, ConfirmFact, fact_id)
 
 
 @router.post("/{subject_id}/facts/{fact_id}/strike")
 @form_route(show_subject_record, "/subjects/{subject_id}")
-def strike_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    return ctx.container.database.subject_records.strike(
-        subject_id, fact_id, form.get_text("reason"), *_get_actor_update_id_and_time(ctx, form)
-    )
+async def strike_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    return await submit_request(ctx, form, subject_id, StrikeFact, fact_id, form.get_text("reason"))
 
 
 @router.post("/{subject_id}/closed-years")
 @form_route(show_subject_record, "/subjects/{subject_id}")
-def close_record_year(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    return ctx.container.database.subject_records.close_year(
-        subject_id, form.parse_whole_number("year"), *_get_actor_update_id_and_time(ctx, form)
-    )
+async def close_record_year(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    return await submit_request(ctx, form, subject_id, CloseYear, form.parse_whole_number("year"))
 
 
 @router.post("/{subject_id}/unit")
 @form_route(show_subject_record)
-def transfer_record_to_unit(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    return ctx.container.database.subject_records.carry(
-        subject_id, form.require_text("unit_id"), *_get_actor_update_id_and_time(ctx, form)
-    )
+async def transfer_record_to_unit(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    return await submit_request(ctx, form, subject_id, CarryRecord, form.require_text("unit_id"))
 
 
 @router.post("/{subject_id}/joining")
 @form_route(show_subject_record, "/subjects/{subject_id}")
-def join_duplicate_record(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    return ctx.container.database.subject_records.join(
-        subject_id, form.require_text("earlier_id"), form.get_text("reason"), *_get_actor_update_id_and_time(ctx, form)
+async def join_duplicate_record(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    return await submit_request(
+        ctx, form, subject_id, JoinRecords, form.require_text("earlier_id"), form.get_text("reason")
     )
 
 
 @router.post("/{subject_id}/details")
 @form_route(show_subject_record, "/subjects/{subject_id}")
-def correct_record_details(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    birth = read_typed_birth(form.get_text("birth"))
-    details = linking.RecordDetails(form.get_text("workplace"), birth, form.get_text("staff_number"))
-    stamp = _get_actor_update_id_and_time(ctx, form)
-    return ctx.container.database.subject_records.correct_details(subject_id, details, *stamp)
+async def correct_record_details(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    details = form.get_text("workplace"), read_typed_birth(form.get_text("birth")), form.get_text("staff_number")
+    return await submit_request(ctx, form, subject_id, CorrectRecordDetails, *details)
 
 
 @router.post("/{subject_id}/parting")
 @form_route(show_subject_record, "/subjects/{subject_id}")
-def separate_subject_records(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    return ctx.container.database.subject_records.part(
-        subject_id, form.get_text("reason"), *_get_actor_update_id_and_time(ctx, form)
-    )
-
-
-def _get_actor_update_id_and_time(ctx: PageContext, form: Form) -> tuple[Actor, str, datetime]:
-    return ctx.actor, build_update_id(ctx.actor.account_id, form.idempotency_key), ctx.now
+async def separate_subject_records(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    return await submit_request(ctx, form, subject_id, PartRecords, form.get_text("reason"))

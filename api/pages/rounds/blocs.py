@@ -4,7 +4,7 @@ from functools import partial
 
 from starlette.responses import Response
 
-from api.pages.base.act_forms import parse_case_opening_request
+from api.pages.base.act_forms import parse_case_opening_request, submit_request
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.forms import AnyReceipt, Form, parse_year
@@ -19,6 +19,9 @@ from suyton.domain.units.blocs import PROCEDURE as ROTATION
 from suyton.domain.units.blocs import BlocYearStage, get_or_derive_bloc_year, list_members_leader_first
 from suyton.domain.units.changes import build_role_scopes, build_unit_manager_scopes
 from suyton.domain.units.organisation import Bloc, BlocYear
+from suyton.domain.units.requests import (
+    RotateBloc,
+)
 
 router = create_page_router("/blocs")
 
@@ -139,11 +142,6 @@ async def open_round_with_plan(bloc_id: str, ctx: SignedIn, form: Form) -> AnyRe
 @router.post("/{bloc_id}/leaders")
 @form_route(show_bloc)
 async def rotate_bloc_leaders(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    return await ctx.container.acts.units.set_bloc_leaders_and_members(
-        ctx.actor,
-        form.idempotency_key,
-        bloc_id,
-        form.parse_whole_number("year"),
-        (form.get_text("leader_unit_id"), form.get_text("deputy_unit_id")),
-        form.get_all_values("member_unit_ids"),
-    )
+    year, members = form.parse_whole_number("year"), form.get_all_values("member_unit_ids")
+    leaders = form.get_text("leader_unit_id"), form.get_text("deputy_unit_id")
+    return await submit_request(ctx, form, bloc_id, RotateBloc, year, *leaders, members)

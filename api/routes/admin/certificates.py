@@ -5,10 +5,11 @@ from functools import partial
 from fastapi import Request, Response
 from starlette.concurrency import run_in_threadpool
 
+from api.routes.act_endpoints import add_act_routes
 from api.routes.decisions import SIGNING_PROBLEMS
 from api.schemas import examples
 from api.schemas.certificates import BindingReceipt, CertificateProblem, CertificateShown, RevocationFetching
-from api.schemas.request_bodies import Explained, NewCertificate, Signature
+from api.schemas.request_bodies import NewCertificate, Signature
 from api.schemas.responses import Listed
 from api.services.papers.sources import PDF
 from api.services.visibility import check_visible, get_own_signing_certificate
@@ -26,7 +27,7 @@ from api.web.routing import create_json_router
 from suyton.adapters.documents.signing.authorities import Authority
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
-from suyton.domain.decision.certificates import BoundCertificate
+from suyton.domain.decision.certificates import BoundCertificate, Unbind
 
 certificates_router = create_json_router("/certificates", tags=["certificates"])
 
@@ -90,21 +91,7 @@ async def link_signing_certificate(
     return BindingReceipt(**vars(receipt), problem=bound.problem)
 
 
-@certificates_router.post(
-    "/{fingerprint}/end",
-    name="unbind",
-    **build_database_act_openapi_args(
-        "Stop using a signing certificate",
-        _certificate_receipt("administrator:certificate:unbound", "unbound"),
-        "reason_missing",
-        "wrong_stage",
-    ),
-)
-def unlink_signing_certificate(
-    fingerprint: str, body: Explained, caller: SignedIn, key: IdempotencyKey, container: AppContainer
-) -> Receipt:
-    """Unlink a certificate, as the administrator. Earlier signatures stay valid."""
-    return container.acts.certificates.unbind_certificate(caller.actor, key, fingerprint, body.reason)
+add_act_routes(certificates_router, [Unbind])
 
 
 @certificates_router.get(

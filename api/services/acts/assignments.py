@@ -1,17 +1,19 @@
 """Delegation of the Chairman's signing authority."""
 
-from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
 
 from api.services.acts.callers import get_actor_key_and_time
 from api.services.acts.openings import derive_id_from_key
 from api.services.files import FileAccess
-from api.services.visibility import load_colleague_as_actor
+from api.services.visibility import get_staff_province_id, load_colleague_as_actor
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Assignment, PaperAssignment, Role
-from suyton.domain.documents import DocumentReference
+from suyton.domain.decision.assignment import Assign, RevokeAssignment
+from suyton.domain.errors import Unknown
 from suyton.domain.person import start_of_day
 
 
@@ -20,35 +22,39 @@ class AssignmentActs:
     database: Database
     file_access: FileAccess
 
-    def delegate_signing_authority(
-        self,
-        actor: Actor,
-        key: str,
-        province_id: str,
-        signer_id: str,
-        period: tuple[datetime | None, datetime | None],
-        paper: PaperAssignment | None = None,
-        photos: Sequence[DocumentReference] = (),
-    ) -> Receipt:
-        """Delegate the Chairman's signing authority to somebody in the province.
+    async def assign(self, actor: Actor, key: str, request: Assign) -> Receipt:
+        return await run_in_threadpool(self._record_assignment, actor, key, request)
 
-        ``paper`` is a hand-signed assignment that his office enters, and ``photos`` are further
-        pages of its scan. A period without a start begins on the paper's date, or now.
-        """
+    def revoke(self, assignment_id: str, key: str, request: RevokeAssignment) -> Receipt:
+        _, act_id, now = get_actor_key_and_time(request.actor, key)
+        act = request.to_act(act_id, now)
+        return self.database.accounts.revoke_assignment(assignment_id, act, from_start=request.from_start)
+
+    def _find_province_id(self, request: Assign, at: datetime) -> str:
+        """Return the id of the actor's province, or "", which the domain refuses."""
+        if request.paper:
+            with suppress(Unknown):
+                return get_staff_province_id(self.database.records.list_provinces(), request.actor, at)
+        return next(iter(request.actor.scopes(Role.CHAIRMAN, at)), "")
+
+    def _record_assignment(self, actor: Actor, key: str, request: Assign) -> Receipt:
         _, act_id, now = get_actor_key_and_time(actor, key)
+        province_id = self._find_province_id(request, now) if request.province_id is None else request.province_id
+        signer_id, given = request.signer_id, request.paper
+        paper = PaperAssignment(given.number, given.decided_on, given.scan) if given else None
         roles = (Role.RECORDS_CLERK, Role.STANDING_OFFICER) if paper else (Role.CHAIRMAN,)
         # Look up the account only for an authorised actor, so that others learn nothing.
         if any(actor.scopes(role, now) for role in roles):
             load_colleague_as_actor(self.database, actor, signer_id, now)
-            if paper and (pages := [one for one in (paper.scan, *photos) if one]):
+            if given and paper and (pages := [one for one in (paper.scan, *given.photos) if one]):
                 paper = replace(paper, scan=self.file_access.combine_uploads_into_scan(actor, pages).document)
         id_ = derive_id_from_key(act_id, "a")
-        start = period[0] or (start_of_day(paper.decided_on) if paper else None)
+        start = request.valid_from or (start_of_day(paper.decided_on) if paper else None)
         if start is None:
             # A repeated request keeps the start that it was given at first.
             existing = self.database.accounts.list_signing_assignments(province_id)
             start = next((one.valid_from for one in existing if one.id == id_), now)
-        assignment = Assignment(id_, province_id, actor.account_id, signer_id, start, period[1])
+        assignment = Assignment(id_, province_id, actor.account_id, signer_id, start, request.valid_to)
         if paper:
             chairmen = self.database.accounts.list_role_holders({Role.CHAIRMAN}, province_id, now)
             chairman_id = next((one.id for one, _ in chairmen), "")

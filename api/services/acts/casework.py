@@ -8,6 +8,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor
 from suyton.domain.errors import Unknown
+from suyton.domain.nomination.casework import AssignOfficer, OnCasework
 from suyton.domain.procedure import Act
 
 
@@ -15,8 +16,9 @@ from suyton.domain.procedure import Act
 class CaseworkActs:
     database: Database
 
-    def set_officer(self, actor: Actor, key: str, nomination_id: str, officer_id: str, instead_of: str) -> Receipt:
-        """Give the dossier to the account ``officer_id``, or to nobody if that is empty."""
+    def set_officer(self, nomination_id: str, key: str, request: OnCasework) -> Receipt:
+        actor, instead_of = request.actor, request.instead_of or ""
+        officer_id = (request.officer_id or actor.account_id) if isinstance(request, AssignOfficer) else ""
         _, act_id, now = get_actor_key_and_time(actor, key)
         records = self.database.records
         case = get_visible_nomination(records, compute_visibility(records, actor, now), nomination_id)

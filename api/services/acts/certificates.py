@@ -21,7 +21,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
-from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
+from suyton.domain.decision.certificates import BoundCertificate, Unbind, seal_holder_id
 from suyton.domain.documents import DocumentReference, sanitize_file_name
 from suyton.domain.errors import AuthorityUnreadable
 from suyton.domain.units.province_settings import AuthorityPart, EnterAuthority
@@ -94,5 +94,7 @@ class CertificateActs:
                     (listed,) = split_authority_file(content.read(), file.name, signers)
                     yield place, listed.place
 
-    def unbind_certificate(self, actor: Actor, key: str, fingerprint: str, reason: str) -> Receipt:
-        return self.database.certificates.unbind(fingerprint, *get_actor_key_and_time(actor, key), reason)
+    def unbind_certificate(self, fingerprint: str, key: str, request: Unbind) -> Receipt:
+        return self.database.certificates.unbind(
+            fingerprint, *get_actor_key_and_time(request.actor, key), request.reason
+        )

@@ -19,6 +19,7 @@ from api.services.acts.movements import MovementActs
 from api.services.acts.openings import CaseOpener
 from api.services.acts.people import AccountActs
 from api.services.acts.province import ProvinceActs
+from api.services.acts.records import perform_record_act
 from api.services.acts.signing import SigningActs
 from api.services.acts.units import UnitActs
 from api.services.acts.votes import VoteActs
@@ -33,7 +34,8 @@ from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
-from suyton.domain.request import Request
+from suyton.domain.case_types import get_case_type_name
+from suyton.domain.request import BaseRequest, Request
 from suyton.ports import Paperwork, Rulebooks
 
 
@@ -76,7 +78,6 @@ class Acts:
         self.enricher = RequestEnricher(database, rulebooks, file_access, papers, sender, self.openings, self.signing)
         self.accounts = AccountActs(database, rulebooks, papers.renderer.check_name_printable)
         self.assignments = AssignmentActs(database, file_access)
-        self.casework = CaseworkActs(database)
         self.certificates = CertificateActs(database, papers.store, binder, trust, self.perform_act)
         self.exemplars = ExemplarActs(database, rulebooks, self.perform_act)
         history_starter = HistoryImportStarter(database.history_imports, client)
@@ -91,17 +92,29 @@ class Acts:
         self._workflows = WorkflowActs(database, rulebooks, file_access, sender, self.enricher, check_text)
         self._handlers_without_workflow: dict[str, DoAct] = {
             "account": self.accounts.perform_account_act,
+            "assignment": _in_thread(self.assignments.revoke),
+            "bloc": self.units.perform_unit_act,
+            "casework": _in_thread(CaseworkActs(database).set_officer),
+            "certificate": _in_thread(self.certificates.unbind_certificate),
             "exemplar": self.exemplars.perform_exemplar_act,
             "movement": self.movements.perform_movement_act,
             "province": self.province.change_province_setting,
+            "subject": _in_thread(partial(perform_record_act, database.subject_records)),
             "subscription": self.subscriptions.perform_subscription_act,
+            "unit": self.units.perform_unit_act,
         }
 
-    async def perform_act(self, case_id: str, key: str, request: Request[Any]) -> Receipt:
+    async def perform_act(self, case_id: str, key: str, request: BaseRequest) -> Receipt:
         """Perform an act on an existing case, through the service for its type of case."""
-        request.procedure.check_proved(request.actor)
-        request, case_type = request.with_input_hash(), request.procedure.noun
-        if case_type in WORKFLOW_CASE_TYPES:
-            return await self._workflows.send_act(SentAct(case_id, request, key))
+        case_type = get_case_type_name(request.procedure)
+        if isinstance(request, Request):  # for the others, the store does both
+            request.procedure.check_proved(request.actor)
+            request = request.with_input_hash()
+            if case_type in WORKFLOW_CASE_TYPES:
+                return await self._workflows.send_act(SentAct(case_id, request, key))
         await run_in_threadpool(self._file_access.check_may_attach, request.actor, request.attached_files)
         return await self._handlers_without_workflow[case_type](case_id, key, request)
+
+
+def _in_thread(perform: Callable[[str, str, Any], Receipt]) -> DoAct:
+    return lambda *arguments: run_in_threadpool(perform, *arguments)

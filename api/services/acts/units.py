@@ -13,6 +13,18 @@ from suyton.domain.authority import Actor
 from suyton.domain.names import KnownNames
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.organisation import Bloc, Unit, UnitEnding, UnitName
+from suyton.domain.units.requests import (
+    ClassifyUnit,
+    DissolveUnit,
+    FoundBloc,
+    FoundUnit,
+    MergeUnit,
+    OnUnit,
+    RenameUnit,
+    RespellUnit,
+    RotateBloc,
+    SetUnitParent,
+)
 
 
 @dataclass
@@ -20,17 +32,43 @@ class UnitActs:
     database: Database
     check_name: Callable[[str], None]
 
-    async def create_unit(
-        self, actor: Actor, key: str, name: str, short_name: str, decision_number: str, kind: UnitKind | None = None
-    ) -> Receipt:
+    async def perform_unit_act(self, id_: str, key: str, request: OnUnit | RotateBloc) -> Receipt:
+        match request:
+            case ClassifyUnit(actor, kind):
+                return await self.set_unit_kind(actor, key, id_, kind)
+            case SetUnitParent(actor, parent_id):
+                return await self.set_unit_parent(actor, key, id_, parent_id)
+            case RotateBloc(actor, year, leader, deputy, members):
+                return await self.set_bloc_leaders_and_members(actor, key, id_, year, (leader, deputy), members)
+        return await run_in_threadpool(self._change_name_or_end, id_, key, request)
+
+    def _change_name_or_end(self, unit_id: str, key: str, request: OnUnit) -> Receipt:
+        check_printable(self.check_name, request)
+        units, stamp = self.database.units, get_actor_key_and_time(request.actor, key)
+        match request:
+            case RenameUnit(_, name, valid_from, number, short_name):
+                return units.rename_unit(unit_id, UnitName(name, valid_from, number, short_name), *stamp)
+            case RespellUnit(_, name, short_name):
+                return units.correct_name_spelling(unit_id, name, short_name, *stamp)
+            case DissolveUnit(_, ended_on, number) | MergeUnit(_, _, ended_on, number):
+                ending = UnitEnding(ended_on, number, request.successor_id if isinstance(request, MergeUnit) else "")
+                return units.merge_or_dissolve(unit_id, ending, *stamp, request.expected_revision)
+        raise TypeError(type(request))
+
+    async def found_bloc(self, actor: Actor, key: str, request: FoundBloc) -> Receipt:
+        return await self.create_bloc(actor, key, request.name)
+
+    async def create_unit(self, actor: Actor, key: str, request: FoundUnit) -> Receipt:
         """Create a unit, deriving its id from its name."""
         province_id, _ = await run_in_threadpool(find_managed_province, self.database, actor, datetime.now(UTC))
         units = await run_in_threadpool(self.database.records.get_unit_histories)
         unit_ids = await run_in_threadpool(self.database.records.list_administered_units, province_id)
         own = {one: units.get_history(one).all_names for one in unit_ids}
-        unit_id = KnownNames(own).find_or_generate_code(name, units.by_id, province_id)
-        unit = Unit(unit_id, name, short_name, province_id, kind)
-        return await self.create_units(actor, key, [unit], decision_number)
+        unit_id = KnownNames(own).find_or_generate_code(request.name, units.by_id, province_id)
+        unit = Unit(unit_id, request.name, request.short_name, province_id, request.kind)
+        return await self.create_units(actor, key, [unit], request.decision_number)
+
+    # The list import calls the methods below, and derives its idempotency keys from their argument names.
 
     async def create_units(self, actor: Actor, key: str, units: Sequence[Unit], decision_number: str) -> Receipt:
         """Create units with given ids, all or none, and return the last one's receipt."""
@@ -58,27 +96,6 @@ class UnitActs:
         own = {one: blocs[one] for one in bloc_ids}
         bloc = Bloc(KnownNames(own).find_or_generate_code(name, blocs, province_id), name, province_id)
         return await run_in_threadpool(self.database.units.create_bloc, bloc, actor, act_id, now)
-
-    async def rename_unit(self, actor: Actor, key: str, unit_id: str, name: UnitName) -> Receipt:
-        await run_in_threadpool(check_printable, self.check_name, name)
-        return await run_in_threadpool(
-            self.database.units.rename_unit, unit_id, name, *get_actor_key_and_time(actor, key)
-        )
-
-    async def correct_unit_name(self, actor: Actor, key: str, unit_id: str, name: str, short_name: str) -> Receipt:
-        await run_in_threadpool(check_names_printable, self.check_name, name=name, short_name=short_name)
-        stamp = get_actor_key_and_time(actor, key)
-        return await run_in_threadpool(self.database.units.correct_name_spelling, unit_id, name, short_name, *stamp)
-
-    async def merge_or_dissolve_unit(
-        self, actor: Actor, key: str, unit_id: str, ending: UnitEnding, expected_revision: int | None = None
-    ) -> Receipt:
-        """Record a unit's merger, or its dissolution if there is no successor."""
-        await run_in_threadpool(check_names_printable, self.check_name, decision_number=ending.decision_number)
-        stamp = get_actor_key_and_time(actor, key)
-        return await run_in_threadpool(
-            self.database.units.merge_or_dissolve, unit_id, ending, *stamp, expected_revision
-        )
 
     async def set_bloc_leaders_and_members(
         self, actor: Actor, key: str, bloc_id: str, year: int, leaders: tuple[str, str], members: tuple[str, ...] = ()

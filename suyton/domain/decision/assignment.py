@@ -7,14 +7,17 @@ change goes into the audit log.
 
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
-from datetime import date
+from datetime import date, datetime
 from enum import StrEnum
+from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Assignment, PaperAssignment, Role
 from suyton.domain.calendar import HANOI, check_deadline_in_future
 from suyton.domain.departures import ON_PAPER, USUAL
+from suyton.domain.endpoint import Endpoint
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
+from suyton.domain.request import BaseRequest, File, Files, Id, Line, LookedUp, Reason
 
 
 class AssignmentStage(StrEnum):
@@ -70,6 +73,54 @@ class RevokedAssignment:
 
     assignment: Assignment
     revoked_on: date
+
+
+@dataclass(frozen=True)
+class PaperDecision:
+    """A decision on paper, with its scan."""
+
+    number: Line
+    decided_on: date
+    scan: File = None
+    photos: Files = ()
+    """One photo per page, in place of `scan`."""
+
+
+class Assign(BaseRequest):
+    """The Chairman assigns signing authority, or his office enters an assignment that he signed by hand."""
+
+    signer_id: Id
+    valid_from: datetime | None = None
+    """By default now; with `paper` its day, and not earlier."""
+    valid_to: datetime | None = None
+    paper: PaperDecision | None = None
+    """What the Chairman has signed by hand, where his office enters it."""
+    province_id: Annotated[str | None, LookedUp] = None
+    procedure = PROCEDURE
+    endpoint = Endpoint("", "Assign signing authority to a vice-chairman", schema="NewAssignment")
+    example = {
+        "signer_id": "pho-chu-tich",
+        "valid_from": "2024-01-01T00:00:00+07:00",
+        "valid_to": "2025-01-01T00:00:00+07:00",
+    }
+    refusals = """reason_missing day_ahead deadline_in_past document_missing dossier_incomplete not_a_scan scan_in_parts
+        assignment_before_paper own_assignment not_vice_chairman assignment_revoked"""
+
+
+class RevokeAssignment(BaseRequest):
+    """The Chairman revokes an authority, or his office ends one that it entered.
+
+    Earlier signatures stay valid. The Chairman's revocation also ends the person's overlapping
+    authorities, unless it is `from_start`.
+    """
+
+    reason: Reason
+    from_start: bool = False
+    """Void a wrong entry from paper for its whole period, even a past one."""
+    procedure = PROCEDURE
+    endpoint = Endpoint("/revocation", "End a signing authority now", name="revoke", schema="AssignmentRevocation")
+    example = {"reason": "Phân công lại nhiệm vụ."}
+    refusals = "wrong_stage assignment_not_entered"
 
 
 def assignment_chain_id(assignment_id: str) -> str:

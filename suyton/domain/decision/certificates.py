@@ -10,8 +10,10 @@ from enum import StrEnum
 
 from suyton.domain.authority import Role
 from suyton.domain.departures import USUAL
+from suyton.domain.endpoint import Endpoint
 from suyton.domain.errors import CertificateExpired, DomainError, NotAuthorised
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
+from suyton.domain.request import BaseRequest, Reason
 
 SEAL_HOLDER_PREFIX = "seal:"
 """No account id contains a colon, so a seal's holder id cannot clash with one."""
@@ -96,6 +98,17 @@ PROCEDURE: Procedure[CertificateAct, CertificateStage] = Procedure(
     binds=True,
 )
 # fmt: on
+
+
+class Unbind(BaseRequest):
+    """The administrator unlinks a certificate from its holder. Earlier signatures stay valid."""
+
+    reason: Reason
+    procedure = PROCEDURE
+    id_parameter = "fingerprint"
+    endpoint = Endpoint("/end", "Stop using a signing certificate", schema="Explained")
+    example = {"reason": "Mất thiết bị ký."}
+    refusals = "wrong_stage"
 
 
 def certificate_chain_id(fingerprint: str) -> str:

@@ -12,9 +12,11 @@ from suyton.domain import errors
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Actor, Role
 from suyton.domain.departures import USUAL
+from suyton.domain.endpoint import Endpoint
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.procedure import Act, Procedure, build_audit_entry, define_transition, drop_empty_values
+from suyton.domain.request import BaseRequest, Id
 
 
 class CaseworkStage(StrEnum):
@@ -74,6 +76,32 @@ class CaseOfficer:
     """When the officer took the dossier, or was given it."""
     substitute_ids: tuple[str, ...] = ()
     """The accounts of those who substitute for the officer now."""
+
+
+class OnCasework(BaseRequest):
+    instead_of: Id | None = None
+    """The account of the colleague who has the dossier now, if one does."""
+    procedure = PROCEDURE
+    id_parameter = "nomination_id"
+    refusals = "dossier_taken"
+
+
+class AssignOfficer(OnCasework):
+    """An officer takes a dossier, or gives it to a colleague, who is notified. Every officer can still act on it."""
+
+    officer_id: Id | None = None
+    """The new officer's account; by default the caller's."""
+    endpoint = Endpoint("/officer", "Take a dossier, or give it to a colleague", schema="OfficerAssignment")
+    example = {"officer_id": "so-noi-vu"}
+    refusals = "not_a_colleague no_work_left"
+
+
+class ReleaseOfficer(OnCasework):
+    """An officer puts the dossier back among the unassigned ones."""
+
+    endpoint = Endpoint("/officer-release", "Leave a dossier unassigned", schema="OfficerRelease")
+    example = {"instead_of": "so-noi-vu"}
+    refusals = "wrong_stage"
 
 
 def build_casework_chain(nomination_id: str) -> str:

@@ -1,0 +1,30 @@
+"""Acts on the records of nominees."""
+
+from api.services.acts.callers import get_actor_key_and_time
+from api.services.acts.openings import derive_id_from_key
+from suyton.adapters.persistence.records.subject_records import SqlSubjectRecords
+from suyton.domain.audit import Receipt
+from suyton.domain.record import requests
+from suyton.domain.record.linking import RecordDetails
+
+
+def perform_record_act(records: SqlSubjectRecords, subject_id: str, key: str, request: requests.OnRecord) -> Receipt:
+    stamp = _, act_id, _ = get_actor_key_and_time(request.actor, key)
+    match request:
+        case requests.DeclareFact(_, content, evidence, source):
+            return records.declare(subject_id, derive_id_from_key(act_id, "f"), content, evidence, *stamp, source)
+        case requests.ConfirmFact():
+            return records.confirm(subject_id, request.fact_id, *stamp)
+        case requests.StrikeFact():
+            return records.strike(subject_id, request.fact_id, request.reason, *stamp)
+        case requests.CarryRecord():
+            return records.carry(subject_id, request.unit_id, *stamp)
+        case requests.JoinRecords():
+            return records.join(subject_id, request.earlier_id, request.reason, *stamp)
+        case requests.CorrectRecordDetails(_, workplace, birth, staff_number):
+            return records.correct_details(subject_id, RecordDetails(workplace, birth, staff_number), *stamp)
+        case requests.PartRecords():
+            return records.part(subject_id, request.reason, *stamp)
+        case requests.CloseYear():
+            return records.close_year(subject_id, request.year, *stamp)
+    raise TypeError(type(request))

@@ -1,0 +1,103 @@
+"""The acts on the record of a nominee. Their rules are in `fact_acts.py` and `linking.py`."""
+
+from typing import Annotated, Any, ClassVar
+
+from suyton.domain.endpoint import Endpoint
+from suyton.domain.procedure import Procedure
+from suyton.domain.record import fact_acts, linking
+from suyton.domain.record.record import Fact
+from suyton.domain.request import BaseRequest, File, Id, Line, LookedUp, Reason, find_requests
+
+
+class OnRecord(BaseRequest):
+    procedure: ClassVar[Procedure[Any, Any]] = linking.PROCEDURE
+    id_parameter = "subject_id"
+
+
+class DeclareFact(OnRecord):
+    """The subject's unit or the standing body declares a fact. It counts once confirmed."""
+
+    content: Fact
+    evidence: File = None
+    source: Annotated[str, LookedUp] = ""
+    """The event by which another system declared it."""
+    procedure = fact_acts.PROCEDURE
+
+
+class ConfirmFact(OnRecord):
+    """The standing body confirms a fact. From now on it counts."""
+
+    fact_id: str
+    procedure = fact_acts.PROCEDURE
+    endpoint = Endpoint("/facts/{fact_id}/confirm", "Confirm a fact", name="confirm", schema="Confirmation")
+    refusals = "wrong_stage ratings_differ"
+
+
+class StrikeFact(OnRecord):
+    """The standing body strikes a fact, with a reason. One recorded by a decision needs another decision."""
+
+    fact_id: str
+    reason: Reason
+    procedure = fact_acts.PROCEDURE
+    endpoint = Endpoint("/facts/{fact_id}/strike", "Remove a fact", name="strike", schema="Explained")
+    example = {"reason": "Nhập nhầm."}
+    refusals = "wrong_stage"
+
+
+class CarryRecord(OnRecord):
+    """The standing body moves a person's record to their new unit. The receipt names the record there."""
+
+    unit_id: Id
+    endpoint = Endpoint("/unit", "Move a person's record to their new unit", name="carry", schema="RecordCarrying")
+    example = {"unit_id": "so-y-te"}
+    refusals = "record_stays births_differ ratings_differ"
+
+
+class JoinRecords(OnRecord):
+    """The standing body joins a duplicate and its linked records to this one, so that they share their facts.
+
+    The receipt names the record that got the link; parting that record undoes the join. The standing body is notified
+    of nominations that would now reward the person twice.
+    """
+
+    earlier_id: Id
+    """The duplicate, whose facts then count on this record too."""
+    reason: Reason
+    endpoint = Endpoint("/joining", "Join a duplicate record", name="join", schema="RecordJoining")
+    example = {"earlier_id": "3f9a1c07b2de", "reason": "Cùng một người, đã đổi nơi công tác."}
+    refusals = "records_not_joinable births_differ ratings_differ"
+
+
+class CorrectRecordDetails(OnRecord):
+    """The record's unit or the standing body replaces all details of a record. An empty one is removed."""
+
+    workplace: Line
+    """Where they work, live or belong; empty: directly with the unit."""
+    birth: Line
+    """Of a person: `1985-03-08`, or `1985`."""
+    staff_number: Line
+    """Of a person: the number in the personnel system."""
+    endpoint = Endpoint("/details", "Correct a record's details", name="correct_details", schema="RecordCorrection")
+    example = {"workplace": "Phòng Nghiệp vụ", "birth": "1985-03-08", "staff_number": ""}
+    refusals = "birth_invalid births_differ particular_unfit"
+
+
+class PartRecords(OnRecord):
+    """The standing body separates the records of two different people, with a reason."""
+
+    reason: Reason
+    endpoint = Endpoint("/parting", "Separate records joined by mistake", name="part", schema="Explained")
+    example = {"reason": "Nhập nhầm."}
+    refusals = "wrong_stage"
+
+
+class CloseYear(OnRecord):
+    """The standing body declares a year's record complete. Missing facts then count as absent."""
+
+    year: int
+    procedure = fact_acts.YEAR_PROCEDURE
+    endpoint = Endpoint("/years/{year}/close", "Close a year of a record", schema="YearClosing")
+    refusals = "wrong_stage fact_invalid"
+
+
+REQUESTS = find_requests(globals(), OnRecord)

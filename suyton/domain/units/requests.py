@@ -1,0 +1,123 @@
+"""The acts on units and blocs. Their rules are in `changes.py` and `blocs.py`."""
+
+from datetime import date
+from typing import Annotated
+
+from suyton.domain.endpoint import Endpoint
+from suyton.domain.request import BaseRequest, Id, Line, Text, Year, find_requests
+from suyton.domain.rules.terms import UnitKind
+from suyton.domain.units import blocs, changes
+
+_NAME_REFUSALS = "sign_unprintable name_has_line_break"
+_CHANGE_REFUSALS = f"change_incomplete change_too_early {_NAME_REFUSALS}"
+
+
+class OnUnit(BaseRequest):
+    procedure = changes.PROCEDURE
+    refusals = "wrong_stage"
+
+
+class FoundUnit(OnUnit):
+    """The standing body creates a unit in its province, with the number of the decision that founded it."""
+
+    name: str
+    decision_number: Text
+    short_name: Text = ""
+    kind: UnitKind | None = None
+    endpoint = Endpoint("", "Enter a new unit", schema="NewUnit")
+    example = {"name": "Sở Dân tộc và Tôn giáo", "short_name": "Sở DT&TG", "decision_number": "12/NQ-HĐND"}
+    refusals = f"change_incomplete name_taken short_name_taken {_NAME_REFUSALS}"
+
+
+class ClassifyUnit(OnUnit):
+    """The standing body or an administrator sets a unit's kind. Some awards depend on it."""
+
+    kind: UnitKind
+    endpoint = Endpoint("/kind", "Say what kind a unit is", name="classify", schema="KindOfUnit")
+    example = {"kind": "department"}
+
+
+class SetUnitParent(OnUnit):
+    """The standing body or an administrator sets or removes a unit's parent.
+
+    The parent's officers read the unit's cases and records and act for it, but do not vote for it, and have no
+    say for it in a round in which both take part. The unit is notified. Nobody places a unit under their own.
+    """
+
+    parent_id: Annotated[str, "id or empty"]
+    """One of `GET /units`; empty for no parent."""
+    endpoint = Endpoint("/parent", "Place a unit under another", name="set_parent", schema="UnitParent")
+    example = {"parent_id": "so-y-te"}
+    refusals = "parent_cycle own_unit_gains unit_merged unit_dissolved"
+
+
+class RenameUnit(OnUnit):
+    """The standing body enters a unit's new name, which a decision gave it. Earlier records keep the earlier name."""
+
+    name: Text
+    valid_from: date
+    decision_number: Text
+    short_name: Text = ""
+    endpoint = Endpoint("/names", "Enter a unit's new name", name="rename", schema="NewName", status=201)
+    example = FoundUnit.example | {"valid_from": "2025-03-01"}
+    refusals = _CHANGE_REFUSALS
+
+
+class RespellUnit(OnUnit):
+    """The standing body or an administrator corrects the current name retroactively."""
+
+    name: str
+    short_name: Line = ""
+    endpoint = Endpoint("/spelling", "Correct a typing mistake in a unit's name", name="respell", schema="Spelling")
+    example = {"name": "Sở Y tế", "short_name": "SYT"}
+    refusals = f"name_taken short_name_taken {_NAME_REFUSALS}"
+
+
+class DissolveUnit(OnUnit):
+    """The standing body records a dissolution. Open cases continue; no new ones can start."""
+
+    ended_on: date
+    decision_number: Text
+    endpoint = Endpoint("/dissolution", "Enter the dissolution of a unit", name="dissolve", schema="Dissolution")
+    example = {"ended_on": "2025-07-01", "decision_number": "9/QĐ-UBND"}
+    refusals = f"case_changed {_CHANGE_REFUSALS}"
+
+
+class MergeUnit(OnUnit):
+    """The standing body records a merger. From that day the successor acts for the unit's cases."""
+
+    successor_id: Id
+    ended_on: date
+    decision_number: Text
+    endpoint = Endpoint("/merger", "Enter the merger of a unit", name="merge", schema="Merger")
+    example = {"successor_id": "so-y-te", "ended_on": "2025-07-01", "decision_number": "1683/NQ-UBTVQH15"}
+    refusals = f"{DissolveUnit.refusals} merger_cycle own_unit_gains unit_merged unit_dissolved"
+
+
+class FoundBloc(BaseRequest):
+    """The standing body creates a bloc. Its members are set with each year's leaders."""
+
+    name: str
+    procedure = blocs.PROCEDURE
+    endpoint = Endpoint("", "Enter a new bloc", schema="NewBloc")
+    example = {"name": "Khối thi đua các xã, phường"}
+    refusals = f"wrong_stage name_taken {_NAME_REFUSALS}"
+
+
+class RotateBloc(BaseRequest):
+    """The standing body names two different members to lead a bloc, before that year's round opens.
+
+    Without ``member_unit_ids``, the members are those of the year before.
+    """
+
+    year: Year
+    leader_unit_id: Id
+    deputy_unit_id: Id
+    member_unit_ids: Annotated[tuple[str, ...], "ids"] = ()
+    procedure = blocs.PROCEDURE
+    endpoint = Endpoint("/years/{year}/leaders", "Name who leads a bloc in a year", name="rotate", schema="Leaders")
+    example = {"leader_unit_id": "so-khoa-hoc", "deputy_unit_id": "so-lao-dong"}
+    refusals = "wrong_stage leaders_alike own_unit_gains not_a_member member_elsewhere unit_merged unit_dissolved"
+
+
+REQUESTS = find_requests(globals(), OnUnit, exclude=FoundUnit)
