@@ -3,11 +3,11 @@ PYTHON ?= python3
 BIN := .venv/bin
 PORT ?= 8080
 
-# Temporal's sandbox imports the workflows again for every case; cached bytecode makes that cheap.
+# The service and its tests start many Python processes, which cached bytecode makes faster.
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help run try test proof faults simulate check bench pictures lock provide
+.PHONY: help run try test proof faults simulate check names bench pictures lock provide
 
 help: ## List these commands
 	@grep -hE '^[a-z]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-8s %s\n", $$1, $$2}'
@@ -45,6 +45,9 @@ check: .venv/test ## Check lint, formatting, types, imports and templates
 	$(BIN)/mypy
 	$(BIN)/lint-imports
 	$(BIN)/djlint --lint --quiet api/templates
+
+names: .venv/test ## Add new API and Temporal names to the snapshot that guards them
+	$(BIN)/python -m tests.compatibility.published_names
 
 bench: .venv/runtime ## Measure nominations per second, compared with Temporal alone
 	$(BIN)/python -m bench

@@ -61,7 +61,7 @@ def list_cases_with_everything_open(noun):
             opinion = SimpleNamespace(account_id=ENTERED.voting[0].account_id, paper=ITEM)
             return [replace(ENTERED, ballot_id="b1", opinions=(opinion,))]
         case "exemplar":
-            return [SimpleNamespace(list_units_with_status=lambda _: ["so-y-te"])]
+            return [SimpleNamespace(units_awaiting_confirmation=["so-y-te"])]
     ids = dict.fromkeys(("round_id", "decision_id", "honoured_id", "province_id"), "other")
     objected = SimpleNamespace(open_objections=[ITEM])
     return [SimpleNamespace(open_holds=[ITEM], open_consultations=[ITEM], publication=objected, **ids)]

@@ -3,7 +3,7 @@
 import inspect
 import re
 from collections.abc import Iterator
-from dataclasses import replace
+from dataclasses import fields, replace
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -12,24 +12,30 @@ import pytest
 from pydantic import ValidationError
 
 from api.routes.act_endpoints import build_body_model
+from suyton.domain.authority import Role
+from suyton.domain.errors import DomainError
+from suyton.domain.nomination.disclosure import Past, map_field_disclosures
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.past import rewind_nomination
+from suyton.domain.nomination.procedure import PROCEDURE, NominationAct
 from suyton.domain.nomination.requests import OnNomination
+from suyton.domain.procedure import STATE_RESTORING_ACTS
 from suyton.domain.request import Request, get_request_name, map_field_markers, map_input_field_types
 from suyton.wording import LANGUAGES, Wording
-from tests.architecture.wire_fields import MUST_BE_GIVEN, list_required_fields
+from tests.compatibility.published_names import list_temporal_names, read_snapshot
 from tests.domain import cases
-from tests.domain.authority_table import TABLES
+from tests.domain.authority_table import FINAL_ACTS, TABLES
 from tests.domain.case_types import CASE_TYPES
 from tests.factories.act_samples import (
-    ALL_REQUESTS,
-    FINAL_ACTS,
-    PATH_VALUES,
+    ALL_ACTS,
     UNDOABLE_NOUNS,
-    WORKFLOW_NOUNS,
+    build_request,
     prepare_case,
 )
 from tests.simulation import openings
 from tests.simulation.forms import BY_NAME, WHOLE_FORMS
 from tests.simulation.moves import MOVES
+from tests.support.people import Anyone
 
 Kind = type[Request[Any]]
 ROOT = Path(__file__).parents[2]
@@ -45,12 +51,21 @@ FIELDS_WITHOUT_LABEL = {
 """Fields that a page renders in its own way, or that nobody fills in."""
 
 
+RETROACTIVE = {NominationAct.DESTROY}
+"""Acts whose changes hold for past days too."""
+SIGNALLED = [row for row in PROCEDURE.transitions if Role.PROCESS in row.roles and row.act != "note_silence"]
+"""The nomination's rows for the acts of a round, sitting or decision. An agency's silence is a timer's act."""
+UNDONE_BY_UNLISTING = {"open_ballot", "convene"}
+"""Acts whose undo takes the nominations off the list."""
+
+
 def path_of(kind: type) -> str:
     return Path(inspect.getfile(kind)).relative_to(ROOT).as_posix()
 
 
 def full_name(kind: Kind) -> str:
-    return f"{kind.procedure.noun}.{get_request_name(kind)}"
+    published = kind.endpoint.name if "endpoint" in vars(kind) else ""
+    return f"{kind.procedure.noun}.{published or get_request_name(kind)}"
 
 
 def act_name(kind: Kind) -> str:
@@ -70,11 +85,11 @@ def check_class(kind: Kind) -> Iterator[str]:
     if kind.__doc__.startswith(f"{kind.__name__}("):  # what a dataclass generates
         yield f"{file}: a docstring"
     if "endpoint" not in vars(kind):
-        if full_name(kind) not in MOVES:
+        if not any(move.noun == kind.procedure.noun and act_name(kind) in move.acts for move in MOVES.values()):
             yield f"{file}: `endpoint = Endpoint(path, summary)` and an `example`"
         return
     if list_rows(kind) and full_name(kind) not in MOVES:
-        yield f"{file}: a place above `REQUESTS`, so that it gets a route and a simulated move"
+        yield f"{file}: a place in `REQUESTS`, so that it gets a route and a simulated move"
     try:
         (build_body_model(kind) or dict)(**kind.example)
     except ValidationError as error:
@@ -88,21 +103,24 @@ def check_procedure(kind: Kind) -> Iterator[str]:
         yield f'{path_of(acts)}: a member "{act}" of `{acts.__name__}`, and its row in `PROCEDURE`'
     is_undoable = noun in UNDOABLE_NOUNS and act not in FINAL_ACTS
     if is_undoable and any(row.back is None for row in list_rows(kind)):
-        yield f"{path_of(acts)}: `undone_by=` in its row, or else {SAMPLES_FILE}: `FINAL_ACTS`"
+        yield f"{path_of(acts)}: `undone_by=` in its row, or else tests/domain/authority_table.py: `FINAL_ACTS`"
     if act not in TABLES[noun]:
         yield f"tests/domain/authority_table.py: `{act} | stages | roles | next stage | reason`"
-    if noun in WORKFLOW_NOUNS and full_name(kind) not in MUST_BE_GIVEN:
-        yield f'tests/architecture/wire_fields.py: "{full_name(kind)}": "{list_required_fields(kind)}",'
 
 
 def check_wording(kind: Kind) -> Iterator[str]:
     keys = {f"act.{act_name(kind)}", *(f"tag.{row.tag}" for row in list_rows(kind))}
-    if kind.notice is not None:
+    has_derived_form = issubclass(kind, Request)
+    if has_derived_form and kind.notice is not None:
         keys.add(f"notice.{kind.notice[1]}")
-    for field in map_input_field_types(kind).keys() - FIELDS_WITHOUT_LABEL:
+    for field in map_input_field_types(kind).keys() - FIELDS_WITHOUT_LABEL if has_derived_form else ():
         if map_field_markers(kind).get(field) not in {"file", "files"}:
             own = f"field_of.{get_request_name(kind)}.{field}"
             keys.add(own if WORDING.has_message("vi", own) else f"field.{field}")
+    yield from check_texts(keys)
+
+
+def check_texts(keys: set[str]) -> Iterator[str]:
     for language in LANGUAGES:
         if missing := sorted(key for key in keys if not WORDING.has_message(language, key)):
             yield f"suyton/wording/{language}/acts.toml: {', '.join(missing)}"
@@ -111,8 +129,6 @@ def check_wording(kind: Kind) -> Iterator[str]:
 def check_samples(kind: Kind) -> Iterator[str]:
     noun = kind.procedure.noun
     for name in list_path_parameters(kind):
-        if name not in PATH_VALUES:
-            yield f'{SAMPLES_FILE}: "{name}" in `PATH_VALUES`'
         keys = {name, f"{noun}.{name}", f"{full_name(kind)}.{name}"}
         if not keys & BY_NAME.keys() and full_name(kind) not in WHOLE_FORMS:
             yield f'tests/simulation/forms.py: how to pick "{name}", in `BY_NAME`'
@@ -133,8 +149,70 @@ def read_openings() -> str:
     return inspect.getsource(openings)
 
 
-@pytest.mark.parametrize("kind", ALL_REQUESTS, ids=full_name)
+def check_changed_fields(kind: Kind) -> Iterator[str]:
+    """Do the act's example, and name the changed fields that a past day would show with today's value."""
+    if not (issubclass(kind, OnNomination) and "endpoint" in vars(kind) and list_rows(kind)):
+        return
+    before = prepare_case(kind, cases.nomination(min(list_rows(kind)[0].at)))
+    try:
+        after = cases.done(before, build_request(kind, Anyone("x", "Người"), before)).state
+    except (DomainError, ValidationError):
+        return  # the example does not fit this case
+    for name, one in map_field_disclosures(Nomination).items():
+        if one.past is Past.AS_NOW and getattr(before, name) != getattr(after, name) and kind.act not in RETROACTIVE:
+            yield f"{path_of(Nomination)}: an annotation of `{name}` that gives it a history, for past days"
+
+
+def fail_if_any(subject: str, missing: list[str]) -> None:
+    if missing:
+        pytest.fail("\n- ".join([f"{subject} lacks:", *missing]), pytrace=False)
+
+
+@pytest.mark.parametrize("kind", ALL_ACTS, ids=full_name)
 def test_an_act_has_all_its_parts(kind):
-    checks = (check_class, check_procedure, check_wording, check_samples)
-    if missing := [line for check in checks for line in check(kind)]:
-        pytest.fail("\n- ".join([f"{kind.__name__} lacks:", *missing]), pytrace=False)
+    checks = (check_class, check_procedure, check_wording, check_samples, check_changed_fields)
+    fail_if_any(kind.__name__, [line for check in checks for line in check(kind)])
+
+
+def check_signal(row: Any) -> Iterator[str]:
+    if not row.signal:
+        yield f"{path_of(NominationAct)}: `signal=` and `caused_by=` in its row"
+    if row.act not in TABLES["nomination"]:
+        yield f"tests/domain/authority_table.py: `{row.act} | stages | process | next stage | reason`"
+    yield from check_texts({f"act.{row.act}", f"tag.{row.tag}"})
+    for noun in ("round", "sitting", "decision"):
+        rows = CASE_TYPES[noun].procedure.transitions
+        causes = [one for one in rows for act in row.caused_by if one.act is act]
+        file = f"suyton/domain/{noun}/outcomes.py"
+        if causes and not re.search(rf"NominationAct\.{row.act.name}\b", (ROOT / file).read_text("utf-8")):
+            yield f"{file}: its place in `derive_signals`"
+        for cause in causes:
+            if cause.back in STATE_RESTORING_ACTS and cause.act not in UNDONE_BY_UNLISTING and row.back is None:
+                yield f"{file}: a signal after `{cause.back}` has undone `{cause.act}`; name its act in `undone_by=`"
+
+
+@pytest.mark.parametrize("row", SIGNALLED, ids=lambda row: row.tag)
+def test_an_act_that_arrives_as_a_signal_has_all_its_parts(row):
+    fail_if_any(row.act, list(check_signal(row)))
+
+
+def check_state_field(name: str) -> Iterator[str]:
+    disclosure = map_field_disclosures(Nomination).get(name)
+    if disclosure is None:
+        yield (
+            f"{path_of(Nomination)}: an annotation of `{name}` from {path_of(Past)}, which says who reads it, "
+            "how past days show it, and whether it outlasts a withdrawal and a new proposal"
+        )
+    elif disclosure.past is Past.IN_AUDIT_LOG:
+        keyword = "with_complaints(" if name in {"complaint", "earlier_complaints"} else f" {name}="
+        if keyword not in inspect.getsource(rewind_nomination):
+            yield f"{path_of(rewind_nomination)}: the value of `{name}` on a past day, in `rewind_nomination`"
+
+
+def test_each_field_of_a_nomination_has_all_its_parts():
+    fail_if_any("Nomination", [line for one in fields(Nomination) for line in check_state_field(one.name)])
+
+
+def test_each_update_signal_and_message_is_in_the_snapshot():
+    published = read_snapshot()
+    assert not [one for kind, names in list_temporal_names().items() for one in names - published[kind]], "`make names`"

@@ -58,3 +58,8 @@ def test_every_folder_of_python_is_a_package():
         if folder.name != "versions" and not (ROOT / folder / "__init__.py").exists()
     ]
     assert not missing
+
+
+def test_only_the_tests_of_the_benchmarks_import_them():
+    importing = [one.path for one in sources("tests") if re.search(r"^\s*(from|import) bench\b", one.text, re.M)]
+    assert [path for path in importing if not path.startswith("tests/bench/")] == []

@@ -1,12 +1,13 @@
 """Names say what a thing is in the business, and a few meaningless names are banned."""
 
 import ast
+from collections import Counter
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
 import pytest
 
-from tests.architecture.source import EVERYTHING, PRODUCT, Source, sources
+from tests.architecture.source import EVERYTHING, MIGRATIONS, PRODUCT, Source, sources
 
 EMPTY_NAMES = {"common", "core", "helper", "helpers", "manager", "managers", "misc", "shared", "util", "utils"}
 EMPTY_ENDINGS = ("Helper", "Helpers", "Manager", "Util", "Utils")
@@ -71,3 +72,8 @@ def test_no_test_is_skipped_or_expected_to_fail():
         if isinstance(node, ast.Attribute) and node.attr in marks
     ]
     assert not found
+
+
+def test_no_folder_has_more_than_thirty_modules():
+    counts = Counter(PurePosixPath(one.path).parent for one in sources(*EVERYTHING) if MIGRATIONS not in one.path)
+    assert {folder: count for folder, count in counts.items() if count > 30} == {}

@@ -4,7 +4,11 @@ import ast
 
 from tests.architecture.source import sources
 
-UNFILTERED_FOR = {"api/pages/decisions/papers.py": "the public list", "api/routes/papers.py": "the public list"}
+UNFILTERED_FOR = {
+    "api/features/archive/downloads.py": "those who read the whole province",
+    "api/pages/decisions/papers.py": "the public list",
+    "api/routes/papers.py": "the public list",
+}
 
 
 def test_no_page_or_route_reads_a_decision_without_a_visibility():

@@ -12,6 +12,11 @@ council advises), 93 (cancellation and recovery).
 
 from dataclasses import dataclass
 
+from suyton.domain.features.exemplars.model import ExemplarAct
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.round.procedure import RoundAct
+from suyton.domain.sitting.procedure import SittingAct
+
 NOMINATION = """
 propose           | new, withdrawn                  | unit_officer            | =                 |
 return_for_supplement | in_bloc                         | bloc_leader bloc_deputy | returned          | reason
@@ -348,3 +353,16 @@ TABLES: dict[str, Table] = {
     "province": read(PROVINCE),
     "subscription": read(SUBSCRIPTION),
 }
+
+
+FINAL_ACTS = {
+    *(NominationAct.TAKE_BACK, NominationAct.DESTROY, ExemplarAct.FORGET),
+    # Votes and answers, what follows from a count, and a sitting that was called off for a reason.
+    *(SittingAct.TAKE_BACK, SittingAct.GIVE_OPINION, SittingAct.CLOSE_ITEM, SittingAct.CANCEL),
+    *(SittingAct.BREAK_TIE, SittingAct.HOLD_SECOND_BALLOT),
+    # A year that has begun, what settles a tie, and a result that others have in hand.
+    *(RoundAct.TAKE_BACK, RoundAct.LAUNCH, RoundAct.OPEN, RoundAct.REPORT),
+    # A second person has checked it. A wrong result is annulled on each nomination.
+    *(RoundAct.CONFIRM_PAPER_COUNT, SittingAct.CONFIRM_PAPER_COUNT),
+}
+"""Acts that cannot be undone, so that the user is asked to confirm them."""

@@ -11,17 +11,21 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import TakeBack
 from suyton.domain.procedure import Act
 from tests.domain import cases
+from tests.domain.authority_table import FINAL_ACTS
 from tests.domain.case_types import CASE_TYPES
 from tests.domain.cases import NOW, someone
-from tests.factories.act_samples import FINAL_ACTS, UNDOABLE_NOUNS
+from tests.factories.act_samples import UNDOABLE_NOUNS
 from tests.fixtures.province import rule_packs
+from workflows.base.signals import LIST_SIGNALS
 
 
 @pytest.mark.parametrize("noun", UNDOABLE_NOUNS)
 def test_every_act_of_a_person_has_a_way_back(noun):
     for row in CASE_TYPES[noun].procedure.transitions:
-        is_final = row.act in FINAL_ACTS or row.roles == (Role.PROCESS,)
-        assert (row.back is None) == is_final, row.act
+        if row.roles != (Role.PROCESS,):
+            assert (row.back is None) == (row.act in FINAL_ACTS), row.act
+        else:  # only another signal can reverse it
+            assert row.back is None or row.back in LIST_SIGNALS, row.act
 
 
 def test_an_act_that_came_in_between_is_not_undone_too():

@@ -4,6 +4,7 @@ An act's sample is the ``example`` on its class. ``SAMPLES`` adds to it only whe
 something that an ordinary case lacks, or names a part of the case.
 """
 
+import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, timedelta
@@ -11,12 +12,12 @@ from decimal import Decimal
 from functools import cache
 from typing import Any
 
+import api.routes.routers  # noqa: F401 (defines every request class)
 from api.routes.act_endpoints import build_body_model, read_act_fields
 from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.paper_count import PaperCount, PaperVotes
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import EXAMPLE_FILE
-from suyton.domain.features.exemplars.model import ExemplarAct
 from suyton.domain.nomination import requests as on_nomination
 from suyton.domain.nomination.incidents import (
     AllowanceReason,
@@ -30,16 +31,14 @@ from suyton.domain.nomination.incidents import (
     Publication,
     Recovery,
 )
-from suyton.domain.nomination.procedure import STAGES_AFTER_VOTE, NominationAct
-from suyton.domain.request import Request
+from suyton.domain.nomination.procedure import STAGES_AFTER_VOTE
+from suyton.domain.request import BaseRequest, Request
 from suyton.domain.round import requests as on_round
 from suyton.domain.round import sheets
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.score_table import Criterion, ScoreLine, ScoreTable
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting import requests as on_sitting
-from suyton.domain.sitting.procedure import SittingAct
 
 
 def _find_subclasses(base: type[Any]) -> Iterator[type[Request[Any]]]:
@@ -48,8 +47,10 @@ def _find_subclasses(base: type[Any]) -> Iterator[type[Request[Any]]]:
         yield from _find_subclasses(one)
 
 
-ALL_REQUESTS = tuple(one for one in _find_subclasses(Request) if "act" in vars(one) or not one.__subclasses__())
-"""Every request class but the base classes. Importing the API's routes has defined them all."""
+ALL_ACTS = tuple(one for one in _find_subclasses(BaseRequest) if "act" in vars(one) or not one.__subclasses__())
+"""Every request class but the base classes."""
+ALL_REQUESTS = tuple(one for one in ALL_ACTS if issubclass(one, Request))
+"""Those that act on a case with one state."""
 
 
 def list_acts(*nouns: str) -> list[type[Request[Any]]]:
@@ -59,27 +60,12 @@ def list_acts(*nouns: str) -> list[type[Request[Any]]]:
 
 
 PATH_VALUES = {
-    "hold_id": "h1",
-    "consultation_id": "c1",
-    "objection_id": "o1",
-    "unit_id": "ban-dan-toc",
-    "member_id": "uy-vien-01",
-    "nomination_id": "n1",
-    "ballot_id": "b1",
-}
+    name: f"{name[0]}1"
+    for one in ALL_REQUESTS
+    if "endpoint" in vars(one)
+    for name in re.findall(r"{(\w+)}", one.endpoint.path)
+} | {"unit_id": "ban-dan-toc", "member_id": "uy-vien-01"}
 """A value for each parameter in the path of an act."""
-
-FINAL_ACTS = {
-    *(NominationAct.TAKE_BACK, NominationAct.DESTROY, ExemplarAct.FORGET),
-    # Votes and answers, what follows from a count, and a sitting that was called off for a reason.
-    *(SittingAct.TAKE_BACK, SittingAct.GIVE_OPINION, SittingAct.CLOSE_ITEM, SittingAct.CANCEL),
-    *(SittingAct.BREAK_TIE, SittingAct.HOLD_SECOND_BALLOT),
-    # A year that has begun, what settles a tie, and a result that others have in hand.
-    *(RoundAct.TAKE_BACK, RoundAct.LAUNCH, RoundAct.OPEN, RoundAct.REPORT),
-    # A second person has checked it. A wrong result is annulled on each nomination.
-    *(RoundAct.CONFIRM_PAPER_COUNT, SittingAct.CONFIRM_PAPER_COUNT),
-}
-"""Acts that cannot be undone, so that the user is asked to confirm them."""
 WORKFLOW_NOUNS = ("nomination", "round", "sitting", "decision")
 """The types of case whose acts are workflow updates."""
 UNDOABLE_NOUNS = ("nomination", "sitting", "round", "exemplar")

@@ -26,8 +26,8 @@ class Past(StrEnum):
     """The same as now, since no act changes it."""
     IN_LISTS = "in_lists"
     """From the stored history of the list columns."""
-    IN_BOOK = "in_book"
-    """From the audit log."""
+    IN_AUDIT_LOG = "in_audit_log"
+    """From the audit log, by `rewind_nomination`."""
     FORGOTTEN = "forgotten"
 
 
@@ -37,13 +37,15 @@ class Disclosure:
     past: Past
     is_kept: bool
     """Whether the field is retained when the dossier is destroyed."""
+    outlasts_withdrawal: bool = False
+    """Whether the field keeps its value when a withdrawn nomination is proposed again."""
 
 
 IDENTITY_FIELD = Disclosure(ReadBy.EVERYBODY, Past.AS_NOW, is_kept=True)
 """Fields that identify the case: unit, award and rules."""
 LISTED_PROGRESS_FIELD = Disclosure(ReadBy.EVERYBODY, Past.IN_LISTS, is_kept=True)
 """Progress fields that lists show."""
-AUDITED_PROGRESS_FIELD = Disclosure(ReadBy.EVERYBODY, Past.IN_BOOK, is_kept=True)
+AUDITED_PROGRESS_FIELD = Disclosure(ReadBy.EVERYBODY, Past.IN_AUDIT_LOG, is_kept=True)
 """Progress fields that lists do not show."""
 TRANSIENT_FIELD = Disclosure(ReadBy.EVERYBODY, Past.FORGOTTEN, is_kept=True)
 """Fields that matter only now, such as a running time limit."""
@@ -51,11 +53,12 @@ PERSONAL_FIELD = Disclosure(ReadBy.EVERYBODY, Past.AS_NOW, is_kept=False)
 """Fields that the unit stated about the nominee."""
 PRIVATE_FIELD = Disclosure(ReadBy.UNIT, Past.AS_NOW, is_kept=False)
 """Personal data that only tells namesakes apart."""
-SUBMITTED_FIELD = Disclosure(ReadBy.EVERYBODY, Past.IN_BOOK, is_kept=False)
+SUBMITTED_FIELD = Disclosure(ReadBy.EVERYBODY, Past.IN_AUDIT_LOG, is_kept=False)
 """Fields that the unit stated about the nominee and may supplement later."""
-REVIEW_FIELD = Disclosure(ReadBy.UNIT, Past.IN_BOOK, is_kept=False)
+REVIEW_FIELD = Disclosure(ReadBy.UNIT, Past.IN_AUDIT_LOG, is_kept=False)
 """Fields that the bodies above the bloc write about the unit."""
-
+LASTING_REVIEW_FIELD = replace(REVIEW_FIELD, outlasts_withdrawal=True)
+"""Those of them that a unit must not be able to clear by withdrawing and proposing again."""
 REQUESTED_FIELD = Disclosure(ReadBy.UNIT, Past.FORGOTTEN, is_kept=False)
 """Fields that say what the unit is currently asked to supply."""
 

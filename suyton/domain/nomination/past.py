@@ -51,7 +51,7 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) 
     retention = next((one for one in reversed(so_far) if one.tag in _RETENTION_TAGS), None)
     then = reset_undisclosed_fields(
         case,
-        lambda field: field.past in {Past.IN_BOOK, Past.FORGOTTEN},
+        lambda field: field.past in {Past.IN_AUDIT_LOG, Past.FORGOTTEN},
         revision=revision,
         reason=next((one.reason for one in reversed(so_far) if _did_entry_set_case_outcome(one)), ""),
         summary="" if later_tags & _SUMMARY_WRITING_TAGS else case.summary,

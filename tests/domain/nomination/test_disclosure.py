@@ -1,6 +1,6 @@
 """Each field of a case declares who may see it, its value on past days, and its retention."""
 
-from dataclasses import fields, replace
+from dataclasses import replace
 from datetime import date
 
 from suyton.adapters.persistence.tables.cases import NominationHistoryRow
@@ -32,11 +32,6 @@ LIFE = (
     of_nomination.KeepDossier(OFFICE, date(2040, 1, 1), "a court asks for it"),
     of_nomination.KeepDossier(OFFICE, date(2050, 1, 1), "it still does"),
 )
-
-
-def test_each_field_of_a_case_says_who_reads_it_when_and_how_long():
-    silent = [one.name for one in fields(Nomination) if one.name not in DISCLOSURES]
-    assert not silent, "mark it where it is defined, see suyton/domain/nomination/disclosure.py"
 
 
 def test_lists_store_the_history_of_the_fields_that_declare_it():

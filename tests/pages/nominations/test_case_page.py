@@ -8,7 +8,6 @@ import pytest
 from PIL import Image
 
 from api.pages.base.context import PageContext
-from api.pages.nominations import nominations
 from suyton.domain.authority import Role
 from suyton.domain.errors import SignUnprintable
 from suyton.domain.task import Task
@@ -92,7 +91,7 @@ async def test_a_unit_reads_on_its_case_nothing_of_what_others_have_to_do(visito
         Task(round_, "cross_check_score", Role.UNIT_OFFICER, "ban-dan-toc", since, title="Sở Y tế"),
         Task(round_, "submit_self_score", Role.UNIT_OFFICER, "so-y-te", since, title="Khối"),
     )
-    monkeypatch.setattr(nominations, "list_nomination_and_parent_tasks", lambda *_: others)
+    monkeypatch.setattr("api.pages.nominations.view.list_nomination_and_parent_tasks", lambda *_: others)
     monkeypatch.setattr(PageContext, "list_tasks_for_same_acts", lambda *_: others)
     page = await text(visitor, "ban-dan-toc", f"/nominations/2024.vhxh.ban-dan-toc.{FLAG}")
     assert "Chấm chéo" not in page

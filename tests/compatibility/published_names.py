@@ -1,23 +1,33 @@
-"""What travels to Temporal keeps its shape: a history of last year must still be readable.
+"""The snapshot of the names that API clients and Temporal histories depend on.
 
-Fields are only ever added, each with a default. The table below names, for every message and
-every state inside one, the fields that must be given. A change here means that a running case
-can no longer be read; see ``docs/deploying-changes.md`` for what to do instead.
+``make names`` adds what is new to ``published-names.json``. It never changes or removes an entry.
 """
 
+import asyncio
+import json
+import tempfile
 from collections.abc import Iterator
-from dataclasses import fields, is_dataclass
+from dataclasses import MISSING, fields, is_dataclass
 from enum import Enum
+from pathlib import Path
 from typing import Any, get_args, get_type_hints
+
+from temporalio import workflow
 
 import activities.ballots
 import activities.register
 import activities.subject_records
 import workflows.messages
+from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination import bodies as nomination_bodies
 from suyton.domain.request import LookedUp, Request, get_request_name, map_field_markers
-from tests.architecture.wire_fields import MUST_BE_GIVEN, VALUES, list_required_fields
 from tests.factories.act_samples import ALL_REQUESTS, WORKFLOW_NOUNS
+from tests.fixtures.service import NO_SERVER, application, settings_for
+from worker import WORKFLOWS
+from workflows.connection import connect
+
+SNAPSHOT = Path(__file__).with_name("published-names.json")
+
 
 CONTRACTS = (workflows.messages, activities.ballots, activities.register, activities.subject_records)
 REQUESTS = [one for one in ALL_REQUESTS if one.procedure.noun in WORKFLOW_NOUNS]
@@ -76,24 +86,35 @@ def travelling() -> dict[str, type]:
 TRAVELLING = travelling()
 
 
-def test_no_message_asks_for_more_or_less_than_it_always_did():
-    now = {name: list_required_fields(kind) for name, kind in TRAVELLING.items() if is_dataclass(kind)}
-    known = {name: now.get(name) for name in MUST_BE_GIVEN}
-    assert known == MUST_BE_GIVEN
-    assert set(now) == set(MUST_BE_GIVEN), "enter what is new in wire_fields.py"
+def list_required_fields(kind: type) -> str:
+    return " ".join(one.name for one in fields(kind) if one.default is MISSING and one.default_factory is MISSING)
 
 
-def test_no_value_that_stands_in_a_history_is_renamed():
-    now = {name: {member.value for member in kind} for name, kind in TRAVELLING.items() if issubclass(kind, Enum)}
-    assert set(now) == set(VALUES), "enter what is new in wire_fields.py"
-    for name, values in VALUES.items():
-        assert set(values.split()) <= now[name], name
+def list_temporal_names() -> dict[str, set[str]]:
+    """List today's names. A message is listed with its required fields, so that a new field needs a default."""
+    kinds, defined = TRAVELLING.items(), [workflow._Definition.must_from_class(one) for one in WORKFLOWS]
+    return {
+        "messages": {f"{name}({list_required_fields(kind)})" for name, kind in kinds if is_dataclass(kind)},
+        "enum values": {f"{name}.{one.value}" for name, kind in kinds if issubclass(kind, Enum) for one in kind},
+        "signals": {f"{one.name}.{name}" for one in defined for name in one.signals},
+        "updates": {f"{one.name}.{name}" for one in defined for name in one.updates},
+    }
 
 
-def test_every_message_is_frozen():
-    thawed = [
-        name
-        for name, kind in TRAVELLING.items()
-        if is_dataclass(kind) and not kind.__dataclass_params__.frozen  # type: ignore[attr-defined]
-    ]
-    assert not thawed
+async def list_current_names() -> dict[str, set[str]]:
+    with tempfile.TemporaryDirectory() as folder:
+        settings = settings_for(Path(folder))
+        with Database.connect(settings.database_url) as database:
+            document = application(settings, database, await connect(NO_SERVER, lazy=True)).openapi()
+    operations = {one["operationId"] for path in document["paths"].values() for one in path.values()}
+    return list_temporal_names() | {"operations": operations, "schemas": set(document["components"]["schemas"])}
+
+
+def read_snapshot() -> dict[str, set[str]]:
+    return {kind: set(names) for kind, names in json.loads(SNAPSHOT.read_text("utf-8")).items()}
+
+
+if __name__ == "__main__":
+    current = asyncio.run(list_current_names())
+    grown = {kind: sorted(names | current[kind]) for kind, names in read_snapshot().items()}
+    SNAPSHOT.write_text(json.dumps(grown, indent=1, ensure_ascii=False) + "\n", "utf-8")

@@ -1,0 +1,58 @@
+"""The names and files that the product's docstrings cite exist."""
+
+import ast
+import re
+from collections import defaultdict
+
+from tests.architecture.source import EVERYTHING, MIGRATIONS, PRODUCT, ROOT, sources
+
+CODE_NAME = re.compile(r"[A-Z][a-z]+[A-Z]\w*|[A-Za-z]*_\w+")
+"""A name that cannot be an ordinary word: `BodyAct`, `apply_act` or `LIST_SIGNALS`."""
+OF_OTHER_SOFTWARE = {"AlertExceedsMax", "SimpleSigner", "_x000D_", "cosigned_message", "sodium_pad"}
+
+
+def list_docstrings(source):
+    values = (node.value for node in source.walk() if isinstance(node, ast.Expr))
+    return [one for one in values if isinstance(one, ast.Constant) and isinstance(one.value, str)]
+
+
+def list_citations():
+    return [
+        (source.place(docstring), cited)
+        for source in sources(*PRODUCT)
+        if MIGRATIONS not in source.path
+        for docstring in list_docstrings(source)
+        for cited in re.findall(r"`([\w./-]+)`", docstring.value)
+    ]
+
+
+def list_words_outside_docstrings(source):
+    docstrings = set(list_docstrings(source))
+    nodes = (node for node in source.walk() if node not in docstrings)
+    texts = (value for node in nodes for _, value in ast.iter_fields(node) if isinstance(value, str))
+    return set(re.findall(r"\w+", " ".join(texts)))
+
+
+def test_every_cited_name_stands_in_the_code():
+    words = {word for source in sources(*PRODUCT) for word in list_words_outside_docstrings(source)}
+    words |= {
+        word for file in (ROOT / "suyton").rglob("*.toml") for word in re.findall(r"\w+", file.read_text("utf-8"))
+    }
+    words |= {f"SUYTON_{word.upper()}" for word in words} | OF_OTHER_SOFTWARE
+    assert [one for one in list_citations() if CODE_NAME.fullmatch(one[1]) and one[1] not in words] == []
+
+
+def test_every_cited_member_belongs_to_its_class():
+    members = defaultdict(set)
+    for node in (node for source in sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.ClassDef)):
+        for one in node.body:
+            targets = getattr(one, "targets", [getattr(one, "target", one)])
+            members[node.name] |= {getattr(target, "name", getattr(target, "id", "")) for target in targets}
+    cited = [(place, *name.split(".")) for place, name in list_citations() if name.count(".") == 1]
+    assert [(place, owner, name) for place, owner, name in cited if name not in members.get(owner, {name})] == []
+
+
+def test_every_cited_file_exists():
+    paths = [f"/{one.path}" for one in sources(*EVERYTHING)] + [one.as_posix() for one in (ROOT / "docs").rglob("*")]
+    cited = [one for one in list_citations() if one[1].endswith((".py", ".md"))]
+    assert [(place, name) for place, name in cited if not any(path.endswith(f"/{name}") for path in paths)] == []
