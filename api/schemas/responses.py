@@ -20,7 +20,7 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, BallotStage, Candidate, Tally, Turnout
 from suyton.domain.ballot.published import Arithmetic, Revealing, assess_ballot_secrecy, explain_tally_arithmetic
 from suyton.domain.decision.issue import calculate_prize
-from suyton.domain.decision.signing import BatchAct, BatchStanding, ItemStanding, SigningBatch
+from suyton.domain.decision.signing import BatchAct, ItemStanding, SigningBatch, SigningBatchStatus
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.errors import PrizeUncertain
 from suyton.domain.rules.edition import Edition, Stated
@@ -274,7 +274,7 @@ class BatchShown:
     id: str
     act: BatchAct
     publish: bool
-    standing: BatchStanding
+    standing: SigningBatchStatus
     begun_at: datetime
     ended_at: datetime | None
     items: tuple[ItemShown, ...]

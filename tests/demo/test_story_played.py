@@ -278,16 +278,6 @@ async def test_the_first_example_takes_the_whole_route_and_can_be_run_again(play
     assert await run_from_root(sys.executable, "docs/whole_route.py", played.base_url) == first
 
 
-@needs_curl
-async def test_the_shell_lines_of_the_readme_work_as_written(played):
-    lines = blocks("README.md", "A first API call")["sh"].replace("http://127.0.0.1:8080", played.base_url)
-    lines = lines.replace("$api/awards", "$api/awards?year=2025")  # this year's round is the next test's
-    refusal, receipt, tasks = map(json.loads, (await run_from_root("sh", "-ec", lines)).splitlines())
-    assert (refusal["status"], refusal["next_steps"][0]["act"]) == (409, "rotate_bloc")
-    assert receipt["id"] == "kinh-te"
-    assert all(task["href"] for task in tasks["items"])
-
-
 async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_next(users):
     year, leader, office = get_this_year(), "so-tai-chinh", "so-noi-vu"
     round_, early, follow = f"/rounds/{year}.kinh-te", users.send_too_early, users.follow
@@ -347,6 +337,17 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
         assert history[0]["entry"]["tag"].endswith(first_tag)
     for path in (round_, sitting):
         assert (await (await users.get("so-y-te")).ask(f"{path}/history")).status_code == 404
+
+
+@needs_curl
+async def test_the_shell_lines_of_the_readme_work_as_written(played):
+    lines = blocks("README.md", "A first API call")["sh"].replace("http://127.0.0.1:8080", played.base_url)
+    lines = lines.replace("$api/awards", "$api/awards?year=2025")  # this year's round is the previous test's
+    refusal, receipt, _, proposed, tasks = map(json.loads, (await run_from_root("sh", "-ec", lines)).splitlines())
+    assert (refusal["status"], refusal["next_steps"][0]["act"]) == (409, "rotate_bloc")
+    assert receipt["id"] == "kinh-te"
+    assert proposed["stage"] == "in_bloc"
+    assert all(task["href"] for task in tasks["items"])
 
 
 async def test_every_chain_holds_afterwards(played):

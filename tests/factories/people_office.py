@@ -53,7 +53,7 @@ class PeopleOffice(Registrar):
         request = SetAllowance(
             self.actor("quan-tri"), "a", award_id, "Quy chế", True, if_exceeded=IfExceeded.REFUSE, **terms
         )
-        self.use_rules(request.change_rules(OwnRules()).state)
+        self.use_rules(request.apply_to_own_rules(OwnRules()).state)
 
     @property
     def stamp(self) -> tuple[Actor, str, datetime]:

@@ -8,7 +8,7 @@ import pytest
 from suyton.client import Json
 from suyton.demo.site import Site, SiteUser
 from suyton.demo.stories.council_story import KEY_PASSWORD, STANDING_OFFICER
-from suyton.domain.decision.signing import BATCH_HEARTBEAT_TIMEOUT, BatchStanding
+from suyton.domain.decision.signing import BATCH_HEARTBEAT_TIMEOUT, SigningBatchStatus
 from tests.factories.workload import draft
 from tests.fixtures.province import PASSWORD
 
@@ -31,7 +31,7 @@ def test_a_killed_api_leaves_a_batch_that_is_seen_to_be_interrupted_and_can_be_d
         assert left.ended_at is None
         assert left.pending_decision_ids
         later = datetime.now(UTC) + BATCH_HEARTBEAT_TIMEOUT
-        assert left.get_status_at(later) is BatchStanding.INTERRUPTED
+        assert left.get_status_at(later) is SigningBatchStatus.INTERRUPTED
         # The confirmation sent again starts nothing: its secret died with the process.
         assert signer.post_act("/signing-batches", "first", body)["id"] == batch["id"]
         second_batch = until(signer, signer.post_act("/signing-batches", "second", body), "")

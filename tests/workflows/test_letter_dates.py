@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 
 from suyton.domain.decision.requests import CorrectEntry
-from suyton.domain.errors import DayAfterAnswer
+from suyton.domain.errors import LetterDatedAfterItsAnswer
 from suyton.domain.nomination.requests import RecordHigherDecision
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import Station
@@ -33,5 +33,5 @@ async def test_a_letter_cannot_be_corrected_to_a_day_after_its_answer(office, is
     assert correct(1).dated_on > letter.dated_on
     answer = RecordHigherDecision(office.standing, is_granted, "12/TTg", letter.dated_on, remark="Đã xét")
     await office.wake(nomination, answer)
-    with pytest.raises(DayAfterAnswer):
+    with pytest.raises(LetterDatedAfterItsAnswer):
         correct(1)

@@ -138,7 +138,7 @@ class ListReview:
 
 
 def dry_run_spreadsheet_import(ctx: ImportContext, request: ListImport) -> ListReview:
-    """Read and check a list without changing anything. An unusable file is a fault of the plan."""
+    """Read and check a spreadsheet without changing anything. An unreadable file is reported, not raised."""
     filled = empty = FilledList(request.list_format, request.mapping)
     if not request.source.is_given:
         return ListReview(request, empty, request.plan(empty))

@@ -70,7 +70,7 @@ class RowMatcher:
         return record if is_proved or has_same_post or not has_other_post else None
 
     def _ask_about_namesakes(self, match: NomineeMatch) -> Candidature | None:
-        """Ask about each record that no other row means, until the answer is one of them or none is left."""
+        """Ask the user whether the row is about each namesake in turn, skipping those that other rows matched."""
         row = match.as_new
         description = _join_with_commas(
             row.subject_name, format_birth(row.birth), row.staff_number, row.particulars.post, row.particulars.address

@@ -209,7 +209,8 @@ def list_namesake_options(
 ) -> list[tuple[str, str]]:
     """List the answers to “Who is meant?”, if the typed name is on record.
 
-    “Somebody else” is the id of the new record, so that sending the form twice creates only one.
+    The value of the option “Somebody else” is the id that a new record would get, so that a form which is sent twice
+    creates only one record.
     """
     fields = ctx.refusal.form.get_fields_with_prefix("") if ctx.refusal else ctx.query_params
     match = _match_nominee(ctx, round_, candidature, fields)

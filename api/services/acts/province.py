@@ -82,7 +82,7 @@ class ProvinceActs:
                 raise Unknown(noun="bloc", id=bloc_id)
         for unit_id in request.unit_ids if isinstance(request, SetAllowance) else ():
             self.database.records.get_unit(unit_id)
-        own_rules = request.change_rules(case.rules).state
+        own_rules = request.apply_to_own_rules(case.rules).state
         before = self.rulebooks.in_force(province_id).list_editions()
         after = self.rulebooks.proposed(province_id, own_rules, today).list_editions()
         return find_edition_in_force(before, today), find_edition_in_force(after, today)

@@ -175,13 +175,13 @@ def check_no_edit_after_signing_day(day: date, changed_at: datetime | None) -> N
 
 
 def check_submission_before_answers(submission: Decision, nominations: Iterable[Nomination]) -> None:
-    """Raise DayAfterAnswer if a letter to the higher level is dated after an answer to it."""
+    """Raise LetterDatedAfterItsAnswer if a letter to the higher level is dated after an answer to it."""
     for case in nominations:
         is_answered = case.decision_id == submission.id and case.stage is not NominationStage.FORWARDED
         if case.is_decided_above and is_answered and case.decided_at and submission.dated_on:
             day = case.decided_at.astimezone(HANOI).date()
             if day < submission.dated_on:
-                raise errors.DayAfterAnswer(number=case.decision_number, day=day.isoformat())
+                raise errors.LetterDatedAfterItsAnswer(number=case.decision_number, day=day.isoformat())
 
 
 def check_authority_at_print(assignment: Assignment, printed: Print, entered: Decision) -> None:

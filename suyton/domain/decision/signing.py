@@ -41,7 +41,7 @@ class BatchAct(StrEnum):
     ISSUE = "issue"
 
 
-class BatchStanding(StrEnum):
+class SigningBatchStatus(StrEnum):
     RUNNING = "running"
     STOPPING = "stopping"
     """A stop was requested; the current decision is finished first."""
@@ -52,7 +52,9 @@ class BatchStanding(StrEnum):
     """The process that ran it died. It is not resumed."""
 
 
-RUNNING_BATCH_STATUSES = frozenset({BatchStanding.RUNNING, BatchStanding.STOPPING})
+# Generated clients know the schema by this name.
+SigningBatchStatus.__name__ = SigningBatchStatus.__qualname__ = "BatchStanding"
+RUNNING_BATCH_STATUSES = frozenset({SigningBatchStatus.RUNNING, SigningBatchStatus.STOPPING})
 
 
 class ItemStanding(StrEnum):
@@ -103,12 +105,12 @@ class SigningBatch:
     def _list_ids_with_status(self, status: ItemStanding) -> tuple[str, ...]:
         return tuple(one.decision_id for one in self.items if one.standing is status)
 
-    def get_status_at(self, at: datetime) -> BatchStanding:
+    def get_status_at(self, at: datetime) -> SigningBatchStatus:
         if self.ended_at is not None:
-            return BatchStanding.STOPPED if self.pending_decision_ids else BatchStanding.FINISHED
+            return SigningBatchStatus.STOPPED if self.pending_decision_ids else SigningBatchStatus.FINISHED
         if at - self.beat_at > BATCH_HEARTBEAT_TIMEOUT:
-            return BatchStanding.INTERRUPTED
-        return BatchStanding.STOPPING if self.stop_asked else BatchStanding.RUNNING
+            return SigningBatchStatus.INTERRUPTED
+        return SigningBatchStatus.STOPPING if self.stop_asked else SigningBatchStatus.RUNNING
 
     def is_same_request_as(self, other: "SigningBatch") -> bool:
         return _build_batch_identity_key(self) == _build_batch_identity_key(other)

@@ -128,7 +128,7 @@ class ProspectFinder:
 
 
 def _list_candidates(award: AwardRule, subject: SubjectKind) -> Iterator[_Candidate]:
-    """List the grounds on which past years count; one with an empty id for an award without grounds."""
+    """Yield the award's grounds that need several years. An award without grounds counts as one, with an empty id."""
     merit = CommendationKind.MERIT
     required = tuple(one for one in award.requirements if not one.kinds or merit in one.kinds)
     fitting = {one.id: one.conditions for one in award.grounds if subject in one.subjects and merit in one.kinds}

@@ -31,10 +31,10 @@ class OnOwnRules(OnCentre):
     """The editions for new cases before and after this act."""
 
     @abstractmethod
-    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]: ...
+    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]: ...
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
-        change = self.change_rules(case.rules)
+        change = self.apply_to_own_rules(case.rules)
         facts = {**change.facts, "edition_before": self.editions[0], "edition": self.editions[1]}
         return Change(replace(case, rules=change.state), drop_empty_values(facts))
 
@@ -69,7 +69,7 @@ class SetRule(OnOwnRules):
         rule, value = move_wage_date_to_path(self.rule, self.value)
         return OwnRule(rule, self.award_id, value, citation, self.remark)
 
-    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         facts = {"own_rule": self.rule, "award": self.award_id, "own_value": ", ".join(self.value)}
         return Change(
             own_rules.with_override(self.own),
@@ -101,12 +101,12 @@ class SetAllowance(AllowanceTerms, OnOwnRules):
     def rule(self) -> str:
         return f"{ALLOWANCE_RULE}.{slugify_name(self.name)}"
 
-    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         check_allowance(
             Allowance(id=slugify_name(self.name), award_id=self.award_id, source=self.source, **self.get_terms())
         )
         as_rule = SetRule(self.actor, self.rule, self.list_term_texts(), self.source, self.is_checked, self.award_id)
-        return as_rule.change_rules(own_rules)
+        return as_rule.apply_to_own_rules(own_rules)
 
 
 class TakeBackRule(OnOwnRules):
@@ -120,7 +120,7 @@ class TakeBackRule(OnOwnRules):
                "remark": "Quy chế mới không còn quy định"}  # fmt: skip
     refusals = "rule_unfounded rule_conflict"
 
-    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         after = own_rules.without_override(own_rules.get_rule(self.rule, self.award_id))
         return Change(after, {"own_rule": self.rule, "award": self.award_id})
 
@@ -163,7 +163,7 @@ class SetAward(OnOwnRules):
                "prize_multiple": "", "prize_vnd": "20000000", "award_id": ""}  # fmt: skip
     refusals = "own_award_invalid rule_conflict name_taken already_so"
 
-    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         name = " ".join(self.name_vi.split())
         award = OwnAward(
             own_rules.get_award(self.award_id).id if self.award_id else own_rules.choose_new_award_id(name),
@@ -200,7 +200,7 @@ class SetDay(OnOwnRules):
                "source": "Quyết định 40/QĐ-UBND", "is_checked": True}  # fmt: skip
     refusals = "already_so"
 
-    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         citation = Citation(self.source, self.is_checked)
         after = own_rules.with_override(OwnDay(self.day, self.is_worked, self.occasion, citation))
         kind = "day_worked" if self.is_worked else "day_off"
@@ -216,7 +216,7 @@ class TakeBackDay(OnOwnRules):
     endpoint = Endpoint("/days/end", "Withdraw a provincial day off or working day")
     example = {"day": "2026-06-12", "remark": ""}
 
-    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+    def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         return Change(
             own_rules.without_override(own_rules.get_day_override(self.day)), {"day_taken_back": self.day.isoformat()}
         )

@@ -14,7 +14,7 @@ from api.services.background import tasks
 from api.services.background.tasks import BatchSigner
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Appointment, Role
-from suyton.domain.decision.signing import BatchAct, BatchStanding, ItemStanding, SigningBatch
+from suyton.domain.decision.signing import BatchAct, ItemStanding, SigningBatch, SigningBatchStatus
 from suyton.domain.errors import EngineAway, WrongSecret, WrongStage
 from tests.fixtures.province import settle
 from tests.support.dumps import rows
@@ -92,7 +92,7 @@ def standings(batch: SigningBatch) -> list[ItemStanding]:
 
 async def test_all_are_done_in_order_each_under_a_key_of_its_own(signer, signing_acts, sqlite_database):
     batch = await ended(sqlite_database, await begun(signer))
-    assert batch.get_status_at(datetime.now(UTC)) is BatchStanding.FINISHED
+    assert batch.get_status_at(datetime.now(UTC)) is SigningBatchStatus.FINISHED
     assert signing_acts.calls == [("chu-tich", f"{batch.id}:{decision_id}", decision_id, PIN) for decision_id in LIST]
 
 
@@ -121,7 +121,7 @@ async def test_a_wrong_secret_is_tried_once(signer, signing_acts, sqlite_databas
     batch = await ended(sqlite_database, await begun(signer))
     assert signing_acts.tried == ["d-1"]
     assert batch.pending_decision_ids == ("d-2", "d-3")
-    assert batch.get_status_at(datetime.now(UTC)) is BatchStanding.STOPPED
+    assert batch.get_status_at(datetime.now(UTC)) is SigningBatchStatus.STOPPED
 
 
 async def test_a_stop_lets_the_one_in_hand_be_finished_and_begins_no_other(signer, signing_acts, sqlite_database):
@@ -136,7 +136,7 @@ async def test_a_stop_lets_the_one_in_hand_be_finished_and_begins_no_other(signe
     await in_hand.wait()
     sqlite_database.signing_batches.request_stop(batch.id)
     stopping = sqlite_database.signing_batches.get_batch(batch.id)
-    assert stopping.get_status_at(datetime.now(UTC)) is BatchStanding.STOPPING
+    assert stopping.get_status_at(datetime.now(UTC)) is SigningBatchStatus.STOPPING
     stop_requested.set()
     batch = await ended(sqlite_database, batch)
     assert (batch.done_decision_ids, batch.pending_decision_ids) == (("d-1",), ("d-2", "d-3"))

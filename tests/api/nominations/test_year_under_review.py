@@ -60,7 +60,7 @@ async def test_a_proposal_without_a_year_is_for_the_open_year_unless_its_dates_s
         per=AllowanceScope.YEAR,
     )
     assert (
-        fill_defaults(office, limit.change_rules(OwnRules()).state, **deed).year == 2027
+        fill_defaults(office, limit.apply_to_own_rules(OwnRules()).state, **deed).year == 2027
     )  # an earlier year's allowance needs a date
 
 

@@ -5,7 +5,13 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from suyton.domain.decision import signing as signing_batch
-from suyton.domain.decision.signing import BATCH_HEARTBEAT_TIMEOUT, BatchAct, BatchItem, BatchStanding, ItemStanding
+from suyton.domain.decision.signing import (
+    BATCH_HEARTBEAT_TIMEOUT,
+    BatchAct,
+    BatchItem,
+    ItemStanding,
+    SigningBatchStatus,
+)
 from suyton.domain.errors import NotTheSigner, WrongSecret
 
 AT = datetime(2024, 1, 5, 3, tzinfo=UTC)
@@ -19,21 +25,21 @@ def test_the_list_is_done_in_its_order_and_each_decision_once():
         order.append(one)
         batch = signing_batch.mark_decision_done_in_batch(batch, one, LATER)
     assert order == ["d-1", "d-2", "d-3"]
-    assert signing_batch.end_batch(batch, LATER).get_status_at(LATER) is BatchStanding.FINISHED
+    assert signing_batch.end_batch(batch, LATER).get_status_at(LATER) is SigningBatchStatus.FINISHED
 
 
 def test_a_refused_decision_keeps_its_own_error_and_the_next_is_tried():
     batch = signing_batch.mark_decision_failed_in_batch(BATCH, "d-1", NotTheSigner(signer="A"), LATER)
     assert batch.items[0] == BatchItem("d-1", ItemStanding.FAILED, "not_the_signer", {"signer": "A"})
     assert signing_batch.find_next_decision_in_batch(batch) == "d-2"
-    assert batch.get_status_at(LATER) is BatchStanding.RUNNING
+    assert batch.get_status_at(LATER) is SigningBatchStatus.RUNNING
 
 
 @pytest.mark.parametrize("kind", signing_batch.BATCH_FATAL_ERRORS)
 def test_what_every_decision_would_meet_ends_the_batch_before_a_second_try(kind):
     batch = signing_batch.mark_decision_failed_in_batch(BATCH, "d-1", kind(), LATER)
     assert signing_batch.find_next_decision_in_batch(batch) is None
-    assert batch.get_status_at(LATER) is BatchStanding.STOPPED
+    assert batch.get_status_at(LATER) is SigningBatchStatus.STOPPED
     assert (batch.failed_decision_ids, batch.pending_decision_ids) == (("d-1",), ("d-2", "d-3"))
 
 
@@ -43,11 +49,11 @@ def test_a_wrong_secret_is_among_what_ends_a_batch():
 
 def test_a_stop_lets_the_decision_in_hand_end_and_begins_no_other():
     batch = signing_batch.request_batch_stop(BATCH)
-    assert batch.get_status_at(LATER) is BatchStanding.STOPPING
+    assert batch.get_status_at(LATER) is SigningBatchStatus.STOPPING
     batch = signing_batch.mark_decision_done_in_batch(batch, "d-1", LATER)
     assert signing_batch.find_next_decision_in_batch(batch) is None
     batch = signing_batch.end_batch(batch, LATER)
-    assert (batch.get_status_at(LATER), batch.pending_decision_ids) == (BatchStanding.STOPPED, ("d-2", "d-3"))
+    assert (batch.get_status_at(LATER), batch.pending_decision_ids) == (SigningBatchStatus.STOPPED, ("d-2", "d-3"))
 
 
 def test_a_stop_after_the_end_changes_nothing():
@@ -58,15 +64,18 @@ def test_a_stop_after_the_end_changes_nothing():
 
 def test_a_batch_whose_process_died_shows_as_interrupted():
     silent = AT + BATCH_HEARTBEAT_TIMEOUT + timedelta(microseconds=1)
-    assert BATCH.get_status_at(AT + BATCH_HEARTBEAT_TIMEOUT) is BatchStanding.RUNNING
-    assert BATCH.get_status_at(silent) is BatchStanding.INTERRUPTED
-    assert signing_batch.mark_decision_done_in_batch(BATCH, "d-1", LATER).get_status_at(silent) is BatchStanding.RUNNING
-    assert signing_batch.request_batch_stop(BATCH).get_status_at(silent) is BatchStanding.INTERRUPTED
+    assert BATCH.get_status_at(AT + BATCH_HEARTBEAT_TIMEOUT) is SigningBatchStatus.RUNNING
+    assert BATCH.get_status_at(silent) is SigningBatchStatus.INTERRUPTED
+    assert (
+        signing_batch.mark_decision_done_in_batch(BATCH, "d-1", LATER).get_status_at(silent)
+        is SigningBatchStatus.RUNNING
+    )
+    assert signing_batch.request_batch_stop(BATCH).get_status_at(silent) is SigningBatchStatus.INTERRUPTED
 
 
 def test_an_ended_batch_is_never_interrupted():
     batch = signing_batch.end_batch(BATCH, LATER)
-    assert batch.get_status_at(LATER + 10 * BATCH_HEARTBEAT_TIMEOUT) is BatchStanding.STOPPED
+    assert batch.get_status_at(LATER + 10 * BATCH_HEARTBEAT_TIMEOUT) is SigningBatchStatus.STOPPED
 
 
 def test_only_the_same_confirmation_is_the_same_request():

@@ -56,7 +56,7 @@ class AuditMarks(Queries):
         return last.isdecimal() and self.hash_recorded_chain_heads(int(last)) == earlier_hash
 
     def get_new_hash_unless_old_broken(self, earlier_hash: str) -> str:
-        """Return the current hash, or keep ``earlier_hash`` if it no longer matches."""
+        """Return the audit log's hash. If the log was altered, return ``earlier_hash``, so that checks keep failing."""
         return (
             self.hash_recorded_chain_heads()
             if not earlier_hash or self.old_chain_heads_match_hash(earlier_hash)

@@ -49,7 +49,7 @@ class Office(Registrar):
         own = OwnRules()
         if terms:
             request = SetAllowance(self.actor("quan-tri"), "a", award_id, "Quy chế", True, **terms)
-            own = request.change_rules(own).state
+            own = request.apply_to_own_rules(own).state
         self.rulebook = RulePacks.load().apply_province_rules(own).select_rulebook_for_year(YEAR)
         self.database.rulebooks.save_rulebooks([self.rulebook], self.now)
 
