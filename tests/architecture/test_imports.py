@@ -7,6 +7,7 @@ import tomllib
 from importlib.metadata import packages_distributions
 from pathlib import Path
 
+import grimp
 from importlinter.cli import lint_imports
 
 from tests.architecture.source import PRODUCT, ROOT, sources
@@ -63,3 +64,12 @@ def test_every_folder_of_python_is_a_package():
 def test_only_the_tests_of_the_benchmarks_import_them():
     importing = [one.path for one in sources("tests") if re.search(r"^\s*(from|import) bench\b", one.text, re.M)]
     assert [path for path in importing if not path.startswith("tests/bench/")] == []
+
+
+def test_only_the_web_modules_of_a_feature_import_the_web_layer():
+    """All others are services, for which the contracts have no pattern."""
+    web = re.compile(r"(routes|pages|schemas|forms|preview_table|flow|queries|downloads|package)$")
+    graph = grimp.build_graph("api", include_external_packages=True, cache_dir=None)
+    services = [one for one in graph.find_descendants("api.features") if not web.search(one)]
+    above = ("fastapi", "starlette", "api.web", "api.schemas", "api.pages", "api.routes")
+    assert not {one: used for one in services for used in graph.find_upstream_modules(one) if used.startswith(above)}

@@ -1,4 +1,4 @@
-"""Decision pages: listing, drafting, signing, issuing, correcting and cancelling."""
+"""The page of one decision: signing, issuing, correcting and cancelling."""
 
 from dataclasses import replace
 from datetime import datetime, time

@@ -46,9 +46,6 @@ from suyton.domain.round.ballot import has_missed_ballot
 router = create_page_router("/nominations/{nomination_id}")
 
 
-# --- tabs -----------------------------------------------------------------------------------------
-
-
 @dataclass(frozen=True)
 class PaperPreview:
     leaves: previews.PdfPreview | None = None

@@ -16,7 +16,7 @@ from suyton.domain.nomination.appraisal import (
     judge_without_record,
 )
 from suyton.domain.nomination.explanation import Explanation, explain_case_status, find_last_station_stage
-from suyton.domain.nomination.limits import ExplanationLine, explain_time_limits, find_task_deadline_clause
+from suyton.domain.nomination.limits import find_task_deadline_clause
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.fact_acts import Subject
@@ -90,11 +90,6 @@ class DeadlineSources:
         if missing:
             self._cases |= self._records.find_nominations_by_id(sorted(missing))
         return {task: self._find_deadline_clause(task, self._find_governing_nomination_id(task)) for task in all_tasks}
-
-    def list_nomination_deadlines(self, nomination: Nomination, now: datetime) -> tuple[ExplanationLine, ...]:
-        """List running and paused deadlines; none if the rule pack is missing."""
-        rulebook = find_rulebook(self._rulebooks, nomination)
-        return explain_time_limits(nomination, rulebook, now) if rulebook else ()
 
     def _find_governing_nomination_id(self, task: Task) -> str:
         """Return the id of the nomination whose rule pack sets the task's deadline, or ""."""

@@ -27,9 +27,6 @@ class OnDecision(Request[Decision]):
         return build_role_scopes(case)
 
 
-# --- the paper -----------------------------------------------------------------------------------
-
-
 @dataclass(frozen=True)
 class DrawnPaper:
     """A rendered paper, the draft that it was rendered from, and the recipients as printed."""

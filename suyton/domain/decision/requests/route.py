@@ -49,9 +49,6 @@ def check_draft_nominations(decision: Decision, named_cases: NamedCases) -> None
         drafting.check_correction_or_cancellation(decision, named_cases.referred, named_cases.nominations)
 
 
-# --- the draft -----------------------------------------------------------------------------------
-
-
 class Draft(OnDecision):
     """The standing body sends the draft to its signer."""
 

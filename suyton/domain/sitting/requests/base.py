@@ -27,9 +27,6 @@ def postpone_sitting(sitting: Sitting, meets_at: datetime, act: Act) -> Change[S
     return Change(after, {"meets_at": meets_at.isoformat()})
 
 
-# --- who is there --------------------------------------------------------------------------------
-
-
 def get_voting_seat(sitting: Sitting, account_id: str, name: str) -> Seat:
     seat = sitting.seat_of(account_id)
     if seat is None or not seat.votes:
