@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterator, Mapping
 from datetime import datetime
 
-from suyton.domain.ballot.ballot import Tally
+from suyton.domain.ballot.ballot import LineResult, Tally
 from suyton.domain.ballot.paper_count import PaperCounts
 from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import SentNotice
@@ -20,6 +20,13 @@ def verify_votes_within_electorate(chain: str, tally: Tally | None, electorate: 
         if votes > electorate:
             detail = f"{line.nomination_id} has {votes} votes of {electorate} voters"
             yield Violation(Invariant.ONE_VOICE, chain, detail, remedies.REVIEW)
+
+
+def verify_winners_endorsed(tally: Tally | None, not_endorsed: Collection[str]) -> Iterator[Violation]:
+    for line in tally.lines if tally else ():
+        if line.result is LineResult.CARRIED and line.nomination_id in not_endorsed:
+            detail = "it won the ballot of its bloc, but ended as not endorsed"
+            yield Violation(Invariant.ONE_SOURCE, f"nomination:{line.nomination_id}", detail, remedies.REVIEW)
 
 
 def verify_paper_counts_confirmed(chain: str, tally: Tally | None, counts: PaperCounts) -> Iterator[Violation]:

@@ -151,6 +151,13 @@ async def test_a_winner_goes_on_although_the_report_overtakes_its_repair(office,
     await office.reaches(lost, "in_appraisal")
 
 
+async def test_a_winner_that_an_earlier_version_ended_is_reported(office):
+    name = await office.bring_one("acclaimed")
+    stored_as(office.database, replace(office.case(name), stage=NominationStage.NOT_ACCLAIMED))
+    found = office.database.consistency.find_violations(timedelta())
+    assert [one.subject for one in found if "won the ballot" in one.detail] == [f"nomination:{name}"]
+
+
 async def test_repair_frees_an_item_that_the_office_had_set_aside_as_withdrawn(office, monkeypatch):
     sitting, nomination = await office.bring_to_council()
     monkeypatch.delattr(SetAsideItem, "check_before_accepting")  # as in the release that allowed it

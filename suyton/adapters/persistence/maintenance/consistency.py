@@ -157,7 +157,10 @@ def _find_tasks_without_holder(session: Session, now: datetime) -> Iterator[Viol
 def _find_round_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violation]:
     rounds = read_cases_by_id(snapshot.session, BlocRound, ids).values()
     tasks = _read_tasks_by_chain(snapshot.session, [one.chain for one in rounds])
+    ended = select(NominationRow.id).filter_by(stage=NominationStage.NOT_ACCLAIMED)
+    not_endorsed = set(snapshot.session.scalars(ended.where(NominationRow.round_id.in_(ids))))
     for one in rounds:
+        yield from votes.verify_winners_endorsed(one.tally, not_endorsed)
         yield from votes.verify_votes_within_electorate(one.chain, one.tally, len(one.scores))
         yield from votes.verify_paper_counts_confirmed(one.chain, one.tally, one.paper_counts)
         awaited = bloc_round.list_open_tasks(one)
