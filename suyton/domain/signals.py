@@ -24,7 +24,6 @@ class Occasion:
     """Whether signals may have been lost, so that the state must show which acts were done."""
     before: Any = None
     """The last state whose signals were sent; None if it is unknown."""
-    reason: str = ""
     tally: Tally | None = None
     nomination_ids: Collection[str] | None = None
     """The nominations that the act concerns; None for all."""

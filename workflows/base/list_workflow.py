@@ -23,7 +23,7 @@ class ListWorkflow(CaseWorkflow[T]):
 
     async def _handle_act(self, request: Request[T]) -> Receipt:
         receipt = await self._record_act(request)
-        await self._signal(request.act, reason=request.reason_given)
+        await self._signal(request.act)
         return receipt
 
     async def _signal(self, act: StrEnum | None = None, if_ended: IfEnded | None = None, **occasion: Any) -> None:

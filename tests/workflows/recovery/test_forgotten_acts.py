@@ -14,7 +14,7 @@ from suyton.domain.nomination.bodies import BodyAct
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import PassAppraisal, Propose, ReturnForSupplement, Withdraw
 from suyton.domain.round.requests import OpenBallot, TakeBackRoundAct
-from suyton.domain.sitting.requests import AddItems, Postpone, TakeBackSittingAct
+from suyton.domain.sitting.requests import AddItems, Cancel, Postpone, TakeBackSittingAct
 from suyton.ports.documents import SIGNATURE
 from tests.fixtures.offices import at_work, close, office_of
 from tests.paths.paper import forget_signature
@@ -85,6 +85,10 @@ async def catch_up(office, chain):
     await office.client.get_workflow_handle(chain).signal("look_up", UnknownAct("forgotten"))
 
 
+async def restart(office, chain):
+    await office.repairs.restart_workflows([await office.repairs.find_sync_gap(chain)])
+
+
 async def rebuild(office, chain):
     await office.client.get_workflow_handle(chain).terminate("lost")
     await office.repairs.restart_if_lost(chain)
@@ -112,12 +116,24 @@ async def test_a_forgotten_undo_of_an_added_item_releases_it(office, recover):
     assert office.stage(first) == "in_council"
 
 
-async def test_a_forgotten_postponement_reaches_the_items(office):
+@pytest.mark.parametrize("recover", [catch_up, restart])
+async def test_a_forgotten_cancellation_reaches_the_items_with_its_reason(office, recover):
+    name = await office.bring_one("awaiting_council")
+    sitting = office.sitting(await office.put_on_agenda(name))
+    await office.forget(sitting, Cancel(office.standing, "Trùng lịch"))
+    await recover(office, sitting.chain)
+    await office.reaches(name, "awaiting_council")
+    assert office.database.records.list_chain_entries(f"nomination:{name}")[-1].entry.reason.endswith("Trùng lịch")
+
+
+@pytest.mark.parametrize("recover", [catch_up, rebuild])
+async def test_a_forgotten_postponement_reaches_the_items_with_its_reason(office, recover):
     name = await office.bring_one("awaiting_council")
     sitting = office.sitting(await office.put_on_agenda(name))
     await office.forget(sitting, Postpone(office.standing, meets_at=await office.soon(days=20), reason="Trùng lịch"))
-    await catch_up(office, sitting.chain)
+    await recover(office, sitting.chain)
     await office.becomes(name, "sitting_put_off")
+    assert office.case(name).reason.endswith("Trùng lịch")
 
 
 async def test_a_nomination_that_has_forgotten_its_appraisal_stays_on_the_agenda(office):

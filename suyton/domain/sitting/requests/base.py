@@ -21,9 +21,9 @@ class OnSitting(Request[Sitting]):
         return build_role_scopes(case)
 
 
-def postpone_sitting(sitting: Sitting, meets_at: datetime, act: Act) -> Change[Sitting]:
+def postpone_sitting(sitting: Sitting, meets_at: datetime, act: Act, reason: str = "") -> Change[Sitting]:
     check_deadline_in_future(meets_at, act.at)
-    after = replace(sitting, meets_at=meets_at, times_postponed=sitting.times_postponed + 1, stage_since=act.at)
+    after = replace(sitting.with_postponement(reason), meets_at=meets_at, stage_since=act.at)
     return Change(after, {"meets_at": meets_at.isoformat()})
 
 

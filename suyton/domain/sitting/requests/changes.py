@@ -7,7 +7,7 @@ from typing import Annotated
 from suyton.domain import errors
 from suyton.domain.calendar import check_deadline_extension
 from suyton.domain.endpoint import Endpoint, example_file
-from suyton.domain.nomination.incidents import HoldCause
+from suyton.domain.nomination.incidents import LISTED_BY_MISTAKE, HoldCause
 from suyton.domain.procedure import Act, Change, Step, undo_last_act
 from suyton.domain.request import File, LookedUp, Reason, Remark, Text
 from suyton.domain.rules.rulebook import Rulebook
@@ -145,7 +145,7 @@ class Postpone(OnSitting):
     refusals = "deadline_in_past"
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        return postpone_sitting(case, self.meets_at, act)
+        return postpone_sitting(case, self.meets_at, act, self.reason)
 
 
 class Cancel(OnSitting):
@@ -154,6 +154,9 @@ class Cancel(OnSitting):
     reason: Reason
     endpoint = Endpoint("/cancellation", "Cancel a sitting")
     example = {"reason": "Chưa đủ hồ sơ để xét."}
+
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        return Change(replace(case, reason=self.reason))
 
 
 class TakeBackSittingAct(OnSitting):
@@ -173,7 +176,13 @@ class TakeBackSittingAct(OnSitting):
     def validate_and_apply(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
         permission, before = self.require_permission(case, act.at), self.before
         if case.last_act is not None and case.last_act.act == SittingAct.CONVENE:
-            before = replace(case, stage=SittingStage.CANCELLED, stage_since=act.at, revision=case.revision - 1)
+            before = replace(
+                case,
+                stage=SittingStage.CANCELLED,
+                stage_since=act.at,
+                revision=case.revision - 1,
+                reason=LISTED_BY_MISTAKE,
+            )
         elif before is not None:
             # Keep the counters, so that no item number or ballot id is used twice.
             before = replace(
