@@ -125,6 +125,8 @@ class Transition(Generic[ActT, StageT]):
     """The acts of that round, sitting or decision that lead to this one. The history names the last one's author."""
     bloc_may_read: bool = False
     """Whether the bloc's other units and consulted agencies may read the reason, facts and files of its audit entry."""
+    notice: str = ""
+    """The notice that the nomination's unit gets when this act arrives as a signal."""
 
 
 def define_transition(
@@ -140,6 +142,7 @@ def define_transition(
     signal: str = "",
     caused_by: tuple[StrEnum, ...] = (),
     bloc_may_read: bool = False,
+    notice: str = "",
 ) -> Transition[ActT, StageT]:
     """Define a row of a procedure. ``departure`` has no default, so that no act escapes the exceptions unnoticed."""
     departures = departure if isinstance(departure, tuple) else (departure,)
@@ -154,6 +157,7 @@ def define_transition(
         signal,
         caused_by,
         bloc_may_read,
+        notice,
         departures=departures,
     )
 

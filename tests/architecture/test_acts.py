@@ -179,7 +179,7 @@ def check_signal(row: Any) -> Iterator[str]:
         yield f"{path_of(NominationAct)}: `signal=` and `caused_by=` in its row"
     if row.act not in TABLES["nomination"]:
         yield f"tests/domain/authority_table.py: `{row.act} | stages | process | next stage | reason`"
-    yield from check_texts({f"act.{row.act}", f"tag.{row.tag}"})
+    yield from check_texts({f"act.{row.act}", f"tag.{row.tag}"} | ({f"notice.{row.notice}"} if row.notice else set()))
     for noun in ("round", "sitting", "decision"):
         rows = CASE_TYPES[noun].procedure.transitions
         causes = [one for one in rows for act in row.caused_by if one.act is act]

@@ -86,7 +86,8 @@ def test_a_corrupt_page_is_damage_for_the_check_of_invariants_too(home):
 
 
 @pytest.mark.parametrize(
-    "step", ["consistency.ConsistencyChecks.find_violations", "audit_marks.AuditMarks.record_verified_chain_heads"]
+    "step",
+    ["maintenance.consistency.ConsistencyChecks.find_violations", "audit.marks.AuditMarks.record_verified_chain_heads"],
 )
 def test_a_check_that_breaks_off_is_no_damage_and_hides_none(home, step, monkeypatch, capsys):
     monkeypatch.setattr(f"suyton.adapters.persistence.{step}", Mock(side_effect=RuntimeError("a defect")))

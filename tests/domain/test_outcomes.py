@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 from dataclasses import replace
+from datetime import timedelta
 
 import pytest
 
@@ -16,6 +17,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.round import outcomes as round_outcomes
 from suyton.domain.round.procedure import RoundStage
+from suyton.domain.signals import Occasion
 from suyton.domain.sitting import outcomes as sitting_outcomes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, SetAside
@@ -153,3 +155,18 @@ def test_a_draft_taken_back_releases_its_nominations_with_or_without_a_remark(re
     back = replace(draft, recipients=(named,), reason=remark, is_taken_back=True)
     step = apply_only_signal(case, decision_outcomes.list_acts_on_send_back(back))
     assert (step.state.stage, step.state.outcome) == (S.AWAITING_DECISION, Outcome.DRAFT_TAKEN_BACK)
+
+
+@pytest.mark.parametrize(("minutes", "expected"), [(-1, ["not_acclaim"]), (1, [])])
+def test_recovery_excludes_only_those_who_were_in_the_bloc_when_the_ballot_opened(minutes, expected):
+    voting = replace(ROUND, stage=RoundStage.BALLOTING, ballots_held=0, slate=(replace(ITEM, nomination_id="other"),))
+    case = replace(nomination(S.IN_BLOC), stage_since=voting.stage_since + timedelta(minutes=minutes))
+    batches = round_outcomes.derive_signals(voting, Occasion(is_recovery=True, nominations=(case,)))
+    assert [sent.act for batch in batches for _, sent in batch.acts] == expected
+
+
+def test_recovery_signals_no_postponement_to_an_item_that_was_added_after_it():
+    before = replace(sitting(SittingStage.CONVENED), agenda=(ITEM,))
+    after = replace(before.with_postponement("Bão"), agenda=(ITEM, replace(ITEM, nomination_id="added")))
+    batches = sitting_outcomes.derive_signals(after, Occasion(is_recovery=True, before=before))
+    assert [id_ for batch in batches for id_, sent in batch.acts if sent.act == "note_put_off"] == [ITEM.nomination_id]

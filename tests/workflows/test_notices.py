@@ -42,11 +42,11 @@ from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, TooManyVotes
 from suyton.domain.features.exemplars.lifecycle import build_system_step_on_exemplar
 from suyton.domain.features.exemplars.model import ExemplarAct, Uptake, UptakeStanding
 from suyton.domain.nomination.appraisal import build_nomination_subject
-from suyton.domain.nomination.bodies import AWARD_CHANGING_ACTS, ENTRY_ANNULMENT_ACTS, BodyAct
+from suyton.domain.nomination.bodies import BodyAct
 from suyton.domain.nomination.incidents import Complaint, Consultation
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
-from suyton.domain.nomination.requests import Consult
+from suyton.domain.nomination.requests import Consult, OnNomination
 from suyton.domain.person import Person, PersonStage
 from suyton.domain.procedure import Act, LastAct, Step
 from suyton.domain.request import Request
@@ -116,7 +116,7 @@ def nomination_notices() -> list[Awaitable[None]]:
     about = NominationNotices(lambda: CASE, rulebook())
     ends = [stage for stage in NominationStage if replace(CASE, stage=stage).is_closed]
     returned = replace(CASE, last_act=LastAct("return_for_supplement", Role.STANDING_OFFICER, ""))
-    later = (*AWARD_CHANGING_ACTS, NominationAct.NOTE_NUMBER, *ENTRY_ANNULMENT_ACTS)
+    later = [row.act for row in OnNomination.procedure.transitions if row.notice]
     return [
         *(NominationNotices(partial(replace, CASE, stage=at), rulebook()).send_outcome() for at in ends),
         about.send_reminder(),

@@ -21,13 +21,13 @@ from suyton.domain.ballot.paper_count import PaperCounts, find_pending_count
 from suyton.domain.decision import requests as on_decision
 from suyton.domain.decision.decision import Decision
 from suyton.domain.errors import DomainError
-from suyton.domain.nomination.bodies import AWARD_CHANGING_ACTS, ENTRY_ANNULMENT_ACTS, BodyAct
+from suyton.domain.nomination.bodies import BodyAct
 from suyton.domain.nomination.nomination import Nomination, build_role_scopes, has_unannounced_outcome
 from suyton.domain.nomination.notices import build_notification_facts
-from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.procedure import PROCEDURE, NominationAct
 from suyton.domain.nomination.requests import TakeBack, find_role_notified_of_last_act
 from suyton.domain.nomination.tasks import list_open_tasks
-from suyton.domain.procedure import CaseT
+from suyton.domain.procedure import CaseT, drop_empty_values
 from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round
 from suyton.domain.round import sheets
@@ -205,24 +205,19 @@ class NominationNotices(Notices[Nomination]):
         before = act.before
         match act.cause:
             case BodyAct() as body:
-                yield from self._build_award_change_notices(body)
+                yield from self._build_for_signal(body)
             case TakeBack() if before.last_act and (role := find_role_notified_of_last_act(before)) is not None:
                 agency = [one.agency_id for one in before.consultations][-1:]
                 scope_id = build_role_scopes(before, *agency)[role]
                 yield self._build("act_taken_back", role, scope_id, {"act": before.last_act.act})
         yield from super()._build_for_act(act)
 
-    def _build_award_change_notices(self, body: BodyAct) -> Iterator[Notice]:
-        """Build the unit's notice of a change to its award, keyed so that a repeated signal adds none."""
-        if body.act in AWARD_CHANGING_ACTS:
-            code = "award_corrected" if body.act is NominationAct.CORRECT else "award_cancelled"
-            yield self._build_for_unit(code, occasion=body.key)
-        if body.act is NominationAct.NOTE_NUMBER:
-            facts = {"number": body.decision_number} if body.decision_number else {}
-            yield self._build_for_unit("decision_renumbered", facts, body.key)
-        if body.act in ENTRY_ANNULMENT_ACTS:
-            facts = {"number": body.facts["number"]}
-            yield self._build_for_unit("decision_entry_annulled", facts, body.key)
+    def _build_for_signal(self, body: BodyAct) -> Iterator[Notice]:
+        """Build the notice that the act's row names, keyed so that a repeated signal adds none."""
+        code = next(row.notice for row in PROCEDURE.transitions if row.act is body.act)
+        number = body.decision_number if body.act is NominationAct.NOTE_NUMBER else body.facts.get("number", "")
+        if code:
+            yield self._build_for_unit(code, drop_empty_values({"number": number, "reason": body.reason}), body.key)
 
     def _build_outcome_notice_for_unit(self) -> Notice:
         return self._build_for_unit(f"nomination_{self._case.stage.value}")

@@ -388,32 +388,32 @@ PROCEDURE: Procedure[NominationAct, NominationStage] = Procedure(
         define_transition(
             Act.CORRECT, at={Stage.AWARDED}, by=_PROCESS,
             tag="decision:nomination:corrected", needs_reason=True, departure=CORRECTION,
-            signal="award_corrected", caused_by=_SIGNED,
+            signal="award_corrected", notice="award_corrected", caused_by=_SIGNED,
         ),
         define_transition(
             Act.NOTE_NUMBER, at={Stage.AWARDED, Stage.FORWARDED, Stage.IN_RECOVERY, Stage.CANCELLED}, by=_PROCESS,
             tag="decision:nomination:renumbered", departure=USUAL,
-            signal="decision_renumbered", caused_by=(DecisionAct.CORRECT_ENTRY,),
+            signal="decision_renumbered", notice="decision_renumbered", caused_by=(DecisionAct.CORRECT_ENTRY,),
         ),
         define_transition(
             Act.CANCEL, at={Stage.AWARDED}, to=Stage.IN_RECOVERY, by=_PROCESS,
             tag="decision:nomination:cancelled", needs_reason=True, departure=CORRECTION,
-            signal="award_cancelled", caused_by=_SIGNED,
+            signal="award_cancelled", notice="award_cancelled", caused_by=_SIGNED,
         ),
         define_transition(
             Act.UNDO_DECISION, at={Stage.AWARDED, Stage.FORWARDED}, to=Stage.IN_SIGNING, by=_PROCESS,
             tag="decision:nomination:decision_undone", needs_reason=True, departure=USUAL,
-            signal="decision_annulled", caused_by=(DecisionAct.ANNUL_ENTRY,),
+            signal="decision_annulled", notice="decision_entry_annulled", caused_by=(DecisionAct.ANNUL_ENTRY,),
         ),
         define_transition(
             Act.UNDO_CORRECTION, at={Stage.AWARDED}, by=_PROCESS,
             tag="decision:nomination:correction_undone", needs_reason=True, departure=USUAL,
-            signal="correction_annulled", caused_by=(DecisionAct.ANNUL_ENTRY,),
+            signal="correction_annulled", notice="decision_entry_annulled", caused_by=(DecisionAct.ANNUL_ENTRY,),
         ),
         define_transition(
             Act.UNDO_CANCELLATION, at={Stage.IN_RECOVERY}, to=Stage.AWARDED, by=_PROCESS,
             tag="decision:nomination:cancellation_undone", needs_reason=True, departure=USUAL,
-            signal="cancellation_annulled", caused_by=(DecisionAct.ANNUL_ENTRY,),
+            signal="cancellation_annulled", notice="decision_entry_annulled", caused_by=(DecisionAct.ANNUL_ENTRY,),
         ),
         define_transition(
             Act.RECORD_RECOVERY, at={Stage.IN_RECOVERY}, to=Stage.CANCELLED, by=_STANDING,

@@ -19,6 +19,7 @@ from suyton.ports.documents import SIGNATURE
 from tests.fixtures.offices import at_work, close, office_of
 from tests.paths.paper import forget_signature
 from tests.support.case_driver import DOSSIER, UNITS
+from tests.support.waiting import until
 from tests.workflows.test_lists_and_withdrawal import withdraw
 from workflows.messages import UnknownAct
 
@@ -134,6 +135,30 @@ async def test_a_forgotten_postponement_reaches_the_items_with_its_reason(office
     await recover(office, sitting.chain)
     await office.becomes(name, "sitting_put_off")
     assert office.case(name).reason.endswith("Trùng lịch")
+
+
+async def test_a_candidate_that_withdrew_from_a_forgotten_ballot_takes_nobodys_place(office):
+    office.change_ballot("bloc_ballot", quota=1)
+    gone, other = names = await office.bring(2, "in_bloc")
+    nominations = office.database.register.nominations_named(names)
+    await office.forget(office.round, OpenBallot(office.leader, await office.soon(days=2), nominations=nominations))
+    await office.withdraw(gone)
+    await office.ends(gone)
+    await catch_up(office, office.round_chain)
+    await until(lambda: office.round.withdrawn)
+    await office.vote(office.officers[:1], [gone])
+    await office.vote(office.officers[1:], names)
+    await office.reaches(other, "acclaimed")
+
+
+async def test_an_item_that_withdrew_from_a_forgotten_addition_leaves_the_agenda(office):
+    gone, other = await office.bring(2, "awaiting_council")
+    sitting = office.sitting(await office.put_on_agenda(other))
+    await office.forget(sitting, AddItems(office.standing, (gone,), nominations=(office.case(gone),)))
+    await office.withdraw(gone)
+    await office.ends(gone)
+    await catch_up(office, sitting.chain)
+    await until(lambda: [one.nomination_id for one in office.sitting(sitting.id).agenda] == [other])
 
 
 async def test_a_nomination_that_has_forgotten_its_appraisal_stays_on_the_agenda(office):
