@@ -12,6 +12,7 @@ from typing import Any
 from suyton.domain.ballot.ballot import Tally
 from suyton.domain.nomination.bodies import AddressedAct
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.rules.rulebook import Rulebook
 
 
 @dataclass(frozen=True)
@@ -29,6 +30,7 @@ class Occasion:
     """The nominations that the act concerns; None for all."""
     nominations: tuple[Nomination, ...] = ()
     """A round's nominations, as the database has them."""
+    rulebook: Rulebook | None = None
 
     def follows(self, *acts: StrEnum, resend_if: object) -> bool:
         """Return whether the signals of these acts are due. ``resend_if`` tells that from the state, for recovery."""

@@ -3,6 +3,7 @@
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import timedelta
+from types import SimpleNamespace
 
 import pytest
 
@@ -17,6 +18,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.round import outcomes as round_outcomes
 from suyton.domain.round.procedure import RoundStage
+from suyton.domain.rules.rulebook import CandidateRule
 from suyton.domain.signals import Occasion
 from suyton.domain.sitting import outcomes as sitting_outcomes
 from suyton.domain.sitting.procedure import SittingStage
@@ -170,3 +172,34 @@ def test_recovery_signals_no_postponement_to_an_item_that_was_added_after_it():
     after = replace(before.with_postponement("Bão"), agenda=(ITEM, replace(ITEM, nomination_id="added")))
     batches = sitting_outcomes.derive_signals(after, Occasion(is_recovery=True, before=before))
     assert [id_ for batch in batches for id_, sent in batch.acts if sent.act == "note_put_off"] == [ITEM.nomination_id]
+
+
+def recover_round(round_, case, **known):
+    batches = round_outcomes.derive_signals(round_, Occasion(is_recovery=True, nominations=(case,), **known))
+    return [sent.act for batch in batches for id_, sent in batch.acts if id_ == case.id]
+
+
+ON_PAPER = replace(
+    ROUND, ballots_held=1, ballot_id=f"{ROUND.id}.paper7", slate=(ITEM,), tally=of_one(LineResult.CARRIED)
+)
+
+
+def test_recovery_does_not_take_a_vote_on_paper_for_a_cancelled_ballot():
+    assert recover_round(ON_PAPER, nomination(S.IN_BALLOT)) == ["place_on_slate", "acclaim"]
+
+
+def test_catching_up_sees_that_a_ballot_after_a_vote_on_paper_was_cancelled():
+    before = replace(ON_PAPER.with_next_ballot(NOW), stage=RoundStage.BALLOTING)
+    undone = replace(ON_PAPER, ballots_held=2)
+    assert recover_round(undone, nomination(S.IN_BALLOT), before=before)[0] == "take_off_slate"
+
+
+def test_recovery_places_a_winner_of_the_first_ballot_after_a_fresh_one():
+    fresh = SimpleNamespace(is_fresh=True, slate=(replace(ITEM, nomination_id="other"),), void="")
+    assert recover_round(replace(ON_PAPER, second=fresh), nomination(S.IN_BLOC)) == ["place_on_slate", "acclaim"]
+
+
+def test_recovery_after_the_count_still_excludes_a_unit_that_may_not_stand():
+    rules = rulebook(replace(award_rule(), candidates=CandidateRule.TOP_SCORER))
+    case = replace(nomination(S.IN_BLOC), id="late", unit_id="not-leading")
+    assert recover_round(ON_PAPER, case, rulebook=rules) == ["not_acclaim"]

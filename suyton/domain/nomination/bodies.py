@@ -138,11 +138,6 @@ def _set_fields_from_other_case_act(
             return _open_recovery_on_cancellation(case, body_act)
         case NominationAct.UNDO_DECISION | NominationAct.UNDO_CORRECTION | NominationAct.UNDO_CANCELLATION:
             return _undo_annulled_decision(case, body_act)
-        case NominationAct.PLACE_ON_AGENDA:
-            sitting_id = body_act.source.removeprefix("sitting:")
-            case = replace(case, sitting_id=sitting_id, council_id=body_act.council_id)
-        case NominationAct.PLACE_ON_DECISION:
-            case = replace(case, decision_id=body_act.source.removeprefix("decision:"))
         case NominationAct.AWARD | NominationAct.FORWARD:
             return _adopt_name_from_decision(_set_decision_number_and_date(case, body_act, act), facts)
         case NominationAct.NOTE_NUMBER:
@@ -151,7 +146,15 @@ def _set_fields_from_other_case_act(
             case = case.held(HoldCause(body_act.facts["cause"]), act)
         case NominationAct.REPORT:
             case = record_dossier_arrival(case, rulebook, act.at)
-    return Change(_note_paper_vote(case, body_act), facts)
+    return Change(_note_paper_vote(_note_list(case, body_act), body_act), facts)
+
+
+def _note_list(case: Nomination, body_act: BodyAct) -> Nomination:
+    if body_act.act is NominationAct.PLACE_ON_AGENDA:
+        return replace(case, sitting_id=body_act.source.removeprefix("sitting:"), council_id=body_act.council_id)
+    if body_act.act is NominationAct.PLACE_ON_DECISION:
+        return replace(case, decision_id=body_act.source.removeprefix("decision:"))
+    return case
 
 
 def _note_paper_vote(case: Nomination, body_act: BodyAct) -> Nomination:
