@@ -107,7 +107,7 @@ class Acts:
     async def perform_act(self, case_id: str, key: str, request: BaseRequest) -> Receipt:
         """Perform an act on an existing case, through the service for its type of case."""
         case_type = get_case_type_name(request.procedure)
-        if isinstance(request, Request):  # for the others, the store does both
+        if isinstance(request, Request):  # for the others, the store checks the passkey and hashes the input
             request.procedure.check_proved(request.actor)
             request = request.with_input_hash()
             if case_type in WORKFLOW_CASE_TYPES:

@@ -94,7 +94,7 @@ class Assign(BaseRequest):
     """By default now; with `paper` its day, and not earlier."""
     valid_to: datetime | None = None
     paper: PaperDecision | None = None
-    """What the Chairman has signed by hand, where his office enters it."""
+    """The assignment that the Chairman signed by hand, if his office enters it."""
     province_id: Annotated[str | None, LookedUp] = None
     procedure = PROCEDURE
     endpoint = Endpoint("", "Assign signing authority to a vice-chairman", schema="NewAssignment")

@@ -21,7 +21,7 @@ class DecisionStage(StrEnum):
 
     @property
     def has_number(self) -> bool:
-        """Whether the decision has its number, so that the signer cannot send it back."""
+        """Return whether the decision has its number, so that the signer cannot send it back."""
         return self in {DecisionStage.NUMBERED, DecisionStage.ISSUED}
 
 
