@@ -21,10 +21,10 @@ cli = CommandGroup(
         "serve": ("demo:serve", "Run everything on this machine, with a demo province."),
         "story": ("demo:play_story", "Play a demo story through a running service's API."),
         "demo": ("demo:play_demo_year", "Fill a running demo with a province's year."),
-        "api": ("production:run_api", "Run the API (SUYTON_* settings)."),
+        "api": ("api_server:run_api", "Run the API (SUYTON_* settings)."),
         "worker": ("workers:run_worker", "Run a Temporal worker (SUYTON_* settings)."),
         "check-worker": ("workers:report_whether_worker_polls", "Check that a worker here polls Temporal."),
-        "migrate": ("production:migrate", "Migrate the database to this version's schema."),
+        "migrate": ("migrate:migrate", "Migrate the database to this version's schema."),
         "doctor": ("doctor:doctor", "Run every check, and name the next step for each problem."),
         "verify": ("verify:verify_stored_data", "Verify the audit log, all cases and documents."),
         "backup": ("backup:backup", "Back up Temporal, the database and the documents."),
@@ -62,7 +62,7 @@ def run(arguments: Sequence[str], environ: Mapping[str, str] = os.environ) -> in
     except BrokenPipeError:  # as in `suyton history | head`
         return 141
     except Exception as error:
-        from suyton.adapters.operator_errors import describe_operator_error  # lazy: it imports both drivers
+        from suyton.adapters.operator_errors import describe_operator_error  # lazy: it imports SQLAlchemy and Temporal
 
         if description := describe_operator_error(error, detect_console_language(environ)):
             return print_error(description)

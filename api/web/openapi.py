@@ -1,6 +1,7 @@
 """OpenAPI helpers: each operation documents an example response and its problems."""
 
 import re
+import threading
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable
 from http import HTTPStatus
@@ -8,6 +9,7 @@ from typing import Any
 from zlib import crc32
 
 from fastapi import FastAPI, Response
+from fastapi.responses import JSONResponse
 from fastapi.routing import APIRoute
 from pydantic import TypeAdapter
 
@@ -101,28 +103,30 @@ _CASES_WITH_ACTS = {
 _STATUSES = REFUSAL_STATUSES | API_ERROR_STATUSES
 _PROBLEM_REFERENCE = {"$ref": "#/components/schemas/Problem"}
 
-_wording = Wording.load()
 _ANYTHING: TypeAdapter[Any] = TypeAdapter(Any)
 
 
 def build_route_openapi_args(
     summary: str, example: Any, *codes: str, status: int = 200, public: bool = False
 ) -> dict[str, Any]:
-    """Return route decorator arguments: summary, example result and problems. ``public`` means no sign-in."""
+    """Return route decorator arguments: summary, example result and problems. ``public`` means no sign-in.
+
+    An ``example`` that is slow to make is passed as a function, which is called when the document is built.
+    """
     signed_in = () if public else ("not_signed_in", "token_narrow")
     responses = build_problem_responses(*codes, *signed_in, *ANY_REQUEST_PROBLEMS)
     responses[status] = {"description": HTTPStatus(status).phrase}
     if example is not None:
-        example = _ANYTHING.dump_python(example, mode="json")
-        responses[status]["content"] = {"application/json": {"example": example}}
-        _examples[summary, str(status)] = example
+        EXAMPLES[summary, str(status)] = example
     if status == 201:
         responses[status]["headers"] = {"Location": {"description": "Where it is now.", "schema": {"type": "string"}}}
     return {"summary": summary, "status_code": status, "responses": responses}
 
 
 def build_list_route_openapi_args(summary: str, item: Any, *codes: str, public: bool = False) -> dict[str, Any]:
-    return build_route_openapi_args(summary, {"items": [item], "next_cursor": ""}, *codes, public=public)
+    return build_route_openapi_args(
+        summary, lambda: {"items": [_resolve(item)], "next_cursor": ""}, *codes, public=public
+    )
 
 
 def build_file_route_openapi_args(summary: str, *codes: str, public: bool = False) -> dict[str, Any]:
@@ -209,12 +213,16 @@ def deduplicate_schema_titles(schemas: dict[str, Any]) -> None:
             schema["title"] = name
 
 
-def customise_openapi_document(app: FastAPI) -> None:
+def serve_openapi_document(app: FastAPI, url: str) -> None:
+    """Serve the customised document, which is built when it is first asked for."""
     generate: Callable[[], dict[str, Any]] = app.openapi
+    lock = threading.Lock()
+
+    def get_document() -> dict[str, Any]:
+        with lock:  # FastAPI stores the document before `build_document` has changed it
+            return app.openapi_schema or build_document()
 
     def build_document() -> dict[str, Any]:
-        if app.openapi_schema:  # FastAPI keeps the document, with the changes below
-            return app.openapi_schema
         document = generate()
         describe_fields(document, app.routes)
         restore_published_schema_names(document)
@@ -223,21 +231,25 @@ def customise_openapi_document(app: FastAPI) -> None:
         schemas["SealedEntry"]["properties"]["translated_reason"] = TRANSLATED_REASON_SCHEMA
         deduplicate_schema_titles(schemas)
         _add_webhooks(document)
-        document["tags"] = [{"name": _wording.format_message("en", f"manual.{one}")} for one in GROUPS]
+        document["tags"] = [{"name": Wording.load().format_message("en", f"manual.{one}")} for one in GROUPS]
         document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
         for path in document["paths"].values():
             for spec in path.values():
-                _restore_nulls_in_examples(spec)
+                _add_examples(spec)
                 _replace_stream_item_schemas(spec)
                 _mark_idempotency_key_required(spec)
                 _add_size_and_cursor_error_docs(spec)
-                spec["tags"] = [_wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
+                spec["tags"] = [
+                    Wording.load().format_message("en", f"manual.{get_operation_group(spec['operationId'])}")
+                ]
         _share_problem_responses(document)
         _extend_case_schemas(schemas)
         _drop_generated_titles(document)
         return document
 
-    app.openapi = build_document  # type: ignore[method-assign]
+    app.openapi = get_document  # type: ignore[method-assign]
+    # FastAPI's own route would build the document on the event loop, and hold up all other requests.
+    app.add_route(url, lambda _: JSONResponse(app.openapi()), name="openapi", include_in_schema=False)
 
 
 def _share_problem_responses(document: dict[str, Any]) -> None:
@@ -294,17 +306,21 @@ def _add_webhooks(document: dict[str, Any]) -> None:
     responses = {"2XX": {"description": "The event was accepted."}, "410": {"description": "Send no more."}}
     document["components"]["pathItems"] = {"Event": {"post": {"requestBody": body, "responses": responses}}}
     document["webhooks"] = {
-        kind: {"$ref": "#/components/pathItems/Event", "summary": _wording.get_label("en", "tag", kind)}
+        kind: {"$ref": "#/components/pathItems/Event", "summary": Wording.load().get_label("en", "tag", kind)}
         for kind in kinds
     }
 
 
-def _restore_nulls_in_examples(spec: dict[str, Any]) -> None:
-    """Put back an operation's original example responses, from which FastAPI drops null values."""
+def _add_examples(spec: dict[str, Any]) -> None:
+    """Add an operation's example responses. FastAPI would drop their null values."""
     for status, response in spec["responses"].items():
-        content = response.get("content", {}).get("application/json", {})
-        if "example" in content:
-            content["example"] = _examples[spec["summary"], status]
+        if (example := EXAMPLES.get((spec["summary"], status))) is not None:
+            content = response.setdefault("content", {}).setdefault("application/json", {})
+            content["example"] = _ANYTHING.dump_python(_resolve(example), mode="json")
+
+
+def _resolve(example: Any) -> Any:
+    return example() if callable(example) else example
 
 
 def _replace_stream_item_schemas(spec: dict[str, Any]) -> None:
@@ -332,5 +348,5 @@ def _add_size_and_cursor_error_docs(spec: dict[str, Any]) -> None:
         known["x-codes"] = [*known["x-codes"], *response["x-codes"]]
 
 
-_examples: dict[tuple[str, str], Any] = {}
+EXAMPLES: dict[tuple[str, str], Any] = {}
 """Example responses, by the operation's unique summary and the status."""

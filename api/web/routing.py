@@ -4,17 +4,20 @@ FastAPI rebuilds an included router's routes at the first request. These routes 
 application adds them directly.
 """
 
+import re
+import threading
 from collections.abc import Callable, Coroutine
 from functools import cached_property, wraps
 from inspect import isasyncgenfunction, iscoroutinefunction, isgeneratorfunction
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from fastapi import APIRouter, Request, Response
 from fastapi.dependencies.utils import get_flat_params
 from fastapi.params import Query
 from fastapi.routing import APIRoute
 from starlette.concurrency import run_in_threadpool
-from starlette.routing import Match
+from starlette.convertors import Convertor
+from starlette.routing import Match, compile_path
 from starlette.types import Scope
 
 from api.web.container import READ_SNAPSHOT, end_read_snapshot
@@ -25,17 +28,46 @@ from api.web.unknown_params import IGNORED_HEADER, format_ignored_header, reject
 API_PREFIX = "/api/v1"
 
 
+_BUILD_LOCK = threading.RLock()
+
+
 class QuickRoute(APIRoute):
-    """Checks the path's fixed prefix before its regex, as each request tries hundreds of routes."""
+    """A route that is built on first use, and checks its path's fixed prefix before its regex.
+
+    FastAPI builds a validator for every parameter and response. For all routes that takes seconds and tens of
+    megabytes, and a province uses few of them on most days. Each request tries hundreds of routes.
+    """
 
     def __init__(self, path: str, endpoint: Callable[..., Any], **options: Any) -> None:
-        others = iscoroutinefunction, isasyncgenfunction, isgeneratorfunction
-        is_plain = not any(is_kind(endpoint) for is_kind in others)
-        super().__init__(path, _wrap_in_single_thread_call(endpoint) if is_plain else endpoint, **options)
+        self.path = path
+        self.name = options["name"] or endpoint.__name__
+        self.methods = set(options["methods"] or ["GET"])
+        self.include_in_schema = options["include_in_schema"]
+        self._fixed_path_prefix = path.partition("{")[0]
+        self._arguments: tuple[Callable[..., Any], dict[str, Any]] | None = endpoint, options
+
+    if not TYPE_CHECKING:  # or mypy would accept any attribute
+
+        def __getattr__(self, name: str) -> Any:
+            self._build()
+            return object.__getattribute__(self, name)
+
+    def _build(self) -> None:
+        """Let FastAPI set all other attributes, unless it has done so."""
+        with _BUILD_LOCK:
+            if self._arguments:
+                (endpoint, options), self._arguments = self._arguments, None
+                others = iscoroutinefunction, isasyncgenfunction, isgeneratorfunction
+                is_plain = not any(is_kind(endpoint) for is_kind in others)
+                super().__init__(self.path, _wrap_in_single_thread_call(endpoint) if is_plain else endpoint, **options)
 
     @cached_property
-    def _fixed_path_prefix(self) -> str:
-        return self.path.partition("{")[0]
+    def path_regex(self) -> re.Pattern[str]:  # type: ignore[override]
+        return compile_path(self.path)[0]
+
+    @cached_property
+    def param_convertors(self) -> dict[str, Convertor[Any]]:  # type: ignore[override]
+        return compile_path(self.path)[2]
 
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
         respond = super().get_route_handler()

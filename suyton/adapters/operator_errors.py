@@ -5,13 +5,12 @@ import re
 import sqlite3
 from collections.abc import Iterator
 
-import psycopg
-from httpx import InvalidURL
 from sqlalchemy.exc import ArgumentError, NoSuchModuleError
 from sqlalchemy.exc import TimeoutError as PoolTimeout
 from temporalio.service import RPCError
 
 from suyton.adapters.documents.store import DISK_FULL_ERRNOS
+from suyton.adapters.lazy import httpx, psycopg
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
 from suyton.adapters.persistence.maintenance.page_check import DatabaseDamaged
@@ -103,7 +102,7 @@ def _classify_error(error: BaseException) -> str | None:
             return "database_url"
         case _ if _is_temporal_outage(error):
             return "temporal_unavailable"
-        case _ if isinstance(error, InvalidURL) or str(error).startswith("invalid target URL"):
+        case _ if isinstance(error, httpx.InvalidURL) or str(error).startswith("invalid target URL"):
             return "address"
         case PayloadUnreadable():
             return "rules_missing" if isinstance(error, RulesMissingFromDatabase) else "payload_unreadable"
@@ -120,7 +119,7 @@ def _is_temporal_outage(error: BaseException) -> bool:
     return isinstance(error, RPCError | TimeoutError)
 
 
-def _classify_postgres_error(error: psycopg.Error) -> str | None:
+def _classify_postgres_error(error: "psycopg.Error") -> str | None:
     state = error.sqlstate or ""
     if cause := POSTGRES_CAUSES.get(state) or POSTGRES_CAUSES.get(state[:2]):
         return cause

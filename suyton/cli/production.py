@@ -1,9 +1,6 @@
-"""``suyton api``, ``migrate``, ``access`` and ``province``, and the check of the audit log."""
+"""``suyton access`` and ``province``, the check of the audit log, and what commands on a database share."""
 
-import asyncio
-import gc
 import logging
-import socket
 import sys
 import traceback
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -11,23 +8,15 @@ from contextlib import contextmanager
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
-import uvicorn
-import uvloop
 from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.offices import IssuingOffices, read_office_file, render_sample_papers
-from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.documents.rendering import TypstRenderer
-from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.operator_errors import describe_operator_error, is_database_damage
-from suyton.adapters.outages import retry_during_outages
-from suyton.adapters.payloads.keys import PayloadKeys, read_payload_keys
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.maintenance.migrating import grant_service_role
 from suyton.adapters.persistence.maintenance.page_check import check_pages_readable
 from suyton.adapters.persistence.schema_revision import is_schema_current
 from suyton.adapters.rules import RulePacks
@@ -45,7 +34,6 @@ from suyton.cli.base import (
 from suyton.cli.invariants import report_violations
 from suyton.cli.service_settings import find_public_url
 from suyton.cli.terminal import format_refusal
-from suyton.cli.upgrade_preview import describe_upgrade
 from suyton.demo import province
 from suyton.demo.province_file import ProvinceFile, read_province_file
 from suyton.domain.authority import SYSTEM_ACTOR, Role
@@ -53,17 +41,11 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.errors import DomainError, StoreAway
 from suyton.domain.person import RenewAccess
 from suyton.ports import DocumentStore
-from suyton.process import KEEP_ALIVE_SECONDS, CannotStart, build_sqlite_url
-from suyton.settings import DatabaseSettings, Settings, SettingsFault, StoreSettings
-from suyton.transparency.configured import load_log_key_and_witnesses
+from suyton.process import CannotStart, build_sqlite_url
+from suyton.settings import DatabaseSettings, SettingsFault, StoreSettings
 from suyton.transparency.notes import Checkpoint
 from suyton.transparency.tree import ProofFault
 from suyton.wording import Language, Wording
-
-if TYPE_CHECKING:
-    from fastapi import FastAPI
-
-    from suyton.adapters.monitoring.monitor import Monitor
 
 log = logging.getLogger("suyton")
 
@@ -252,38 +234,6 @@ def _test_render_office_papers(settings: DatabaseSettings, province_id: str) -> 
         raise DataFileFault(file, "(file)", format_refusal(refusal), "printable text") from refusal
 
 
-@command
-@click.pass_obj
-@exit_on_errors(SettingsFault)
-@exit_on_errors(CannotStart, DataFileFault, status=1)
-def run_api(environ: Mapping[str, str]) -> None:
-    settings = Settings.read(environ)
-    configure_logging(settings.log_level, log_format=settings.log_format)
-    uvloop.run(_serve_api(settings, read_payload_keys(settings)))
-
-
-@command
-@click.option("--restored", "is_restored", is_flag=True, help="Another tool restored the database.")
-@click.option("--dry-run", is_flag=True, help="Only list the open cases, facts and own rules that it would affect.")
-@click.pass_obj
-@exit_on_errors(SettingsFault)
-@exit_on_errors(CannotStart, DataFileFault, status=1)
-def migrate(environ: Mapping[str, str], is_restored: bool, dry_run: bool) -> None:
-    settings = DatabaseSettings.read(environ)
-    configure_logging(settings.log_level, log_format=settings.log_format)
-    with Database.connect(settings.owner_database_url or settings.database_url) as database:
-        if dry_run:
-            for line in describe_upgrade(database.engine, settings.province_overlay, datetime.now(HANOI).date()):
-                click.echo(line)
-            return
-        database.migrate()
-        if is_restored:
-            database.order.skip_positions_after_restore()
-        if settings.owner_database_url:
-            grant_service_role(database.engine, settings.database_url)
-        load_and_store_rulebooks(settings, database)  # detects a changed pack before serving
-
-
 def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> ArchivedRulebooks:
     """Load the rule packs with the province's overlay, and store them. Raises CannotStart."""
     packs = RulePacks.load(overlay=settings.province_overlay)
@@ -307,63 +257,3 @@ def build_first_run_message(database: Database, public_url: str, language: Langu
         return ""
     url = f"{public_url}/join/{link.code}"
     return Wording.load().format_message(language, "console.no_province", address=url)
-
-
-async def _serve_api(settings: Settings, keys: PayloadKeys | None) -> None:
-    from api.app import warm_up
-    from suyton.adapters.monitoring.monitor import monitor_process
-
-    with (
-        Database.connect(
-            settings.database_url,
-            log_keys=load_log_key_and_witnesses(settings),
-            connections=settings.database_connections,
-            wait_seconds=settings.database_wait_seconds,
-        ) as database,
-        monitor_process(database, settings.metrics_address, settings.traces_url) as monitor,
-    ):
-        app = await retry_during_outages(partial(_build_api, settings, keys, database, monitor))
-        monitor.trace_requests(app)
-        gc.freeze()  # objects created at startup are permanent, so the collector can skip them
-        config = uvicorn.Config(
-            app,
-            settings.api_host,
-            settings.api_port,
-            log_config=None,
-            access_log=False,  # the application logs each request itself
-            timeout_keep_alive=KEEP_ALIVE_SECONDS,
-            forwarded_allow_ips=settings.trusted_proxies,
-        )
-        await asyncio.gather(ProductionServer(config, app.state.container.close_streams).serve(), warm_up(app))
-
-
-async def _build_api(settings: Settings, keys: PayloadKeys | None, database: Database, monitor: "Monitor") -> "FastAPI":
-    from api.app import create_app
-    from workflows.connection import connect_from_settings
-
-    rulebooks = await asyncio.to_thread(load_and_store_rulebooks, settings, database)
-    if begin := await asyncio.to_thread(build_first_run_message, database, settings.public_url):
-        log.warning(begin)
-    client = await connect_from_settings(
-        settings, keys, rules=database.rulebooks, lazy=True, runtime=monitor.runtime, interceptors=monitor.interceptors
-    )
-    paperwork = build_decision_pdf_adapters(
-        settings,
-        build_document_store(settings),
-        database.centres.find_province_and_settings,
-        database.centres.list_uploaded_files,
-        database.revocations,
-    )
-    return create_app(settings, database=database, paperwork=paperwork, rulebooks=rulebooks, client=client)
-
-
-class ProductionServer(uvicorn.Server):
-    """A uvicorn server that closes event streams and long polls before shutting down."""
-
-    def __init__(self, config: uvicorn.Config, close_streams: Callable[[], None]) -> None:
-        super().__init__(config)
-        self._close_streams = close_streams
-
-    async def shutdown(self, sockets: list[socket.socket] | None = None) -> None:
-        self._close_streams()
-        await super().shutdown(sockets)

@@ -9,6 +9,7 @@ from typing import Any, get_args
 
 import suyton.domain
 from api.routes.routers import ROUTES
+from api.web.openapi import EXAMPLES
 from api.web.routing import API_PREFIX
 from suyton.domain.procedure import Procedure, Transition
 
@@ -85,7 +86,7 @@ def _find_rows() -> Iterator[Row]:
 def _find_moves() -> Iterator[Move]:
     """Match routes and rows by the audit tag in each route's documented receipt."""
     for route in ROUTES:
-        tag = re.search(r"'tag': '([^']+)'", str(route.responses))
+        tag = re.search(r"\btag='([^']+)'", repr(EXAMPLES.get((route.summary, str(route.status_code)))))
         hints = [one.field_info.annotation for one in route.dependant.body_params]
         bodies = [(get_args(hint) or (hint,))[0] for hint in hints]  # a body may be optional
         takes_upload = not bodies and "requestBody" in (route.openapi_extra or {})

@@ -5,8 +5,6 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from math import ceil
 
-from openpyxl.utils import get_column_letter
-
 from api.features.list_import.import_steps import NEW, SAME_AS, AmbiguousName, format_grouped_cell_errors
 from api.features.list_import.list_preview import (
     ColumnPreview,
@@ -22,6 +20,7 @@ from api.features.list_import.list_preview import (
 )
 from api.features.list_import.list_review import ListFindings, RowResult
 from api.services.skipped_rows import Translator, format_cell_place
+from suyton.adapters.lazy import openpyxl
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.headings import is_row_number_heading
 from suyton.adapters.spreadsheets.list_format import REMARK, TAKE, Column, FilledList, ListEntry, Question
@@ -320,7 +319,7 @@ def _describe_columns(table: Table) -> Iterator[ColumnPreview]:
                     texts.append(text)
     for column in sorted(samples):
         yield ColumnPreview(
-            letter=get_column_letter(column),
+            letter=openpyxl.utils.get_column_letter(column),
             heading=_shorten(" / ".join(table.header.texts.get(column, ()))),
             samples=samples[column],
             field=table.columns.get(column, IGNORED),

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from hmac import compare_digest
-from typing import Any
+from typing import TYPE_CHECKING, Any
 from uuid import uuid4
 
 from fastapi import HTTPException
@@ -15,9 +15,15 @@ from api.pages.base.context import AnyContext, PageContext
 from api.pages.base.forms import RedisplayedForm, read_posted_form, to_safe_local_path
 from api.web.auth.identity import get_full_cookie_name
 from api.web.routing import create_page_router
+from suyton.adapters.lazy import import_on_first_use
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.person import Appoint, Relieve
+
+if TYPE_CHECKING:
+    from api.features.single_sign_on import flow as openid
+else:
+    openid = import_on_first_use("api.features.single_sign_on.flow")
 
 router = create_page_router("/sign-in")
 
@@ -33,8 +39,6 @@ async def redirect_to_sso_provider(
     ties: str = "",
 ) -> Response:
     """Start single sign-on; if ``ties`` is the CSRF token, link the identity to the current account."""
-    from api.features.single_sign_on import flow as openid
-
     provider = _get_provider_or_404(ctx, provider_id)
     is_linking = bool(ties) and ctx.is_signed_in and compare_digest(ties.encode(), ctx.csrf.encode())
     try:
@@ -61,8 +65,6 @@ async def redirect_to_sso_provider(
 
 @router.get("/back/{provider_id}")
 async def finish_sso_sign_in(provider_id: str, ctx: AnyContext) -> Response:
-    from api.features.single_sign_on import flow as openid
-
     provider, name = (
         _get_provider_or_404(ctx, provider_id),
         get_full_cookie_name(ATTEMPT_COOKIE, ctx.container.settings),

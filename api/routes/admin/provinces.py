@@ -146,7 +146,7 @@ def get_council(council_id: str, caller: SignedIn, container: AppContainer) -> C
 
 
 @organisation_router.get(
-    "/awards", name="awards", **build_route_openapi_args("The awards of a year", examples.AWARDS, "rules_missing")
+    "/awards", name="awards", **build_route_openapi_args("The awards of a year", examples.build_awards, "rules_missing")
 )
 def list_awards(caller: SignedIn, province_id: CallerProvince, container: AppContainer, year: int = 0) -> AwardsShown:
     """List the awards of `year` (default: the first still open) with their rules, and the rule pack and why."""

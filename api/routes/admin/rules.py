@@ -12,7 +12,7 @@ from suyton.domain.rules.edition import Difference, Edition, list_edition_differ
 router = create_json_router("/rules", tags=["rules"])
 
 
-@router.get("", **build_list_route_openapi_args("The rule packs", examples.EDITION_SUMMARY))
+@router.get("", **build_list_route_openapi_args("The rule packs", examples.build_edition_summary))
 def list_rule_packs(province_id: CallerProvince, container: AppContainer) -> Listed[EditionShown]:
     """List the rule packs, oldest first, with their dates, legal basis and hash."""
     rules = container.rulebooks.in_force(province_id)
@@ -20,7 +20,9 @@ def list_rule_packs(province_id: CallerProvince, container: AppContainer) -> Lis
 
 
 @router.get(
-    "/diff", name="diff", **build_list_route_openapi_args("How two rule packs differ", examples.DIFFERENCE, "unknown")
+    "/diff",
+    name="diff",
+    **build_list_route_openapi_args("How two rule packs differ", examples.build_difference, "unknown"),
 )
 def compare_rule_packs(a: str, b: str, province_id: CallerProvince, container: AppContainer) -> Listed[Difference]:
     """List the provisions that differ between packs `a` and `b`, or that only one has."""
@@ -28,7 +30,7 @@ def compare_rule_packs(a: str, b: str, province_id: CallerProvince, container: A
     return Listed(items=list(list_edition_differences(before, after)))
 
 
-@router.get("/{edition}", **build_route_openapi_args("A rule pack", examples.EDITION, "unknown"))
+@router.get("/{edition}", **build_route_openapi_args("A rule pack", examples.build_edition, "unknown"))
 def get_rule_pack(edition: str, province_id: CallerProvince, container: AppContainer) -> Edition:
     """Get a pack with all its provisions. `code` names a message, and `facts` are its values."""
     return container.rulebooks.read(province_id, edition)[0]
@@ -37,7 +39,7 @@ def get_rule_pack(edition: str, province_id: CallerProvince, container: AppConta
 @router.get(
     "/{edition}/awards/{award_id}",
     name="award",
-    **build_route_openapi_args("An award in a rule pack", examples.AWARD, "unknown"),
+    **build_route_openapi_args("An award in a rule pack", examples.build_award, "unknown"),
 )
 def get_award_rule(
     edition: str, award_id: str, caller: SignedIn, province_id: CallerProvince, container: AppContainer

@@ -118,8 +118,8 @@ class SigningActs:
         async with self._guesses.get_attempt_lock(account_id):
             try:
                 with self._guesses.count_failed_attempt(account_id, WrongSecret):
-                    ready = self._paperwork.signer.ready
-                    certificate = await run_in_threadpool(ready, holder, secret, at)
+                    # In a lambda, so that the signer's first use does not load it on the event loop.
+                    certificate = await run_in_threadpool(lambda: self._paperwork.signer.ready(holder, secret, at))
             except WrongSecret:
                 log.info("key.refused", extra={"account": account_id, "key": holder})
                 raise

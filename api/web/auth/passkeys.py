@@ -1,4 +1,4 @@
-"""WebAuthn passkeys, required at sign-in and before binding acts. ``webauthn`` is imported lazily."""
+"""WebAuthn passkeys, required at sign-in and before binding acts."""
 
 import json
 import logging
@@ -7,6 +7,7 @@ from urllib.parse import urlsplit
 
 from api.errors import ApiFault
 from api.web.container import Container
+from suyton.adapters.lazy import webauthn
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.accounts.callers import Identity
 from suyton.adapters.persistence.accounts.credentials import hash_secret
@@ -47,11 +48,8 @@ def get_passkey_origin(container: Container) -> str:
 
 
 def start_passkey_registration(container: Container, session_secret: str, account: Account) -> str:
-    import webauthn
-    from webauthn.helpers import structs
-
     known = [
-        structs.PublicKeyCredentialDescriptor(id=_decode_credential_id(one))
+        webauthn.helpers.structs.PublicKeyCredentialDescriptor(id=_decode_credential_id(one))
         for one in _list_account_passkeys(container, account)
     ]
     options = webauthn.generate_registration_options(
@@ -65,11 +63,8 @@ def start_passkey_registration(container: Container, session_secret: str, accoun
 
 
 def start_passkey_authentication(container: Container, session_secret: str, account: Account) -> str:
-    import webauthn
-    from webauthn.helpers import structs
-
     known = [
-        structs.PublicKeyCredentialDescriptor(id=_decode_credential_id(one))
+        webauthn.helpers.structs.PublicKeyCredentialDescriptor(id=_decode_credential_id(one))
         for one in _list_account_passkeys(container, account)
     ]
     options = webauthn.generate_authentication_options(rp_id=_get_relying_party(container)[0], allow_credentials=known)
@@ -80,10 +75,6 @@ def register_passkey(
     container: Container, session_secret: str, account: Account, name: str, credential: str, now: datetime
 ) -> None:
     """Verify and store a new passkey; raise ApiFault (key_refused) if the credential is invalid."""
-    import webauthn
-    from webauthn.helpers import bytes_to_base64url
-    from webauthn.helpers.exceptions import WebAuthnException
-
     host, origin = _get_relying_party(container)
     try:
         verified = webauthn.verify_registration_response(
@@ -92,9 +83,9 @@ def register_passkey(
             expected_rp_id=host,
             expected_origin=origin,
         )
-    except (WebAuthnException, ValueError) as error:
+    except (webauthn.helpers.exceptions.WebAuthnException, ValueError) as error:
         raise _log_and_build_passkey_error(account, error) from error
-    id_ = bytes_to_base64url(verified.credential_id)
+    id_ = webauthn.helpers.bytes_to_base64url(verified.credential_id)
     key = Passkey(id_, account.id, name, verified.credential_public_key, verified.sign_count, now)
     container.database.passkeys.add_passkey(key, hash_secret(session_secret))
     container.database.passkeys.mark_session_passkey_verified(
@@ -108,9 +99,6 @@ def verify_passkey(container: Container, session_secret: str, account: Account, 
     Raises ApiFault key_refused, also for a cloned key if the device has a signature counter.
     Devices that sync their keys have none.
     """
-    import webauthn
-    from webauthn.helpers.exceptions import WebAuthnException
-
     host, origin = _get_relying_party(container)
     try:
         credential_id = json.loads(credential)["id"]
@@ -123,7 +111,7 @@ def verify_passkey(container: Container, session_secret: str, account: Account, 
             credential_public_key=key.public_key,
             credential_current_sign_count=key.sign_count,
         )
-    except (WebAuthnException, ValueError, KeyError, TypeError, StopIteration) as error:
+    except (webauthn.helpers.exceptions.WebAuthnException, ValueError, KeyError, TypeError, StopIteration) as error:
         raise _log_and_build_passkey_error(account, error) from error
     container.database.passkeys.mark_session_passkey_verified(
         hash_secret(session_secret), key, verified.new_sign_count, now
@@ -135,26 +123,20 @@ def _list_account_passkeys(container: Container, account: Account) -> tuple[Pass
 
 
 def _decode_credential_id(key: Passkey) -> bytes:
-    from webauthn import base64url_to_bytes
-
-    return base64url_to_bytes(key.id)
+    return webauthn.base64url_to_bytes(key.id)
 
 
-def _save_challenge_and_serialise(container: Container, session_secret: str, options: "object") -> str:
-    from webauthn import options_to_json
-
-    text = options_to_json(options)  # type: ignore[arg-type]
+def _save_challenge_and_serialise(container: Container, session_secret: str, options: object) -> str:
+    text = webauthn.options_to_json(options)  # type: ignore[arg-type]
     container.database.passkeys.save_challenge(hash_secret(session_secret), json.loads(text)["challenge"])
     return text
 
 
 def _consume_passkey_challenge(container: Container, session_secret: str) -> bytes:
-    from webauthn import base64url_to_bytes
-
     challenge = container.database.passkeys.consume_challenge(hash_secret(session_secret))
     if not challenge:
         raise ValueError("nothing was asked")
-    return base64url_to_bytes(challenge)
+    return webauthn.base64url_to_bytes(challenge)
 
 
 def _log_and_build_passkey_error(account: Account, error: Exception) -> ApiFault:

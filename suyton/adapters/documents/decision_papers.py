@@ -2,9 +2,9 @@
 
 from collections.abc import Callable
 from datetime import date, datetime
+from typing import TYPE_CHECKING
 
 from suyton.adapters.documents.rendering import TypstRenderer
-from suyton.adapters.documents.signing.number_fields import NumberFields
 from suyton.domain.calendar import HANOI, format_official_date
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.decision.decision import Decision
@@ -14,6 +14,9 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.papers.decision import build_decision_content
 from suyton.papers.office import IssuingOffice
 
+if TYPE_CHECKING:
+    from suyton.adapters.documents.signing.number_fields import NumberFields
+
 HANDWRITING_GAP = "\u00a0" * 7
 """Blank space for a few handwritten digits."""
 
@@ -22,7 +25,7 @@ class DecisionRenderer:
     """Renders a decision's PDF with Typst, and later fills its number and date into form fields."""
 
     def __init__(
-        self, renderer: TypstRenderer, fields: NumberFields, offices: Callable[[str], IssuingOffice], public_url: str
+        self, renderer: TypstRenderer, fields: "NumberFields", offices: Callable[[str], IssuingOffice], public_url: str
     ) -> None:
         """Take a lookup of offices by province id, and the base URL for verification links."""
         self._renderer = renderer

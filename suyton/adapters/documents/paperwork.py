@@ -25,4 +25,4 @@ def build_decision_pdf_adapters(
         IssuingOffices(settings.templates_dir, find_settings),
         settings.public_url,
     )
-    return Paperwork(papers, signing.signer, signing.checker, store, signing.keys.has_key)
+    return Paperwork(papers, signing.signer, signing.checker, store, signing.has_key)

@@ -6,16 +6,16 @@ import threading
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import Any
 
-import segno
 import typst
 
 from suyton.adapters.documents.font_loading import load_fonts
 from suyton.adapters.documents.paper_text import clean_for_printing
 from suyton.adapters.documents.templates_folder import TemplatesFolder
+from suyton.adapters.lazy import segno
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import DomainError, NameHasLineBreak, SignUnprintable, TemplateFailed
@@ -70,15 +70,25 @@ class TypstRenderer:
     """Renders papers to PDF, thread-safely. ``system_fonts`` allows Times New Roman, so output may vary by host."""
 
     def __init__(self, province_dir: Path | None = None, *, system_fonts: bool = True) -> None:
-        """Load templates and fonts. Raises TemplateFailed if ``province_dir`` is unusable."""
+        """Check the templates; fonts are loaded on first use. Raises TemplateFailed if ``province_dir`` is unusable."""
         self._folder = TemplatesFolder(province_dir)
-        self._fonts = load_fonts(self._folder.font_dirs, system_fonts=system_fonts)
-        no_faces = typst.Fonts(include_system_fonts=False, include_embedded_fonts=False)
-        self._blank = typst.Compiler(self._folder.root / BLANK, root=self._folder.root, font_paths=no_faces)
-        self._glyph_checker = typst.Compiler(self._folder.root / SIGNS, root=self._folder.root, font_paths=self._fonts)
+        self._has_system_fonts = system_fonts
         self._compilers: dict[DocumentKind, typst.Compiler] = {}
         self._lock = threading.Lock()
         self._render_cached = lru_cache(RENDER_CACHE_SIZE)(self._render_uncached)
+
+    @cached_property
+    def _fonts(self) -> typst.Fonts:
+        return load_fonts(self._folder.font_dirs, system_fonts=self._has_system_fonts)
+
+    @cached_property
+    def _blank(self) -> typst.Compiler:
+        no_faces = typst.Fonts(include_system_fonts=False, include_embedded_fonts=False)
+        return typst.Compiler(self._folder.root / BLANK, root=self._folder.root, font_paths=no_faces)
+
+    @cached_property
+    def _glyph_checker(self) -> typst.Compiler:
+        return typst.Compiler(self._folder.root / SIGNS, root=self._folder.root, font_paths=self._fonts)
 
     def has_custom_template(self, kind: DocumentKind) -> bool:
         return self._folder.has_custom_template(kind)

@@ -5,12 +5,11 @@ from datetime import datetime
 from functools import cache
 from typing import Any, TypeVar, cast
 
-from pydantic import TypeAdapter
 from sqlalchemy import inspect
 from sqlalchemy.orm import Bundle
 
 from suyton.adapters.persistence.tables.ballots import BallotRow
-from suyton.adapters.persistence.tables.base import Base
+from suyton.adapters.persistence.tables.base import Base, get_type_adapter
 from suyton.adapters.persistence.tables.records import FactRow
 from suyton.domain.ballot.ballot import Ballot, Turnout, Voter
 from suyton.domain.record.fact_acts import RecordedFact
@@ -61,13 +60,8 @@ def build_turnout_from_row(row: BallotRow) -> Turnout:
     return Turnout(row.id, len(row.roll) - len(awaited), len(row.roll), awaited)
 
 
-_FACT_ADAPTERS: dict[FactKind, TypeAdapter[Fact]] = {
-    kind: TypeAdapter(shape) for kind, shape in FACT_CLASS_BY_KIND.items()
-}
-
-
 def fact_content_to_json(content: Fact, kind: FactKind) -> dict[str, object]:
-    dumped: dict[str, object] = _FACT_ADAPTERS[kind].dump_python(content, mode="json")
+    dumped: dict[str, object] = get_type_adapter(FACT_CLASS_BY_KIND[kind]).dump_python(content, mode="json")
     return dumped
 
 
@@ -77,7 +71,7 @@ def build_fact_row(fact: RecordedFact, declared_at: datetime) -> FactRow:
 
 
 def parse_fact_content(content: object, kind: FactKind) -> Fact:
-    return _FACT_ADAPTERS[kind].validate_python(content)
+    return cast(Fact, get_type_adapter(FACT_CLASS_BY_KIND[kind]).validate_python(content))
 
 
 def build_fact_from_row(row: FactRow) -> RecordedFact:

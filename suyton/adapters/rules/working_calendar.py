@@ -10,8 +10,7 @@ from dataclasses import dataclass, replace
 from datetime import date
 from pathlib import Path
 
-import holidays
-
+from suyton.adapters.lazy import holidays
 from suyton.adapters.rules.provision import read_citation
 from suyton.adapters.toml_reader import Section
 from suyton.domain.rules.own import OwnDay

@@ -5,16 +5,18 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from decimal import Decimal
+from functools import cache
 from io import BytesIO
-from typing import cast
+from typing import TYPE_CHECKING, cast
 
-from openpyxl import Workbook
-from openpyxl.cell import Cell
-from openpyxl.styles import Alignment, Font
-from openpyxl.utils import get_column_letter
-from openpyxl.worksheet.worksheet import Worksheet
-
+from suyton.adapters.lazy import openpyxl
 from suyton.domain.round.score_table import Criterion, ScoreTable, SheetLine
+
+if TYPE_CHECKING:
+    from openpyxl import Workbook
+    from openpyxl.cell import Cell
+    from openpyxl.styles import Alignment
+    from openpyxl.worksheet.worksheet import Worksheet
 
 
 @dataclass(frozen=True)
@@ -39,7 +41,6 @@ _WIDTHS = {NAME: 60, REASON: 60}
 Value = str | int | Decimal | date | None
 """A cell's value. A datetime must be naive local time."""
 
-WRAPPED = Alignment(wrap_text=True, vertical="top")
 _NOT_IN_XML = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 
 
@@ -53,7 +54,7 @@ def build_score_sheet_xlsx(sheet: SheetToFill, labels: Mapping[str, str]) -> byt
 
     Points and sizes are written as numbers; all else is text, whatever it looks like.
     """
-    workbook = Workbook()
+    workbook = openpyxl.Workbook()
     workbook.remove(workbook.worksheets[0])
     lines = {line.code: line for line in sheet.lines}
     criteria = _add_worksheet_with_headings(
@@ -73,14 +74,14 @@ def build_score_sheet_xlsx(sheet: SheetToFill, labels: Mapping[str, str]) -> byt
 
 
 def _add_worksheet_with_headings(
-    workbook: Workbook, title: str, labels: Mapping[str, str], headings: Sequence[str], sheet_identifier: str
-) -> Worksheet:
+    workbook: "Workbook", title: str, labels: Mapping[str, str], headings: Sequence[str], sheet_identifier: str
+) -> "Worksheet":
     page: Worksheet = workbook.create_sheet(title)
     write_row_values(page, 1, (labels["tag"], sheet_identifier))
     write_row_values(page, HEAD, [labels[name] for name in headings])
     for column in range(1, len(headings) + 1):
-        page.cell(HEAD, column).font = Font(bold=True)
-        page.column_dimensions[get_column_letter(column)].width = _WIDTHS.get(column, 18)
+        page.cell(HEAD, column).font = openpyxl.styles.Font(bold=True)
+        page.column_dimensions[openpyxl.utils.get_column_letter(column)].width = _WIDTHS.get(column, 18)
     page.freeze_panes = f"A{FIRST}"
     return page
 
@@ -98,15 +99,15 @@ def _list_criterion_values(
     )
 
 
-def write_row_values(page: Worksheet, row: int, values: Sequence[Value]) -> None:
+def write_row_values(page: "Worksheet", row: int, values: Sequence[Value]) -> None:
     """Write a row, skipping empty values."""
     for column, value in enumerate(values, start=1):
         if value is None or value == "":
             continue
-        write_cell(cast(Cell, page.cell(row, column)), value)
+        write_cell(cast("Cell", page.cell(row, column)), value)
 
 
-def write_cell(cell: Cell, value: Value) -> None:
+def write_cell(cell: "Cell", value: Value) -> None:
     """Write a value with its type: text, number or date."""
     if isinstance(value, str):
         _write_text(cell, value)
@@ -117,9 +118,14 @@ def write_cell(cell: Cell, value: Value) -> None:
             cell.number_format = "dd/mm/yyyy hh:mm" if has_hour else "dd/mm/yyyy"
 
 
-def _write_text(cell: Cell, text: str) -> None:
+def _write_text(cell: "Cell", text: str) -> None:
     """Write a string as text, so that it is never evaluated as a formula."""
     cell.value = _NOT_IN_XML.sub("\ufffd", text)
     cell.data_type = "s"
     cell.quotePrefix = text.startswith(("=", "+", "-", "@"))
-    cell.alignment = WRAPPED
+    cell.alignment = _get_wrapped_alignment()
+
+
+@cache
+def _get_wrapped_alignment() -> "Alignment":
+    return openpyxl.styles.Alignment(wrap_text=True, vertical="top")

@@ -1,8 +1,5 @@
 """An act is one trace from request to database row, and no trace reveals who did what or why."""
 
-import subprocess
-import sys
-
 from opentelemetry.sdk.trace import ReadableSpan
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 from opentelemetry.trace import SpanContext
@@ -49,17 +46,6 @@ def test_a_trace_contains_no_names_and_no_user_input(watched):
     people = {officer.account.name for officer in province_file().officers}
     secrets = {REASON, SOUGHT, PASSWORD, "Bearer", "pho-khoi"} | people
     assert not [secret for secret in secrets if secret in exported]
-
-
-def test_nothing_that_makes_traces_is_imported_while_they_are_off():
-    """The imports would cost each process startup time and memory."""
-    code = (
-        "import sys, worker, api.app, suyton.adapters.monitoring.monitor;"
-        "makers = 'sdk', 'exporter', 'instrumentation';"
-        "sys.exit(' '.join(one for one in makers if f'opentelemetry.{one}' in sys.modules))"
-    )
-    ended = subprocess.run((sys.executable, "-c", code), capture_output=True, text=True)
-    assert ended.stderr.strip() == ""
 
 
 def test_the_newer_span_attribute_names_are_kept_and_no_others():

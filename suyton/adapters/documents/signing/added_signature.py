@@ -9,6 +9,7 @@ from pyhanko.sign.fields import MDPPerm, enumerate_sig_fields
 from pyhanko.sign.validation import EmbeddedPdfSignature
 
 from suyton.adapters.documents.box import Box
+from suyton.adapters.documents.page_pictures import is_area_blank
 from suyton.adapters.documents.signing.allowed_additions import has_only_allowed_additions
 from suyton.adapters.documents.signing.evidence import SignedFile
 from suyton.adapters.documents.signing.number_fields import FILLABLE_FIELDS, SIGNATURE_FIELD_LOCKS
@@ -148,9 +149,6 @@ def _check_content_not_covered(before: bytes, old: PdfFileReader, new: PdfFileRe
 def _is_box_clear_of_content(
     before: bytes, old: PdfFileReader, page: int, box: Box, annotations: Iterable[DictionaryObject]
 ) -> bool:
-    # Imported late: PDFium is large, and most signatures use the prepared field.
-    from suyton.adapters.documents.page_pictures import is_area_blank
-
     if any(box.overlaps(_read_field_box(one)) for one in annotations if one.get("/T") in FILLABLE_FIELDS):
         return False
     signing_page, block = _locate_signing_block(old)

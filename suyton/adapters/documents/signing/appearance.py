@@ -9,14 +9,10 @@ import json
 import struct
 import threading
 from datetime import datetime
-from io import BytesIO
 from pathlib import Path
 from typing import Any
 
 import typst
-from pyhanko.pdf_utils.generic import IndirectObject
-from pyhanko.pdf_utils.reader import PdfFileReader
-from pyhanko.pdf_utils.writer import BasePdfFileWriter
 
 from suyton.adapters.documents.font_loading import load_fonts
 from suyton.domain.calendar import HANOI
@@ -94,9 +90,3 @@ class AppearanceRenderer:
             )
         assert isinstance(pdf, bytes)  # noqa: S101 (no output was named, and a PDF is one file)
         return pdf
-
-
-def import_appearance(writer: BasePdfFileWriter, appearance: bytes) -> IndirectObject:
-    xobject = writer.import_page_as_xobject(PdfFileReader(BytesIO(appearance)))
-    assert isinstance(xobject, IndirectObject)  # noqa: S101 (pyHanko leaves it untyped)
-    return xobject

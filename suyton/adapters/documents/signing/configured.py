@@ -1,31 +1,39 @@
-"""Builds the signing adapters, and validates their settings at startup."""
+"""Builds the signing adapters. Their settings are validated at startup, and pyHanko is loaded on first use."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
-
-from pyhanko.sign.timestamps import TimeStamper
-from pyhanko.sign.timestamps.requests_client import RequestsHTTPTimeStamper
+from typing import TYPE_CHECKING
 
 from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
 from suyton.adapters.documents.signing.appearance import AppearanceRenderer
-from suyton.adapters.documents.signing.checker import PadesChecker
-from suyton.adapters.documents.signing.keys import KeyRing
-from suyton.adapters.documents.signing.number_fields import NumberFields
-from suyton.adapters.documents.signing.signer import PadesLevel, PadesSigner
+from suyton.adapters.documents.signing.key_files import has_key
 from suyton.adapters.documents.signing.trust import TrustFolder
-from suyton.ports.documents import RevocationStore
+from suyton.adapters.lazy import build_on_first_use, import_on_first_use
+from suyton.ports.documents import PaperSigner, RevocationStore, SignatureChecker
 from suyton.settings import Settings, SettingsFault
+
+if TYPE_CHECKING:
+    from pyhanko.sign.timestamps import requests_client
+
+    from suyton.adapters.documents.signing import checker, keys, number_fields, signer
+else:
+    requests_client = import_on_first_use("pyhanko.sign.timestamps.requests_client")
+    checker = import_on_first_use("suyton.adapters.documents.signing.checker")
+    keys = import_on_first_use("suyton.adapters.documents.signing.keys")
+    number_fields = import_on_first_use("suyton.adapters.documents.signing.number_fields")
+    signer = import_on_first_use("suyton.adapters.documents.signing.signer")
 
 TSA_TIMEOUT_SECONDS = 10
 
 
 @dataclass(frozen=True)
 class SigningAdapters:
-    number_fields: NumberFields
-    signer: PadesSigner
-    checker: PadesChecker
-    keys: KeyRing
+    number_fields: "number_fields.NumberFields"
+    signer: PaperSigner
+    checker: SignatureChecker
+    has_key: Callable[[str], bool]
 
 
 def build_signing_adapters(
@@ -37,8 +45,8 @@ def build_signing_adapters(
 
     Raises SettingsFault if the PAdES level lacks a time-stamp authority or the trust folder is unreadable.
     """
-    level = PadesLevel(settings.pades_level)
-    if level is not PadesLevel.BASIC and not settings.tsa_url:
+    level = settings.pades_level
+    if level != "b-b" and not settings.tsa_url:
         raise SettingsFault(
             f"SUYTON_TSA_URL is missing: signatures of level {level} need a time-stamp authority. "
             "Set it to its address, or SUYTON_PADES_LEVEL to b-b."
@@ -48,14 +56,16 @@ def build_signing_adapters(
         TrustFolder(settings.trust_dir).load_snapshot()  # The database may still be unavailable.
     except (ValueError, OSError) as error:
         raise SettingsFault(f"SUYTON_TRUST_DIR cannot be read: {error}.") from error
-    keys, appearances = KeyRing(settings.signing_keys_dir, find_uploads_dir), AppearanceRenderer()
+    appearances = build_on_first_use(AppearanceRenderer)
+
+    def build_signer() -> PaperSigner:
+        ring, url = keys.KeyRing(settings.signing_keys_dir, find_uploads_dir), settings.tsa_url
+        stamper = requests_client.RequestsHTTPTimeStamper(url, timeout=TSA_TIMEOUT_SECONDS) if url else None
+        return signer.PadesSigner(ring, trust, appearances, level=signer.PadesLevel(level), time_stamper=stamper)
+
     return SigningAdapters(
-        number_fields=NumberFields(appearances),
-        signer=PadesSigner(keys, trust, appearances, level=level, time_stamper=_build_time_stamper(settings.tsa_url)),
-        checker=PadesChecker(trust),
-        keys=keys,
+        number_fields=build_on_first_use(lambda: number_fields.NumberFields(appearances)),
+        signer=build_on_first_use(build_signer),
+        checker=build_on_first_use(lambda: checker.PadesChecker(trust)),
+        has_key=partial(has_key, settings.signing_keys_dir),
     )
-
-
-def _build_time_stamper(url: str) -> TimeStamper | None:
-    return RequestsHTTPTimeStamper(url, timeout=TSA_TIMEOUT_SECONDS) if url else None

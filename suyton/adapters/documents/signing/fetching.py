@@ -13,7 +13,6 @@ from datetime import UTC, datetime
 from hashlib import sha256
 from itertools import pairwise
 
-import httpx
 from asn1crypto import ocsp, x509
 from pyhanko_certvalidator.errors import OCSPValidationError, RevokedError
 from pyhanko_certvalidator.fetchers.common_utils import format_ocsp_request
@@ -35,6 +34,7 @@ from suyton.adapters.documents.signing.trust import (
     find_list_signer,
     get_common_name,
 )
+from suyton.adapters.lazy import httpx
 from suyton.domain.decision.revocation import FetchFailure, RevocationSource, SourceKind
 from suyton.domain.errors import CertificateUntrusted
 from suyton.ports.documents import RevocationStore
@@ -184,7 +184,7 @@ async def _download_revocation_data(source: RevocationSource, ocsp_request: byte
     try:
         async with (
             asyncio.timeout(TIMEOUT_SECONDS[source.kind]),
-            httpx.AsyncClient(timeout=None) as client,  # noqa: S113 (the line above limits it)
+            httpx.AsyncClient(timeout=None) as client,
             client.stream(method, source.address, headers=headers, content=ocsp_request) as response,
         ):
             if response.status_code != httpx.codes.OK:

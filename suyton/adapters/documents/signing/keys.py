@@ -9,7 +9,6 @@ A holder such as ``chu-tich`` or ``seal:bac-kan`` (``seal_bac-kan`` in file name
 Passwords and PINs are never stored, logged or included in an exception.
 """
 
-import re
 import threading
 import tomllib
 from collections import defaultdict
@@ -31,6 +30,7 @@ from pyhanko_certvalidator.registry import SimpleCertificateStore
 from pyhanko_certvalidator.util import get_pyca_cryptography_hash
 
 from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
+from suyton.adapters.documents.signing.key_files import build_holder_path
 from suyton.domain.errors import KeyMissing, TokenAbsent, WrongSecret
 from suyton.domain.units.document_settings import signature_picture_path
 
@@ -90,9 +90,6 @@ def _get_pkcs11_token(location: TokenKey) -> pkcs11.Token:
         raise TokenAbsent(token=location.token) from None
 
 
-_HOLDER_PATTERN = re.compile(r"[\w][\w:.-]*")
-
-
 class KeyRing:
     """Looks up signing keys and signature images by holder.
 
@@ -122,18 +119,17 @@ class KeyRing:
 
     def find_signature_image(self, holder: str) -> Path | None:
         uploads_dir = self._laid()
-        paths = (uploads_dir and uploads_dir / signature_picture_path(holder), self._build_holder_path(holder, "png"))
+        paths = (
+            uploads_dir and uploads_dir / signature_picture_path(holder),
+            build_holder_path(self._folder, holder, "png"),
+        )
         return next((one for one in paths if one and one.is_file()), None)
 
-    def has_key(self, holder: str) -> bool:
-        """Return whether a key is configured for the holder, without trying to open it."""
-        return any(
-            (path := self._build_holder_path(holder, ending)) is not None and path.is_file()
-            for ending in ("p12", "toml")
-        )
-
     def _locate_key(self, holder: str) -> Path | TokenKey:
-        config_file, file = self._build_holder_path(holder, "toml"), self._build_holder_path(holder, "p12")
+        config_file, file = (
+            build_holder_path(self._folder, holder, "toml"),
+            build_holder_path(self._folder, holder, "p12"),
+        )
         if config_file is None or file is None:
             raise KeyMissing(holder=holder)
         if not config_file.is_file():
@@ -146,11 +142,6 @@ class KeyRing:
             return TokenKey(config["module"], config["token"], key, config.get("certificate", key))
         except (KeyError, tomllib.TOMLDecodeError):
             raise KeyMissing(holder=holder) from None
-
-    def _build_holder_path(self, holder: str, extension: str) -> Path | None:
-        if self._folder is None or not _HOLDER_PATTERN.fullmatch(holder):
-            return None
-        return self._folder / f"{holder.replace(':', '_')}.{extension}"
 
 
 Key = EllipticCurvePrivateKey | RSAPrivateKey

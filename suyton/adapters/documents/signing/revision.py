@@ -3,8 +3,10 @@
 import hashlib
 from io import BytesIO
 
-from pyhanko.pdf_utils.generic import ArrayObject, ByteStringObject
+from pyhanko.pdf_utils.generic import ArrayObject, ByteStringObject, IndirectObject
 from pyhanko.pdf_utils.incremental_writer import IncrementalPdfFileWriter
+from pyhanko.pdf_utils.reader import PdfFileReader
+from pyhanko.pdf_utils.writer import BasePdfFileWriter
 
 
 class Revision(IncrementalPdfFileWriter):
@@ -34,3 +36,9 @@ class Revision(IncrementalPdfFileWriter):
         out = BytesIO()
         self.write(out)
         return out.getvalue()
+
+
+def import_appearance(writer: BasePdfFileWriter, appearance: bytes) -> IndirectObject:
+    xobject = writer.import_page_as_xobject(PdfFileReader(BytesIO(appearance)))
+    assert isinstance(xobject, IndirectObject)  # noqa: S101 (pyHanko leaves it untyped)
+    return xobject

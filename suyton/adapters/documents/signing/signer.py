@@ -21,7 +21,7 @@ from pyhanko.sign.timestamps import TimeStamper
 from pyhanko.sign.timestamps.common_utils import TimestampRequestError
 from pyhanko.stamp import NoOpStampStyle
 
-from suyton.adapters.documents.signing.appearance import AppearanceRenderer, import_appearance
+from suyton.adapters.documents.signing.appearance import AppearanceRenderer
 from suyton.adapters.documents.signing.certificates import (
     require_valid_certificate,
     to_domain_certificate,
@@ -29,7 +29,7 @@ from suyton.adapters.documents.signing.certificates import (
 )
 from suyton.adapters.documents.signing.keys import KeyRing
 from suyton.adapters.documents.signing.number_fields import measure_field_mm
-from suyton.adapters.documents.signing.revision import Revision
+from suyton.adapters.documents.signing.revision import Revision, import_appearance
 from suyton.adapters.documents.signing.revocation import require_unrevoked
 from suyton.adapters.documents.signing.trust import TrustFolder, get_common_name
 from suyton.domain.decision.certificates import Certificate

@@ -9,11 +9,9 @@ import sys
 from dataclasses import astuple
 
 from suyton.adapters.documents.page_pictures import extract_page_texts, render_page_png
+from suyton.adapters.documents.uploads.kinds import MAX_PAGES
 from suyton.adapters.documents.uploads.photos import photos_to_pdf
 from suyton.adapters.sandbox import apply_resource_limits
-
-MAX_PAGES = 40
-"""Pages previewed per file. To see more, the user opens the file."""
 
 
 def main() -> None:

@@ -7,6 +7,7 @@ from datetime import datetime
 from argon2 import PasswordHasher
 from argon2.exceptions import InvalidHashError, VerificationError
 
+from suyton.adapters.lazy import zxcvbn
 from suyton.domain.errors import PasswordKnown, PasswordShort
 
 MIN_PASSWORD_LENGTH = 15
@@ -30,11 +31,9 @@ def make_password_placeholder(at: datetime) -> str:
 
 def check_password_strength(password: str, personal_words: Iterable[str]) -> None:
     """Raise PasswordShort, or PasswordKnown if it is easy to guess. There are no composition rules."""
-    from zxcvbn import zxcvbn  # its word lists take 13 MB, and no worker needs them
-
     if len(password) < MIN_PASSWORD_LENGTH:
         raise PasswordShort(least=MIN_PASSWORD_LENGTH)
-    graded = zxcvbn(password[:MAX_SCORED_LENGTH], user_inputs=["suyton", *personal_words])
+    graded = zxcvbn.zxcvbn(password[:MAX_SCORED_LENGTH], user_inputs=["suyton", *personal_words])
     if graded["score"] < MIN_PASSWORD_SCORE:
         raise PasswordKnown()
 

@@ -7,6 +7,7 @@ from datetime import UTC, datetime
 
 import pytest
 
+from suyton.adapters.documents.signing.key_files import has_key
 from suyton.adapters.documents.signing.keys import KeyRing
 from suyton.domain.errors import DomainError, WrongSecret
 from tests.adapters.documents.signing.kit import AT, CHAIRMAN, OFFICE, ON_TOKEN, SECRET, SigningKit, refused
@@ -33,7 +34,7 @@ def test_a_holder_never_leads_out_of_the_folder(kit, holder):
 
 def test_without_a_folder_there_is_no_key_and_no_picture():
     ring = KeyRing(None)
-    assert not ring.has_key(CHAIRMAN)
+    assert not has_key(None, CHAIRMAN)
     assert ring.find_signature_image(CHAIRMAN) is None
     with pytest.raises(DomainError) as refusal, ring.unlock_key(CHAIRMAN, SECRET):
         pass
@@ -44,7 +45,7 @@ def test_a_file_may_lie_elsewhere(own_kit):
     keys = own_kit.folder / "keys"
     (keys / f"{CHAIRMAN}.p12").rename(own_kit.folder / "elsewhere.p12")
     (keys / f"{CHAIRMAN}.toml").write_text('file = "../elsewhere.p12"\n', encoding="utf-8")
-    assert own_kit.keys.has_key(CHAIRMAN)
+    assert has_key(own_kit.folder / "keys", CHAIRMAN)
     assert own_kit.signer.ready(CHAIRMAN, SECRET, AT) == own_kit.chairman.described
 
 

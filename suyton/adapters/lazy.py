@@ -1,0 +1,76 @@
+"""Lazy loading, so that a process pays only for what it uses.
+
+The service imports each large library that only some requests need from this module. The library is loaded when one of
+its attributes is first read, so annotations that name it must be quoted.
+"""
+
+import threading
+from collections.abc import Callable
+from functools import partial
+from importlib import import_module
+from typing import TYPE_CHECKING, Any, TypeVar, cast
+
+T = TypeVar("T")
+
+_LOCK = threading.RLock()
+"""One lock for all: threads that enter a package by different modules can see it half imported."""
+
+
+class _LazyProxy:
+    __slots__ = "_build", "_target"
+
+    def __init__(self, build: Callable[[], object]) -> None:
+        self._build = build
+        self._target: object = None
+
+    def __getattr__(self, name: str) -> Any:
+        if self._target is None:
+            with _LOCK:
+                if self._target is None:
+                    self._target = self._build()
+        return getattr(self._target, name)
+
+
+def build_on_first_use(build: Callable[[], T]) -> T:
+    """Return a proxy that calls `build` when an attribute is first read, and forwards attribute reads to the result."""
+    return cast(T, _LazyProxy(build))
+
+
+def import_on_first_use(module: str) -> Any:
+    return build_on_first_use(partial(import_module, module))
+
+
+if TYPE_CHECKING:
+    import holidays
+    import httpx
+    import openpyxl
+    import psycopg
+    import pypdfium2
+    import segno
+    import webauthn
+    import zxcvbn
+    from PIL import Image
+else:
+    holidays = import_on_first_use("holidays")
+    httpx = import_on_first_use("httpx")
+    openpyxl = import_on_first_use("openpyxl")
+    psycopg = import_on_first_use("psycopg")
+    pypdfium2 = import_on_first_use("pypdfium2")
+    segno = import_on_first_use("segno")
+    webauthn = import_on_first_use("webauthn")
+    zxcvbn = import_on_first_use("zxcvbn")
+    Image = import_on_first_use("PIL.Image")
+
+__all__ = [
+    "Image",
+    "build_on_first_use",
+    "holidays",
+    "httpx",
+    "import_on_first_use",
+    "openpyxl",
+    "psycopg",
+    "pypdfium2",
+    "segno",
+    "webauthn",
+    "zxcvbn",
+]

@@ -1,0 +1,39 @@
+"""``suyton migrate``: brings the database to this version."""
+
+from collections.abc import Mapping
+from datetime import datetime
+
+import click
+
+from suyton.adapters.monitoring.logs import configure_logging
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.maintenance.migrating import grant_service_role
+from suyton.adapters.toml_reader import DataFileFault
+from suyton.cli.base import command, exit_on_errors
+from suyton.cli.production import load_and_store_rulebooks
+from suyton.cli.upgrade_preview import describe_upgrade
+from suyton.domain.calendar import HANOI
+from suyton.process import CannotStart
+from suyton.settings import DatabaseSettings, SettingsFault
+
+
+@command
+@click.option("--restored", "is_restored", is_flag=True, help="Another tool restored the database.")
+@click.option("--dry-run", is_flag=True, help="Only list the open cases, facts and own rules that it would affect.")
+@click.pass_obj
+@exit_on_errors(SettingsFault)
+@exit_on_errors(CannotStart, DataFileFault, status=1)
+def migrate(environ: Mapping[str, str], is_restored: bool, dry_run: bool) -> None:
+    settings = DatabaseSettings.read(environ)
+    configure_logging(settings.log_level, log_format=settings.log_format)
+    with Database.connect(settings.owner_database_url or settings.database_url) as database:
+        if dry_run:
+            for line in describe_upgrade(database.engine, settings.province_overlay, datetime.now(HANOI).date()):
+                click.echo(line)
+            return
+        database.migrate()
+        if is_restored:
+            database.order.skip_positions_after_restore()
+        if settings.owner_database_url:
+            grant_service_role(database.engine, settings.database_url)
+        load_and_store_rulebooks(settings, database)  # detects a changed pack before serving
