@@ -117,7 +117,7 @@ class Transition(Generic[ActT, StageT]):
     needs_reason: bool = False
     back: ActT | None = None
     """The act that reverses this one if it was a mistake."""
-    departures: tuple[Departure, ...] = field(kw_only=True)
+    departures: tuple[Departure, ...] = field(default=(), kw_only=True)
     """The kinds of exception under which the auditor finds the act."""
     signal: str = ""
     """The name of the Temporal signal by which a round, sitting or decision sends this act to a nomination."""
