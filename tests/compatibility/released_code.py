@@ -3,25 +3,36 @@
 import os
 import subprocess
 import sys
+import tomllib
 from pathlib import Path
 
 import pytest
 
 from tests.architecture.source import ROOT
 
-FIRST_RELEASE, SECOND_RELEASE = "7c61bc3c", "f2746246"
-RELEASES = (FIRST_RELEASE, SECOND_RELEASE, "a04f0b00")
+FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE = "7c61bc3c", "f2746246", "a04f0b00"
+RELEASES = (FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE)
 PATHS = ("activities", "api", "suyton", "workflows", "worker.py", "docs/recount.py", "docs/check-case-file.mjs")
 
 
 def check_out_release(commit: str, parent: Path) -> Path:
-    archive = subprocess.run(["git", "archive", commit, *PATHS], cwd=ROOT, capture_output=True, check=False)
+    command = ["git", "archive", commit, "pyproject.toml", *PATHS]
+    archive = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)
     if archive.returncode:
         pytest.fail(f"This test needs commit {commit}; run `git fetch --unshallow`. {archive.stderr.decode()}")
     folder = parent / commit
     folder.mkdir()
     subprocess.run(["tar", "-x"], input=archive.stdout, cwd=folder, check=True)
+    _write_package_metadata(folder)
     return folder
+
+
+def _write_package_metadata(checkout: Path) -> None:
+    """Make the release report its own version, instead of that of the installed package."""
+    version = tomllib.loads((checkout / "pyproject.toml").read_text("utf-8"))["project"]["version"]
+    folder = checkout / f"suyton-{version}.dist-info"
+    folder.mkdir()
+    (folder / "METADATA").write_text(f"Metadata-Version: 2.1\nName: suyton\nVersion: {version}\n", "utf-8")
 
 
 def build_release_environment(checkout: Path) -> dict[str, str]:

@@ -1,4 +1,7 @@
-"""Released command lines keep working. `commands-2.txt` was recorded from the argparse parser."""
+"""Released command lines keep working.
+
+``commands-2.txt`` was recorded from the argparse parser of f2746246, and ``-3`` with ``describe`` from a04f0b00.
+"""
 
 import subprocess
 import sys
@@ -10,8 +13,8 @@ import pytest
 from suyton.__main__ import cli, run
 from tests.support.command_line import parse
 
-RECORDED = Path(__file__).with_name("commands-2.txt").read_text("utf-8")
-RELEASED = RECORDED.replace("THIS_YEAR", "0").splitlines()  # 0 asks the service which year is under review
+RECORDED = "".join(file.read_text("utf-8") for file in Path(__file__).parent.glob("commands-*.txt"))
+RELEASED = set(RECORDED.replace("THIS_YEAR", "0").splitlines())  # 0 asks the service which year is under review
 
 
 def describe(command, path):
@@ -34,7 +37,7 @@ def describe(command, path):
 
 
 def test_every_released_command_and_option_is_unchanged():
-    assert set(RELEASED) - set(describe(cli, "suyton")) == set()
+    assert RELEASED - set(describe(cli, "suyton")) == set()
 
 
 def test_every_command_has_help_under_both_flags(capsys):

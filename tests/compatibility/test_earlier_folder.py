@@ -1,7 +1,8 @@
-"""A data folder that version 1.0 left in the middle of its work opens, and its cases continue.
+"""A data folder that a release left in the middle of its work opens, and its cases continue.
 
 Each archive is the embedded service's folder: ``var-1.tar.xz`` of 7c61bc3c, stopped while a council's sitting was
-convened, and ``var-2.tar.xz`` of f2746246, with nominations at every stage. Never regenerate them.
+convened; ``var-2.tar.xz`` of f2746246, with nominations at every stage; and ``var-3.tar.xz`` of a04f0b00, which also
+has imported awards and linked records. Never regenerate them.
 """
 
 import os
@@ -29,8 +30,11 @@ FIRST_REVISION = "0027"
 CASES_IN_COUNCIL = {
     "var-1": ("thanh-tra", "2024.noi-chinh.thanh-tra.provincial_certificate_of_merit"),
     "var-2": ("so-khoa-hoc", "2026.so-khoa-hoc.state_order.so-khoa-hoc-ba-nguyen-thu-oanh"),
+    "var-3": ("so-giao-duc", "2026.so-giao-duc.government_emulation_flag"),
 }
 """By archive: a unit's login, and its nomination."""
+LINKED_RECORDS = {"var-3": {"aeb9e9d05aad": 20, "so-khoa-hoc-ba-nguyen-thu-oanh": 21}}
+"""By archive: a moved and a joined record, each with the number of facts that the release showed."""
 
 pytestmark = pytest.mark.timeout(600)
 
@@ -52,13 +56,16 @@ def withdraw_from_council(url: str, archive_name: str) -> None:
 
 
 @pytest.mark.parametrize("archive_name", CASES_IN_COUNCIL)
-def test_what_version_1_0_began_goes_on(archive_name, home, tmp_path):
+def test_what_a_release_began_goes_on(archive_name, home, tmp_path):
     port = find_free_port()
     with processes(tmp_path, {}) as started:
         serving = started.start("serve", suyton("serve", "--var", str(home), "--port", str(port)))
         url = f"http://127.0.0.1:{port}"
         answers(f"{url}/health/ready", expected={"engine": "ok"})
         withdraw_from_council(url, archive_name)
+        for record_id, count in LINKED_RECORDS.get(archive_name, {}).items():
+            with Suyton.by_password(url, "so-noi-vu", PASSWORD) as office:
+                assert len(office.subjects.get(record_id)["facts"]) == count
         os.kill(serving.pid, signal.SIGINT)
         assert serving.wait(20) == 0
         verified = started.run("verify", "--var", str(home))
@@ -68,7 +75,7 @@ def test_what_version_1_0_began_goes_on(archive_name, home, tmp_path):
 
 
 @needs_postgresql
-@pytest.mark.parametrize("archive_name", ["var-1"])  # test_rolling_upgrade.py covers the second release
+@pytest.mark.parametrize("archive_name", ["var-1"])  # test_rolling_upgrade.py covers the later releases
 def test_it_goes_on_in_postgresql_too(archive_name, home, postgres_server, monkeypatch):
     monkeypatch.setenv("SUYTON_PAYLOAD_KEYS_FILE", str(home / "payload.keys"))
     with new_postgres_database(postgres_server) as url:

@@ -1,7 +1,8 @@
 """A request that is sent again across an upgrade has the input hash that the earlier version stored.
 
-``input-hashes-2.json`` has, for each request of the release, the start of the hash that the release computed and the
-input. If a test fails for a new field, give that field ``metadata=HASHED_IF_SET``; never change the file.
+``input-hashes-2.json`` (f2746246) and ``-3`` (a04f0b00) have, for each request of the release, the start of the hash
+that the release computed and the input. If a test fails for a new field, give that field ``metadata=HASHED_IF_SET``;
+never change the files.
 """
 
 import json
@@ -24,7 +25,7 @@ from suyton.domain.request import map_input_field_types
 from tests.factories.act_samples import ALL_REQUESTS
 
 ACTOR = Actor("a", "A")
-RELEASED = json.loads(Path(__file__).with_name("input-hashes-2.json").read_text("utf-8"))
+RELEASED = sorted(Path(__file__).parent.glob("input-hashes-*.json"))
 CLASSES = {f"{one.procedure.noun}.{one.__name__}": one for one in ALL_REQUESTS}
 
 
@@ -34,8 +35,10 @@ def hash_input(name, given):
     return CLASSES[name](ACTOR, **given | parsed).with_input_hash().asked
 
 
-def test_every_released_request_keeps_its_hash():
-    assert [name for name, (start, given) in RELEASED.items() if not hash_input(name, given).startswith(start)] == []
+@pytest.mark.parametrize("file", RELEASED, ids=lambda file: file.stem)
+def test_every_released_request_keeps_its_hash(file):
+    released = json.loads(file.read_text("utf-8"))
+    assert [name for name, (start, given) in released.items() if not hash_input(name, given).startswith(start)] == []
 
 
 def test_a_proposal_keeps_its_hash_with_its_nominee():

@@ -1,13 +1,16 @@
 """Programs that import the released Python interface keep working.
 
-``python-2.txt`` lists it by module as of the second release. Never change or remove a line.
+``python-2.txt`` (f2746246) and ``-3`` (a04f0b00) list its names by module, and ``parameters-3.txt`` their parameters.
+``python_interface.py`` prints both kinds of file. Never change or remove a line.
 """
 
 import re
 import subprocess
 import sys
 from importlib import import_module
+from itertools import takewhile
 from pathlib import Path
+from pkgutil import resolve_name
 
 import pytest
 
@@ -16,15 +19,47 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.nomination.requests import Withdraw
 from suyton.moved_modules import MOVED_MODULES
 from tests.architecture.source import EVERYTHING, sources
+from tests.compatibility.python_interface import describe_parameters
 
-RELEASED = Path(__file__).with_name("python-2.txt").read_text("utf-8").splitlines()
+
+def read_lines(pattern):
+    files = Path(__file__).parent.glob(pattern)
+    return sorted({line for file in files for line in file.read_text("utf-8").splitlines()})
 
 
-@pytest.mark.parametrize("line", RELEASED, ids=lambda line: line.partition(":")[0])
+def find_broken_calls(released, today):
+    """Compare two results of ``describe_parameters``."""
+    yield from (f"{one} is gone or required" for one in released if one != "*" and not {one, f"{one}="} & {*today})
+    yield from (f"{one} is required" for one in today if one != "*" and not one.endswith("=") and one not in released)
+    before, now = (
+        [one.rstrip("=") for one in takewhile(lambda one: one[0] != "*", words)] for words in (released, today)
+    )
+    yield from (f"{one} has moved" for place, one in enumerate(before) if now[place : place + 1] != [one])
+
+
+@pytest.mark.parametrize("line", read_lines("python-*.txt"), ids=lambda line: line.partition(":")[0])
 def test_every_released_name_is_imported_from_its_released_module(line):
     path, _, names = line.partition(":")
     module = import_module(path)
     assert [name for name in names.split() if not hasattr(module, name)] == []
+
+
+def test_every_released_call_is_accepted_by_keyword_and_by_position():
+    broken = []
+    for path, *released in map(str.split, read_lines("parameters-*.txt")):
+        try:
+            broken += [f"{path}: {one}" for one in find_broken_calls(released, describe_parameters(resolve_name(path)))]
+        except (AttributeError, ImportError):
+            broken.append(f"{path} is gone")
+    assert not broken, "\n".join(broken)
+
+
+@pytest.mark.parametrize(
+    ("today", "is_broken"),
+    [("a= b= c=", False), ("a", True), ("a b", True), ("a c= b=", True), ("a * b=", True), ("a b= * c", True)],
+)
+def test_only_optional_parameters_may_be_added_and_only_at_the_end(today, is_broken):
+    assert any(find_broken_calls(["a", "b="], today.split())) == is_broken
 
 
 @pytest.mark.parametrize("former", MOVED_MODULES)

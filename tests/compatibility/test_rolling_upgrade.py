@@ -1,4 +1,7 @@
-"""The rollout of docs/upgrading.md, from the real code of release f2746246 on PostgreSQL."""
+"""The rollout of docs/upgrading.md, from the real code of releases f2746246 and a04f0b00 on PostgreSQL.
+
+In both runs f2746246 installs the province, and its demo plays the users over HTTP.
+"""
 
 import json
 import os
@@ -8,17 +11,24 @@ import sys
 import threading
 import time
 from contextlib import contextmanager
+from datetime import datetime
 from pathlib import Path
 
 import httpx
 import pytest
 
 from suyton.adapters.persistence.database import Database
+from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 from suyton.process import find_free_port
 from suyton.version import VERSION
 from tests.adapters.persistence.plain_sql import read_column
-from tests.compatibility.released_code import SECOND_RELEASE, build_release_environment, check_out_release
+from tests.compatibility.released_code import (
+    SECOND_RELEASE,
+    THIRD_RELEASE,
+    build_release_environment,
+    check_out_release,
+)
 from tests.fixtures.database import new_postgres_database
 from tests.support.machine import service_role_url
 from tests.support.not_run import needs_postgresql
@@ -89,6 +99,12 @@ def wait_for_second_worker(service):
         time.sleep(0.1)
 
 
+def wait_for_imminent_nightly_check():
+    """Follow the page's advice, so that no old worker runs the check of 02:00 on the migrated database."""
+    while "01:57" <= f"{datetime.now(HANOI):%H:%M}" <= "02:00":
+        time.sleep(1)
+
+
 def run_command(service, *arguments):
     ended = service.run(*arguments)
     assert ended.returncode == 0, ended.stdout + ended.stderr
@@ -102,8 +118,16 @@ def list_tables_with_stale_rows(database_url):
         return [table for table in tables if read_column(database, f"SELECT id FROM {table} WHERE {stale}")]
 
 
-def test_cases_at_every_stage_finish_across_a_rolling_upgrade(postgres_server, tmp_path):
-    released = build_release_environment(check_out_release(SECOND_RELEASE, tmp_path))
+@pytest.mark.parametrize(
+    ("commit", "reported_version", "pack_id"),
+    [(SECOND_RELEASE, None, "2026-10.5"), (THIRD_RELEASE, "1.1.0", "2026-10.6")],
+    ids=[SECOND_RELEASE, THIRD_RELEASE],
+)
+def test_cases_at_every_stage_finish_across_a_rolling_upgrade(
+    commit, reported_version, pack_id, postgres_server, tmp_path
+):
+    environs = {one: build_release_environment(check_out_release(one, tmp_path)) for one in {SECOND_RELEASE, commit}}
+    released, users = environs[commit], environs[SECOND_RELEASE]
     temporal_port, api_port = find_free_port(), find_free_port()
     url = f"http://127.0.0.1:{api_port}"
     with new_postgres_database(postgres_server) as database_url:
@@ -116,18 +140,22 @@ def test_cases_at_every_stage_finish_across_a_rolling_upgrade(postgres_server, t
                 f"SUYTON_{name}_DIR": str(tmp_path / name) for name in ("STORE", "BALLOT_KEYS", "SIGNING_KEYS", "TRUST")
             },
         }
-        with processes(tmp_path, settings) as service, released_users(url, settings | released) as play:
+        with processes(tmp_path, settings) as service, released_users(url, settings | users) as play:
             service.start("temporal", temporal_server(temporal_port, tmp_path / "temporal.db"))
             play("install")
+            if commit != SECOND_RELEASE:
+                migrating = service.start("migrate", suyton("migrate"), released)
+                assert migrating.wait(START_SECONDS) == 0, service.log("migrate")
             for name in ("worker", "api"):
                 service.start(name, suyton(name), released)
 
             with assert_always_ready(url):
-                assert "version" not in httpx.get(f"{url}/health/ready").json(), "this is not the released code"
+                assert httpx.get(f"{url}/health/ready").json().get("version") == reported_version
                 play("reach_every_stage")
                 preview = run_command(service, "migrate", "--dry-run").stdout
-                assert "keep 2026-10.5" in preview
+                assert f"keep {pack_id}" in preview
                 assert "of their own" not in preview
+                wait_for_imminent_nightly_check()
                 run_command(service, "migrate")
                 assert list_tables_with_stale_rows(database_url) == []
                 play("move_every_case")  # the old API and the old worker, on the new schema
