@@ -7,7 +7,7 @@ from suyton.domain.request import Request
 from suyton.domain.round.procedure import RoundStage
 
 MAX_SYNCHRONOUS_LIST_SIZE = 25
-"""An act on a list of at most this many nominations returns only after signalling them all."""
+"""An act on a list of at most this many nominations returns only when they all show it."""
 
 STAGES_BEFORE_PLACING = frozenset({RoundStage.NEW, RoundStage.LAUNCHED, RoundStage.SCORING})
 """The stages at which a round has not signalled its nominations yet."""

@@ -26,14 +26,6 @@ def find_route_name(app, link):
     return next(one.name for one in app.routes if one.matches(scope)[0] is Match.FULL and one.include_in_schema)
 
 
-async def _retry_while_unavailable(send):
-    """Repeat a request as a client does, only after 503, and return the body of its success."""
-    while (answer := await send()).status_code == 503:  # noqa: ASYNC110
-        await asyncio.sleep(0.1)
-    assert answer.is_success, answer.text
-    return answer.json()
-
-
 class Users:
     """The demonstration's users, each signed in on first use."""
 
@@ -55,14 +47,6 @@ class Users:
         assert step["title"] in problem["detail"]
         assert step["href"] in problem["detail"]
         return step["href"].removeprefix(API)
-
-    async def wait_for_ballot(self, login, path):
-        user = await self.get(login)
-        await _retry_while_unavailable(lambda: user.ask(path))
-
-    async def do_when_counted(self, login, path, body):
-        user = await self.get(login)
-        return await _retry_while_unavailable(lambda: user.act(path, body))
 
     async def follow(self, login, case, act, body, status=200):
         """Do an act through the link that the case offers this user, and return the receipt."""

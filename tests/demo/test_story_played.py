@@ -278,6 +278,7 @@ async def test_the_first_example_takes_the_whole_route_and_can_be_run_again(play
     assert await run_from_root(sys.executable, "docs/whole_route.py", played.base_url) == first
 
 
+@pytest.mark.usefixtures("patient_receipts")
 async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_next(users):
     year, leader, office = get_this_year(), "so-tai-chinh", "so-noi-vu"
     round_, early, follow = f"/rounds/{year}.kinh-te", users.send_too_early, users.follow
@@ -308,11 +309,10 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
     await early(leader, f"/ballots/{year}.kinh-te.b1/papers", yes, "open_ballot", "bloc_leader")
     await early(leader, f"{round_}/report", {}, "open_ballot", "bloc_leader", 422)
     await follow(leader, case, "open_ballot", closing)
-    await users.wait_for_ballot(leader, f"/ballots/{year}.kinh-te.b1")
     await early(office, f"{case}/appraisal", {}, "cast", "unit_officer")
     for unit in units:
         await follow(unit, round_, "cast", yes)
-    await users.do_when_counted(leader, f"{round_}/report", {})
+    await follow(leader, round_, "report_round", {})
 
     convening = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(0.01), "nomination_ids": [case_id]}
     draft = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": "pho-chu-tich", "nomination_ids": [case_id]}
@@ -323,10 +323,9 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
     sitting, members = f"/sittings/{sitting_id}", [f"uy-vien-{nth:02}" for nth in range(1, 16)]
     await early(members[0], f"/ballots/{sitting_id}.b1/papers", yes, "record_presence", "council_secretary")
     await follow("thu-ky", sitting, "record_presence", closing | {"present": members})
-    await users.wait_for_ballot(office, f"/ballots/{sitting_id}.b1")
     for member in members:
         await follow(member, sitting, "cast", yes)
-    decision = f"/decisions/{(await users.do_when_counted(office, '/decisions', draft))['id']}"
+    decision = f"/decisions/{await (await users.get(office)).open_case('/decisions', draft)}"
     await early("van-thu", f"{decision}/issue", {"secret": SECRET}, "sign", "vice_chairman")
     assert (await (await users.get("chu-tich")).read(decision))["next_acts"] == []
     await follow("pho-chu-tich", decision, "sign", {"secret": SECRET})

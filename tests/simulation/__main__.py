@@ -1,6 +1,7 @@
 """Simulate a province: ``python -m tests.simulation --seed 1 --minutes 10``."""
 
 import argparse
+import gc
 import math
 import os
 import sys
@@ -90,7 +91,8 @@ async def simulate(options: argparse.Namespace, server: str) -> int:
 
 
 def main() -> int:
-    os.environ.setdefault("TEMPORAL_DEBUG", "1")  # as tests/conftest.py has it
+    os.environ.setdefault("TEMPORAL_DEBUG", "1")  # both as tests/conftest.py has them
+    gc.set_threshold(50_000)
     options, server = parse_options(), ""
     with ExitStack() as stack:
         if options.database == "postgresql":

@@ -15,6 +15,7 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.procedure import CLOSED_STAGES
+from tests.adapters.persistence.plain_sql import read_column
 from tests.fixtures.province import rule_packs
 from tests.simulation.ledger import Award, Ledger
 from tests.simulation.moves import MOVES, ROWS, STARTED_BY, UNDOS
@@ -86,7 +87,7 @@ class Checks:
 
     def check_answer(self, turn: Turn) -> Findings:
         step, code = turn.step, turn.answer.get("code", "")
-        if turn.status >= 500 and not (code == "unsettled" and self._is_count_hindered()):
+        if turn.status >= 500 and not (code == "unsettled" and self.is_count_hindered()):
             yield Finding("no_server_error", f"{step.move} answers {turn.status} {code}", step.path)
         if step.move not in MOVES or turn.actor is None:
             return
@@ -105,8 +106,28 @@ class Checks:
             kind = "an opinion entered by the office shuts out the member's own"
             yield from compare(Invariant.ONE_VOICE, kind, step.chain, has_answered, True)
 
-    def _is_count_hindered(self) -> bool:
+    async def check_read_after_receipt(self, turn: Turn) -> list[Finding]:
+        """Check that no nomination changes its stage after the receipt of a vote, or of an act on a short list."""
+        if not (turn.is_done and turn.step.move.startswith(("round.", "sitting.", "decision.", "ballot."))):
+            return []
+        query = "SELECT id || ' ' || stage FROM nominations"
+        at_receipt = set(read_column(self._view.database, query))
+        await self._world.wait_for_workflows()
+        late = set(read_column(self._view.database, query)) - at_receipt
+        return [
+            Finding("read_own_act", f"{turn.step.move} takes effect after its receipt", one) for one in sorted(late)
+        ]
+
+    def _check_nothing_is_pending(self) -> Findings:
+        """Check that the next receipt would not wait for an effect that never comes."""
+        for chain in sorted(set(self._view.touched) & set(self._view.states)):
+            if self._view.database.registered.count_pending_effects(chain) and not self.is_count_hindered():
+                yield Finding("read_own_act", "a case at rest has pending effects", chain)
+
+    def is_count_hindered(self) -> bool:
         """Whether a vote without its key is still open. Acts are deferred while it is counted."""
+        if not self._world.lost_keys:
+            return False
         voting = self._view.list_states("round", "balloting")
         voting += self._view.list_states("sitting", "voting")
         return any(
@@ -228,6 +249,7 @@ class Checks:
                     yield from self._check_counts(state)
                     yield from self._check_voices(state, step.at)
         yield from self._check_announced(step)
+        yield from self._check_nothing_is_pending()
         yield from self._check_tasks()
 
     def _check_nomination(self, case, step: Step) -> Findings:

@@ -5,7 +5,9 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import Any
+from unittest.mock import patch
 
+from api.services.temporal import placing
 from tests.simulation.checks import Checks, Finding, Turn
 from tests.simulation.clock import START
 from tests.simulation.invariants.actor_checks import ActorChecks
@@ -91,11 +93,15 @@ class Run:
     async def _send(self, step: Step) -> dict[str, Any]:
         view, checks = self.view, self._checks
         before = view.actors.get(step.login), view.states.get(step.chain), view.tasks, view.records
-        response = await self._world.send(step)
+        is_hindered = checks.is_count_hindered()
+        with patch.object(placing, "RECEIPT_STALLED_SECONDS", 0 if is_hindered else 20):  # however busy the machine
+            response = await self._world.send(step)
         is_json = "json" in response.headers.get("content-type", "")
         answer = response.json() if is_json and response.content.startswith(b"{") else {}
         turn = Turn(step, response.status_code, answer, *before)
         self.report.answers[step.number] = "done" if response.is_success else answer.get("code", "")
+        if not is_hindered:
+            self.note(await checks.check_read_after_receipt(turn))
         self.now += BETWEEN_STEPS
         if turn.is_done and step.is_sent_twice:
             await self._world.advance_to(self.now - BETWEEN_STEPS / 4)

@@ -122,6 +122,18 @@ class World:
         """By the ids of their ballots."""
         self._tokens: dict[str, str] = {}
         self._relay = next(one for one in self.container.background_tasks if isinstance(one, TurnoutRelay))
+        self._relaying: list[asyncio.Task] = []
+        self.container.acts.votes.wake_turnout_relay = self._start_relay
+
+    def _start_relay(self) -> None:
+        self._relaying.append(asyncio.create_task(self._relay.run_once()))
+
+    async def wait_for_workflows(self) -> None:
+        """Let the workflows finish their work, while no time passes. Raises TimeoutError if one is stuck."""
+        async with asyncio.timeout(PATIENCE_SECONDS):
+            while self._relaying:
+                await self._relaying.pop()
+            await self._traffic.wait_until_quiet(self.container.client)
 
     async def advance_to(self, timestamp: datetime) -> None:
         """Let the workflows finish, then let time pass and fire the deadlines on the way.
@@ -132,8 +144,7 @@ class World:
         await self._relay.run_once()
         await self._finish_history_imports()
         while True:
-            async with asyncio.timeout(PATIENCE_SECONDS):
-                await self._traffic.wait_until_quiet(temporal)
+            await self.wait_for_workflows()
             waiting = dict(deadlines)
             token = min(waiting, key=waiting.get, default=None)
             if token is None or waiting[token][0] > timestamp:

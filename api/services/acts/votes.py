@@ -2,8 +2,10 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 
 from api.services.acts.callers import get_actor_key_and_time
+from api.services.temporal.placing import wait_for_effects
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
@@ -18,8 +20,9 @@ class VoteActs:
     async def cast_vote(
         self, actor: Actor, key: str, ballot_id: str, choices: Choices, rest: Choice | None = None
     ) -> BallotReceipt:
-        """Store a vote; raise as `BallotBox.cast` does."""
+        """Store a vote, and after the last one wait for the count; raise as `BallotBox.cast` does."""
         _, act_id, now = get_actor_key_and_time(actor, key)
         receipt = await run_in_threadpool(self.database.box.cast, ballot_id, actor, choices, act_id, now, rest)
         self.wake_turnout_relay()
+        await wait_for_effects(partial(self.database.registered.count_pending_effects_of_votes, ballot_id))
         return receipt

@@ -1,26 +1,46 @@
-"""Lets an act wait until a large round, sitting or decision has updated its nominations.
+"""Waits for what workflows do by themselves after an act: counting a ballot, and updating a list's nominations.
 
 The API waits by reading the database, because a call to Temporal may last only ``RPC_LIMIT``.
 """
 
 import asyncio
+import logging
 from collections.abc import Callable
 from time import monotonic
 
+from sqlalchemy.exc import SQLAlchemyError
+
 from suyton.adapters.threads import run_in_threadpool
 
-POLL_SECONDS = 0.3
+FIRST_POLL_SECONDS, POLL_SECONDS = 0.03, 0.3
 STALLED_SECONDS = 10.0
 """After this long without progress the act is sent anyway, which repairs a lost workflow."""
+RECEIPT_STALLED_SECONDS = 3.0
+"""After this long without progress the receipt is returned anyway: Temporal may be down, or a count may lack its key."""
+
+log = logging.getLogger("suyton.acts")
 
 
 async def wait_for_nomination_updates(count_pending: Callable[[], int]) -> bool:
-    """Poll the number of nominations awaiting an update; return True at zero, False if it stops changing."""
+    """Hold back an act until a long list has updated its nominations; return False if that stalls."""
+    return await _poll_until_zero(count_pending, STALLED_SECONDS)
+
+
+async def wait_for_effects(count_pending: Callable[[], int]) -> None:
+    """Hold back the receipt of a stored act until its effects can be read. A failure here must not lose the receipt."""
+    try:
+        await _poll_until_zero(count_pending, RECEIPT_STALLED_SECONDS)
+    except SQLAlchemyError as error:
+        log.warning("effects.unknown %s", type(error).__name__)
+
+
+async def _poll_until_zero(count_pending: Callable[[], int], stalled_seconds: float) -> bool:
     pending = await run_in_threadpool(count_pending)
-    changed_at = monotonic()
-    while pending and monotonic() - changed_at < STALLED_SECONDS:
-        await asyncio.sleep(POLL_SECONDS)
+    changed_at, pause = monotonic(), FIRST_POLL_SECONDS
+    while pending and monotonic() - changed_at < stalled_seconds:
+        await asyncio.sleep(pause)
         before, pending = pending, await run_in_threadpool(count_pending)
+        pause = min(pause * 1.5, POLL_SECONDS)
         if pending != before:
             changed_at = monotonic()
     return not pending

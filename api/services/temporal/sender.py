@@ -12,7 +12,7 @@ from temporalio.client import Client, WithStartWorkflowOperation, WorkflowUpdate
 
 from activities.failures import find_refusal_in_causes
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
-from api.services.temporal.placing import wait_for_nomination_updates
+from api.services.temporal.placing import wait_for_effects, wait_for_nomination_updates
 from api.services.temporal.repairs import Obstacle, WorkflowRepairer
 from api.services.temporal.starts import StartOptions, StartOptionsBuilder, WorkflowStart
 from suyton.adapters.monitoring.metrics import ACTS_WAITING
@@ -68,6 +68,7 @@ class ActSender:
         self._client = client
         self._records = database.records
         self._accounts = database.accounts
+        self._progress = database.registered
         self._repairs = repairs
         self._starts = StartOptionsBuilder(client)
 
@@ -111,13 +112,19 @@ class ActSender:
             await self.wait_for_pending_updates(sent_act)
         try:
             followed = None if is_new else await self._find_confirmed_receipt(sent_act)
-            return followed or await self._send_workflow_update(sent_act, may_repeat=True)
+            receipt = followed or await self._send_workflow_update(sent_act, may_repeat=True)
         except EngineAway as unavailable:
             if done := await self._find_confirmed_receipt(sent_act):
                 return done
             if await self.find_receipt_async(sent_act):
                 raise EnteredUntold() from unavailable
             raise
+        await self._wait_for_effects(sent_act)
+        return receipt
+
+    async def _wait_for_effects(self, sent_act: SentAct) -> None:
+        if may_have_pending_signals(sent_act.request):
+            await wait_for_effects(partial(self._progress.count_pending_effects, sent_act.chain))
 
     async def _send_workflow_update(self, sent_act: SentAct, *, may_repeat: bool) -> Receipt:
         """Send the act as an update; on failure, diagnose the cause and retry once if it is gone."""
@@ -165,12 +172,14 @@ class ActSender:
 
         try:
             sending = self._starts.start_with_options(sent_act.chain, opening.case, send_update_with_start)
-            return await self._await_receipt(sent_act, sending)
+            receipt = await self._await_receipt(sent_act, sending)
         except (NotRunning, EngineAway) as error:
             # A workflow that has just started checks the database before it gives up.
             if done := await self.find_receipt_async(sent_act):
                 return done
             raise EngineAway() from error
+        await self._wait_for_effects(sent_act)
+        return receipt
 
     @asynccontextmanager
     async def mask_temporary_refusal(self, sent_act: SentAct) -> AsyncIterator[None]:

@@ -3,9 +3,10 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from sqlalchemy import Select, exists, select
+from sqlalchemy import bindparam, exists, select
+from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.queries.placing import BLOC_STAGES
+from suyton.adapters.persistence.queries.placing import BLOC_STAGES, ListCase, load_lists, read_placing_progress
 from suyton.adapters.persistence.tables.ballots import BallotRow, RollRow
 from suyton.adapters.persistence.tables.cases import (
     CaseRow,
@@ -17,8 +18,8 @@ from suyton.adapters.persistence.tables.cases import (
 )
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.ballot.ballot import BallotStage
+from suyton.domain.decision.decision import Decision
 from suyton.domain.nomination.bodies import LISTING_STAGES
-from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting import items, vote_entitlement
 from suyton.domain.sitting.procedure import SittingStage
@@ -33,6 +34,10 @@ _ROWS: Mapping[str, type[CaseRow]] = {
 """Row types in restart order: nominations first, since rounds, sittings and decisions signal them."""
 
 _LIST_CASE_TYPES = ("sitting", "decision")
+
+_IS_VOTER_AWAITED = exists().where(RollRow.ballot_id == bindparam("ballot"), ~RollRow.has_voted)
+_FIND_OWNER_IF_ALL_VOTED = select(BallotRow.owner).where(BallotRow.id == bindparam("ballot"), ~_IS_VOTER_AWAITED)
+_FIND_BOX = select(BallotRow.stage, _IS_VOTER_AWAITED).where(BallotRow.id == bindparam("ballot"))
 
 
 @dataclass(frozen=True)
@@ -82,14 +87,20 @@ class ProgressQueries(Queries):
 
     def will_advance_automatically(self, chain: str) -> bool:
         case_type, _, case_id = chain.partition(":")
-        match case_type:
-            case "nomination":
-                return self._is_awaiting_reservation_signal(case_id) or bool(self.list_cases_owing_signals(case_id))
-            case "round":
-                return self._is_ready_to_count_votes(select(RoundRow.state).where(RoundRow.id == case_id))
-            case "sitting":
-                return self._is_ready_to_count_votes(select(SittingRow.state).where(SittingRow.id == case_id))
-        return False
+        if case_type == "nomination":
+            return self._is_awaiting_reservation_signal(case_id) or bool(self.list_cases_owing_signals(case_id))
+        with self._transactions.open_read_session() as session:
+            return any(_is_count_due(session, case) for case in load_lists(session, [chain]))
+
+    def count_pending_effects(self, chain: str) -> int:
+        """Count what a round, sitting or decision is about to do: count its ballot, and update a short list."""
+        with self._transactions.open_read_session() as session:
+            return sum(_count_pending_effects(session, case) for case in load_lists(session, [chain]))
+
+    def count_pending_effects_of_votes(self, ballot_id: str) -> int:
+        """Count the same for a ballot's round or sitting, once everyone has voted."""
+        owners = self._fetch_rows(_FIND_OWNER_IF_ALL_VOTED, ballot=ballot_id)
+        return sum(self.count_pending_effects(chain) for (chain,) in owners)
 
     def _is_awaiting_reservation_signal(self, nomination_id: str) -> bool:
         """Return whether a sitting or decision has reserved the nomination but has yet to signal it."""
@@ -99,21 +110,6 @@ class ProgressQueries(Queries):
             .where(ReservationRow.nomination_id == nomination_id, ReservationRow.noun.in_(LISTING_STAGES))
         )
         return any(stage is LISTING_STAGES[case_type][0] for case_type, stage in self._list_rows(query))
-
-    def _is_ready_to_count_votes(self, case_query: Select[BlocRound] | Select[Sitting]) -> bool:
-        with self._transactions.open_read_session() as session:
-            case = session.scalars(case_query).one()
-            if case.stage not in {RoundStage.BALLOTING, SittingStage.VOTING}:
-                return False
-            if isinstance(case, Sitting) and items.is_between_item_votes(case):
-                # The last item's box stays closed for as long as the sitting waits for people.
-                return not (items.list_items_not_put_to_vote(case) or vote_entitlement.list_seats_owing_opinion(case))
-            box = select(BallotRow.stage).where(BallotRow.id == case.ballot_id)
-            if session.scalar(box) in {BallotStage.CLOSED, BallotStage.COUNTED, BallotStage.VOID}:
-                return True
-            awaited = exists().where(RollRow.ballot_id == case.ballot_id, ~RollRow.has_voted)
-            # A council waits for written opinions too, and then closes the box.
-            return isinstance(case, BlocRound) and not session.scalar(select(awaited))
 
     def list_cases_owing_signals(self, nomination_id: str = "") -> tuple[str, ...]:
         """List closed rounds, sittings and decisions that have yet to signal a nomination."""
@@ -136,3 +132,26 @@ class ProgressQueries(Queries):
                 closed = select(row.id).where(row.is_closed, row.id.in_(ids))
                 chains += [f"{case_type}:{list_id}" for list_id in session.scalars(closed)]
         return tuple(chains)
+
+
+def _count_pending_effects(session: Session, case: ListCase) -> int:
+    progress = read_placing_progress(session, case)
+    if _is_count_due(session, case):
+        return 1 + progress.total  # the result goes to every nomination
+    return 0 if progress.is_long_list_pending else progress.total - progress.placed
+
+
+def _is_count_due(session: Session, case: ListCase) -> bool:
+    """Return whether a vote waits only for its workflow, and for no person."""
+    if isinstance(case, Decision) or case.stage not in {RoundStage.BALLOTING, SittingStage.VOTING}:
+        return False
+    lacks_opinions = isinstance(case, Sitting) and bool(vote_entitlement.list_seats_owing_opinion(case))
+    if isinstance(case, Sitting) and items.is_between_item_votes(case):
+        # The last item's box stays closed for as long as the sitting waits for people.
+        return not (items.list_items_not_put_to_vote(case) or lacks_opinions)
+    stage, is_voter_awaited = session.execute(_FIND_BOX, {"ballot": case.ballot_id}).first() or (None, False)
+    if stage in {BallotStage.CLOSED, BallotStage.COUNTED, BallotStage.VOID}:
+        return True
+    # An item's box closes without the written opinions.
+    is_item_open = isinstance(case, Sitting) and items.find_open_item_vote(case) is not None
+    return not is_voter_awaited and (is_item_open or not lacks_opinions)

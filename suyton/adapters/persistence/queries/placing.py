@@ -28,7 +28,11 @@ _ROWS = {"round": RoundRow, "sitting": SittingRow, "decision": DecisionRow}
 
 def get_nomination_update_progress(session: Session, chain: str) -> PlacingProgress:
     """Count the nominations that a round, sitting or decision has updated so far."""
-    (case,) = _load_cases_by_chain(session, [chain])
+    (case,) = load_lists(session, [chain])
+    return read_placing_progress(session, case)
+
+
+def read_placing_progress(session: Session, case: ListCase) -> PlacingProgress:
     return _count_updated_nominations(*_find_listed_and_pending_ids(session, case))
 
 
@@ -38,7 +42,7 @@ def count_nominations_awaiting_update(session: Session, chain: str, nomination_i
     This covers the case ``chain``, and each case that has yet to update one of these nominations.
     """
     count = 0
-    for case in _load_cases_by_chain(session, {chain, *_find_cases_listing_nominations(session, nomination_ids)}):
+    for case in load_lists(session, {chain, *_find_cases_listing_nominations(session, nomination_ids)}):
         named, unplaced = _find_listed_and_pending_ids(session, case)
         matters = case.chain == chain or not unplaced.isdisjoint(nomination_ids)
         if matters and _count_updated_nominations(named, unplaced).is_long_list_pending:
@@ -65,7 +69,7 @@ def _find_cases_listing_nominations(session: Session, nomination_ids: Collection
         yield from (f"decision:{one}" for one in ids)
 
 
-def _load_cases_by_chain(session: Session, chains: Collection[str]) -> Iterator[ListCase]:
+def load_lists(session: Session, chains: Collection[str]) -> Iterator[ListCase]:
     for case_type, row in _ROWS.items():
         if ids := [one.partition(":")[2] for one in chains if one.startswith(f"{case_type}:")]:
             yield from session.scalars(select(row.state).where(row.id.in_(ids))).all()

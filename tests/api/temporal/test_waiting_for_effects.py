@@ -1,0 +1,21 @@
+"""An act's receipt waits for its effects, but is never lost to that wait."""
+
+from unittest.mock import Mock
+
+from sqlalchemy.exc import OperationalError
+
+from api.services.temporal import placing
+
+
+async def test_the_wait_lasts_while_there_is_progress_and_ends_when_it_stalls(monkeypatch):
+    count = Mock(side_effect=[3, 3, 2, 2, 1, 1, 1, 0])
+    monkeypatch.setattr(placing, "monotonic", lambda: count.call_count * 2)
+    monkeypatch.setattr(placing, "POLL_SECONDS", 0)
+    await placing.wait_for_effects(count)
+    assert count.call_count == 7
+
+
+async def test_an_outage_of_the_database_ends_the_wait_without_an_error():
+    count = Mock(side_effect=[1, OperationalError("SELECT", {}, OSError()), 0])
+    await placing.wait_for_effects(count)
+    assert count.call_count == 2

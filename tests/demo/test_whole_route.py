@@ -1,0 +1,136 @@
+"""One nomination takes the whole route through real workflows, by API and by page.
+
+Nothing here waits or retries: each step must be accepted at once, and the nomination must show it after the receipt.
+"""
+
+import time
+from datetime import datetime, timedelta
+
+import httpx
+import pytest
+
+from suyton.domain.calendar import HANOI
+from tests.api.callers import KINDS, MERIT, in_days
+from tests.demo.api_route import Users
+from tests.fixtures.province import get_this_year
+from tests.fixtures.service import running
+from tests.fixtures.temporal import running_dev_server
+from tests.pages.page_reading import open_page, read_page, without_papers
+from tests.pages.signing_in import sign_in
+from tests.support.papers.plain_papers import SECRET, pdf
+
+pytestmark = pytest.mark.usefixtures("patient_receipts")
+
+OFFICE, SECRETARY, SIGNER, CLERK = "so-noi-vu", "thu-ky", "pho-chu-tich", "van-thu"
+MEMBERS = [f"uy-vien-{number:02}" for number in range(1, 16)]
+
+
+@pytest.fixture(scope="module")
+async def site(tmp_path_factory):
+    async with running_dev_server() as temporal, running(temporal.client, tmp_path_factory.mktemp("route")) as service:
+        record = service.database.register.record_nomination
+
+        def record_slowly(*arguments):
+            time.sleep(0.2)  # so that a receipt that does not wait for the nomination always overtakes it
+            return record(*arguments)
+
+        service.database.register.record_nomination = record_slowly
+        yield service
+
+
+@pytest.fixture
+async def http(site):
+    async with httpx.AsyncClient(base_url=site.base_url, timeout=30) as client:
+        yield client
+
+
+async def test_by_api(http):
+    users, year, closing = Users(http), get_this_year(), {"closes_at": in_days(1)}
+    units = nominee, leader, deputy = "so-tu-phap", "van-phong", "thanh-tra"
+    round_, office = f"/rounds/{year}.noi-chinh", await users.get(OFFICE)
+
+    async def do(login, path, body, stage=""):
+        answer = await (await users.get(login)).act(path, body)
+        assert answer.is_success, answer.text
+        assert not stage or (await office.read(f"/nominations/{case}"))["stage"] == stage
+        return answer.json().get("id")
+
+    async def vote(path, logins, stage):
+        papers = f"/ballots/{(await office.read(path))['ballot_id']}/papers"
+        for login in logins:
+            await do(login, papers, {"choices": {case: "yes"}}, stage if login == logins[-1] else "")
+
+    await do(OFFICE, f"/blocs/noi-chinh/years/{year}/leaders", {"leader_unit_id": leader, "deputy_unit_id": deputy})
+    await do(leader, "/rounds", {"bloc_id": "noi-chinh", "year": year, "scores_due_at": in_days(1)})
+    case = await do(nominee, "/nominations", {"award_id": MERIT, "dossier": await (await users.get(nominee)).dossier()})
+    scores = [{"unit_id": one, "score": 95} for one in units]
+    for score in scores:
+        await do(score["unit_id"], f"{round_}/self-scores", score)
+    await do(leader, f"{round_}/adoption", {"finals": scores}, "in_bloc")
+    await do(leader, f"{round_}/ballot", closing, "in_ballot")
+    await vote(round_, units, "acclaimed")
+    await do(leader, f"{round_}/report", {}, "in_appraisal")
+    await do(OFFICE, f"/nominations/{case}/appraisal", {"remark": "Đã đối chiếu."}, "awaiting_council")
+    agenda = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(0.01), "nomination_ids": [case]}
+    sitting = f"/sittings/{await do(SECRETARY, '/sittings', agenda, 'in_council')}"
+    await do(SECRETARY, f"{sitting}/presence", closing | {"present": MEMBERS})
+    await vote(sitting, MEMBERS, "awaiting_decision")
+    draft = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": SIGNER, "nomination_ids": [case]}
+    decision = f"/decisions/{await do(OFFICE, '/decisions', draft, 'in_signing')}"
+    await do(SIGNER, f"{decision}/signature", {"secret": SECRET})
+    await do(CLERK, f"{decision}/issue", {"secret": SECRET}, "awarded")
+
+
+async def submit(http, login, url, act, files=None, **typed):
+    """Send a page's form as a browser does, confirm it if asked to, and return the path that it leads to."""
+    await sign_in(http, login)
+    form = (await open_page(http, url)).form(act)
+    answer = await http.post(form.action, data=without_papers(form.untouched | typed), files=files)
+    if answer.status_code == 200:
+        review = read_page(answer.text).form(act)
+        answer = await http.post(review.action, data=review.untouched | {"secret": SECRET})
+    assert answer.status_code == 303, read_page(answer.text).words
+    return httpx.URL(answer.headers["location"]).path
+
+
+def format_time_in(**delay):
+    return f"{datetime.now(HANOI) + timedelta(**delay):%Y-%m-%dT%H:%M}"
+
+
+async def test_by_page(site, http):
+    year, records, tomorrow = get_this_year(), site.database.records, format_time_in(days=1)
+    units = leader, deputy, nominee, _ = "so-tai-chinh", "so-cong-thuong", "so-xay-dung", "so-nong-nghiep"
+    round_id = f"{year}.kinh-te"
+    round_, case = f"/rounds/{round_id}", f"{round_id}.{nominee}.{MERIT}"
+
+    async def do(login, url, act, stage="", **typed):
+        path = await submit(http, login, url, act, **typed)
+        assert not stage or records.get_nomination(case).stage == stage
+        return path
+
+    async def vote(ballot_id, logins, stage):
+        for login in logins:
+            choice = {f"choice:{case}": "yes"}
+            await do(login, f"/ballots/{ballot_id}", "cast", stage if login == logins[-1] else "", **choice)
+
+    await do(OFFICE, "/blocs/kinh-te", "rotate_bloc", year=year, leader_unit_id=leader, deputy_unit_id=deputy)
+    await do(leader, "/blocs/kinh-te", "open_round", year=year, scores_due_at=tomorrow)
+    files = {f"paper:{kind}": (f"{kind}.pdf", pdf(kind)) for kind in KINDS}
+    proposal = f"{round_}/proposal?unit_id={nominee}&award_id={MERIT}"
+    await do(nominee, proposal, "propose", "in_bloc", files=files, summary="Hoàn thành tốt")
+    for unit in units:
+        await do(unit, round_, "submit_self_score", score="95")
+    await do(leader, f"{round_}/scores", "adopt_scores")
+    await do(leader, round_, "open_ballot", "in_ballot", closes_at=tomorrow)
+    await vote(records.get_round(round_id).ballot_id, units, "acclaimed")
+    await do(
+        leader, round_, "report_round", "in_appraisal", files={"paper:conference_minutes": ("bien-ban.pdf", pdf())}
+    )
+    await do(OFFICE, f"/nominations/{case}", "pass_appraisal", "awaiting_council", remark="Đã đối chiếu.")
+    sitting = await do(SECRETARY, "/sittings/new", "convene", "in_council", meets_at=format_time_in(minutes=2))
+    await do(SECRETARY, sitting, "record_presence", closes_at=tomorrow)
+    await vote(records.get_sitting(records.get_nomination(case).sitting_id).ballot_id, MEMBERS, "awaiting_decision")
+    decision = await do(OFFICE, "/decisions/new", "draft", "in_signing", signer_id=SIGNER)
+    await do(SIGNER, decision, "sign", secret=SECRET)
+    await do(CLERK, decision, "issue", "awarded", secret=SECRET)
+    assert records.get_nomination(case).decision_number in (await open_page(http, f"/nominations/{case}")).words
