@@ -87,6 +87,9 @@ def _build_award_rule(pack: Pack, award: AwardName) -> AwardRule:
         return found.value if found else None
 
     base = f"award.{award.id}."
+    # Each list below scans the provisions, so leave out those of other awards first.
+    prefixes = base, "default."
+    pack = replace(pack, provisions={path: one for path, one in pack.provisions.items() if path.startswith(prefixes)})
     return AwardRule(
         id=award.id,
         name_vi=str(find_provision_value("given_name") or award.name_vi),

@@ -131,7 +131,7 @@ def _check_case(session: Session, case: Nomination, step: Progress, uses: Sequen
     own_unit_ids = {case.unit_id, *([] if case.home_unit_id else [case.merged_unit_id])}
     reader_units = own_unit_ids if step is Progress.PROPOSED else None
     if may_repeat_an_award(case):
-        (check,) = read_final_checks(session, [case], reader_units=reader_units)
+        (check,) = read_final_checks(session, [case], reader_units=reader_units, with_member_counts=False)
         replace(check, evidence=replace(check.evidence, uses=uses)).check_may_reach(step)
     else:
         check_within_allowances(case, uses)
@@ -175,7 +175,7 @@ def _check_cases(session: Session, cases: Sequence[Nomination], decision: Decisi
     stages = SIGNED_STAGES if step is Progress.SIGNED else {DecisionStage.ISSUED}
     # The prizes of a draft are not final until it is signed.
     prizes = read_same_day_prizes(session, decision, stages) if decision.stage in SIGNED_STAGES else {}
-    for check in read_final_checks(session, cases, [decision]):
+    for check in read_final_checks(session, cases, [decision], with_member_counts=False):
         evidence = replace(check.evidence, uses=uses[check.case.id])
         _with_prizes(replace(check, evidence=evidence), prizes).check_may_reach(step)
 
@@ -191,11 +191,17 @@ def read_final_checks(
     cases: Sequence[Nomination],
     decisions: Collection[Decision] = (),
     reader_units: ReaderUnits = None,
+    *,
+    with_member_counts: bool = True,
 ) -> list[FinalCheck]:
-    """Read the nominees' records and rival cases, with the same number of queries for any list."""
+    """Read the nominees' records and rival cases, with the same number of queries for any list.
+
+    Only the findings about conditions need the counts of a unit's honoured members; `check_may_reach` does not.
+    """
     if not cases:
         return []
     files = read_subject_files(session, [*map(appraisal.build_nomination_subject, cases)], None, reader_units)
+    records = build_subject_records(session, files, with_member_counts=with_member_counts)
     rivals = _read_rivals(session, cases, files, decisions)
     editions = {(case.pack_id, case.pack_sha256) for case in cases}
     rules = {edition: find_archived_rulebook(session, *edition) for edition in editions}
@@ -212,7 +218,7 @@ def read_final_checks(
             ),
             rules[case.pack_id, case.pack_sha256],
         )
-        for case, record in zip(cases, build_subject_records(session, files), strict=True)
+        for case, record in zip(cases, records, strict=True)
     ]
 
 

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import TypeVar
 
-from sqlalchemy import ColumnElement, Select, func, or_, select
+from sqlalchemy import BindParameter, ColumnElement, Select, bindparam, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from suyton.adapters.persistence.mapping import list_columns
@@ -17,6 +17,8 @@ from suyton.domain.record.linked_records import LinkedRecords, group_linked_reco
 T = TypeVar("T")
 
 SELECT_SUBJECTS = select(*list_columns(Subject, SubjectRow)).order_by(SubjectRow.id)
+_IDS: BindParameter[list[str]] = bindparam("ids", expanding=True)
+_SELECT_LINKED = SELECT_SUBJECTS.where(or_(SubjectRow.id.in_(_IDS), SubjectRow.earlier_id.in_(_IDS)))
 _IDS_PER_QUERY = 2000
 
 
@@ -46,8 +48,7 @@ def read_linked_records(session: Session, subject_ids: Iterable[str]) -> dict[st
     while new:
         asked |= new
         for ids in split_for_queries(new):
-            linked = SELECT_SUBJECTS.where(or_(SubjectRow.id.in_(ids), SubjectRow.earlier_id.in_(ids)))
-            found |= {row.id: Subject(*row) for row in session.execute(linked)}
+            found |= {row.id: Subject(*row) for row in session.execute(_SELECT_LINKED, {"ids": ids})}
         new = {id_ for record in found.values() for id_ in (record.id, record.earlier_id) if id_} - asked
     return group_linked_records(found.values())
 
