@@ -98,7 +98,7 @@ def _find_round_listed_and_pending_ids(session: Session, round_: BlocRound) -> t
     among: Iterable[str] = stages
     match round_.stage:
         case RoundStage.BALLOTING if round_.second is None:
-            left_behind = (NominationStage.IN_BLOC,)
+            left_behind = (NominationStage.IN_BLOC, NominationStage.AWAITING_FRESH_BALLOT)
             among = (one.nomination_id for one in list_unwithdrawn_candidates(round_))
         case RoundStage.ADOPTED | RoundStage.COUNTED:
             left_behind = (NominationStage.IN_BALLOT,)
