@@ -3,6 +3,8 @@
 ``python -m bench --against COMMIT`` runs this checkout and another version at the same time, and
 compares their counts and CPU time. ``python -m bench --help`` lists the options of both.
 
+``python -m bench start [COMMIT]`` measures the imports and a restart, beside those of COMMIT.
+
 ``python -m bench december`` measures acts on cold and warm cases among 15,000 open ones.
 
 ``python -m bench eligibility`` measures eligibility checks alone; it needs no Temporal.
@@ -35,7 +37,7 @@ import sys
 from collections.abc import Callable
 from dataclasses import replace
 
-from bench import against, eligibility, exports, history, long_lists, pages, papers, past, signing, whole
+from bench import against, eligibility, exports, history, long_lists, pages, papers, past, signing, start, whole
 from bench.ballots import run
 from bench.december import run as december
 from bench.measuring import at_least
@@ -81,6 +83,8 @@ def main() -> None:
             measure_whole()
         case [option, *_] if option.startswith("-"):
             measure_whole()
+        case ["start", *versions]:
+            start.report(*versions)
         case ["december", *options]:
             december.report(options)
         case [name] if name in MEASURES:
@@ -88,7 +92,13 @@ def main() -> None:
         case [name, *count] if name in OF_ANY_SIZE:
             OF_ANY_SIZE[name](*map(int, count[:1]))
         case _:
-            known = ["--help", "december [--help]", *MEASURES, *(f"{name} [COUNT]" for name in OF_ANY_SIZE)]
+            known = [
+                "--help",
+                "start [COMMIT]",
+                "december [--help]",
+                *MEASURES,
+                *(f"{name} [COUNT]" for name in OF_ANY_SIZE),
+            ]
             sys.exit(f"python -m bench [{' | '.join(known)}]")
     flush_and_exit(0)
 

@@ -148,7 +148,7 @@ async def _report(shape: Workload, statements: int) -> None:
         await world.come_to_rest()
         at_rest = world.resident()
         visits = await asyncio.to_thread(_visit_twice, world)
-        await service.play_alone(0)  # to warm up
+        first = await service.play_alone(0)
         alone = await service.play_alone(1)
         loaded = await service.play_all()
         afterwards = world.resident()
@@ -170,12 +170,12 @@ async def _report(shape: Workload, statements: int) -> None:
         *(row(f"  {name}", at_rest[name] / 1e6, afterwards[name] / 1e6) for name in at_rest),
         "",
         row("ms a page", "first", "second"),
-        *(row(f"  {page}", first * 1000, second * 1000) for page, first, second in zip(PAGES, *visits, strict=True)),
+        *(row(f"  {page}", one * 1000, two * 1000) for page, one, two in zip(PAGES, *visits, strict=True)),
         "",
-        row("ms an act (median)", "alone", "loaded"),
-        row("  on the bare engine", median(bare_alone.acts) * 1000, digits=1),
+        row("ms an act: the first, then medians", "first", "alone", "loaded"),
+        row("  on the bare engine", "", median(bare_alone.acts) * 1000, digits=1),
         *(
-            row(f"  {name}", median(alone[act]) * 1000, median(acts[act]) * 1000, digits=1)
+            row(f"  {name}", first[act][0] * 1000, median(alone[act]) * 1000, median(acts[act]) * 1000, digits=1)
             for act, name in ACTS.items()
         ),
         *statement_rows(loaded, statements),
