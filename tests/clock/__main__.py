@@ -1,0 +1,19 @@
+"""Run a command with its clock set to a time in Hanoi: python -m tests.clock 2027-01-05T09:00 make test"""
+
+import argparse
+import os
+import time
+from datetime import datetime
+from pathlib import Path
+
+from suyton.domain.calendar import HANOI
+
+parser = argparse.ArgumentParser(prog="python -m tests.clock", description=__doc__)
+parser.add_argument("time", type=datetime.fromisoformat)
+parser.add_argument("program")
+parser.add_argument("arguments", nargs=argparse.REMAINDER)
+options = parser.parse_args()
+offset = options.time.replace(tzinfo=options.time.tzinfo or HANOI).timestamp() - time.time()
+path = os.pathsep.join(filter(None, (str(Path(__file__).parent), os.environ.get("PYTHONPATH"))))
+environ = os.environ | {"PYTHONPATH": path, "TEST_CLOCK_OFFSET": str(round(offset))}
+os.execvpe(options.program, [options.program, *options.arguments], environ)
