@@ -1,6 +1,5 @@
 """The description of the API is complete: examples, problems, sign-in."""
 
-import ast
 import re
 from collections.abc import Iterator
 
@@ -158,7 +157,7 @@ def test_no_description_repeats_the_name_or_is_meant_for_maintainers(described):
 
 
 def test_every_table_of_descriptions_is_named_after_a_schema_or_a_class(described):
-    classes = {node.name for one in sources(*PRODUCT) for node in one.walk() if isinstance(node, ast.ClassDef)}
+    classes = {name for one in sources(*PRODUCT) for name in re.findall(r"^ *class (\w+)[(:]", one.text, re.M)}
     titles = {one.get("title", name) for name, one in described["components"]["schemas"].items()}
     assert load_description_tables().keys() - classes - titles == {"any", "path", "query", "header", "form"}
 

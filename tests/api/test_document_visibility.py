@@ -34,8 +34,8 @@ from tests.adapters.persistence.samples import (
 )
 from tests.adapters.persistence.signing_walk import to_be_numbered
 from tests.api.callers import ApiClient, Json, code, sign_in_client
+from tests.factories.databases import settle
 from tests.factories.held_files import HeldFiles
-from tests.fixtures.province import settle
 from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import pdf

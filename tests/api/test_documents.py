@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator
 from urllib.parse import quote
 
 from tests.api.callers import API, code, sign_in_client
-from tests.fixtures.province import settle
+from tests.factories.databases import settle
 from tests.fixtures.service import NO_SERVER, UPLOAD_LIMIT_MB
 from tests.support.in_process import build_app, visit
 from tests.support.papers.plain_papers import pdf

@@ -11,7 +11,8 @@ import pytest
 from suyton.adapters.persistence.accounts.credentials import Credentials
 from suyton.adapters.persistence.database import Database
 from tests.api.callers import API
-from tests.fixtures.province import PASSWORD, settle
+from tests.factories.databases import settle
+from tests.fixtures.province import PASSWORD
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.support.papers.plain_papers import pdf
 from workflows.connection import connect

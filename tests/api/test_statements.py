@@ -10,7 +10,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import CaseT, Step
 from tests.adapters.persistence import samples
-from tests.fixtures.province import rule_packs, settle
+from tests.factories.databases import settle
+from tests.fixtures.province import rule_packs
 from tests.support.in_process import build_app, visit
 from tests.support.statements import sent_to
 

@@ -3,7 +3,7 @@
 import re
 
 from tests.support.quick_run import QUICK_SET, ROOT, choose_tests
-from tests.support.slow_tests import KEPT, SLOW, is_slow
+from tests.support.slow_tests import KEPT, SLOW, has_only_slow_tests, is_slow
 
 
 def test_try_adds_changed_tests_and_importers_and_ignores_similar_names():
@@ -37,3 +37,9 @@ def test_a_kept_test_is_an_exception_from_a_slow_entry():
     assert [entry for entry in KEPT if not entry.startswith(SLOW) or is_slow(entry)] == []
     assert is_slow("tests/workflows/test_paths.py::test_any")
     assert not is_slow("tests/api/test_routing.py::test_any")
+
+
+def test_a_file_with_a_quick_test_is_collected():
+    assert [entry for entry in KEPT if has_only_slow_tests(entry.partition("::")[0])] == []
+    assert not has_only_slow_tests("tests/cli/test_operator_errors.py")
+    assert has_only_slow_tests("tests/workflows/test_paths.py")

@@ -10,7 +10,7 @@ from suyton.__main__ import run
 from suyton.adapters.persistence.tables.records import FactRow
 from suyton.domain.record.fact_acts import FactStanding
 from tests.adapters.persistence.wrong_data import PERSON, Awards
-from tests.fixtures.province import settle
+from tests.factories.databases import settle
 from tests.support.tampering import tamper
 
 

@@ -15,7 +15,7 @@ from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, append_new_key
 from suyton.cli import serve
 from suyton.cli.service_settings import share_embedded_settings
 from suyton.process import CannotStart, StateFolder, find_free_port
-from tests.fixtures.province import settle
+from tests.factories.databases import settle
 from tests.fixtures.service import settings_for
 
 

@@ -39,6 +39,12 @@ def on_every_route() -> tuple[tuple[Nomination, Rulebook], ...]:
     )
 
 
+@cache
+def at_every_stage(**fields) -> tuple[tuple[Nomination, Rulebook], ...]:
+    pairs = product(on_every_route(), NominationStage)
+    return tuple((replace(case, stage=stage, **fields), rules) for (case, rules), stage in pairs)
+
+
 def answered(stage: object, doing: Any) -> None:
     try:
         doing()
@@ -53,9 +59,8 @@ REQUESTS = (Propose(ANYONE), *(build_request(one, ANYONE) for one in list_acts("
 
 @pytest.mark.parametrize("request_", REQUESTS, ids=lambda one: get_request_name(type(one)))
 def test_what_people_do_to_a_nomination_is_done_or_refused(request_):
-    for (case, rules), stage in product(on_every_route(), NominationStage):
-        at = replace(case, stage=stage)
-        answered((case.award_id, case.kind, stage), partial(done, at, request_, rules))
+    for case, rules in at_every_stage():
+        answered((case.award_id, case.kind, case.stage), partial(done, case, request_, rules))
 
 
 @pytest.mark.parametrize("what", NominationAct)
@@ -68,12 +73,11 @@ def test_what_bodies_do_to_a_nomination_is_done_or_refused(what):
         "number": "12/QĐ-UBND",
         "decided_on": "2024-01-09",
     }
-    for (case, rules), stage in product(on_every_route(), NominationStage):
-        at = replace(case, stage=stage, sitting_id="s", decision_id="d")
-        for source in (f"round:{case.round_id}", "sitting:s", "decision:d"):
-            body = BodyAct(what, source, "k", "vì", facts=facts)
-            doing = act(SYSTEM_ACTOR, "vì")
-            answered(stage, partial(record_act_from_other_case, at, body, doing, rules))
+    doing = act(SYSTEM_ACTOR, "vì")
+    for source in (f"round:{cases.nomination().round_id}", "sitting:s", "decision:d"):
+        body = BodyAct(what, source, "k", "vì", facts=facts)
+        for case, rules in at_every_stage(sitting_id="s", decision_id="d"):
+            answered(case.stage, partial(record_act_from_other_case, case, body, doing, rules))
 
 
 def test_a_letter_of_praise_is_for_its_unit_and_not_for_appraisal():

@@ -1,11 +1,16 @@
 """Test databases, with cheap password hashing and a fixed key for signing the audit log."""
 
+import sqlite3
+from contextlib import closing
+from functools import cache
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from argon2 import PasswordHasher
 
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
+from suyton.demo import province
 from suyton.transparency.notes import LOG, SigningKey
 from suyton.transparency.witnesses import LogKeys
 
@@ -23,3 +28,27 @@ def open_test_database(home: Path, url: str = "") -> Database:
         ballot_keys=FolderKeys(home / "ballot-keys"),
         log_keys=LOG_KEYS,
     )
+
+
+def settle(database: Database) -> None:
+    """Put the demonstration province into an empty database; on SQLite a copy of what was loaded once."""
+    if database.engine.dialect.name != "sqlite":
+        province.load_province_file(database)
+        return
+    with database.engine.connect() as connection:
+        there = connection.connection.driver_connection
+        assert isinstance(there, sqlite3.Connection)
+        _settled().backup(there)
+
+
+@cache
+def _settled() -> sqlite3.Connection:
+    template_db = sqlite3.connect(":memory:", check_same_thread=False)
+    with TemporaryDirectory() as folder:
+        file = Path(folder) / "province.sqlite"
+        with Database.connect(f"sqlite:///{file}", hasher=QUICK_HASHER) as database:
+            database.migrate()
+            province.load_province_file(database)
+        with closing(sqlite3.connect(file)) as loaded:
+            loaded.backup(template_db)
+    return template_db

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 from datetime import datetime, timedelta
+from functools import cache
 from io import BytesIO
 from typing import Any
 
@@ -25,6 +26,7 @@ from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Fact
 from suyton.domain.rules.allowance import IfExceeded
 from suyton.domain.rules.own import OwnRules
+from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.domain.units.own_rule_requests import SetAllowance
 from tests.factories.blanks import MERIT, blank_nomination, pack_of
@@ -33,6 +35,11 @@ from tests.factories.history_imports import finish_running_imports
 from tests.factories.registrar import FILE, PAPER, Registrar
 
 NAME, UNIT, YEAR = "Lê Thị Hạnh", "so-y-te", 2025
+
+
+@cache
+def _build_rulebook(own: OwnRules) -> Rulebook:
+    return RulePacks.load().apply_province_rules(own).select_rulebook_for_year(2026)
 
 
 class PeopleOffice(Registrar):
@@ -46,7 +53,7 @@ class PeopleOffice(Registrar):
         return office
 
     def use_rules(self, own: OwnRules) -> None:
-        self.rulebook = RulePacks.load().apply_province_rules(own).select_rulebook_for_year(2026)
+        self.rulebook = _build_rulebook(own)
         self.database.rulebooks.save_rulebooks([self.rulebook], self.now)
 
     def limit(self, award_id: str, **terms: Any) -> None:

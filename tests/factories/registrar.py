@@ -8,8 +8,8 @@ from itertools import count as counting
 from typing import Any, Self
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.schema_revision import is_schema_current
 from suyton.adapters.rules import RulePacks
-from suyton.demo import province
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.ballot import ballot
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Tally, Voter
@@ -42,6 +42,7 @@ from suyton.domain.sitting.sitting import record_sitting_tally
 from suyton.domain.sitting.state import Sitting
 from suyton.ports import Notice
 from tests.factories.blanks import blank_decision, blank_nomination, blank_round, blank_sitting, pack_of
+from tests.factories.databases import settle
 
 PAPER = DocumentReference("ab" * 32, 123456, "application/pdf", "Tờ trình.pdf", "submission_letter")
 FILE = DocumentReference("f" * 64, 10, "application/pdf", "quyet-dinh.pdf", "prepared")
@@ -65,9 +66,11 @@ class Registrar:
 
     @classmethod
     def begin(cls, database: Database) -> Self:
-        """Migrate an empty database, load Bắc Kạn, and return a registrar with the 2023 rules."""
-        database.migrate()
-        province.load_province_file(database)
+        """Migrate the database, load Bắc Kạn unless it has a province, and return a registrar with the 2023 rules."""
+        if not is_schema_current(database.engine):
+            database.migrate()
+        if not database.records.list_provinces():
+            settle(database)
         return cls(database, RulePacks.load().select_rulebook_for_year(2023), datetime.now(UTC))
 
     def actor(self, login: str) -> Actor:

@@ -11,8 +11,9 @@ from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.ballot import Ballot
 from suyton.domain.ballot.published import CAST_TAG
 from tests.factories.blanks import MERIT
+from tests.factories.databases import settle
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import rule_packs, settle
+from tests.fixtures.province import rule_packs
 from tests.support.in_process import build_app
 
 LEADER = "truong-khoi"

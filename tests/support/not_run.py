@@ -14,12 +14,13 @@ does.
 import os
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 from tests.support import binaries
-from tests.support.slow_tests import is_slow
+from tests.support.slow_tests import has_only_slow_tests, is_slow
 
 REQUIRE = "SUYTON_TEST_REQUIRE"
 
@@ -79,6 +80,13 @@ def _is_required(need: Need) -> bool:
 
 def _refusal(need: Need, lack: str) -> pytest.UsageError:
     return pytest.UsageError(f"{REQUIRE} asks for {need.name}, but {lack}")
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """Do not import, for ``make test``, a file of which it would run no test."""
+    if config.getoption("markexpr") != "not proof" or not collection_path.match("test_*.py"):
+        return None
+    return has_only_slow_tests(collection_path.relative_to(config.rootpath).as_posix()) or None
 
 
 @pytest.hookimpl(wrapper=True)

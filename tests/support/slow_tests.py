@@ -12,3 +12,7 @@ KEPT = tuple(_LISTS["kept"])
 def is_slow(test_id: str) -> bool:
     """Return whether the list leaves this test to ``make proof``."""
     return test_id.startswith(SLOW) and not test_id.startswith(KEPT)
+
+
+def has_only_slow_tests(file: str) -> bool:
+    return is_slow(file) and not any(entry.startswith(file) for entry in KEPT)

@@ -29,10 +29,9 @@ from suyton.domain.ballot.published import PublishedPaper, verify_published_coun
 from suyton.domain.units.organisation import Bloc, BlocYear
 from tests.adapters.persistence import samples
 from tests.api.callers import code, sign_in_client
-from tests.factories.databases import QUICK_HASHER
+from tests.factories.databases import QUICK_HASHER, settle
 from tests.fixtures.browser import served
 from tests.fixtures.offices import office_on
-from tests.fixtures.province import settle
 from tests.fixtures.service import application, settings_for
 from tests.support import dumps
 from tests.support.office import Office

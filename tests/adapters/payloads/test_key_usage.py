@@ -14,7 +14,8 @@ from suyton.adapters.payloads.keys import PayloadKeys, append_new_key_to_file, c
 from suyton.domain.authority import Role
 from suyton.domain.features.webhooks.model import Subscribe
 from tests.adapters.persistence import samples
-from tests.fixtures.province import rule_packs, settle
+from tests.factories.databases import settle
+from tests.fixtures.province import rule_packs
 from tests.fixtures.service import NO_SERVER
 from tests.fixtures.temporal import running_dev_server
 from tests.support.waiting import until

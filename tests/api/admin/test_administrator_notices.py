@@ -17,7 +17,8 @@ from suyton.adapters.features.email.sender import SmtpMailer
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from suyton.domain.email_preferences import EmailPreferences
 from tests.adapters.persistence import samples
-from tests.fixtures.province import actor, settle
+from tests.factories.databases import settle
+from tests.fixtures.province import actor
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import visit

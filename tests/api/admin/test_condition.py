@@ -19,7 +19,8 @@ from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.settings import Settings
 from suyton.version import VERSION
 from tests.adapters.persistence import samples
-from tests.fixtures.province import actor, settle
+from tests.factories.databases import settle
+from tests.fixtures.province import actor
 from tests.fixtures.service import NO_SERVER, application, running, settings_for
 from tests.fixtures.temporal import running_dev_server
 from tests.support.in_process import visit

@@ -8,7 +8,7 @@ from suyton.domain.openings import YearWithScores
 from suyton.domain.units.organisation import UnitEnding
 from tests.api.callers import MERIT, ApiClient, code, fresh_key, in_days, sign_in_client
 from tests.api.caught import caught
-from tests.fixtures.province import settle
+from tests.factories.databases import settle
 
 TODAY = datetime.now(UTC).date()
 YESTERDAY = (TODAY - timedelta(days=1)).isoformat()

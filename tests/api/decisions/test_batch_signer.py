@@ -16,7 +16,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.signing import BatchAct, ItemStanding, SigningBatch, SigningBatchStatus
 from suyton.domain.errors import EngineAway, WrongSecret, WrongStage
-from tests.fixtures.province import settle
+from tests.factories.databases import settle
 from tests.support.dumps import rows
 from tests.support.in_process import build_app
 from tests.support.waiting import until

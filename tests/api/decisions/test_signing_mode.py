@@ -15,7 +15,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.email_preferences import EmailPreferences
 from tests.api.callers import MERIT, code, fresh_key, sign_in_client
-from tests.fixtures.province import settle
+from tests.factories.databases import settle
 from tests.fixtures.service import running, settings_for
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.page_reading import read_page, send

@@ -18,8 +18,9 @@ from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreFull
 from tests.api.callers import ApiClient, Json, code, fresh_key, sign_in_client
+from tests.factories.databases import settle
 from tests.fixtures.offices import office_on
-from tests.fixtures.province import rule_packs, settle
+from tests.fixtures.province import rule_packs
 from tests.fixtures.service import settings_for
 from tests.support.in_process import visit
 from tests.support.not_run import needs_softhsm

@@ -10,7 +10,7 @@ import pytest
 from api.services.acts.signing import MAX_WRONG_SECRETS, SigningActs
 from suyton.adapters.persistence.database import Database
 from suyton.domain.errors import DomainError
-from tests.fixtures.province import settle
+from tests.factories.databases import settle
 from tests.support.in_process import build_app
 from tests.support.papers.plain_papers import SECRET, bind_plain
 

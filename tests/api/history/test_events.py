@@ -13,8 +13,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.history import order as audit_order
 from tests.adapters.persistence import samples
 from tests.api.callers import API, ApiClient, Json, code, sign_in_client
+from tests.factories.databases import settle
 from tests.fixtures.browser import served
-from tests.fixtures.province import settle
 from tests.support.in_process import build_app
 
 UNITS = ("so-y-te", "so-tu-phap", "ban-dan-toc")

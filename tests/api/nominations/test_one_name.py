@@ -12,7 +12,8 @@ from suyton.wording import Wording
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import store
 from tests.api.callers import code, sign_in_client
-from tests.fixtures.province import rule_packs, settle
+from tests.factories.databases import settle
+from tests.fixtures.province import rule_packs
 
 UNIT, UNIT_NAME = "ban-dan-toc", "Ban Dân tộc"
 

@@ -22,7 +22,8 @@ from suyton.domain.sitting.state import Opinion
 from tests.api.callers import Json, code, sign_in_client
 from tests.domain.cases import NOW
 from tests.domain.sitting_cases import SECRETARY
-from tests.fixtures.province import PASSWORD, settle
+from tests.factories.databases import settle
+from tests.fixtures.province import PASSWORD
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.support.in_process import visit
 from workflows.connection import connect

@@ -10,8 +10,9 @@ from sqlalchemy import text
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Role
+from tests.factories.databases import settle
 from tests.fixtures.browser import served, window
-from tests.fixtures.province import PASSWORD, settle
+from tests.fixtures.province import PASSWORD
 from tests.pages.signing_in import send_password
 from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium

@@ -15,8 +15,9 @@ from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.sitting import sitting
 from suyton.wording import Wording
+from tests.factories.databases import settle
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import rule_packs, settle
+from tests.fixtures.province import rule_packs
 from tests.pages.files import text_of
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in

@@ -18,7 +18,6 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, padding, rsa
 from cryptography.hazmat.primitives.serialization import (
-    BestAvailableEncryption,
     Encoding,
     NoEncryption,
     PrivateFormat,
@@ -75,9 +74,8 @@ class Issued:
         )
 
     def p12(self, password: str) -> bytes:
-        return pkcs12.serialize_key_and_certificates(
-            b"key", self.key, self.certificate, self.chain, BestAvailableEncryption(password.encode())
-        )
+        quick = PrivateFormat.PKCS12.encryption_builder().kdf_rounds(1).build(password.encode())
+        return pkcs12.serialize_key_and_certificates(b"key", self.key, self.certificate, self.chain, quick)
 
     def key_pem(self) -> bytes:
         return self.key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())

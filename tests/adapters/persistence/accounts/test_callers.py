@@ -6,7 +6,7 @@ from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import Role
 from suyton.domain.units.organisation import UnitEnding
 from tests.adapters.persistence.samples import NOW, later, someone
-from tests.fixtures.province import settle
+from tests.factories.databases import settle
 from tests.support.statements import sent_to
 
 

@@ -14,7 +14,7 @@ from suyton.domain.record.record import Honour, Initiative, MemberHonours
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence.records.test_honouring import UNIT
 from tests.adapters.persistence.samples import NOW, STANDING, officer, store
-from tests.fixtures.province import settle
+from tests.factories.databases import settle
 
 TITLE = "grassroots_emulation_fighter"
 NEXT = "so-y-te"

@@ -8,7 +8,7 @@ from suyton.domain.nomination.appraisal import build_evidence_query
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence.samples import store
-from tests.fixtures.province import settle
+from tests.factories.databases import settle
 
 
 @pytest.mark.parametrize(("earlier", "later"), [("a", "b"), ("b", "a")])

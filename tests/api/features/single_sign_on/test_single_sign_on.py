@@ -14,7 +14,7 @@ import pytest
 from api.features.single_sign_on import flow as openid
 from suyton.adapters.persistence.database import Database
 from suyton.process import find_free_port
-from tests.fixtures.province import settle
+from tests.factories.databases import settle
 from tests.support.in_process import build_app, visit
 
 PUBLIC = "http://service.test"

@@ -8,8 +8,8 @@ import pytest
 
 from tests.adapters.spreadsheets.file_builders import build_xlsx
 from tests.api.callers import code, sign_in_client
+from tests.factories.databases import settle
 from tests.factories.history_imports import finish_running_imports
-from tests.fixtures.province import settle
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import build_app, visit

@@ -25,7 +25,8 @@ from suyton.ports import Notice, PostAway
 from suyton.process import find_free_port
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.organisation.test_own_rules import DAY, set_by
-from tests.fixtures.province import rule_packs, settle
+from tests.factories.databases import settle
+from tests.fixtures.province import rule_packs
 from tests.support.papers.plain_papers import plain_paperwork
 from worker import build_worker
 from workflows.features.email import LettersWorkflow

@@ -18,7 +18,7 @@ from suyton.adapters.features.email.store import Letter
 from suyton.domain.email_preferences import EmailFrequency
 from suyton.ports import PostAway
 from suyton.process import find_free_port
-from tests.fixtures.province import settle
+from tests.factories.databases import settle
 from tests.fixtures.service import NO_SERVER, settings_for
 from tests.workflows.features.email.test_emails import PUBLIC, UNIT, Received, waits_for
 from workflows.connection import connect

@@ -14,9 +14,10 @@ from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.demo.earlier_years import invent_history
 from suyton.domain.features.history_import import plan as history_plan
 from suyton.domain.procedure import Act
+from tests.factories.databases import settle
 from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
-from tests.fixtures.province import actor, province_file, settle
+from tests.fixtures.province import actor, province_file
 from tests.support.invariants import list_violations
 from tests.support.papers.plain_papers import plain_paperwork
 from tests.support.waiting import until

@@ -25,10 +25,11 @@ from suyton.domain.authority import Role
 from suyton.domain.features.webhooks.model import ChangeKey, OnSubscription, SendAgain, Subscribe, Subscription
 from suyton.ports import SendResult
 from tests.adapters.persistence import samples
+from tests.factories.databases import settle
 from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
 from tests.fixtures.browser import served
-from tests.fixtures.province import rule_packs, settle
+from tests.fixtures.province import rule_packs
 from tests.support.papers.plain_papers import plain_paperwork
 from tests.support.servers.receiver import Receiver
 from tests.support.waiting import until
