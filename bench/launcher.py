@@ -5,6 +5,7 @@ This file is run as a script with any version of the product on the path, so it 
 """
 
 import runpy
+import sys
 import threading
 from collections import Counter
 from contextlib import suppress
@@ -62,7 +63,8 @@ def main() -> None:
     """Install the listeners, then run the command in the arguments."""
     event.listen(Engine, "before_cursor_execute", lambda _, __, sql, *rest: _count(sql))
     event.listen(Engine, "commit", lambda _: _count(COMMIT))
-    _mark_requests()
+    if "api" in sys.argv:
+        _mark_requests()
     argon2.PasswordHasher = QuickHasher  # type: ignore[misc, assignment]
     threading.Thread(target=_answer, args=(Connection(0),), daemon=True).start()
     runpy.run_module("suyton", run_name="__main__")

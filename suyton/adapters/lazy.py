@@ -1,7 +1,7 @@
 """Lazy loading, so that a process pays only for what it uses.
 
-The service imports each large library that only some requests need from this module. The library is loaded when one of
-its attributes is first read, so annotations that name it must be quoted.
+Import the large libraries at the end of this module from here. Each is loaded when one of its attributes is first read,
+so annotations that name it must be quoted. Code that has a single entry point, such as PDF signing, is deferred there.
 """
 
 import threading
@@ -41,9 +41,11 @@ def import_on_first_use(module: str) -> Any:
 
 
 if TYPE_CHECKING:
-    import holidays
     import httpx
     import openpyxl
+    import openpyxl.utils
+    import openpyxl.worksheet.datavalidation
+    import openpyxl.worksheet.properties
     import psycopg
     import pypdfium2
     import segno
@@ -51,7 +53,6 @@ if TYPE_CHECKING:
     import zxcvbn
     from PIL import Image
 else:
-    holidays = import_on_first_use("holidays")
     httpx = import_on_first_use("httpx")
     openpyxl = import_on_first_use("openpyxl")
     psycopg = import_on_first_use("psycopg")
@@ -64,7 +65,6 @@ else:
 __all__ = [
     "Image",
     "build_on_first_use",
-    "holidays",
     "httpx",
     "import_on_first_use",
     "openpyxl",

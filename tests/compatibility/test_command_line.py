@@ -106,5 +106,5 @@ def test_help_and_the_client_do_not_import_the_service():
         "for line in ('-h', 'tasks -h', 'verify -h', 'serve -h'): run(line.split())\n"
         "sys.exit(', '.join({'sqlalchemy', 'temporalio', 'fastapi'} & {*sys.modules}) or 0)"
     )
-    done = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True)
+    done = subprocess.run([sys.executable, "-E", "-c", script], capture_output=True, text=True)
     assert (done.returncode, done.stderr) == (0, "")

@@ -44,7 +44,7 @@ async def http(site):
         yield client
 
 
-async def test_by_api(http):
+async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
     users, year, closing = Users(http), get_this_year(), {"closes_at": in_days(1)}
     units = nominee, leader, deputy = "so-tu-phap", "van-phong", "thanh-tra"
     round_, office = f"/rounds/{year}.noi-chinh", await users.get(OFFICE)
@@ -97,7 +97,7 @@ def format_time_in(**delay):
     return f"{datetime.now(HANOI) + timedelta(**delay):%Y-%m-%dT%H:%M}"
 
 
-async def test_by_page(site, http):
+async def test_each_form_of_the_pages_shows_on_the_nomination_at_once(site, http):
     year, records, tomorrow = get_this_year(), site.database.records, format_time_in(days=1)
     units = leader, deputy, nominee, _ = "so-tai-chinh", "so-cong-thuong", "so-xay-dung", "so-nong-nghiep"
     round_id = f"{year}.kinh-te"

@@ -106,7 +106,7 @@ def list_dossiers_to_archive(
 @provinces_router.get(
     "/{province_id}/rules",
     name="own_rules",
-    **build_route_openapi_args("Provincial rules", examples.OWN_RULES, "unknown"),
+    **build_route_openapi_args("Provincial rules", examples.build_own_rules, "unknown"),
 )
 def get_provincial_rules(province_id: str, caller: SignedIn, container: AppContainer) -> OwnRules:
     """Get the province's latest own rules. `/rules` has all provisions in force."""

@@ -5,11 +5,12 @@ from datetime import datetime
 from functools import cache
 from typing import Any, TypeVar, cast
 
+from pydantic import TypeAdapter
 from sqlalchemy import inspect
 from sqlalchemy.orm import Bundle
 
 from suyton.adapters.persistence.tables.ballots import BallotRow
-from suyton.adapters.persistence.tables.base import Base, get_type_adapter
+from suyton.adapters.persistence.tables.base import Base
 from suyton.adapters.persistence.tables.records import FactRow
 from suyton.domain.ballot.ballot import Ballot, Turnout, Voter
 from suyton.domain.record.fact_acts import RecordedFact
@@ -60,8 +61,13 @@ def build_turnout_from_row(row: BallotRow) -> Turnout:
     return Turnout(row.id, len(row.roll) - len(awaited), len(row.roll), awaited)
 
 
+@cache
+def _get_fact_adapter(kind: FactKind) -> TypeAdapter[Fact]:
+    return TypeAdapter(FACT_CLASS_BY_KIND[kind])
+
+
 def fact_content_to_json(content: Fact, kind: FactKind) -> dict[str, object]:
-    dumped: dict[str, object] = get_type_adapter(FACT_CLASS_BY_KIND[kind]).dump_python(content, mode="json")
+    dumped: dict[str, object] = _get_fact_adapter(kind).dump_python(content, mode="json")
     return dumped
 
 
@@ -71,7 +77,7 @@ def build_fact_row(fact: RecordedFact, declared_at: datetime) -> FactRow:
 
 
 def parse_fact_content(content: object, kind: FactKind) -> Fact:
-    return cast(Fact, get_type_adapter(FACT_CLASS_BY_KIND[kind]).validate_python(content))
+    return _get_fact_adapter(kind).validate_python(content)
 
 
 def build_fact_from_row(row: FactRow) -> RecordedFact:

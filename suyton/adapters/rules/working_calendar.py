@@ -10,7 +10,6 @@ from dataclasses import dataclass, replace
 from datetime import date
 from pathlib import Path
 
-from suyton.adapters.lazy import holidays
 from suyton.adapters.rules.provision import read_citation
 from suyton.adapters.toml_reader import Section
 from suyton.domain.rules.own import OwnDay
@@ -75,6 +74,8 @@ def read_calendar(file: Path, province_file: Path | None = None) -> WorkingCalen
 
 
 def _list_weekday_holidays(years: range) -> Iterator[date]:
+    import holidays  # lazy: it loads every country, and a worker reads no calendar
+
     for day, name in holidays.country_holidays("VN", years=years, language="vi").items():
         if day.weekday() <= FRIDAY and not name.startswith(SWAPPED_DAY_NAME_PREFIX):
             yield day

@@ -38,7 +38,7 @@ def test_a_step_of_a_nomination_locks_reads_and_writes_state_entry_and_head(data
     database.rulebooks.save_rulebooks([replace(rule_packs().select_rulebook_for_year(2023), **SAMPLE_PACK)], NOW)
     samples.store(database, NominationStage.IN_BLOC, "first")  # a process reads a pack's allowances once
     proposed = samples.proposed()
-    final_check = 3 if database.engine.dialect.name == "postgresql" else 2  # SQLite needs no lock of its own
+    final_check = 2 if database.engine.dialect.name == "postgresql" else 1  # SQLite needs no lock of its own
     assert count(database, record, proposed) == 7 + final_check
     placing = samples.act("placed", SYSTEM_ACTOR)
     placed = nomination.apply_nomination_act(proposed.state, NominationAct.PLACE_ON_SLATE, placing)

@@ -69,3 +69,8 @@ def build_signing_adapters(
         checker=build_on_first_use(lambda: checker.PadesChecker(trust)),
         has_key=partial(has_key, settings.signing_keys_dir),
     )
+
+
+def load_signer() -> None:
+    """Load pyHanko ahead of the first signature."""
+    _ = signer.PadesSigner
