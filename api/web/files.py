@@ -14,7 +14,8 @@ from api.services.papers.sources import PDF, RenderedFile
 from suyton.adapters.documents.page_pictures import render_page_png
 from suyton.adapters.documents.uploads.kinds import detect_file_kind
 from suyton.adapters.persistence.register_queries import RegisterQueries
-from suyton.adapters.spreadsheets.sheet_writing import SheetToFill, build_score_sheet_xlsx
+from suyton.adapters.spreadsheets.sheet_layout import SheetToFill
+from suyton.adapters.spreadsheets.writers import sheet_writing
 from suyton.domain.documents import MEDIA_TYPES
 from suyton.domain.errors import Unknown
 from suyton.domain.round.bloc_round import BlocRound
@@ -111,4 +112,4 @@ def build_score_sheet_xlsx_response(sheet: SheetToFill, wording: Wording, langua
         if key.startswith(prefix)
     }
     headers = build_download_headers(f"{sheet.round_id}-{sheet.unit_id}.xlsx")
-    return Response(build_score_sheet_xlsx(sheet, labels), media_type=XLSX_MEDIA_TYPE, headers=headers)
+    return Response(sheet_writing.build_score_sheet_xlsx(sheet, labels), media_type=XLSX_MEDIA_TYPE, headers=headers)

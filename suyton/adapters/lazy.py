@@ -42,10 +42,6 @@ def import_on_first_use(module: str) -> Any:
 
 if TYPE_CHECKING:
     import httpx
-    import openpyxl
-    import openpyxl.utils
-    import openpyxl.worksheet.datavalidation
-    import openpyxl.worksheet.properties
     import psycopg
     import pypdfium2
     import segno
@@ -54,7 +50,6 @@ if TYPE_CHECKING:
     from PIL import Image
 else:
     httpx = import_on_first_use("httpx")
-    openpyxl = import_on_first_use("openpyxl")
     psycopg = import_on_first_use("psycopg")
     pypdfium2 = import_on_first_use("pypdfium2")
     segno = import_on_first_use("segno")
@@ -67,7 +62,6 @@ __all__ = [
     "build_on_first_use",
     "httpx",
     "import_on_first_use",
-    "openpyxl",
     "psycopg",
     "pypdfium2",
     "segno",

@@ -22,8 +22,8 @@ from api.services.queries.retention import (
 from api.services.rate_limits import ExportSlots
 from api.web.container import Container
 from suyton.adapters.features.archive.bag import stream_bagit_zip
-from suyton.adapters.spreadsheets.list_writing import build_xlsx_bytes
-from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.adapters.spreadsheets.cells import Value
+from suyton.adapters.spreadsheets.writers import list_writing
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision
 from suyton.domain.documents import DocumentReference, make_safe_file_name
@@ -121,7 +121,7 @@ class ArchivePackage:
     def _build_index_workbook(self, vocabulary: str, rows: Sequence[Sequence[Value]]) -> BinaryIO:
         sentences = self.container.wording.sentences["vi"]
         headings = [heading for key, heading in sentences.items() if key.startswith(f"{vocabulary}.")]
-        return BytesIO(build_xlsx_bytes(self._translate_code("archive_list", vocabulary), headings, rows))
+        return BytesIO(list_writing.build_xlsx_bytes(self._translate_code("archive_list", vocabulary), headings, rows))
 
     def _translate_code(self, vocabulary: str, code: str) -> str:
         return self.container.wording.get_label("vi", vocabulary, code)

@@ -30,8 +30,8 @@ from api.services.visibility import check_visible
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
-from suyton.adapters.spreadsheets.list_templates import build_import_template_xlsx
 from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.adapters.spreadsheets.writers import list_templates
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
@@ -72,7 +72,7 @@ def download_history_template(ctx: SignedIn) -> Response:
     list_format = HistoryFormat(load_history_setting(ctx.import_context, province), ListMapping()).build()
     columns = [column for column in list_format.columns if column.id not in UNSTORED_FIELDS]
     titles = ctx.say("list.title"), ctx.say("list.choices")
-    template = build_import_template_xlsx(titles, ctx.say("page.history_import.lead"), columns, ())
+    template = list_templates.build_import_template_xlsx(titles, ctx.say("page.history_import.lead"), columns, ())
     return build_file_response(template, XLSX_MEDIA_TYPE, "khen-thuong-truoc-day.xlsx")
 
 

@@ -24,7 +24,7 @@ from api.pages.base.forms import PAPER_FIELD_PREFIX, ConfirmationNeeded, Form, F
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
-from suyton.adapters.spreadsheets.list_templates import build_import_template_xlsx
+from suyton.adapters.spreadsheets.writers import list_templates
 from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.documents import DocumentReference
 
@@ -35,7 +35,7 @@ router = create_page_router("/lists")
 def download_import_template(what: str, ctx: SignedIn) -> Response:
     """Download the import template, prefilled with the existing data."""
     setup = get_permitted_import_type(ctx.import_context, what)
-    template = build_import_template_xlsx(
+    template = list_templates.build_import_template_xlsx(
         (ctx.say("list.title"), ctx.say("list.choices")),
         ctx.get_label("entry_list_how", what),
         setup.list_template_columns(ctx.import_context),

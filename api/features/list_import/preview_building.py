@@ -20,7 +20,7 @@ from api.features.list_import.list_preview import (
 )
 from api.features.list_import.list_review import ListFindings, RowResult
 from api.services.skipped_rows import Translator, format_cell_place
-from suyton.adapters.lazy import openpyxl
+from suyton.adapters.spreadsheets.builder import format_column_letters
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.headings import is_row_number_heading
 from suyton.adapters.spreadsheets.list_format import REMARK, TAKE, Column, FilledList, ListEntry, Question
@@ -319,7 +319,7 @@ def _describe_columns(table: Table) -> Iterator[ColumnPreview]:
                     texts.append(text)
     for column in sorted(samples):
         yield ColumnPreview(
-            letter=openpyxl.utils.get_column_letter(column),
+            letter=format_column_letters(column),
             heading=_shorten(" / ".join(table.header.texts.get(column, ()))),
             samples=samples[column],
             field=table.columns.get(column, IGNORED),

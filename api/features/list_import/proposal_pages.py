@@ -27,7 +27,7 @@ from api.pages.base.forms import ConfirmationNeeded, Form, FormError, Redisplaye
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
-from suyton.adapters.spreadsheets.list_templates import build_import_template_xlsx
+from suyton.adapters.spreadsheets.writers import list_templates
 from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.documents import DocumentReference
 
@@ -42,7 +42,7 @@ def download_proposal_template(ctx: SignedIn, unit_id: str = "", year: str = "",
         return RedirectResponse("/proposals", 303)
     columns = list_proposal_columns(ctx.import_context, offer.awards.values(), offer.kind, ctx.language)
     titles = (ctx.say("list.title"), ctx.say("list.choices"))
-    written = build_import_template_xlsx(
+    written = list_templates.build_import_template_xlsx(
         titles,
         ctx.say("list.hint", unit=ctx.name_lookup.get_unit_name(offer.unit_id)),
         columns,

@@ -17,7 +17,7 @@ from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.web.routing import create_page_router
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, ExceptionPeriod, YearExceptions
 from suyton.adapters.persistence.transactions import iterate_pages
-from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.audit import SealedEntry
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.departures import ExceptionKind

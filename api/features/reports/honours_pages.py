@@ -8,7 +8,7 @@ from api.features.reports.honours_service import HonourList
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
 from api.web.routing import create_page_router
-from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.authority import Role
 from suyton.domain.record.honoured import YearsHonoured
 

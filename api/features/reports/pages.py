@@ -21,7 +21,7 @@ from api.pages.base.nomination_filter import OPEN_STATIONS
 from api.web.routing import create_page_router
 from suyton.adapters.features.reports.store import Figures, Honoured, OpenCases, Pace
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
-from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 
 router = create_page_router()

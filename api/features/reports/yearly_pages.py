@@ -15,7 +15,7 @@ from api.web.routing import create_page_router
 from suyton.adapters.features.reports.store import HONOURED_STAGES
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
-from suyton.adapters.spreadsheets.list_writing import build_xlsx_bytes
+from suyton.adapters.spreadsheets.writers import list_writing
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import Unknown
@@ -80,7 +80,7 @@ def download_yearly_table_xlsx(code: str, ctx: SignedIn) -> Response:
         (ctx.get_localized_name(row), row.number, *(one or None for one in filled.count_row_per_column(row)))
         for row in filled.table.rows
     )
-    written = build_xlsx_bytes(filled.table.code, headings, rows)
+    written = list_writing.build_xlsx_bytes(filled.table.code, headings, rows)
     return build_file_response(written, XLSX_MEDIA_TYPE, f"{filled.file_name}.xlsx")
 
 

@@ -1,6 +1,6 @@
 """Export of lists as Excel or CSV files."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import datetime
 from functools import partial
 from itertools import islice
@@ -11,8 +11,8 @@ from starlette.responses import Response
 
 from api.pages.base.context import PageContext
 from api.web.files import XLSX_MEDIA_TYPE, stream_file
-from suyton.adapters.spreadsheets import list_writing
-from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.adapters.spreadsheets.cells import Value
+from suyton.adapters.spreadsheets.writers import list_writing
 from suyton.domain.calendar import HANOI
 
 SEPARATOR_PARAM = "separator"
@@ -21,10 +21,7 @@ FileKind = Literal["xlsx", "csv"]
 
 MAX_EXPORT_ROWS = 20_000
 
-_WRITERS: Mapping[FileKind, tuple[str, Callable[..., None]]] = {
-    "xlsx": (XLSX_MEDIA_TYPE, list_writing.write_workbook),
-    "csv": ("text/csv; charset=utf-8", list_writing.write_csv),
-}
+_MEDIA_TYPES = {"xlsx": XLSX_MEDIA_TYPE, "csv": "text/csv; charset=utf-8"}
 
 
 def format_export_time(ctx: PageContext, at: datetime, kind: FileKind) -> Value:
@@ -49,7 +46,7 @@ def export_rows_as_file(
     heading_key_prefix: str = "column",
 ) -> Response:
     """Send the rows as Excel or CSV; raise `ApiFault` (`exports_busy`) if too many exports are running."""
-    media_type, write = _WRITERS[kind]
+    write: Callable[..., None] = list_writing.write_workbook if kind == "xlsx" else list_writing.write_csv
     if kind == "csv" and ctx.query_params.get(SEPARATOR_PARAM) == ";":
         write = partial(write, separator=";")
     headings = [ctx.get_label(heading_key_prefix, one) for one in columns]
@@ -57,4 +54,4 @@ def export_rows_as_file(
         out = TemporaryFile()  # noqa: SIM115 (closed once it is sent)
         write(out, title, headings, rows)
     out.seek(0)
-    return stream_file(out, f"{title}.{kind}", media_type)
+    return stream_file(out, f"{title}.{kind}", _MEDIA_TYPES[kind])

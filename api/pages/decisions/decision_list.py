@@ -12,7 +12,7 @@ from api.services.papers.of_decisions import add_expected_prizes
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.decisions.queries import DecisionFilter
 from suyton.adapters.persistence.transactions import iterate_pages
-from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.procedure import DecisionStage
 

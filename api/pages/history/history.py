@@ -33,7 +33,7 @@ from api.services.visibility import may_see_service_health
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.transactions import iterate_pages
-from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.audit import SealedEntry, SignatureStatus, compute_entry_hash, personal_data_matches_hash
 from suyton.domain.errors import EngineAway
 from workflows.schedules import start_verification_now

@@ -38,7 +38,7 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     sort_urgent_first,
 )
 from suyton.adapters.persistence.queries.todos import Todo, TodoCategory
-from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import BLOC_ROLES, Role, build_bloc_year_scope, extract_bloc_id
 from suyton.domain.calendar import HANOI

@@ -24,7 +24,7 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     sort_urgent_first,
 )
 from suyton.adapters.persistence.transactions import Page, iterate_pages
-from suyton.adapters.spreadsheets.sheet_writing import Value
+from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.authority import Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import CommendationKind

@@ -127,8 +127,13 @@ def _check_limit(count: int, limit: int, error_code: str) -> None:
 
 def format_cell_reference(title: str, column: int, row: int) -> str:
     """Format a cell reference, such as ``Sheet!C5``."""
+    cell = f"{format_column_letters(column)}{row}"
+    return f"{title}!{cell}" if title else cell
+
+
+def format_column_letters(column: int) -> str:
     letters = ""
     while column > 0:
         column, letter = divmod(column - 1, 26)
         letters = chr(ord("A") + letter) + letters
-    return f"{title}!{letters}{row}" if title else f"{letters}{row}"
+    return letters

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
+from datetime import date
 from decimal import Decimal
 
 WORD_TABLE_TITLE = re.compile(r"#(\d+)")
@@ -76,3 +77,7 @@ class DisplayedValue:
     @property
     def is_blank(self) -> bool:
         return not (self.fault or self.text.strip())
+
+
+Value = str | int | Decimal | date | None
+"""A cell's value. A datetime must be naive local time."""

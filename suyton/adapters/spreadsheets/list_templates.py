@@ -5,14 +5,15 @@ A hidden row holds the column ids, so a template can be read in any language.
 
 from collections.abc import Iterable, Mapping, Sequence
 from io import BytesIO
-from typing import TYPE_CHECKING
 
-from suyton.adapters.lazy import openpyxl
+from openpyxl import Workbook
+from openpyxl.styles import Alignment, Font
+from openpyxl.utils import get_column_letter
+from openpyxl.worksheet.datavalidation import DataValidation
+from openpyxl.worksheet.worksheet import Worksheet
+
 from suyton.adapters.spreadsheets.list_format import Column
 from suyton.adapters.spreadsheets.sheet_writing import write_row_values
-
-if TYPE_CHECKING:
-    from openpyxl.worksheet.worksheet import Worksheet
 
 NAMES, HEAD, FIRST = 2, 3, 4
 """Row numbers: the hidden column ids, the headings, and the first data row."""
@@ -27,11 +28,11 @@ def build_import_template_xlsx(
 
     ``titles`` names the list's worksheet and the worksheet of choices.
     """
-    workbook = openpyxl.Workbook()
+    workbook = Workbook()
     page = workbook.worksheets[0]
     page.title = titles[0]
     write_row_values(page, 1, (hint,))
-    page.cell(1, 1).alignment = openpyxl.styles.Alignment(wrap_text=False)
+    page.cell(1, 1).alignment = Alignment(wrap_text=False)
     write_row_values(page, NAMES, [one.id for one in columns])
     page.row_dimensions[NAMES].hidden = True
     write_row_values(page, HEAD, [one.heading for one in columns])
@@ -39,13 +40,13 @@ def build_import_template_xlsx(
         write_row_values(page, number, [row.get(one.id) for one in columns])
     choices: Worksheet = workbook.create_sheet(titles[1])
     for at, column in enumerate(columns, start=1):
-        letter = openpyxl.utils.get_column_letter(at)
-        page.cell(HEAD, at).font = openpyxl.styles.Font(bold=True)
+        letter = get_column_letter(at)
+        page.cell(HEAD, at).font = Font(bold=True)
         page.column_dimensions[letter].width = column.width
         page.column_dimensions[letter].number_format = "@"  # text format, or 0912 becomes 912
         choices.column_dimensions[letter].width = column.width
         choices.cell(1, at).value = column.heading if column.choices else None
-        choices.cell(1, at).font = openpyxl.styles.Font(bold=True)
+        choices.cell(1, at).font = Font(bold=True)
         for number, words in enumerate(column.choices, start=2):
             choices.cell(number, at).value = words
         if column.choices:
@@ -56,11 +57,11 @@ def build_import_template_xlsx(
     return out.getvalue()
 
 
-def _add_drop_down(page: "Worksheet", choices_sheet_title: str, column_letter: str, column: Column) -> None:
+def _add_drop_down(page: Worksheet, choices_sheet_title: str, column_letter: str, column: Column) -> None:
     """Add a drop-down to a column. Other values are reported when the list is parsed."""
     quoted = choices_sheet_title.replace("'", "''")
     listed = f"'{quoted}'!${column_letter}$2:${column_letter}${len(column.choices) + 1}"
-    offered = openpyxl.worksheet.datavalidation.DataValidation(
+    offered = DataValidation(
         type="list", formula1=listed, allow_blank=True, showErrorMessage=not column.keeps_other_texts
     )
     offered.add(f"{column_letter}{FIRST}:{column_letter}{CHOICES_REACH}")

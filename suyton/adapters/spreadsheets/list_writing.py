@@ -5,14 +5,17 @@ import time
 from collections.abc import Iterable, Iterator, Sequence
 from io import BytesIO, TextIOWrapper
 from itertools import chain, islice
-from typing import TYPE_CHECKING, BinaryIO
+from typing import BinaryIO
 
-from suyton.adapters.lazy import openpyxl
-from suyton.adapters.spreadsheets.sheet_writing import Value, write_cell
+from openpyxl import Workbook
+from openpyxl.cell import Cell, WriteOnlyCell
+from openpyxl.styles import Font
+from openpyxl.utils import get_column_letter
+from openpyxl.worksheet.properties import PageSetupProperties
+from openpyxl.worksheet.worksheet import Worksheet
 
-if TYPE_CHECKING:
-    from openpyxl.cell import Cell
-    from openpyxl.worksheet.worksheet import Worksheet
+from suyton.adapters.spreadsheets.cells import Value
+from suyton.adapters.spreadsheets.sheet_writing import write_cell
 
 MAX_COLUMN_WIDTH = 60
 MEASURED_ROWS = 200
@@ -31,28 +34,28 @@ def write_workbook(out: BinaryIO, title: str, headings: Sequence[str], rows: Ite
 
     Rows are streamed, so memory use does not grow with the list.
     """
-    written = openpyxl.Workbook(write_only=True)
+    written = Workbook(write_only=True)
     page: Worksheet = written.create_sheet(title)
     rest = iter(rows)
     first = list(islice(rest, MEASURED_ROWS))
     for number, column in enumerate(zip(headings, *first, strict=True), start=1):
         width = max(len(str(value)) for value in column)
-        page.column_dimensions[openpyxl.utils.get_column_letter(number)].width = min(MAX_COLUMN_WIDTH, width + 3)
+        page.column_dimensions[get_column_letter(number)].width = min(MAX_COLUMN_WIDTH, width + 3)
     page.freeze_panes = "A2"
     page.print_title_rows = "1:1"
     page.page_setup.orientation = "landscape"
     page.page_setup.fitToHeight = 0  # as many pages as it takes, each as wide as the list
-    page.sheet_properties.pageSetUpPr = openpyxl.worksheet.properties.PageSetupProperties(fitToPage=True)
+    page.sheet_properties.pageSetUpPr = PageSetupProperties(fitToPage=True)
     cells = [_build_cell(page, heading) for heading in headings]
     for cell in cells:
         if cell:
-            cell.font = openpyxl.styles.Font(bold=True)
+            cell.font = Font(bold=True)
     page.append(cells)
     last = 1
     for row in _release_gil_between(chain(first, rest)):
         page.append([_build_cell(page, value) for value in row])
         last += 1
-    page.auto_filter.ref = f"A1:{openpyxl.utils.get_column_letter(len(headings))}{last}"
+    page.auto_filter.ref = f"A1:{get_column_letter(len(headings))}{last}"
     written.save(out)
 
 
@@ -74,10 +77,10 @@ def _release_gil_between(rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[V
         time.sleep(0)
 
 
-def _build_cell(page: "Worksheet", value: Value) -> "Cell | None":
+def _build_cell(page: Worksheet, value: Value) -> Cell | None:
     if value is None or value == "":
         return None
-    cell: Cell = openpyxl.cell.WriteOnlyCell(page)
+    cell: Cell = WriteOnlyCell(page)
     write_cell(cell, value)
     return cell
 

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from suyton.adapters.lazy import openpyxl
+from suyton.adapters.spreadsheets.builder import format_column_letters
 
 IGNORED = "-"
 """As a column's meaning: the column is not read. As an answer: the value is left out."""
@@ -32,7 +32,7 @@ class TableMapping:
 
     def get_field(self, column: int) -> str | None:
         """Return what the user chose for a column, by its number from 1."""
-        return self.columns.get(openpyxl.utils.get_column_letter(column))
+        return self.columns.get(format_column_letters(column))
 
 
 @dataclass(frozen=True)

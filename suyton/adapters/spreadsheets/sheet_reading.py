@@ -10,10 +10,21 @@ from dataclasses import asdict, dataclass, field, replace
 from decimal import Decimal, InvalidOperation
 from typing import BinaryIO
 
-from suyton.adapters.spreadsheets import sheet_writing as columns
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
 from suyton.adapters.spreadsheets.row_kinds import is_total
-from suyton.adapters.spreadsheets.sheet_writing import FIRST, SheetToFill, format_score_sheet_identifier
+from suyton.adapters.spreadsheets.sheet_layout import (
+    CODE,
+    FILE_NAME,
+    FIRST,
+    MEDIA_TYPE,
+    PAPER_KIND,
+    POINTS,
+    REASON,
+    SHA256,
+    SIZE,
+    SheetToFill,
+    format_score_sheet_identifier,
+)
 from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty
@@ -129,45 +140,43 @@ def _shift_cells_to_template_layout(page: WorksheetPage) -> SheetPage:
 def _collect_points_per_criterion(page: SheetPage, reading: SheetReading) -> None:
     codes = {one.code for one in reading.sheet.table.criteria}
     for number, row in _list_data_rows(page, reading):
-        code, cell = _read_criterion_code(row.get(columns.CODE)), row.get(columns.POINTS)
+        code, cell = _read_criterion_code(row.get(CODE)), row.get(POINTS)
         if is_total(row) or (cell is None and code not in codes):
             continue  # a group, a note, a signature
         if not code:
-            reading.add_error(page.format_original_cell_reference(columns.CODE, number), "code_missing")
+            reading.add_error(page.format_original_cell_reference(CODE, number), "code_missing")
             continue
-        where = page.format_original_cell_reference(columns.POINTS, number)
+        where = page.format_original_cell_reference(POINTS, number)
         reading.places.setdefault(code, where)
         if cell is None:
-            if columns.REASON in row:
+            if REASON in row:
                 reading.add_error(where, "points_missing")
             continue
         points = _parse_number(cell)
         if points is None:
             reading.add_error(where, "no_number", given=cell.text)
             points = Decimal(0)
-        reading.lines.append(SheetLine(code, points, _get_text(row.get(columns.REASON))))
+        reading.lines.append(SheetLine(code, points, _get_text(row.get(REASON))))
 
 
 def _attach_evidence_to_scores(page: SheetPage, reading: SheetReading) -> None:
     papers: dict[str, list[DocumentReference]] = {}
     for number, row in _list_data_rows(page, reading):
-        code, sha256 = _read_criterion_code(row.get(columns.CODE)), _get_text(row.get(columns.SHA256))
-        size = _parse_number(row.get(columns.SIZE))
+        code, sha256 = _read_criterion_code(row.get(CODE)), _get_text(row.get(SHA256))
+        size = _parse_number(row.get(SIZE))
         if code not in reading.places:
-            reading.add_error(page.format_original_cell_reference(columns.CODE, number), "code_missing")
+            reading.add_error(page.format_original_cell_reference(CODE, number), "code_missing")
         elif not _SHA256.fullmatch(sha256):
-            reading.add_error(page.format_original_cell_reference(columns.SHA256, number), "no_sha256", given=sha256)
+            reading.add_error(page.format_original_cell_reference(SHA256, number), "no_sha256", given=sha256)
         elif size is None or size != int(size) or size < 0:
-            reading.add_error(
-                page.format_original_cell_reference(columns.SIZE, number), "no_number", given=str(size or "")
-            )
+            reading.add_error(page.format_original_cell_reference(SIZE, number), "no_number", given=str(size or ""))
         else:
             paper = DocumentReference(
                 sha256,
                 int(size),
-                _get_text(row.get(columns.MEDIA_TYPE)),
-                _get_text(row.get(columns.FILE_NAME)),
-                _get_text(row.get(columns.PAPER_KIND)) or "evidence",
+                _get_text(row.get(MEDIA_TYPE)),
+                _get_text(row.get(FILE_NAME)),
+                _get_text(row.get(PAPER_KIND)) or "evidence",
             )
             papers.setdefault(code, []).append(paper)
     reading.lines = [replace(line, evidence=tuple(papers.get(line.code, ()))) for line in reading.lines]

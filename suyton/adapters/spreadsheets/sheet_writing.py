@@ -2,51 +2,34 @@
 
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
 from datetime import date, datetime
 from decimal import Decimal
-from functools import cache
 from io import BytesIO
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
-from suyton.adapters.lazy import openpyxl
-from suyton.domain.round.score_table import Criterion, ScoreTable, SheetLine
+from openpyxl import Workbook
+from openpyxl.cell import Cell
+from openpyxl.styles import Alignment, Font
+from openpyxl.utils import get_column_letter
+from openpyxl.worksheet.worksheet import Worksheet
 
-if TYPE_CHECKING:
-    from openpyxl import Workbook
-    from openpyxl.cell import Cell
-    from openpyxl.styles import Alignment
-    from openpyxl.worksheet.worksheet import Worksheet
+from suyton.adapters.spreadsheets.cells import Value
+from suyton.adapters.spreadsheets.sheet_layout import (
+    EVIDENCE_LABELS,
+    FIRST,
+    HEAD,
+    NAME,
+    REASON,
+    SHEET_LABELS,
+    SheetToFill,
+    format_score_sheet_identifier,
+)
+from suyton.domain.round.score_table import Criterion, SheetLine
 
-
-@dataclass(frozen=True)
-class SheetToFill:
-    """A unit's score sheet in a round: its score table and the lines entered so far."""
-
-    round_id: str
-    unit_id: str
-    table: ScoreTable
-    lines: tuple[SheetLine, ...] = ()
-
-
-HEAD, FIRST = 3, 4
-"""The heading row and the first data row of both worksheets."""
-CODE, NAME, KIND, MAXIMUM, POINTS, REASON = range(1, 7)
-SHA256, SIZE, MEDIA_TYPE, FILE_NAME, PAPER_KIND = range(2, 7)
-"""Columns of the evidence page, after the criterion's code."""
-SHEET_LABELS = ("code", "name", "kind", "maximum", "points", "reason")
-EVIDENCE_LABELS = ("code", "sha256", "size", "media_type", "file_name", "paper_kind")
 _WIDTHS = {NAME: 60, REASON: 60}
 
-Value = str | int | Decimal | date | None
-"""A cell's value. A datetime must be naive local time."""
-
+WRAPPED = Alignment(wrap_text=True, vertical="top")
 _NOT_IN_XML = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
-
-
-def format_score_sheet_identifier(sheet: SheetToFill) -> str:
-    """Return the tag that identifies the file: round, unit and score table version."""
-    return f"{sheet.round_id}/{sheet.unit_id}/{sheet.table.version}"
 
 
 def build_score_sheet_xlsx(sheet: SheetToFill, labels: Mapping[str, str]) -> bytes:
@@ -54,7 +37,7 @@ def build_score_sheet_xlsx(sheet: SheetToFill, labels: Mapping[str, str]) -> byt
 
     Points and sizes are written as numbers; all else is text, whatever it looks like.
     """
-    workbook = openpyxl.Workbook()
+    workbook = Workbook()
     workbook.remove(workbook.worksheets[0])
     lines = {line.code: line for line in sheet.lines}
     criteria = _add_worksheet_with_headings(
@@ -74,14 +57,14 @@ def build_score_sheet_xlsx(sheet: SheetToFill, labels: Mapping[str, str]) -> byt
 
 
 def _add_worksheet_with_headings(
-    workbook: "Workbook", title: str, labels: Mapping[str, str], headings: Sequence[str], sheet_identifier: str
-) -> "Worksheet":
+    workbook: Workbook, title: str, labels: Mapping[str, str], headings: Sequence[str], sheet_identifier: str
+) -> Worksheet:
     page: Worksheet = workbook.create_sheet(title)
     write_row_values(page, 1, (labels["tag"], sheet_identifier))
     write_row_values(page, HEAD, [labels[name] for name in headings])
     for column in range(1, len(headings) + 1):
-        page.cell(HEAD, column).font = openpyxl.styles.Font(bold=True)
-        page.column_dimensions[openpyxl.utils.get_column_letter(column)].width = _WIDTHS.get(column, 18)
+        page.cell(HEAD, column).font = Font(bold=True)
+        page.column_dimensions[get_column_letter(column)].width = _WIDTHS.get(column, 18)
     page.freeze_panes = f"A{FIRST}"
     return page
 
@@ -99,15 +82,15 @@ def _list_criterion_values(
     )
 
 
-def write_row_values(page: "Worksheet", row: int, values: Sequence[Value]) -> None:
+def write_row_values(page: Worksheet, row: int, values: Sequence[Value]) -> None:
     """Write a row, skipping empty values."""
     for column, value in enumerate(values, start=1):
         if value is None or value == "":
             continue
-        write_cell(cast("Cell", page.cell(row, column)), value)
+        write_cell(cast(Cell, page.cell(row, column)), value)
 
 
-def write_cell(cell: "Cell", value: Value) -> None:
+def write_cell(cell: Cell, value: Value) -> None:
     """Write a value with its type: text, number or date."""
     if isinstance(value, str):
         _write_text(cell, value)
@@ -118,14 +101,9 @@ def write_cell(cell: "Cell", value: Value) -> None:
             cell.number_format = "dd/mm/yyyy hh:mm" if has_hour else "dd/mm/yyyy"
 
 
-def _write_text(cell: "Cell", text: str) -> None:
+def _write_text(cell: Cell, text: str) -> None:
     """Write a string as text, so that it is never evaluated as a formula."""
     cell.value = _NOT_IN_XML.sub("\ufffd", text)
     cell.data_type = "s"
     cell.quotePrefix = text.startswith(("=", "+", "-", "@"))
-    cell.alignment = _get_wrapped_alignment()
-
-
-@cache
-def _get_wrapped_alignment() -> "Alignment":
-    return openpyxl.styles.Alignment(wrap_text=True, vertical="top")
+    cell.alignment = WRAPPED

@@ -15,7 +15,7 @@ from openpyxl import Workbook, load_workbook
 from suyton.adapters.spreadsheets import sheet_reading, sheet_writing
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.limits import LIMITS
-from suyton.adapters.spreadsheets.sheet_writing import SheetToFill
+from suyton.adapters.spreadsheets.sheet_layout import SheetToFill
 from suyton.adapters.spreadsheets.workbook import read_worksheets
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty
