@@ -223,7 +223,7 @@ def serve_openapi_document(app: FastAPI, url: str) -> None:
             return app.openapi_schema or build_document()
 
     def build_document() -> dict[str, Any]:
-        document = generate()
+        document, wording = generate(), Wording.load()
         describe_fields(document, app.routes)
         restore_published_schema_names(document)
         schemas = document.setdefault("components", {}).setdefault("schemas", {})
@@ -231,7 +231,7 @@ def serve_openapi_document(app: FastAPI, url: str) -> None:
         schemas["SealedEntry"]["properties"]["translated_reason"] = TRANSLATED_REASON_SCHEMA
         deduplicate_schema_titles(schemas)
         _add_webhooks(document)
-        document["tags"] = [{"name": Wording.load().format_message("en", f"manual.{one}")} for one in GROUPS]
+        document["tags"] = [{"name": wording.format_message("en", f"manual.{one}")} for one in GROUPS]
         document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
         for path in document["paths"].values():
             for spec in path.values():
@@ -239,9 +239,7 @@ def serve_openapi_document(app: FastAPI, url: str) -> None:
                 _replace_stream_item_schemas(spec)
                 _mark_idempotency_key_required(spec)
                 _add_size_and_cursor_error_docs(spec)
-                spec["tags"] = [
-                    Wording.load().format_message("en", f"manual.{get_operation_group(spec['operationId'])}")
-                ]
+                spec["tags"] = [wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
         _share_problem_responses(document)
         _extend_case_schemas(schemas)
         _drop_generated_titles(document)
@@ -249,6 +247,7 @@ def serve_openapi_document(app: FastAPI, url: str) -> None:
 
     app.openapi = get_document  # type: ignore[method-assign]
     # FastAPI's own route would build the document on the event loop, and hold up all other requests.
+    app.openapi_url = url
     app.add_route(url, lambda _: JSONResponse(app.openapi()), name="openapi", include_in_schema=False)
 
 

@@ -23,6 +23,8 @@ PALETTE_SIZE = 32
 """Enough for text, a seal and a signature, at a third of the file size."""
 CROP_MARGIN_POINTS = 28
 PREVIEW_CACHE_SIZE = 64
+MAX_PAGES = 40
+"""Pages previewed per uploaded file. To see more, the user opens the file."""
 NEARLY_WHITE = 250
 """Grey levels above this (of 255) are invisible on paper."""
 

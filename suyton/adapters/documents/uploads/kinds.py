@@ -278,7 +278,3 @@ def _is_text_in_encoding(content: BinaryIO, encoding: str) -> bool:
     except UnicodeDecodeError:
         return False
     return True
-
-
-MAX_PAGES = 40
-"""Pages previewed per file. To see more, the user opens the file."""

@@ -8,8 +8,7 @@ import json
 import sys
 from dataclasses import astuple
 
-from suyton.adapters.documents.page_pictures import extract_page_texts, render_page_png
-from suyton.adapters.documents.uploads.kinds import MAX_PAGES
+from suyton.adapters.documents.page_pictures import MAX_PAGES, extract_page_texts, render_page_png
 from suyton.adapters.documents.uploads.photos import photos_to_pdf
 from suyton.adapters.sandbox import apply_resource_limits
 

@@ -5,8 +5,7 @@ import time
 from functools import lru_cache
 from io import BytesIO
 
-from suyton.adapters.documents.page_pictures import PREVIEW_CACHE_SIZE, PageText
-from suyton.adapters.documents.uploads.kinds import MAX_PAGES
+from suyton.adapters.documents.page_pictures import MAX_PAGES, PREVIEW_CACHE_SIZE, PageText
 from suyton.adapters.lazy import Image
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import MEDIA_TYPES
