@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from sqlalchemy import bindparam, exists, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.queries.placing import BLOC_STAGES, ListCase, load_lists, read_placing_progress
+from suyton.adapters.persistence.queries.placing import ListCase, load_lists, read_placing_progress
 from suyton.adapters.persistence.tables.ballots import BallotRow, RollRow
 from suyton.adapters.persistence.tables.cases import (
     CaseRow,
@@ -20,6 +20,7 @@ from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.decision.decision import Decision
 from suyton.domain.nomination.bodies import LISTING_STAGES
+from suyton.domain.placing import BLOC_STAGES
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting import items, vote_entitlement
 from suyton.domain.sitting.procedure import SittingStage

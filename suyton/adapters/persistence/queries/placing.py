@@ -11,18 +11,16 @@ from suyton.domain.decision import outcomes as decision_outcomes
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.bodies import LISTING_STAGES, AddressedAct
-from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
-from suyton.domain.placing import STAGES_BEFORE_PLACING, PlacingProgress
+from suyton.domain.nomination.procedure import PROCEDURE
+from suyton.domain.placing import BLOC_STAGES, STAGES_BEFORE_PLACING, PlacingProgress, awaits_round
 from suyton.domain.round.bloc_round import BlocRound, list_unwithdrawn_candidates
-from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting import outcomes as sitting_outcomes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
 
 ListCase = BlocRound | Sitting | Decision
 
-BLOC_STAGES = (NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationStage.ACCLAIMED)
-
+_NOMINATION_CHAIN: ColumnElement[str] = "nomination:" + NominationRow.id
 _ROWS = {"round": RoundRow, "sitting": SittingRow, "decision": DecisionRow}
 
 
@@ -92,21 +90,13 @@ def _find_listed_and_pending_ids(session: Session, case: ListCase) -> tuple[set[
 def _find_round_listed_and_pending_ids(session: Session, round_: BlocRound) -> tuple[set[str], set[str]]:
     if round_.stage in STAGES_BEFORE_PLACING:
         return set(), set()
-    cases = select(NominationRow.id, NominationRow.stage).filter_by(round_id=round_.id)
-    stages = {one.id: one.stage for one in session.execute(cases)}
-    left_behind: Collection[NominationStage] = ()
-    among: Iterable[str] = stages
-    match round_.stage:
-        case RoundStage.BALLOTING if round_.second is None:
-            left_behind = (NominationStage.IN_BLOC, NominationStage.AWAITING_FRESH_BALLOT)
-            among = (one.nomination_id for one in list_unwithdrawn_candidates(round_))
-        case RoundStage.ADOPTED | RoundStage.COUNTED:
-            left_behind = (NominationStage.IN_BALLOT,)
-        case RoundStage.REPORTED:
-            left_behind = BLOC_STAGES
+    is_newer = exists().where(EntryRow.chain == _NOMINATION_CHAIN, EntryRow.at > round_.stage_since)
+    query = select(NominationRow.id, NominationRow.stage, is_newer).where(NominationRow.round_id == round_.id)
+    cases = session.execute(query).all()
+    candidates = {one.nomination_id for one in list_unwithdrawn_candidates(round_)}
+    pending = {id_ for id_, stage, newer in cases if awaits_round(round_, stage, id_ in candidates, newer)}
     # A ballot that was called off leaves no slate.
-    named = {one.nomination_id for one in round_.slate} or set(stages)
-    return named, {one for one in among if stages.get(one) in left_behind}
+    return {one.nomination_id for one in round_.slate} or {one.id for one in cases}, pending
 
 
 def _find_pending_reservations(session: Session, case: Sitting | Decision, listed_ids: set[str]) -> set[str]:
@@ -152,11 +142,10 @@ def _find_nominations_lacking_act(session: Session, acts: Iterable[AddressedAct]
     ids_by_act: dict[tuple[str, str], list[str]] = {}
     for nomination_id, body in acts:
         ids_by_act.setdefault((body.act, body.key), []).append(nomination_id)
-    chain: ColumnElement[str] = "nomination:" + NominationRow.id
     unrecorded: set[str] = set()
     for (act, key), ids in ids_by_act.items():
         stages = {at for row in PROCEDURE.transitions if row.act == act for at in row.at}
-        is_recorded = exists().where(EntryRow.chain == chain, EntryRow.key == key)
+        is_recorded = exists().where(EntryRow.chain == _NOMINATION_CHAIN, EntryRow.key == key)
         may_record = NominationRow.id.in_(ids), NominationRow.stage.in_(stages)
         unrecorded.update(session.scalars(select(NominationRow.id).where(*may_record, ~is_recorded)))
     return unrecorded
