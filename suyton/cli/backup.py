@@ -118,8 +118,8 @@ def create_backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
     backup_dir, damaged = write_backup_folder(stores, folder, must_be_sound=True)
     may_lack_documents = False
     with Database.connect(stores.databases[MAIN_DATABASE]) as database:
+        database.note_backup(datetime.now(UTC))
         if database.records.is_database_ready():  # a database of another version is backed up too
-            database.note_backup(datetime.now(UTC))
             may_lack_documents = any(one.broken for one in database.verifications.list_latest_results())
     if keep_days:
         _prune_backups(folder, timedelta(days=keep_days), keep_documents=may_lack_documents)

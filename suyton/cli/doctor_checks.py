@@ -5,7 +5,7 @@ import io
 import ssl
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, redirect_stdout, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import Enum
 from functools import cache, partial
@@ -163,10 +163,14 @@ class ServiceChecks(ExitStack):
                 yield _build_diagnosis(Severity.WARNING, "folder_missing", setting=to_env_var_name(name), folder=folder)
         load_log_key_and_witnesses(settings)
 
-    def _check_temporal(self) -> Iterable[Diagnosis]:
-        if troubles := self._get_temporal_troubles():
-            return self._describe_troubles(troubles)
-        return [_build_diagnosis(Severity.OK, "worker_seen", seconds=WORKER_POLLS_WITHIN.seconds)]
+    def _check_temporal(self) -> Iterator[Diagnosis]:
+        troubles, seconds = self._get_temporal_troubles(), WORKER_POLLS_WITHIN.seconds
+        if not troubles:
+            yield _build_diagnosis(Severity.OK, "worker_seen", seconds=seconds)
+        caveat = format_console_message("console.doctor.worker_may_have_stopped", seconds=seconds)
+        for one in self._describe_troubles(troubles):
+            names_workers = bool(one.details)
+            yield replace(one, message=f"{one.message}\n{caveat}") if names_workers else one
 
     def _check_rules(self) -> Iterator[Diagnosis]:
         try:

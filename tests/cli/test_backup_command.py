@@ -14,6 +14,7 @@ from api.services.temporal.repairs import CaseGap, Gap
 from suyton.__main__ import run
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.maintenance.migrating import migrate_schema
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from suyton.cli.repair import format_workflow_mismatch_report
 from suyton.process import StateFolder, build_sqlite_url
@@ -180,4 +181,12 @@ def test_a_restore_does_not_bring_back_the_failure_that_its_backup_ended(home, t
     assert run(["restore", str(back_up(home, tmp_path / "backups")), "--var", str(home)]) == 0
     with Database.connect(build_sqlite_url(home)) as database:
         assert database.jobs.find_failure(Job.BACKUP) is None
+        assert database.jobs.find_last_backup_time() is not None
+
+
+def test_the_backup_before_an_upgrade_is_recorded(home, tmp_path):
+    with Database.connect(build_sqlite_url(home)) as database:
+        migrate_schema(database.engine, "0049")
+        back_up(home, tmp_path / "backups")
+        database.migrate()
         assert database.jobs.find_last_backup_time() is not None

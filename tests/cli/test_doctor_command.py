@@ -8,6 +8,7 @@ from unittest.mock import AsyncMock, Mock
 
 import pytest
 
+from api.services.background.service_health import ServiceHealth, Trouble
 from api.services.temporal.repairs import CaseGap, Gap
 from suyton.__main__ import run
 from suyton.adapters.payloads.keys import append_new_key_to_file, create_key_file
@@ -175,3 +176,11 @@ def test_a_lost_key_or_folder_is_named(doctor, production, tmp_path, setting):
 
 def test_a_worker_is_reported_as_recently_seen_and_not_as_running(doctor, production, workflow_gaps):
     assert "within the last 90 seconds" in find_line(doctor(**production)[1], "✓ Temporal")
+
+
+@pytest.mark.parametrize("code", ["worker_outdated", "worker_keys", "worker_schema"])
+def test_a_worker_with_a_problem_may_have_just_been_stopped(doctor, production, workflow_gaps, code):
+    ServiceHealth.check_temporal.return_value = (Trouble(code, named=("1@old",)),)
+    _, printed = doctor(**production)
+    assert "    Temporal lists a stopped worker for up to 90 seconds." in printed
+    assert "    1@old" in printed

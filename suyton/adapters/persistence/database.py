@@ -5,7 +5,7 @@ from types import TracebackType
 from typing import Self
 
 from argon2 import PasswordHasher
-from sqlalchemy import Engine, QueuePool
+from sqlalchemy import Engine, QueuePool, inspect
 
 from suyton.adapters.ballot_encryption.no_keys import NoKeys
 from suyton.adapters.features.email.store import EmailStore
@@ -159,9 +159,10 @@ class Database:
         backfill_missing_history(self._transactions)
 
     def note_backup(self, at: datetime) -> None:
-        """Record that a full backup was taken."""
-        with self._transactions.open_write_session() as session:
-            session.add(BackupRow(taken_at=at))
+        """Record that a full backup was taken, unless the schema is too old to have a table for it."""
+        if inspect(self.engine).has_table(BackupRow.__tablename__):
+            with self._transactions.open_write_session() as session:
+                session.add(BackupRow(taken_at=at))
 
     @property
     def jobs(self) -> ScheduledJobs:
