@@ -37,7 +37,8 @@ def _write_package_metadata(checkout: Path) -> None:
 
 def build_release_environment(checkout: Path) -> dict[str, str]:
     """Return the variables that make Python, and its child processes, import this checkout."""
-    return {"PYTHONPATH": str(checkout), "PYTHONSAFEPATH": "1", "PYTHONDONTWRITEBYTECODE": ""}
+    path = os.pathsep.join(filter(None, (str(checkout), os.environ.get("PYTHONPATH"))))  # tests.clock sets it too
+    return {"PYTHONPATH": path, "PYTHONSAFEPATH": "1", "PYTHONDONTWRITEBYTECODE": ""}
 
 
 def run_released(checkout: Path, *arguments: str | Path) -> subprocess.CompletedProcess[str]:
