@@ -30,8 +30,8 @@ from suyton.cli.base import format_console_message, get_console_language
 from suyton.cli.production import HASH_FILE, locate_stores, open_ready_database, read_saved_hash
 from suyton.cli.repair import describe_gap
 from suyton.cli.rules import list_rule_faults
-from suyton.cli.serve import choose_demo_overlay, find_demo_province_id
 from suyton.cli.service_settings import read_running_service_settings, read_service_settings
+from suyton.demo.province import choose_demo_overlay, find_demo_province_id
 from suyton.domain.calendar import HANOI
 from suyton.process import CannotStart
 from suyton.settings import Settings, to_env_var_name

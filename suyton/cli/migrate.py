@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 from datetime import datetime
+from pathlib import Path
 
 import click
 
@@ -9,22 +10,24 @@ from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.migrating import grant_service_role
 from suyton.adapters.toml_reader import DataFileFault
-from suyton.cli.base import command, exit_on_errors
+from suyton.cli.base import command, exit_on_errors, var_option
 from suyton.cli.production import load_and_store_rulebooks
 from suyton.cli.upgrade_preview import describe_upgrade
+from suyton.demo.province import choose_demo_overlay, find_demo_province_id
 from suyton.domain.calendar import HANOI
-from suyton.process import CannotStart
+from suyton.process import CannotStart, build_sqlite_url
 from suyton.settings import DatabaseSettings, SettingsFault
 
 
 @command
 @click.option("--restored", "is_restored", is_flag=True, help="Another tool restored the database.")
 @click.option("--dry-run", is_flag=True, help="Only list the open cases, facts and own rules that it would affect.")
+@var_option
 @click.pass_obj
 @exit_on_errors(SettingsFault)
 @exit_on_errors(CannotStart, DataFileFault, status=1)
-def migrate(environ: Mapping[str, str], is_restored: bool, dry_run: bool) -> None:
-    settings = DatabaseSettings.read(environ)
+def migrate(environ: Mapping[str, str], is_restored: bool, dry_run: bool, home: Path) -> None:
+    settings = _read_settings(environ, home)
     configure_logging(settings.log_level, log_format=settings.log_format)
     with Database.connect(settings.owner_database_url or settings.database_url) as database:
         if dry_run:
@@ -37,3 +40,12 @@ def migrate(environ: Mapping[str, str], is_restored: bool, dry_run: bool) -> Non
         if settings.owner_database_url:
             grant_service_role(database.engine, settings.database_url)
         load_and_store_rulebooks(settings, database)  # detects a changed pack before serving
+
+
+def _read_settings(environ: Mapping[str, str], home: Path) -> DatabaseSettings:
+    """Read the settings, or else derive those of the embedded service in ``home``."""
+    if "SUYTON_DATABASE_URL" in environ or not (home / "suyton.db").exists():
+        return DatabaseSettings.read(environ)
+    url = build_sqlite_url(home)
+    with Database.connect(url) as database:
+        return DatabaseSettings(database_url=url, province_overlay=choose_demo_overlay(find_demo_province_id(database)))

@@ -104,7 +104,7 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         store = FolderStore(instance.documents_dir, limit_mb=50)
         demo_id = "" if options.is_empty else options.province_id
         rulebooks = await asyncio.to_thread(migrate_and_seed_database, database, store, demo_id)
-        demonstration = find_demo_province_id(database)
+        demonstration = province.find_demo_province_id(database)
         if demonstration:
             await asyncio.to_thread(_create_demo_signing_keys, database, instance, demonstration)
         keys = _load_or_create_payload_keys(instance, database, options.payload_keys_file)
@@ -116,7 +116,7 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         monitor = stack.enter_context(monitor_process(database, options.metrics_address))
         client = await connect(temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime)
         await register_attributes_and_schedules(client)
-        settings = _build_settings(options, instance, temporal, choose_demo_overlay(demonstration))
+        settings = _build_settings(options, instance, temporal, province.choose_demo_overlay(demonstration))
         stack.enter_context(share_embedded_settings(instance.home, settings))
         paperwork = build_decision_pdf_adapters(
             settings,
@@ -196,13 +196,13 @@ def migrate_and_seed_database(database: Database, store: FolderStore, demo_id: s
     """
     database.migrate()
     is_new = not database.records.list_provinces()
-    province_id = find_demo_province_id(database) or (demo_id if is_new else "")
+    province_id = province.find_demo_province_id(database) or (demo_id if is_new else "")
     if province_id:
         loaded = province.load_province_file(database, path=province.DEMO_PROVINCE_FILES[province_id])
         if province_id == "bac-kan":
             subject_records.load_demo_records(database, store, loaded)
     try:
-        packs = RulePacks.load(overlay=choose_demo_overlay(province_id))
+        packs = RulePacks.load(overlay=province.choose_demo_overlay(province_id))
         rulebooks = archive_rulebooks(packs, database.rulebooks)
     except CannotStart as error:
         raise CannotStart(f"{error} Or begin a new demonstration: --var ANOTHER_FOLDER.") from error
@@ -212,25 +212,11 @@ def migrate_and_seed_database(database: Database, store: FolderStore, demo_id: s
     return rulebooks
 
 
-def find_demo_province_id(database: Database) -> str:
-    there = (one.id for one in database.records.list_provinces() if one.id in province.DEMO_PROVINCE_FILES)
-    return next(there, "")
-
-
 def describe_demonstration(demo_province_id: str) -> Demonstration | None:
     if not demo_province_id:
         return None
     password = read_province_file(province.DEMO_PROVINCE_FILES[demo_province_id]).initial_password
     return Demonstration(password, FEATURED_LOGINS)
-
-
-def choose_demo_overlay(demo_province_id: str) -> str:
-    """Return the rule overlay for a demo province; only Bắc Kạn uses one.
-
-    Sơn Hà's overlay shows everything that a province may set, and requires more evidence than its
-    demo units have, so that demo runs on the State's rules.
-    """
-    return demo_province_id if demo_province_id == "bac-kan" else ""
 
 
 def _create_demo_signing_keys(database: Database, instance: StateFolder, demo_province_id: str) -> None:
@@ -259,7 +245,7 @@ def _load_or_create_payload_keys(
                 raise CannotStart(cause="keys_differ", named=named_file, own=file)
             return named
         if not file.exists():
-            if find_demo_province_id(database):
+            if province.find_demo_province_id(database):
                 return None
             create_key_file(file)
         return PayloadKeys.read(file)

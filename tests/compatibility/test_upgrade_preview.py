@@ -62,3 +62,14 @@ def test_a_dry_run_names_the_rounds_in_which_several_places_will_lead(database, 
             connection.execute("UPDATE rulebooks SET content = ? WHERE rowid = ?", [json.dumps(rules), row])
     assert run(["migrate", "--dry-run"]) == 0
     assert "the first 2 places lead the bloc for provincial_emulation_flag" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(("archive_name", "overlay"), [("var-1", "bac-kan"), ("var-2", ""), ("var-3", "")])
+def test_the_folder_of_an_embedded_service_needs_no_settings(archive_name, overlay, database, monkeypatch, capsys):
+    monkeypatch.setenv("SUYTON_PROVINCE_OVERLAY", overlay)
+    assert run(["migrate", "--dry-run"]) == 0
+    with_settings, folder = capsys.readouterr().out, ["--var", str(database.parent)]
+    assert run(["migrate", "--dry-run", *folder], {}) == 0
+    assert capsys.readouterr().out == with_settings
+    assert run(["migrate", *folder], {}) == 0
+    assert run(["verify", *folder], {}) == 0

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from sqlalchemy import Engine, inspect, select
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.tables.bodies import ProvinceRow
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
 from suyton.adapters.persistence.tables.records import FactRow
 from suyton.adapters.persistence.tables.rules import OwnRulesRow, RulebookRow
@@ -53,3 +54,10 @@ def read_stored_rule_use(engine: Engine) -> StoredRuleUse:
             own_rules=dict(session.execute(own).all()) if has_own_rules else {},
             attestations=Counter(session.scalars(attested)),
         )
+
+
+def list_stored_province_ids(engine: Engine) -> list[str]:
+    if not inspect(engine).has_table(ProvinceRow.__tablename__):
+        return []
+    with engine.connect() as connection:
+        return list(connection.scalars(select(ProvinceRow.id).order_by(ProvinceRow.id)))
