@@ -20,9 +20,10 @@ LOCAL_URL = "http://127.0.0.1:8080"
 PORT = click.IntRange(0, 65535)
 FOLDER = click.Path(exists=True, file_okay=False, path_type=Path)
 LANGUAGES = click.Choice(("vi", "en"))
+VAR_HELP = "The data folder of `suyton serve`. Other commands use it only if SUYTON_DATABASE_URL is not set."
 
 language_option = click.option("--lang", "language", type=LANGUAGES, default="vi")
-var_option = click.option("--var", "home", type=Path, default="var", help="The data folder of `suyton serve`.")
+var_option = click.option("--var", "home", type=Path, default="var", help=VAR_HELP)
 reason_option = click.option("--reason", required=True, help="Recorded in the audit log.")
 
 

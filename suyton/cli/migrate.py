@@ -5,17 +5,18 @@ from datetime import datetime
 from pathlib import Path
 
 import click
+from click.core import ParameterSource
 
 from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.migrating import grant_service_role
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.cli.base import command, exit_on_errors, var_option
-from suyton.cli.production import load_and_store_rulebooks
+from suyton.cli.production import load_and_store_rulebooks, locate_stores
 from suyton.cli.upgrade_preview import describe_upgrade
 from suyton.demo.province import choose_demo_overlay, find_demo_province_id
 from suyton.domain.calendar import HANOI
-from suyton.process import CannotStart, build_sqlite_url
+from suyton.process import CannotStart
 from suyton.settings import DatabaseSettings, SettingsFault
 
 
@@ -44,8 +45,12 @@ def migrate(environ: Mapping[str, str], is_restored: bool, dry_run: bool, home: 
 
 def _read_settings(environ: Mapping[str, str], home: Path) -> DatabaseSettings:
     """Read the settings, or else derive those of the embedded service in ``home``."""
-    if "SUYTON_DATABASE_URL" in environ or not (home / "suyton.db").exists():
+    has_url = "SUYTON_DATABASE_URL" in environ
+    is_named = click.get_current_context().get_parameter_source("home") is ParameterSource.COMMANDLINE
+    if has_url and is_named:
+        raise click.UsageError("Give either --var or SUYTON_DATABASE_URL.")
+    if has_url or not (is_named or (home / "suyton.db").exists()):
         return DatabaseSettings.read(environ)
-    url = build_sqlite_url(home)
+    url = locate_stores(environ, home).database_url
     with Database.connect(url) as database:
         return DatabaseSettings(database_url=url, province_overlay=choose_demo_overlay(find_demo_province_id(database)))

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import click
 
-from suyton.cli.base import CommandGroup, var_option
+from suyton.cli.base import VAR_HELP, CommandGroup, var_option
 
 
 @click.group(
@@ -38,7 +38,7 @@ def verify_stored_data(ctx: click.Context, home: Path, checkpoint_files: Sequenc
 
 
 @verify_stored_data.command("invariants")
-@click.option("--var", "home", type=Path, help="The data folder of `suyton serve`.")
+@click.option("--var", "home", type=Path, help=VAR_HELP)
 @click.option("--at-once", is_flag=True, help="Include cases with an act in the last ten minutes.")
 @click.pass_context
 def verify_invariants_only(ctx: click.Context, home: Path | None, at_once: bool) -> int:

@@ -158,3 +158,11 @@ def test_an_unusable_case_file_or_key_is_explained_in_one_language(arguments, ca
     message = capsys.readouterr().err.replace(__file__, "")
     assert "Hãy" in message
     assert not {"is", "file"} & set(message.split())
+
+
+def test_migrate_refuses_a_folder_that_it_would_not_use(tmp_path, capsys):
+    command, other = ["migrate", "--var", str(tmp_path)], tmp_path / "other.db"
+    assert run(command, {"SUYTON_DATABASE_URL": f"sqlite:///{other}"}) == 2
+    assert ("either --var or SUYTON_DATABASE_URL" in capsys.readouterr().err, other.exists()) == (True, False)
+    assert run(command, {}) == 1
+    assert f"There is no database in {tmp_path}." in capsys.readouterr().err
