@@ -5,6 +5,7 @@ for a nomination's input alone. They depend only on the type, so the process sha
 """
 
 from dataclasses import replace
+from threading import Lock
 from typing import Any
 from weakref import WeakValueDictionary
 
@@ -27,9 +28,13 @@ class RulebookSharingConverter(PydanticJSONPlainPayloadConverter):
     def __init__(self) -> None:
         super().__init__()
         self._held: WeakValueDictionary[bytes, Rulebook] = WeakValueDictionary()
+        self._lock = Lock()
 
     def from_payload(self, payload: Payload, type_hint: type | None = None) -> Any:
-        message = super().from_payload(payload, type_hint)
+        # Without the lock, every thread of a new worker builds the same adapter. On a busy machine
+        # that takes more than the two seconds after which the SDK reports a deadlock.
+        with self._lock:
+            message = super().from_payload(payload, type_hint)
         if RULES_HASH_KEY not in payload.metadata or isinstance(message, dict):
             return message
         shared = self._held.setdefault(payload.metadata[RULES_HASH_KEY], message.rulebook)
