@@ -7,6 +7,7 @@ also checked when a case passes appraisal, and by the final check of its decisio
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 
 from suyton.domain.errors import AllowanceReasonNeeded, AllowanceUsedUp
 from suyton.domain.nomination.nomination import Nomination
@@ -155,9 +156,9 @@ class AllowanceUse:
     def used(self) -> int:
         return self.taken_outside + len(self.holder_ids)
 
-    @property
-    def excess_ids(self) -> tuple[str, ...]:
-        return self.holder_ids[max(self.size - self.taken_outside, 0) :]
+    @cached_property
+    def excess_ids(self) -> frozenset[str]:
+        return frozenset(self.holder_ids[max(self.size - self.taken_outside, 0) :])
 
     def lacks_place_for(self, nomination_id: str) -> bool:
         """Return whether the case is over the allowance, or would be if it took a place now."""
