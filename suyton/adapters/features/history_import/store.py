@@ -22,7 +22,7 @@ from suyton.adapters.persistence.audit.log import (
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.records.record_candidates import load_record_candidates
-from suyton.adapters.persistence.records.record_links import list_possible_duplicates, split_for_queries
+from suyton.adapters.persistence.records.record_links import list_possible_duplicates, map_person_ids, split_for_queries
 from suyton.adapters.persistence.records.subject_files import find_copied_honour_ids
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.bodies import ProvinceRow
@@ -95,6 +95,7 @@ class SqlHistoryImports(Queries):
             stored = {one.subject.id for one in matches if not one.is_new}
             ids = stored.union(*(one.namesake_ids for one in matches), (one.named.id for one in matches if one.named))
             recorded, closed = read_facts_not_undone(session, ids), _read_closed_years(session, ids)
+            person_ids = map_person_ids(session, stored)
         index = index_awards_by_name(awards)
 
         def recognise_fact(fact: RecordedFact) -> RecordedFact:
@@ -102,7 +103,7 @@ class SqlHistoryImports(Queries):
             return fact if content is fact.content else replace(fact, content=content)
 
         recognised = {subject_id: list(map(recognise_fact, facts)) for subject_id, facts in recorded.items()}
-        return plan_history_import(rows, matches, recognised, closed, complete_years)
+        return plan_history_import(rows, matches, recognised, closed, complete_years, person_ids)
 
     def start_import(
         self,

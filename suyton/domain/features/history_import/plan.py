@@ -82,7 +82,7 @@ class HistoryPlan:
     known_fact_count: int = 0
     """The facts that are on record already, or repeat an earlier row."""
     conflicts: list[int] = field(default_factory=list)
-    """The positions of the rows whose rating differs from another one of that record and year."""
+    """The positions of the rows whose rating differs from another one of that person and year."""
     known: list[int] = field(default_factory=list)
     """The positions of the rows that add no fact."""
     kept_apart: list[int] = field(default_factory=list)
@@ -239,9 +239,15 @@ def plan_history_import(
     recorded: Mapping[str, Sequence[RecordedFact]],
     closed: Mapping[str, Collection[int]],
     complete_years: range,
+    person_ids: Mapping[str, str],
 ) -> HistoryPlan:
-    """Plan what the rows add to their records. ``recorded`` has the whole person's facts, by each record's id."""
+    """Plan what the rows add to their records.
+
+    ``recorded`` has the whole person's facts, by each record's id. ``person_ids`` maps the records of one person, such
+    as those before and after a move, to one id.
+    """
     plan = HistoryPlan()
+    added_by_person: defaultdict[str, KnownFacts] = defaultdict(lambda: KnownFacts(()))
     positions: defaultdict[str, list[int]] = defaultdict(list)
     for position, match in enumerate(matches):
         positions[match.subject.id].append(position)
@@ -250,15 +256,18 @@ def plan_history_import(
         # An award of this service is on record already, whichever of the namesakes it went to.
         granted = (fact for id_ in match.namesake_ids for fact in recorded.get(id_, ()) if _is_granted_here(fact))
         known = KnownFacts((*recorded.get(subject_id, ()), *granted))
+        added = added_by_person[person_ids.get(subject_id, subject_id)]
         new_by_record: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
         imported = KnownFacts(fact for fact in recorded.get(subject_id, ()) if _is_imported_and_confirmed(fact))
         listed: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
         for position in own:
             facts, record = rows[position].facts, matches[position].named or match.subject
             listed[record] += facts
-            if any(known.contradicts(fact) and not known.includes(fact) for fact in facts):
+            if any((known.contradicts(fact) or added.contradicts(fact)) and not known.includes(fact) for fact in facts):
                 plan.conflicts.append(position)
             new = list(known.take_new_facts(facts))
+            for fact in new:
+                added.add(fact)
             new_by_record[record] += new
             plan.known_fact_count += len(facts) - len(new)
             if not new:

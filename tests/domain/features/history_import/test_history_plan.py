@@ -28,7 +28,8 @@ TODAY = date(2026, 6, 1)
 def plan(rows, records, *facts):
     matches = match_rows_to_records(rows, RecordCandidates(records), "so-noi-vu")
     recorded = {record.id: [fact for fact in facts if fact.subject_id == record.id] for record in records}
-    return plan_history_import(rows, matches, recorded, {}, range(0))
+    person_ids = {record.earlier_id: record.id for record in records if record.earlier_id}
+    return plan_history_import(rows, matches, recorded, {}, range(0), person_ids)
 
 
 @pytest.mark.parametrize(
@@ -87,3 +88,16 @@ def test_nobody_declares_a_fact_as_imported_and_declarations_keep_their_hash():
     with pytest.raises(FactInvalid):
         check_fact_content(replace(rating, imported_from="9f"), TODAY)
     assert hash_user_input(rating) == hash_user_input({"year": 2022, "level": "good", "evidence": ""})
+
+
+@pytest.mark.parametrize(
+    ("earlier_id", "level", "conflicts"),
+    [("lan", "not_completed", [1]), ("lan", "excellent", []), ("", "not_completed", [])],
+)
+def test_a_list_cannot_rate_a_moved_person_differently_under_each_unit(earlier_id, level, conflicts):
+    later = replace(LAN, id="later", unit_id="so-xay-dung", earlier_id=earlier_id)
+    rows = [
+        HistoryRow(LISTED, (Rating(2025, RatingLevel.EXCELLENT),)),
+        HistoryRow(replace(LISTED, unit_id=later.unit_id), (Rating(2025, RatingLevel(level)),)),
+    ]
+    assert plan(rows, [LAN, later]).conflicts == conflicts
