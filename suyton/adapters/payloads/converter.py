@@ -32,7 +32,7 @@ class RulebookSharingConverter(PydanticJSONPlainPayloadConverter):
 
     def from_payload(self, payload: Payload, type_hint: type | None = None) -> Any:
         # Without the lock, every thread of a new worker builds the same adapter. On a busy machine
-        # that takes more than the two seconds after which the SDK reports a deadlock.
+        # that can take more than the two seconds after which the SDK reports a deadlock.
         with self._lock:
             message = super().from_payload(payload, type_hint)
         if RULES_HASH_KEY not in payload.metadata or isinstance(message, dict):
