@@ -4,11 +4,10 @@ import shutil
 import threading
 from collections.abc import Callable, Mapping
 from pathlib import Path
-from tempfile import mkdtemp
-from weakref import finalize
 
 from suyton.domain.documents import DocumentReference
 from suyton.ports import DocumentStore
+from suyton.process import create_temporary_folder
 
 ListServiceFiles = Callable[[], Mapping[str, DocumentReference]]
 """Queries the database for the current files, by relative path such as ``crls/3f2a.crl``."""
@@ -31,8 +30,7 @@ class MirroredFiles:
             return None
         with self._lock:
             if self._home is None:
-                self._home = Path(mkdtemp(prefix="suyton-files-"))
-                finalize(self, shutil.rmtree, self._home, ignore_errors=True)
+                self._home = create_temporary_folder(self, "suyton-files-")
             mirror_dir = self._home
             for path in self._copied.keys() - listed.keys():
                 (mirror_dir / path).unlink(missing_ok=True)

@@ -8,12 +8,11 @@ fonts in ``fonts``) are available too.
 
 import re
 import shutil
-import tempfile
-import weakref
 from pathlib import Path
 
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import TemplateFailed
+from suyton.process import create_temporary_folder
 
 BUILT_IN_TEMPLATES_DIR = Path(__file__).with_name("templates")
 ORIGINALS_SUBFOLDER = "built-in"
@@ -29,8 +28,8 @@ class TemplatesFolder:
         self.root = BUILT_IN_TEMPLATES_DIR
         self.font_dirs: tuple[Path, ...] = ()
         if province_dir is not None:
-            self.root = _merge_template_folders(province_dir)
-            weakref.finalize(self, shutil.rmtree, self.root, ignore_errors=True)
+            self.root = create_temporary_folder(self, "suyton-templates-")
+            _merge_template_folders(province_dir, self.root)
             if (self.root / "fonts").is_dir():
                 self.font_dirs = (self.root / "fonts",)
 
@@ -46,16 +45,14 @@ class TemplatesFolder:
         return path
 
 
-def _merge_template_folders(province_dir: Path) -> Path:
+def _merge_template_folders(province_dir: Path, root: Path) -> None:
     if not province_dir.is_dir():
         raise TemplateFailed(template=str(province_dir), line=0, problem="SUYTON_TEMPLATES_DIR names no folder")
     for template in sorted(province_dir.rglob("*.typ")):
         _check_no_package_imports(template, str(template.relative_to(province_dir)))
-    root = Path(tempfile.mkdtemp(prefix="suyton-templates-"))
     shutil.copytree(BUILT_IN_TEMPLATES_DIR, root, dirs_exist_ok=True)
     shutil.copytree(BUILT_IN_TEMPLATES_DIR, root / ORIGINALS_SUBFOLDER)
     shutil.copytree(province_dir, root, dirs_exist_ok=True)
-    return root
 
 
 def _check_no_package_imports(template: Path, name: str) -> None:
