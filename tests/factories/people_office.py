@@ -42,6 +42,10 @@ def _build_rulebook(own: OwnRules) -> Rulebook:
     return RulePacks.load().apply_province_rules(own).select_rulebook_for_year(2026)
 
 
+def build_history_row(*facts: ListedFact, name: str = NAME, unit_id: str = UNIT, **details: str) -> HistoryRow:
+    return HistoryRow(SubjectIdentity(unit_id, SubjectKind.INDIVIDUAL, name, **details), facts)
+
+
 class PeopleOffice(Registrar):
     draft_ids: list[str]
 
@@ -152,9 +156,11 @@ class PeopleOffice(Registrar):
 
     def import_facts(self, *facts: ListedFact, name: str = NAME, unit_id: str = UNIT, **details: str) -> str:
         """Import one row, and return the import's id."""
+        return self.import_rows(build_history_row(*facts, name=name, unit_id=unit_id, **details))
+
+    def import_rows(self, *rows: HistoryRow) -> str:
         imports, store, act = self.database.history_imports, HeldFiles(), self.act(self.actor("so-noi-vu"))
-        row = HistoryRow(SubjectIdentity(unit_id, SubjectKind.INDIVIDUAL, name, **details), facts)
-        plan = imports.plan_import([row], "so-noi-vu", range(0))
+        plan = imports.plan_import(rows, "so-noi-vu", range(0))
         file = store.put(BytesIO(act.key.encode()), "text/csv", "list.csv", "history_list")
         imports.start_import(
             act.key, self.database.records.get_province("bac-kan"), file, encode_batches(plan.changes), store, act

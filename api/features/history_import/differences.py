@@ -95,4 +95,4 @@ def _describe_fact(setting: HistorySetting, fact: ListedFact) -> str:
         )
     if isinstance(fact, Rating):
         return f"{setting.get_label('rating_level', fact.level)}, {fact.year}"
-    return f"{fact.name}, {fact.recognised_on.year}"
+    return f"{fact.name}, {setting.get_label('initiative_scope', fact.scope)}, {fact.recognised_on.year}"

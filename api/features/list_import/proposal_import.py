@@ -163,7 +163,7 @@ def _build_subject_template_row(ctx: ImportContext, subject: Subject) -> dict[st
         "subject_name": subject.name,
         "address": subject.workplace,
         "subject_kind": ctx.get_label("subject_kind", subject.kind),
-        "initiatives": "\n".join(each.name for each in initiatives if not each.used_for),
+        "initiatives": "\n".join(dict.fromkeys(each.name for each in initiatives if not each.used_for)),
     }
 
 

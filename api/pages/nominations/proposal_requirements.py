@@ -42,7 +42,7 @@ class AwardRequirements:
     people: tuple[Subject, ...]
     """The unit's subjects that have a record, to choose from."""
     initiatives: tuple[Initiative, ...]
-    """The initiatives in the chosen subject's record."""
+    """The initiatives in the chosen subject's record. One that was recognised in two scopes is listed once."""
     achievements: tuple[Achievement, ...]
     """The unit's achievements from earlier nominations; empty for a commendation for merit."""
     eligibility: EligibilityShown
@@ -97,7 +97,7 @@ def gather_award_requirements(
         fitting,
         rule.papers(candidature.kind, candidature.ground_id),
         people,
-        records.record(known.id).initiatives if known else (),
+        tuple({one.id: one for one in records.record(known.id).initiatives}.values()) if known else (),
         ()
         if candidature.kind is CommendationKind.MERIT
         else ctx.container.records.list_unit_achievements(candidature.unit_id),

@@ -5,7 +5,6 @@ from datetime import date
 from itertools import groupby
 from typing import NamedTuple, Protocol, TypeVar
 
-from suyton.domain.names import canonicalize_name
 from suyton.domain.record.record import (
     Answer,
     Claim,
@@ -14,6 +13,7 @@ from suyton.domain.record.record import (
     Initiative,
     Rating,
     SubjectRecord,
+    build_initiative_key,
 )
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Holding
@@ -139,11 +139,11 @@ class ClaimFacts:
 
     def list_usable_initiatives(self) -> list[Initiative]:
         """List claimed initiatives (all, if none is named) that are recognised, unused and clear of discipline."""
-        named = self.claim.initiatives
+        named = {build_initiative_key(one) for one in self.record.initiatives if one.id in self.claim.initiatives}
         return [
             one
             for one in self.record.initiatives
-            if (not named or one.id in named)
+            if (not self.claim.initiatives or build_initiative_key(one) in named)
             and one.id not in self.spent
             and one.recognised_on <= self.on
             and self._is_clear_of_discipline(one.recognised_on)
@@ -173,10 +173,9 @@ class ClaimFacts:
             if self.is_other_nomination(honour.nomination_id) and honour.award_id not in shared
             for initiative in honour.initiatives
         }
-        # Two units of one person may each have recorded an initiative, under ids of their own.
-        names = {one.id: canonicalize_name(one.name) for one in self.record.initiatives}
-        spent_names = {names[id_] for id_ in (reserved | honoured) & names.keys()}
-        return frozenset(honoured.union(id_ for id_, name in names.items() if name in spent_names))
+        keys = {one.id: build_initiative_key(one) for one in self.record.initiatives}
+        spent_keys = {keys[id_] for id_ in (reserved | honoured) & keys.keys()}
+        return frozenset(honoured.union(id_ for id_, key in keys.items() if key in spent_keys))
 
 
 def is_discipline_in_year(discipline: Discipline, year: int) -> bool:

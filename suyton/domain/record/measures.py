@@ -3,7 +3,6 @@
 from collections.abc import Callable
 from functools import partial
 
-from suyton.domain.names import canonicalize_name
 from suyton.domain.record.claim_facts import (
     NEVER_DISCIPLINED,
     ClaimFacts,
@@ -22,6 +21,7 @@ from suyton.domain.record.claim_facts import (
 from suyton.domain.record.record import (
     Answer,
     RatingLevel,
+    build_initiative_key,
 )
 from suyton.domain.rules.terms import (
     Condition,
@@ -168,7 +168,7 @@ def _judge_initiative_condition(claim_facts: ClaimFacts, condition: Condition) -
     years = claim_facts.list_years_up_to_award_year(condition.years)
     # What is recognised after the year, but before the day of judging, still belongs to it.
     found = {
-        canonicalize_name(one.name): one
+        build_initiative_key(one): one
         for one in sorted(claim_facts.list_usable_initiatives(), key=lambda one: (one.id, one.scope, one.recognised_on))
         if one.scope in condition.any_of and one.recognised_on.year >= years.start
     }.values()

@@ -12,7 +12,7 @@ from enum import StrEnum
 
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.errors import FactInvalid
-from suyton.domain.names import slugify_name
+from suyton.domain.names import canonicalize_name, slugify_name
 from suyton.domain.rules.terms import CommendationKind, Ratio, SubjectKind
 
 
@@ -288,6 +288,11 @@ def get_fact_year(content: Fact) -> int:
 def build_initiative_id(name: str, unit_id: str) -> str:
     """Derive an initiative's id: it counts once whoever its authors are, but two units may use the same name."""
     return slugify_name(f"{name} {unit_id}")
+
+
+def build_initiative_key(initiative: Initiative) -> str:
+    """Build the key by which one person's entries of an initiative are one, although each unit gave it its own id."""
+    return canonicalize_name(initiative.name) or initiative.id
 
 
 def get_import_file_hash(content: Fact) -> str:

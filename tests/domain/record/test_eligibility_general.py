@@ -235,6 +235,26 @@ def test_an_initiative_is_used_once():
     assert verdict(AN_INITIATIVE, subject_record, claim(nomination_id="n1")).answer is ELIGIBLE
 
 
+@pytest.mark.parametrize(
+    ("names", "expected"),
+    [(("Số hóa", "số hoá"), NOT_ELIGIBLE), (("Số hóa", "Tra cứu"), ELIGIBLE), (("", ""), ELIGIBLE)],
+)
+def test_two_initiatives_are_one_only_if_they_share_a_name(names, expected):
+    first, second = (replace(initiative(id_), name=name) for id_, name in zip("ab", names, strict=True))
+    needs_two = badge(condition(Measure.INITIATIVE, "grassroots", count=2))
+    assert verdict(needs_two, record(known=DECADE, initiatives=(first, second))).answer is expected
+    one_used = record(known=DECADE, initiatives=(replace(first, used_for="n1"), second))
+    assert verdict(AN_INITIATIVE, one_used).answer is expected
+
+
+def test_a_claim_that_names_an_initiative_gets_the_scope_that_another_unit_recorded():
+    award = badge(condition(Measure.INITIATIVE, "provincial"))
+    entries = initiative("a"), replace(initiative("a", "provincial"), id="b"), initiative("c")
+    given = record(known=DECADE, initiatives=entries)
+    assert verdict(award, given, claim(initiatives=("a",))).answer is ELIGIBLE
+    assert verdict(award, given, claim(initiatives=("c",))).answer is NOT_ELIGIBLE
+
+
 def test_the_honour_that_came_of_a_nomination_does_not_take_its_own_initiative():
     given = record(
         known=DECADE,

@@ -7,7 +7,7 @@ from datetime import date
 from typing import Protocol
 
 from suyton.domain.errors import FactInvalid
-from suyton.domain.names import canonicalize_name, is_same_name
+from suyton.domain.names import is_same_name
 from suyton.domain.record.fact_acts import JUDGED_FACT_STATUSES, FactStanding, RecordedFact, Subject
 from suyton.domain.record.fact_copies import build_fact_key, is_same_award
 from suyton.domain.record.identity import (
@@ -24,6 +24,7 @@ from suyton.domain.record.record import (
     Honour,
     Initiative,
     Rating,
+    build_initiative_key,
     get_fact_year,
     get_import_file_hash,
 )
@@ -207,6 +208,18 @@ class KnownFacts:
     def contradicts(self, content: ListedFact) -> bool:
         return isinstance(content, Rating) and self._levels.get(content.year, content.level) != content.level
 
+    def link_known_initiatives(self, row: tuple[ListedFact, ...]) -> tuple[ListedFact, ...]:
+        """Make a row's award also use up the entries of its initiative that the person has under other ids."""
+        known = (one for fact in row if isinstance(fact, Initiative) for one in self._known.get(_build_key(fact), ()))
+        if not (ids := {one.id for one in known if isinstance(one, Initiative)}):
+            return row
+        return tuple(
+            replace(fact, initiatives=tuple(sorted(ids.union(fact.initiatives))))
+            if isinstance(fact, Honour) and fact.initiatives
+            else fact
+            for fact in row
+        )
+
     def take_new_facts(self, listed: Iterable[ListedFact]) -> Iterator[ListedFact]:
         """Yield and remember the facts that are neither known nor contradicted."""
         for content in listed:
@@ -218,7 +231,7 @@ class KnownFacts:
 def list_copies(
     listed: Iterable[ListedFact], record_id: str, of_person: Sequence[RecordedFact]
 ) -> tuple[Honour | Rating, ...]:
-    """List the facts to store as `RecordChange.copies`. An initiative has an id of its own, and would count twice."""
+    """List the facts to store as `RecordChange.copies`. An initiative has an id of its own, and would show twice."""
     counting = KnownFacts(fact for fact in of_person if fact.standing in JUDGED_FACT_STATUSES)
     imported = KnownFacts(
         fact for fact in of_person if fact.subject_id == record_id and get_import_file_hash(fact.content)
@@ -229,8 +242,10 @@ def list_copies(
 
 
 def _build_key(content: Fact) -> Hashable:
-    """Build a fact's key. An initiative is known by its name, since its id depends on the unit that recorded it."""
-    return (Initiative, canonicalize_name(content.name)) if isinstance(content, Initiative) else build_fact_key(content)
+    """Build a fact's key. An initiative counts once in each scope, whatever its year and unit."""
+    return (
+        (build_initiative_key(content), content.scope) if isinstance(content, Initiative) else build_fact_key(content)
+    )
 
 
 def plan_history_import(
@@ -261,7 +276,8 @@ def plan_history_import(
         imported = KnownFacts(fact for fact in recorded.get(subject_id, ()) if _is_imported_and_confirmed(fact))
         listed: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
         for position in own:
-            facts, record = rows[position].facts, matches[position].named or match.subject
+            facts = added.link_known_initiatives(known.link_known_initiatives(rows[position].facts))
+            record = matches[position].named or match.subject
             listed[record] += facts
             if any((known.contradicts(fact) or added.contradicts(fact)) and not known.includes(fact) for fact in facts):
                 plan.conflicts.append(position)

@@ -8,18 +8,29 @@ from sqlalchemy import update
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.errors import BirthsDiffer, RatingsDiffer, RecordsNotJoinable, RecordStays
+from suyton.domain.features.history_import import plan
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.appraisal import build_evidence_query, judge_nomination_eligibility
+from suyton.domain.record.claim_facts import ClaimFacts
 from suyton.domain.record.identity import MatchOutcome, SubjectIdentity, match_identity
 from suyton.domain.record.linking import RecordDetails
-from suyton.domain.record.record import Answer, Discipline, Honour, Rating, RatingLevel
+from suyton.domain.record.record import (
+    Answer,
+    Claim,
+    Discipline,
+    Honour,
+    Initiative,
+    Rating,
+    RatingLevel,
+    build_initiative_id,
+)
 from suyton.domain.rules.allowance import AllowanceScope
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.organisation import UnitEnding
 from tests.factories.blanks import MERIT
 from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
-from tests.factories.people_office import NAME, UNIT, YEAR, PeopleOffice
+from tests.factories.people_office import NAME, UNIT, YEAR, PeopleOffice, build_history_row
 
 B, C = "ban-dan-toc", "so-tai-chinh"
 PRAISE = "letter_of_praise"
@@ -158,6 +169,60 @@ def test_an_award_that_was_imported_twice_counts_once_after_a_join_and_is_struck
     (fact,) = records.file(first).facts
     records.strike(first, fact.id, "Ghi nhầm", *office.stamp)
     assert office.list_awards(first) == []
+
+
+def test_a_list_that_rates_a_moved_person_differently_under_each_unit_has_a_conflict(office):
+    office.propose("a")
+    office.move("a", B)
+    rows = [
+        build_history_row(Rating(2019, RatingLevel.GOOD)),
+        build_history_row(Rating(2019, RatingLevel.EXCELLENT), unit_id=B),
+    ]
+    assert office.database.history_imports.plan_import(rows, "so-noi-vu", range(0)).conflicts == [1]
+
+
+def build_initiative(unit_id=UNIT, scope="grassroots"):
+    return Initiative(build_initiative_id("Sổ điện tử", unit_id), "Sổ điện tử", scope, date(2024, 12, 31))
+
+
+def list_usable_scopes(office):
+    record = office.database.subject_records.record("a")
+    assert record.initiatives
+    return sorted(
+        one.scope for one in ClaimFacts(record, Claim(MERIT, YEAR), office.rulebook).list_usable_initiatives()
+    )
+
+
+def test_an_initiative_that_is_listed_again_adds_only_a_new_scope(office):
+    office.propose("a")
+    office.move("a", B)
+    office.import_facts(build_initiative())
+    office.import_facts(build_initiative(B), build_initiative(B, "provincial"), unit_id=B)
+    assert list_usable_scopes(office) == ["grassroots", "provincial"]
+
+
+def test_a_listed_award_uses_up_an_initiative_that_the_former_unit_listed(office):
+    office.propose("a")
+    office.move("a", B)
+    first, again = office.import_facts(build_initiative()), build_initiative(B)
+    office.import_facts(again, Honour(MERIT, 2024, initiatives=(again.id,)), unit_id=B)
+    assert list_usable_scopes(office) == []
+    office.database.history_imports.start_undo(first, "Nhầm danh sách", *office.stamp)
+    finish_running_imports(office.database, HeldFiles())
+    assert list_usable_scopes(office) == []
+
+
+@pytest.mark.parametrize("rows_per_batch", [1, plan.ROWS_PER_BATCH])
+def test_an_award_uses_up_an_initiative_that_one_list_has_under_both_units(office, monkeypatch, rows_per_batch):
+    monkeypatch.setattr(plan, "ROWS_PER_BATCH", rows_per_batch)
+    office.propose("a")
+    office.move("a", B)
+    again = build_initiative(B)
+    office.import_rows(
+        build_history_row(build_initiative()),
+        build_history_row(again, Honour(MERIT, 2024, initiatives=(again.id,)), unit_id=B),
+    )
+    assert list_usable_scopes(office) == []
 
 
 def test_an_undo_keeps_what_a_standing_list_says_of_a_linked_record(office):
