@@ -150,3 +150,18 @@ async def test_a_text_that_is_answered_as_a_letter_of_praise_is_not_its_deciding
     body = {"pasted": pasted, "mapping": {"answers": {"award": {"Loại Q": "letter_of_praise"}}}}
     rows = (await site.office.do(PREVIEW, body))["tables"][0]["rows"][1:]
     assert [row["entries"][0].get("decided_by") for row in rows] == [None, "Sở A"]
+
+
+async def test_an_initiative_that_was_recognised_in_two_scopes_has_both_and_is_offered_once(site):  # noqa: F811
+    rows = (f"Lò Thanh Long|Sở Y tế|2023|Sổ điện tử|{scope}" for scope in ("Cấp cơ sở", "Cấp tỉnh"))
+    status = await site.send(pasted=paste(*rows, headings="Họ tên|Đơn vị|Năm|Tên sáng kiến|Cấp công nhận"))
+    records = site.database.subject_records
+    _, person = records.subjects_of("so-y-te")
+    assert sorted(one.scope for one in records.record(person.id).initiatives) == ["grassroots", "provincial"]
+    assert (await site.office.do(PREVIEW, {"again": status["id"]}))["differences"] == []
+    await sign_in(site.client, "so-y-te")
+    award = {"year": "2024", "award_id": "provincial_emulation_fighter", "kind": "merit"}
+    page = await site.client.get(
+        "/proposals", params=award | {"unit_id": "so-y-te", "subject_kind": "individual", "subject_name": person.name}
+    )
+    assert page.text.count('name="initiatives"') == 1
