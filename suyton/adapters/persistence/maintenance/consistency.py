@@ -45,6 +45,7 @@ from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.consistency import decisions, nominations, records, remedies, votes
 from suyton.domain.consistency.decisions import DuplicateNumberFinder, LoggedAct
 from suyton.domain.consistency.nominations import SentNotice
+from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
@@ -243,7 +244,7 @@ def _find_decision_violations(
             yield from decisions.verify_decision_date(one, log, grants.get(one.refers_to))
             yield from decisions.verify_paper_matches_print(one, log, prints.get((one.id, one.print_version)))
         yield from decisions.verify_prize_base_wage(one, wage_tables, changes[one.id])
-    yield from _find_wrong_prize_deductions(session, issued)
+    yield from _find_wrong_prize_deductions(session, [apply_later_decisions(one, changes[one.id]) for one in issued])
     yield from people_consistency.find_prizes_paid_twice(session, issued)
 
 

@@ -279,6 +279,19 @@ def test_two_prizes_that_turn_out_to_be_one_persons_are_reported(office):
     assert office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == [issued[1].chain]
 
 
+def test_a_wrong_deduction_is_reported_until_its_award_is_cancelled(office):
+    first, second = (draft_title(office, one) for one in "ab")
+    office.join("a", "b")
+    office.signal_award(office.entered(first, 1))
+    reduced = office.entered(deduct_other_title_prizes(second, {second.recipients[0].nomination_id: 5}), 2)
+    (case,) = office.signal_award(reduced)
+    assert office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == []
+    office.database.subject_records.part("a", "Hai người", *office.stamp)
+    assert office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == [reduced.chain]
+    office.cancel(case, 3)
+    assert office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == []
+
+
 def test_an_import_that_takes_the_last_place_stops_signature_and_number(office):
     office.limit(MERIT, per=AllowanceScope.YEAR, number=2)
     draft, signed = office.drafted(office.passed("a")), office.signed(office.drafted(office.passed("b")))
