@@ -4,6 +4,7 @@ import time
 from collections.abc import Awaitable, Callable, Sequence
 from typing import TypeVar
 
+from suyton.domain.errors import Unknown
 from tests.simulation.checks import Finding
 from tests.simulation.run import Report, replay
 from tests.simulation.world import Step
@@ -43,7 +44,10 @@ async def shrink(report: Report, kind: str, seconds: float, postgres_server: str
     """Return a short sequence that still leads to the report's finding of this kind."""
 
     async def fails(steps: list[Step]) -> bool:
-        return kind in (await replay(steps, postgres_server)).findings
+        try:
+            return kind in (await replay(steps, postgres_server)).findings
+        except Unknown:  # a step that was left out had created an account or case that a later one needs
+            return False
 
     finding, played = report.findings[kind]
     steps = report.steps[:played]

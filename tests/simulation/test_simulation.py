@@ -3,18 +3,23 @@
 import re
 import subprocess
 import sys
+from datetime import UTC, datetime
 
 import pytest
 
 from suyton.domain.authority import Role
+from suyton.domain.errors import Unknown
 from suyton.domain.invariants import Invariant
+from tests.simulation.checks import Finding
 from tests.simulation.coverage import OUT_OF_REACH, is_listed, list_complaints
 from tests.simulation.games import Game
 from tests.simulation.guards import GUARDS
 from tests.simulation.moves import MOVES, ROWS
 from tests.simulation.pairs import PAIRS, list_pair_complaints
 from tests.simulation.parades import PARADES
-from tests.simulation.shrink import minimise
+from tests.simulation.run import Report
+from tests.simulation.shrink import minimise, shrink
+from tests.simulation.world import Step
 from tests.support.not_run import needs_postgresql
 
 
@@ -108,3 +113,16 @@ async def test_a_failure_shrinks_to_the_steps_that_it_needs():
         return {3, 41, 42, 97} <= set(steps)
 
     assert await minimise(range(100), fails, seconds=60) == [3, 41, 42, 97]
+
+
+async def test_shrinking_keeps_the_step_that_creates_the_account_of_a_later_one(monkeypatch):
+    creation, idle, act = (Step(number, datetime.now(UTC), "", "", "") for number in range(3))
+    failure = Report(steps=[creation, idle, act], findings={"fault": (Finding("rule", "fault"), 3)})
+
+    async def replay(steps, _server):
+        if act in steps and creation not in steps:
+            raise Unknown(noun="account", id="new")
+        return failure if act in steps else Report()
+
+    monkeypatch.setattr("tests.simulation.shrink.replay", replay)
+    assert await shrink(failure, "fault", seconds=60) == [creation, act]
