@@ -6,7 +6,7 @@ from typing import Any
 
 from suyton.domain.invariants import Invariant, Violation
 from tests.simulation.checks import Finding, Findings, Turn
-from tests.simulation.ledger import Ledger
+from tests.simulation.ledger import Issued, Ledger
 from tests.simulation.own_rules import OwnRules, find_pool
 from tests.simulation.people import FIGHTER
 from tests.simulation.persons import Persons
@@ -34,6 +34,8 @@ class AwardChecks:
         self._view, self._ledger, self._persons, self._rules = view, ledger, persons, rules
         self._judged_as: dict[str, frozenset[str]] = {}
         """By case: the records that were its person at its last check."""
+        self._paid_by: dict[str, list[Issued]] = {}
+        """By case: the grants that paid its person's other titles of that day at its last check."""
         self._redated_ids: set[str] = set()
         """The decisions whose entry from paper was corrected, which can move their day past a later act."""
 
@@ -45,6 +47,8 @@ class AwardChecks:
         cases = self._list_advanced_cases(turn) if move in _CHECKED else []
         for case in cases:
             self._judged_as[case.id] = self._persons.find_person(case.honoured_id)
+            paying = (one for one in self._list_same_day_lines(case) if one.prize_vnd and one.nomination_id != case.id)
+            self._paid_by[case.id] = [self._ledger.find_award(one.nomination_id).grant for one in paying]
             conflicts = [*self._list_repeats(case, cases), *self._list_prize_excess(case)]
             if move != "nomination.pass_appraisal":
                 conflicts += self._list_allowance_excess(case)
@@ -110,13 +114,17 @@ class AwardChecks:
         terms = self._rules.find_award_terms(case)
         return terms["category"] == "emulation_title" if terms else case.award_id == FIGHTER
 
-    def _list_prize_excess(self, case) -> Findings:
+    def _list_same_day_lines(self, case) -> list[Any]:
+        """List the recipient's lines of a standing title and of its person's other titles of that year and day."""
         if not (self._is_title(case) and (own := self._find_prize(case))):
-            return
+            return []
         cases = self._persons.list_cases(self._persons.find_person(case.honoured_id), "awarded")
         prizes = (self._find_prize(one) for one in cases if self._is_title(one) and one.year == case.year)
-        lines = [line for day, line in filter(None, prizes) if day == own[0]]
-        if sum(one.prize_vnd for one in lines) > max(one.prize_vnd + one.paid_before_vnd for one in lines):
+        return [line for day, line in filter(None, prizes) if day == own[0]]
+
+    def _list_prize_excess(self, case) -> Findings:
+        lines = self._list_same_day_lines(case)
+        if lines and sum(one.prize_vnd for one in lines) > max(one.prize_vnd + one.paid_before_vnd for one in lines):
             yield Finding(Invariant.MONEY_FOLLOWS_DATE, "more than the highest title's prize of a day", case.id)
 
     def _check_prize_due(self, case) -> Findings:
@@ -179,11 +187,17 @@ class AwardChecks:
         return any(one.what == case.award_id and (case.is_once_only or one.year == case.year) for one in listed)
 
     def _may_have_wrong_prize(self, case) -> bool:
-        """Return whether it pays too much, or bears a deduction that was entered from paper or for a parted record."""
-        prize = self._find_prize(case)
+        """Return whether it pays too much, or bears a deduction that the service could not keep right.
+
+        Such a deduction was entered from paper, or made for a title that was since parted, annulled or dated anew.
+        """
+        if not (prize := self._find_prize(case)):
+            return False
+        (day, line), issued = prize, self._ledger.issued
+        lost_payer = any(issued.get(one.id) is not one or one.day != day for one in self._paid_by.get(case.id, ()))
         was_parted = not self._judged_as.get(case.id, frozenset()) <= self._persons.find_person(case.honoured_id)
-        is_unchecked = was_parted or case.id in self._rules.paper_ids
-        return any(self._list_prize_excess(case)) or bool(prize and prize[1].paid_before_vnd and is_unchecked)
+        is_unchecked = lost_payer or was_parted or case.id in self._rules.paper_ids
+        return any(self._list_prize_excess(case)) or bool(line.paid_before_vnd and is_unchecked)
 
     def _may_have_lost_place(self, case) -> bool:
         rules, cases = self._rules, self._view.list_states("nomination")
