@@ -8,7 +8,7 @@ from typing import ParamSpec, TypeVar
 from temporalio import activity
 from temporalio.exceptions import ApplicationError, ApplicationErrorCategory
 
-from suyton.domain.errors import ALL_ERRORS, DomainError
+from suyton.domain.errors import ALL_ERRORS, DomainError, StaleRevision
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -37,6 +37,11 @@ def find_refusal_in_causes(failure: BaseException | None) -> DomainError | None:
             return refusal
         failure = failure.__cause__
     return None
+
+
+def is_stale(failure: BaseException) -> bool:
+    """Return whether the database refused a write because the workflow is behind."""
+    return isinstance(find_refusal_in_causes(failure), StaleRevision)
 
 
 @contextmanager

@@ -8,10 +8,11 @@ from urllib.parse import quote
 
 from fastapi import Path
 from starlette.concurrency import run_in_threadpool
-from temporalio.client import Client, WorkflowExecutionStatus
+from temporalio.client import Client, RPCError, WorkflowExecutionStatus, WorkflowQueryFailedError
 
 from api.routes.query_params import CallerVisibility
 from api.schemas import examples
+from api.services.queries.stored_status import read_stored_status
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
 from api.services.visibility import (
     get_unredacted_nomination,
@@ -48,19 +49,23 @@ class WorkflowShown:
     """The result of the workflow's ``status`` query."""
     temporal_url: str | None = None
     """The workflow's page in Temporal's Web UI, if there is one; only for auditors, who can decrypt it."""
+    is_from_database: bool = False
+    """Whether the query failed, so that ``status`` was read from the database."""
 
 
-async def describe_case_workflow(client: Client, chain: str) -> WorkflowShown:
-    """Query the workflow's status; raise EngineAway if Temporal is unavailable."""
-    handle = client.get_workflow_handle(chain)
+async def describe_case_workflow(client: Client, records: RegisterQueries, case: StoredCase) -> WorkflowShown:
+    """Query the workflow's status, or else read it from the database; raise EngineAway if Temporal is unavailable."""
+    handle = client.get_workflow_handle(case.chain)
     try:
         with translate_temporal_errors():
             found = await handle.describe(rpc_timeout=RPC_LIMIT)
-            status = await handle.query("status", result_type=CaseStatus, rpc_timeout=RPC_LIMIT)
     except NotRunning:
-        return WorkflowShown(chain)
-    is_running = found.status is WorkflowExecutionStatus.RUNNING
-    return WorkflowShown(chain, found.run_id, is_running, found.start_time, status)
+        return WorkflowShown(case.chain)
+    shown = WorkflowShown(case.chain, found.run_id, found.status is WorkflowExecutionStatus.RUNNING, found.start_time)
+    try:
+        return replace(shown, status=await handle.query("status", result_type=CaseStatus, rpc_timeout=RPC_LIMIT))
+    except (WorkflowQueryFailedError, RPCError):  # no worker answers, or the run is of a release that cannot replay
+        return replace(shown, status=await run_in_threadpool(read_stored_status, records, case), is_from_database=True)
 
 
 _CHAIN = examples.NOMINATION.chain
@@ -93,7 +98,7 @@ def _add_workflow_status_route(
     ) -> WorkflowShown:
         """Get the workflow's own view: its stage, deadline, pending tasks and last act."""
         case = await run_in_threadpool(find_case, container.records, visibility, case_id)
-        workflow = await describe_case_workflow(container.client, case.chain)
+        workflow = await describe_case_workflow(container.client, container.records, case)
         page, namespace = container.settings.temporal_ui_url, container.client.namespace
         is_auditor = await run_in_threadpool(may_read_temporal_histories, container.records, caller.actor, caller.at)
         if page and is_auditor:

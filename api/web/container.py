@@ -28,6 +28,7 @@ from api.services.papers.sources import PaperSources
 from api.services.periodic_task import PeriodicTask
 from api.services.rate_limits import ExportSlots, PublicLimits, SignInLimits
 from api.services.temporal.lost_updates import LostUpdateRecovery
+from api.services.temporal.relay import MessageRelay
 from api.services.temporal.repairs import WorkflowRepairer
 from api.web.demonstration import Demonstration
 from api.web.templating import get_jinja_environment
@@ -129,6 +130,7 @@ class Container:
             health=health,
             background_tasks=(
                 *woken_by_acts,
+                MessageRelay(database.messages, repairs),
                 LostUpdateRecovery(database.records, client, repairs.restart_if_lost),
                 DraftTaskRefresher(database.laid_drafts),
                 DepartureWatch(database.records, client),

@@ -8,7 +8,7 @@ from temporalio import activity, workflow
 from suyton.domain.ballot.ballot import Ballot, Tally
 from suyton.domain.errors import DomainError
 from workflows.base.activity_calls import wait_until
-from workflows.base.ballot import BallotWatch
+from workflows.base.ballot import BallotWatch, build_count
 from workflows.messages import VotesCast
 
 
@@ -25,8 +25,8 @@ class HeldBallot:
     async def run(self, ballot: Ballot) -> Tally:
         await self._watch.open_box(ballot)
         await wait_until(lambda: self._watch.votes_cast >= len(ballot.roll), ballot.closes_at)
-        await self._watch.close_box(ballot.id)
-        tally = await self._watch.count_votes(ballot, withdrawn=frozenset(), on_failure=self._log_failure)
+        await self._watch.close_box(ballot.id, None)
+        tally = await self._watch.count_votes(build_count(ballot, None, ()), self._log_failure, lambda: False)
         if tally is None:
             raise RuntimeError("the papers of a bench can be opened")
         return tally

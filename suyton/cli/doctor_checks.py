@@ -3,6 +3,7 @@
 import asyncio
 import io
 import ssl
+import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, redirect_stdout, suppress
 from dataclasses import dataclass, replace
@@ -16,6 +17,7 @@ import httpx
 from temporalio.client import Client
 
 from api.services.background.service_health import ServiceHealth, Trouble
+from api.services.temporal.full_repair import list_owed
 from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, WorkflowRepairer
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.mirrored_files import MirroredFiles
@@ -41,6 +43,8 @@ from workflows.connection import WORKER_POLLS_WITHIN, connect_from_settings
 T = TypeVar("T")
 
 API_TIMEOUT_SECONDS = 10
+OWED_FOR_SECONDS = 10
+"""A message or a count that has not moved for this long is stuck."""
 NO_WORKER_ANSWERS = frozenset({"engine_away", "worker_away", "version_not_current", "worker_keys"})
 """With one of these troubles, every query of a workflow would wait for its timeout."""
 CHECKED_AFRESH = frozenset({"invariants_violated", "columns_stale"})
@@ -99,6 +103,7 @@ class ServiceChecks(ExitStack):
             "audit_log": self._check_audit_log,
             "invariants": self._check_invariants,
             "workflows": self._check_workflows,
+            "deliveries": self._check_messages_and_counts,
             **({"newest_backup": partial(self._check_newest_backup, self._backups)} if self._backups else {}),
         }
 
@@ -266,6 +271,23 @@ class ServiceChecks(ExitStack):
         for advice, details in by_advice.items():
             severity = Severity.UNCHECKED if advice == "workflows_silent" else Severity.DAMAGED
             yield _build_diagnosis(severity, advice, details, count=len(details))
+
+    def _check_messages_and_counts(self) -> Iterator[Diagnosis]:
+        database = self._get_database()
+        if owed := list_owed(database):
+            time.sleep(OWED_FOR_SECONDS)
+            owed = tuple(one for one in list_owed(database) if one in owed)
+        stalled = {one.chain for one in owed if one.gap is Gap.UNHEARD}
+        backlogs = database.messages.list_backlogs()
+        for oldest in ([one for one in backlogs if one.sender in stalled] or backlogs)[:1]:
+            details = [
+                f"{one.sender} → {one.receiver}: {one.signal}"
+                for one in database.messages.list_outbox(oldest.sender)[:1]
+            ]
+            severity, key = (Severity.DAMAGED, "messages_stalled") if stalled else (Severity.OK, "messages_moving")
+            yield _build_diagnosis(severity, key, details, count=sum(one.count for one in backlogs), at=oldest.since)
+        if uncounted := [one.chain for one in owed if one.gap is Gap.UNCOUNTED]:
+            yield _build_diagnosis(Severity.DAMAGED, "votes_uncounted", uncounted, count=len(uncounted))
 
     def _check_newest_backup(self, folder: Path) -> Iterator[Diagnosis]:
         with redirect_stdout(io.StringIO()) as printed:

@@ -2,7 +2,8 @@
 
 import asyncio
 import sys
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 from pathlib import Path
@@ -10,7 +11,8 @@ from pathlib import Path
 import click
 from temporalio.client import Client
 
-from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, WorkflowRepairer
+from api.services.temporal.full_repair import RepairReport, list_owed, repair_all, wait_until_nothing_is_owed
+from api.services.temporal.repairs import CaseGap, Gap, WorkflowRepairer
 from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.database import Database
@@ -29,7 +31,9 @@ GAP_DESCRIPTIONS = {
     Gap.GONE: "no workflow runs, though the case is not over",
     Gap.BEHIND: "its workflow knows of {known} acts, the database of {registered}",
     Gap.REMEMBERED: "Temporal has lost acts that a worker still has in its cache",
-    Gap.UNHEARD: "a nomination on it has missed the signal with its outcome",
+    Gap.UNHEARD: "{registered} of its messages to other cases are not delivered",
+    Gap.UNCOUNTED: "its vote is over, but is not counted",
+    Gap.STRANDED: "a nomination still waits for it; `suyton verify invariants` names that nomination",
     Gap.AHEAD: "its workflow knows of {known} acts, of which the database has lost all but {registered}",
     Gap.CASE_LOST: "the database lacks this case; --by-register ends its workflow, and users must enter it again",
     Gap.RULES_LOST: "the database lacks its rules, so no worker can run its workflow",
@@ -37,6 +41,10 @@ GAP_DESCRIPTIONS = {
 }
 UNREPAIRED_ADVICE = """Restarting the others would lose acts that the database lacks. Restore a later backup of the
 database, or accept the loss: `suyton repair --by-register` restarts them too."""
+STALLED_ADVICE = (
+    "The others are still not in order. Read the workers' log for their ids, then run `suyton repair` again."
+)
+GAPS_NEEDING_DECISION = frozenset({Gap.AHEAD, Gap.CASE_LOST, Gap.RULES_LOST, Gap.SILENT})
 
 WORKER_WITHIN_SECONDS = 30
 
@@ -94,44 +102,58 @@ async def _repair_workflows(settings: Settings, dry_run: bool, trust_database: b
         if not dry_run:
             await register_attributes_and_schedules(client, tells_portal=settings.portal_file is not None)
         repairs = WorkflowRepairer(client, database, load_and_store_rulebooks(settings, database))
-        found = await repairs.list_out_of_sync_cases()
-        repaired = [one for one in found if not dry_run and (trust_database or one.gap in REPAIRABLE_GAPS)]
-        await repairs.restart_workflows(repaired)
-        # After the urgent part: this reads every case.
-        missed = await asyncio.to_thread(find_missed_signals, database, {one.chain for one in found})
-        found = (*found, *missed)
-        if not dry_run:
-            await repairs.restart_workflows(missed)
-            repaired += missed
-    sys.stdout.writelines(f"{line}\n" for line in format_workflow_mismatch_report(found, repaired, dry_run=dry_run))
-    return int(len(repaired) < len(found))
+        if dry_run:
+            found = (*await repairs.list_out_of_sync_cases(), *await asyncio.to_thread(list_owed, database))
+            found += await asyncio.to_thread(find_stranding_lists, database)
+            report = RepairReport(found, found)
+        else:
+            report = await repair_cases(database, repairs, trust_database=trust_database)
+    sys.stdout.writelines(f"{line}\n" for line in format_repair_report(report, dry_run=dry_run))
+    return int(bool(report.remaining))
 
 
-def find_missed_signals(
-    database: Database, known: Collection[str], settling: timedelta = SETTLING_TIME
-) -> list[CaseGap]:
-    """List the rounds, sittings and decisions whose signal a nomination has missed."""
+async def repair_cases(
+    database: Database, repairs: WorkflowRepairer, *, trust_database: bool, settling: timedelta = SETTLING_TIME
+) -> RepairReport:
+    """Repair the workflows, and then the nominations whose message a worker of an earlier release did not store."""
+    report = await repair_all(database, repairs, trust_database=trust_database)
+    # After the urgent part: this reads every case.
+    if report.remaining or not (stranding := await asyncio.to_thread(find_stranding_lists, database, settling)):
+        return report
+    await asyncio.to_thread(database.upgrades.store_unsent_messages_of, [one.chain for one in stranding])
+    remaining = await wait_until_nothing_is_owed(database, repairs)
+    remaining += await asyncio.to_thread(find_stranding_lists, database, settling)
+    return replace(report, found=(*report.found, *stranding), remaining=remaining)
+
+
+def find_stranding_lists(database: Database, settling: timedelta = SETTLING_TIME) -> tuple[CaseGap, ...]:
+    """List the rounds, sittings and decisions that are done with a nomination which no message tells so."""
     senders = {one.sender for one in database.consistency.find_violations(settling) if one.sender}
-    revisions = {one: database.registered.get_revision_and_closed_flag(one).revision for one in senders - {*known}}
-    return [CaseGap(one, Gap.UNHEARD, last, last) for one, last in sorted(revisions.items()) if last]
+    senders -= {one.sender for one in database.messages.list_backlogs()}
+    return tuple(CaseGap(one, Gap.STRANDED, 0) for one in sorted(senders))
 
 
-def format_workflow_mismatch_report(
-    found: Collection[CaseGap], repaired: Collection[CaseGap], *, dry_run: bool
-) -> Iterator[str]:
+def format_repair_report(report: RepairReport, *, dry_run: bool) -> Iterator[str]:
     """Yield the summary and advice first, then each case, since there may be hundreds."""
-    lost = sum(one.gap in REPAIRABLE_GAPS for one in found)
+    unrepaired = {one.chain for one in report.remaining}
+    repaired = [one for one in report.found if one.chain not in unrepaired]
+    kinds = {one.gap for one in report.remaining}
     if dry_run:
-        yield f"{len(found)} cases differ; `suyton repair` starts {lost} of them again."
+        repairable = unrepaired - {one.chain for one in report.remaining if one.gap in GAPS_NEEDING_DECISION}
+        yield f"{len(unrepaired)} cases differ; `suyton repair` repairs {len(repairable)} of them."
     else:
-        ended = sum(one.gap is Gap.CASE_LOST for one in repaired)
-        yield f"{len(found)} cases differ, {len(repaired) - ended} of them were started again."
-        if ended:
-            yield f"{ended} workflows were ended, because the database lacks their cases."
-    if len(found) > max(lost, len(repaired)):
+        count = len({one.chain for one in repaired})
+        yield f"{count + len(unrepaired)} cases differ, {count} of them were repaired."
+    if ended := sum(one.gap is Gap.CASE_LOST for one in repaired):
+        yield f"{ended} workflows were ended, because the database lacks their cases."
+    if kinds & GAPS_NEEDING_DECISION:
         yield UNREPAIRED_ADVICE
-    for one in found:
-        yield f"{'✓' if one in repaired else '✗'} {describe_gap(one)}"
+    elif kinds and not dry_run:
+        yield STALLED_ADVICE
+    for ballot_id in report.void_ballots:
+        yield f"! ballot:{ballot_id}: it is void, because it can no longer be counted. Its body must vote again."
+    yield from (f"✗ {describe_gap(one)}" for one in report.remaining)
+    yield from (f"✓ {describe_gap(one)}" for one in repaired)
 
 
 def describe_gap(found: CaseGap) -> str:

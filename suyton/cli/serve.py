@@ -20,8 +20,10 @@ from fastapi import FastAPI
 from temporalio.service import RPCError
 
 from api.app import create_app, warm_up
-from api.services.temporal.repairs import REPAIRABLE_GAPS, WorkflowRepairer
+from api.services.temporal.full_repair import repair_all
+from api.services.temporal.upgrade import RunningCaseUpgrade
 from api.services.years import get_year_under_review
+from api.web.container import Container
 from api.web.demonstration import Demonstration
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
@@ -32,6 +34,7 @@ from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.monitoring.monitor import monitor_process
 from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, create_key_file
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.maintenance.pending_upgrades import RESTART_OLD_RUNS
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
 from suyton.cli.base import print_error
@@ -49,7 +52,7 @@ from suyton.settings import Settings, SettingsFault
 from suyton.transparency.configured import create_log_key_file, read_log_signing_key
 from suyton.transparency.witnesses import LogKeys
 from suyton.wording import Language, Wording
-from worker import build_worker
+from worker import WORKFLOWS, build_worker
 from workflows.connection import connect
 from workflows.schedules import register_attributes_and_schedules
 
@@ -116,6 +119,10 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         monitor = stack.enter_context(monitor_process(database, options.metrics_address))
         client = await connect(temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime)
         await register_attributes_and_schedules(client)
+        if database.upgrades.is_pending(RESTART_OLD_RUNS):
+            await RunningCaseUpgrade(client, database, lambda: rulebooks).run(WORKFLOWS, stop.is_set)
+            if stop.is_set():
+                return 0
         settings = _build_settings(options, instance, temporal, province.choose_demo_overlay(demonstration))
         stack.enter_context(share_embedded_settings(instance.home, settings))
         paperwork = build_decision_pdf_adapters(
@@ -158,7 +165,7 @@ async def _start_api(stack: contextlib.AsyncExitStack, app: FastAPI, options: Se
     stack.push_async_callback(server.stop)
     warming = asyncio.create_task(warm_up(app))
     stack.callback(warming.cancel)
-    repairing = asyncio.create_task(_restart_lost_workflows(app.state.container.repairs))
+    repairing = asyncio.create_task(_repair_after_start(app.state.container))
     stack.callback(repairing.cancel)
     # Open event streams would keep the server from shutting down.
     stack.callback(app.state.container.close_streams)
@@ -182,11 +189,10 @@ async def _serve_until_stopped(
     return 0
 
 
-async def _restart_lost_workflows(repairs: WorkflowRepairer) -> None:
-    """Restart, in the background, the workflows that Temporal has lost, as after a restore."""
+async def _repair_after_start(container: Container) -> None:
+    """Do in the background what `suyton repair` does, since the folder may have been restored."""
     with contextlib.suppress(RPCError):
-        found = await repairs.list_out_of_sync_cases()
-        await repairs.restart_workflows(one for one in found if one.gap in REPAIRABLE_GAPS)
+        await repair_all(container.database, container.repairs)
 
 
 def migrate_and_seed_database(database: Database, store: FolderStore, demo_id: str = "bac-kan") -> ArchivedRulebooks:

@@ -3,9 +3,7 @@
 from dataclasses import dataclass
 from typing import Any
 
-from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.request import Request
-from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundStage
 
 MAX_SYNCHRONOUS_LIST_SIZE = 25
@@ -34,23 +32,3 @@ def may_have_pending_signals(request: Request[Any]) -> bool:
     if procedure.noun == "round":
         return any(row.at - STAGES_BEFORE_PLACING for row in procedure.transitions if row.act is request.act)
     return procedure.noun != "nomination"
-
-
-BLOC_STAGES = (NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationStage.ACCLAIMED)
-
-
-def awaits_round(round_: BlocRound, stage: NominationStage, is_candidate: bool, has_changed_since: bool) -> bool:
-    """Return whether a nomination has yet to follow its round into the round's current stage."""
-    if round_.stage is RoundStage.REPORTED:
-        return stage in BLOC_STAGES
-    if stage is NominationStage.IN_BALLOT:
-        return round_.stage in {RoundStage.ADOPTED, RoundStage.COUNTED}
-    is_voting = round_.stage is RoundStage.BALLOTING
-    if is_voting and is_candidate:
-        return stage in {NominationStage.IN_BLOC, NominationStage.AWAITING_FRESH_BALLOT}
-    if has_changed_since or round_.stage is RoundStage.ADOPTED:
-        return False
-    # A first ballot also ends those who may not stand, and a vote on paper is counted before its candidates are placed.
-    if round_.second is None:
-        return stage is NominationStage.IN_BLOC and (is_voting or is_candidate)
-    return stage is NominationStage.AWAITING_FRESH_BALLOT and is_candidate and round_.second.is_fresh

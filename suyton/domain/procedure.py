@@ -211,6 +211,9 @@ class Procedure(Generic[ActT, StageT]):
         allowed = sorted({stage_at.value for row, _ in authorised for stage_at in row.at})
         raise errors.WrongStage(stage=stage.value, act=act.value, allowed=", ".join(allowed))
 
+    def get_act_of_tag(self, tag: str) -> ActT:
+        return next(row.act for row in self.transitions if row.tag == tag)
+
     def check_proved(self, actor: Actor) -> None:
         """Raise KeyNeeded if the acts are binding and the actor has yet to use their passkey."""
         if self.binds and actor.is_unproved:

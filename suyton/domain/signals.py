@@ -1,49 +1,113 @@
-"""The input and output of `derive_signals`, which each of round, sitting and decision has in its `outcomes.py`.
+"""The messages between cases. Each is stored with the act that causes it, and then announced by a signal.
 
-That one function says what the case signals to its nominations: after an act, after catching up with the database,
-and after its workflow was rebuilt.
+A round, sitting or decision says in its `outcomes.py`, with `derive_signals`, what follows from each of its acts.
 """
 
-from collections.abc import Collection, Iterable
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
 from enum import StrEnum
-from typing import Any
+from typing import Generic
 
-from suyton.domain.ballot.ballot import Tally
-from suyton.domain.nomination.bodies import AddressedAct
+from suyton.domain.nomination import incidents
+from suyton.domain.nomination.bodies import PLACING_ACTS, AddressedAct, BodyAct
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
+from suyton.domain.procedure import StateT
+
+LIST_SIGNALS = {row.act: row.signal for row in PROCEDURE.transitions if row.signal}
+"""The name of the signal that carries each act of a list to a nomination."""
 
 
 @dataclass(frozen=True)
-class Occasion:
-    """The reason for signalling, with what the case's state does not hold."""
+class NominationWithdrawn:
+    """Signal from a nomination to its round, sitting or decision that it is withdrawn."""
 
-    act: StrEnum | None = None
-    """The act whose signals are wanted; None for those of all acts."""
-    is_recovery: bool = False
-    """Whether signals may have been lost, so that the state must show which acts were done."""
-    before: Any = None
-    """The last state whose signals were sent; None if it is unknown."""
-    tally: Tally | None = None
-    nomination_ids: Collection[str] | None = None
-    """The nominations that the act concerns; None for all."""
+    nomination_id: str
+    reason: str
+    key: str
+    is_stored: bool = False
+    """See `BodyAct.is_stored`."""
+
+
+@dataclass(frozen=True)
+class Message:
+    """What one case tells another. Sender and receiver are audit chains."""
+
+    sender: str
+    receiver: str
+    content: BodyAct | NominationWithdrawn
+
+    @property
+    def key(self) -> str:
+        """The idempotency key under which the receiver records it."""
+        return self.content.key
+
+    @property
+    def signal(self) -> str:
+        return LIST_SIGNALS[self.content.act] if isinstance(self.content, BodyAct) else "nomination_withdrawn"
+
+
+@dataclass(frozen=True)
+class ListChange(Generic[StateT]):
+    """An act of a round, sitting or decision, with the states before and after it."""
+
+    act: StrEnum
+    before: StateT
+    after: StateT
     nominations: tuple[Nomination, ...] = ()
     """A round's nominations, as the database has them."""
-    rulebook: Rulebook | None = None
-
-    def follows(self, *acts: StrEnum, resend_if: object) -> bool:
-        """Return whether the signals of these acts are due. ``resend_if`` tells that from the state, for recovery."""
-        return self.act in (None, *acts) and bool(resend_if or not self.is_recovery)
-
-    def concerns(self, nomination_id: str) -> bool:
-        return self.nomination_ids is None or nomination_id in self.nomination_ids
 
 
 @dataclass(frozen=True)
 class Signals:
-    """Acts that are signalled together. A nomination ignores an act whose idempotency key it knows."""
+    """Acts that are signalled together."""
 
     acts: Iterable[AddressedAct]
     reopens: bool = False
-    """Whether a nomination whose workflow has ended is started again to receive its act."""
+    """Whether the acts are meant for nominations that have ended too."""
+
+
+def address_to_nominations(acts: Iterable[AddressedAct]) -> Iterator[Message]:
+    for nomination_id, act in acts:
+        yield Message(act.source, f"nomination:{nomination_id}", replace(act, is_stored=True))
+
+
+def find_holding_chain(nomination: Nomination) -> str | None:
+    """Return the audit chain of the ballot's round, the sitting or the decision that lists a nomination, if any."""
+    return {
+        NominationStage.IN_BALLOT: f"round:{nomination.round_id}",
+        NominationStage.IN_COUNCIL: f"sitting:{nomination.sitting_id}",
+        NominationStage.IN_SIGNING: f"decision:{nomination.decision_id}",
+    }.get(nomination.stage)
+
+
+def find_awaited_chain(nomination: Nomination) -> str:
+    """Return the audit chain of the list for which a nomination waits, also before and after its ballot; or nothing."""
+    if nomination.stage in {NominationStage.IN_BLOC, NominationStage.AWAITING_FRESH_BALLOT, NominationStage.ACCLAIMED}:
+        return f"round:{nomination.round_id}"
+    return find_holding_chain(nomination) or ""
+
+
+def build_withdrawal(nomination: Nomination, list_chain: str, occasion: str) -> Message:
+    """Build the message that tells a list to leave a nomination out; ``occasion`` makes its key unique."""
+    reason, key = nomination.reason or incidents.NO_LONGER_THERE, f"{nomination.chain}:{occasion}"
+    return Message(nomination.chain, list_chain, NominationWithdrawn(nomination.id, reason, key, is_stored=True))
+
+
+def list_messages_of_nomination(before: Nomination, after: Nomination) -> Iterator[Message]:
+    """Yield the message of a withdrawal from a ballot or an agenda. A draft has struck the name out beforehand."""
+    holder = find_holding_chain(before)
+    if holder and after.stage is NominationStage.WITHDRAWN and before.stage is not NominationStage.IN_SIGNING:
+        yield build_withdrawal(after, holder, str(after.revision))
+
+
+def find_reply_to_refused_act(nomination: Nomination, refused: BodyAct) -> Message | None:
+    """Return the message for a list that could not place the nomination, because it is on hold or has moved on."""
+    if refused.act in PLACING_ACTS and find_holding_chain(nomination) != refused.source:
+        return build_withdrawal(nomination, refused.source, refused.key)
+    return None
+
+
+def build_strike_key(act_key: str) -> str:
+    """Return the key under which a draft strikes out a nomination for its withdrawal or hold, and then tells it."""
+    return f"{act_key}:struck"

@@ -22,6 +22,25 @@ class OpenedBox:
     papers: tuple[PublishedPaper, ...]
 
 
+@dataclass(frozen=True)
+class OwnerState:
+    """What the workflow of a round or sitting knew when it decided to act on a ballot box."""
+
+    chain: str
+    revision: int
+    voters_left: tuple[str, ...] = ()
+    """The members for whom it does not wait, because they have left the council."""
+
+
+@dataclass(frozen=True)
+class BoxStatus:
+    """What the database knows about the progress of a vote."""
+
+    cast: int
+    is_closed: bool
+    voters_left: tuple[str, ...]
+
+
 class BallotBox(Protocol):
     """Stores votes outside the workflow, with the voter roll separate from the papers."""
 
@@ -105,6 +124,24 @@ class BallotBox(Protocol):
         ...
 
     def turnout(self, ballot_id: str) -> Turnout: ...
+
+    def check_owner(self, owner: OwnerState, at: datetime) -> None:
+        """Raise StaleRevision if the database knows otherwise, or has a message for the round or sitting."""
+        ...
+
+    def is_slate_settled(self, owner_chain: str) -> bool:
+        """Return whether every candidate has joined the ballot, or has answered that it cannot."""
+        ...
+
+    def list_uncounted(self, owner_chain: str) -> tuple[str, ...]:
+        """List the ids of a round's or sitting's boxes that are open or closed, but neither counted nor void."""
+        ...
+
+    def is_key_gone(self, ballot_id: str) -> bool:
+        """Return whether the key that opens this box no longer exists."""
+        ...
+
+    def read_status(self, owner_chain: str, ballot_id: str, at: datetime) -> BoxStatus: ...
 
 
 class BallotKeys(Protocol):

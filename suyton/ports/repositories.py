@@ -22,6 +22,7 @@ from suyton.domain.rules.edition import Edition
 from suyton.domain.rules.own import OwnAward, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.signals import Message
 from suyton.domain.sitting.state import Sitting
 from suyton.transparency.proofs import Proof
 
@@ -36,11 +37,12 @@ class RecordedDecision:
 
 @dataclass(frozen=True)
 class Placing:
-    """How many of a draft decision's nominations have joined it, and which ended first."""
+    """How many of a draft decision's nominations have joined it."""
 
     placed: int
     awaited: int
     ended: tuple[str, ...]
+    """Those that ended before they could join; empty, except in the histories of earlier releases."""
 
 
 @dataclass(frozen=True)
@@ -66,12 +68,24 @@ class Notice:
         return {"granting": "given", **self.facts, **({"award": order} if order else {})}
 
 
+class Messages(Protocol):
+    """The stored messages between cases. The transaction of an act stores those that follow from it."""
+
+    def list_inbox(self, chain: str) -> Sequence[Message]:
+        """List the oldest messages that a case has yet to take, in order."""
+        ...
+
+    def refuse(self, message: Message, code: str, reply: Message | None, at: datetime) -> None:
+        """Keep only the trace of a message, and store the reply to it; idempotent."""
+        ...
+
+
 class CaseRegister(Protocol):
     """Stores and loads cases.
 
-    Each write is one transaction with the change, its audit entry, tasks and notices. Repeating a
-    step (same chain and key) changes nothing and returns the same receipt. A step whose revision
-    does not follow the stored one raises `StaleRevision`.
+    Each write is one transaction with the change, its audit entry, tasks, notices and messages. Repeating a step (same
+    chain and key) changes nothing and returns the same receipt. A step raises `StaleRevision` if its revision does not
+    follow the stored one, or if a message waits for its case; a step with that message's key takes it.
     """
 
     def record_nomination(self, step: Step[Nomination], notices: Sequence[Notice] = ()) -> Receipt: ...

@@ -2,8 +2,6 @@
 
 from collections.abc import Iterable
 from dataclasses import replace
-from datetime import timedelta
-from types import SimpleNamespace
 
 import pytest
 
@@ -18,8 +16,6 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.round import outcomes as round_outcomes
 from suyton.domain.round.procedure import RoundStage
-from suyton.domain.rules.rulebook import CandidateRule
-from suyton.domain.signals import Occasion
 from suyton.domain.sitting import outcomes as sitting_outcomes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, SetAside
@@ -94,7 +90,9 @@ def test_carried_after_a_tie_is_no_longer_called_tied():
 
 
 def test_who_may_not_stand_is_notified_that_it_does_not_lead_the_bloc():
-    words = round_outcomes.list_acts_on_ballot_opening(replace(ROUND, slate=()), [nomination(S.IN_BLOC)])
+    words = round_outcomes.list_acts_on_ballot_opening(
+        replace(ROUND, slate=(), excluded=(nomination().id,)), [nomination(S.IN_BLOC)]
+    )
     check_named(apply_only_signal(nomination(S.IN_BLOC), words), Outcome.NOT_TOP_SCORER, S.NOT_ACCLAIMED)
 
 
@@ -159,47 +157,13 @@ def test_a_draft_taken_back_releases_its_nominations_with_or_without_a_remark(re
     assert (step.state.stage, step.state.outcome) == (S.AWAITING_DECISION, Outcome.DRAFT_TAKEN_BACK)
 
 
-@pytest.mark.parametrize(("minutes", "expected"), [(-1, ["not_acclaim"]), (1, [])])
-def test_recovery_excludes_only_those_who_were_in_the_bloc_when_the_ballot_opened(minutes, expected):
-    voting = replace(ROUND, stage=RoundStage.BALLOTING, ballots_held=0, slate=(replace(ITEM, nomination_id="other"),))
-    case = replace(nomination(S.IN_BLOC), stage_since=voting.stage_since + timedelta(minutes=minutes))
-    batches = round_outcomes.derive_signals(voting, Occasion(is_recovery=True, nominations=(case,)))
-    assert [sent.act for batch in batches for _, sent in batch.acts] == expected
+@pytest.mark.parametrize(("excluded", "expected"), [((nomination().id,), ["not_acclaim"]), ((), [])])
+def test_an_opening_ends_only_those_whom_it_has_excluded(excluded, expected):
+    voting = replace(ROUND, stage=RoundStage.BALLOTING, slate=(), excluded=excluded)
+    acts = round_outcomes.list_acts_on_ballot_opening(voting, [nomination(S.IN_BLOC)])
+    assert [sent.act for _, sent in acts] == expected
 
 
-def test_recovery_signals_no_postponement_to_an_item_that_was_added_after_it():
-    before = replace(sitting(SittingStage.CONVENED), agenda=(ITEM,))
-    after = replace(before.with_postponement("Bão"), agenda=(ITEM, replace(ITEM, nomination_id="added")))
-    batches = sitting_outcomes.derive_signals(after, Occasion(is_recovery=True, before=before))
-    assert [id_ for batch in batches for id_, sent in batch.acts if sent.act == "note_put_off"] == [ITEM.nomination_id]
-
-
-def recover_round(round_, case, **known):
-    batches = round_outcomes.derive_signals(round_, Occasion(is_recovery=True, nominations=(case,), **known))
-    return [sent.act for batch in batches for id_, sent in batch.acts if id_ == case.id]
-
-
-ON_PAPER = replace(
-    ROUND, ballots_held=1, ballot_id=f"{ROUND.id}.paper7", slate=(ITEM,), tally=of_one(LineResult.CARRIED)
-)
-
-
-def test_recovery_does_not_take_a_vote_on_paper_for_a_cancelled_ballot():
-    assert recover_round(ON_PAPER, nomination(S.IN_BALLOT)) == ["place_on_slate", "acclaim"]
-
-
-def test_catching_up_sees_that_a_ballot_after_a_vote_on_paper_was_cancelled():
-    before = replace(ON_PAPER.with_next_ballot(NOW), stage=RoundStage.BALLOTING)
-    undone = replace(ON_PAPER, ballots_held=2)
-    assert recover_round(undone, nomination(S.IN_BALLOT), before=before)[0] == "take_off_slate"
-
-
-def test_recovery_places_a_winner_of_the_first_ballot_after_a_fresh_one():
-    fresh = SimpleNamespace(is_fresh=True, slate=(replace(ITEM, nomination_id="other"),), void="")
-    assert recover_round(replace(ON_PAPER, second=fresh), nomination(S.IN_BLOC)) == ["place_on_slate", "acclaim"]
-
-
-def test_recovery_after_the_count_still_excludes_a_unit_that_may_not_stand():
-    rules = rulebook(replace(award_rule(), candidates=CandidateRule.TOP_SCORER))
-    case = replace(nomination(S.IN_BLOC), id="late", unit_id="not-leading")
-    assert recover_round(ON_PAPER, case, rulebook=rules) == ["not_acclaim"]
+def test_a_report_ends_a_nomination_that_has_yet_to_hear_that_its_ballot_was_undone():
+    ((_, sent),) = round_outcomes.list_acts_on_report(replace(ROUND, tally=None), [nomination(S.IN_BALLOT)])
+    assert sent.act == "not_acclaim"

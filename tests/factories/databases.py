@@ -7,9 +7,11 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from argon2 import PasswordHasher
+from sqlalchemy import delete
 
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.messages import MessageRow
 from suyton.demo import province
 from suyton.transparency.notes import LOG, SigningKey
 from suyton.transparency.witnesses import LogKeys
@@ -52,3 +54,10 @@ def _settled() -> sqlite3.Connection:
         with closing(sqlite3.connect(file)) as loaded:
             loaded.backup(template_db)
     return template_db
+
+
+def drop_messages(database: Database) -> None:
+    """Delete the stored messages, as if a release that stored none had recorded the acts."""
+    if database.messages.list_backlogs():
+        with database.engine.begin() as connection:
+            connection.execute(delete(MessageRow))

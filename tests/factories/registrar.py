@@ -42,7 +42,7 @@ from suyton.domain.sitting.sitting import record_sitting_tally
 from suyton.domain.sitting.state import Sitting
 from suyton.ports import Notice
 from tests.factories.blanks import blank_decision, blank_nomination, blank_round, blank_sitting, pack_of
-from tests.factories.databases import settle
+from tests.factories.databases import drop_messages, settle
 
 PAPER = DocumentReference("ab" * 32, 123456, "application/pdf", "Tờ trình.pdf", "submission_letter")
 FILE = DocumentReference("f" * 64, 10, "application/pdf", "quyet-dinh.pdf", "prepared")
@@ -59,6 +59,8 @@ class Registrar:
     database: Database
     rulebook: Rulebook
     now: datetime
+    keeps_messages: bool = False
+    """Otherwise they are dropped, because the caller moves the nominations itself."""
 
     def __post_init__(self) -> None:
         self._keys = (f"populated-{number}" for number in counting(1))
@@ -92,6 +94,8 @@ class Registrar:
         case_type, _, case_id = step.state.chain.partition(":")
         sheets = {"sheets": step.sheets} if isinstance(step, ScoredStep) else {}
         getattr(self.database.register, f"record_{case_type}")(step, **sheets)
+        if not self.keeps_messages:
+            drop_messages(self.database)
         found: CaseT = getattr(self.database.records, f"get_{case_type}")(case_id)
         return found
 

@@ -95,12 +95,13 @@ async def entry_annulled(office: Office) -> None:
 
 async def annulled_and_forgotten(office: Office) -> None:
     """The annulment is in the database alone. Entering the draft again must not strike the names
-    that are still awarded, and the restarted workflow reopens them."""
+    that are still awarded, and the relay reopens them."""
     first, second, draft = await _entered_by_mistake(office)
     await office.forget(office.decision(draft), AnnulEntry(office.signer, "Chưa ký"))
     placing = office.database.register.find_placing(draft)
     assert (placing.awaited, placing.ended) == (2, ())
     assert await office.repairs.restart_if_lost(f"decision:{draft}")
+    await office.relay()
     await office.reaches((first, second), "in_signing")
     await office.sign(draft)
     await office.reaches((first, second), "awarded")
@@ -232,7 +233,7 @@ async def forget_signature(office: Office, draft: str, signed: DocumentReference
 
 
 async def signed_and_forgotten(office: Office) -> None:
-    """The signature is only in the audit log: the clerk learns of it with the next act."""
+    """The signature is only in the audit log: the workflow learns of it with the next act."""
     first, _, draft = await office.bring_to_signer()
     await office.prepare(draft)
     signed = office.with_signature(draft, "paper", SIGNATURE, office.signer.account_id)
@@ -240,7 +241,6 @@ async def signed_and_forgotten(office: Office) -> None:
     striking = StrikeRecipient(office.signer, first, "Chờ xác minh thêm")
     with pytest.raises(WrongStage):
         await office.act(f"decision:{draft}", striking)
-    assert await office.notices(office.clerk) == {"decision_to_issue": 1}
     await office.number(draft)
     await office.issue(draft)
     await office.reaches(first, "awarded")
@@ -259,4 +259,5 @@ async def issued_and_forgotten(office: Office) -> None:
     watch = LostUpdateRecovery(records, office.client, office.repairs.restart_if_lost)
     assert await watch.recover_lost_acts(at + SETTLED_AFTER) == 0  # it may still be on its way
     assert await watch.recover_lost_acts(at + 2 * SETTLED_AFTER) == 1
+    await office.relay()
     await office.reaches((first, second), "awarded")

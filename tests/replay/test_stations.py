@@ -6,7 +6,6 @@ import re
 import pytest
 from temporalio import workflow
 
-from suyton.domain.nomination.requests import Consult
 from tests.replay.replayer import WORKFLOW_BY_NOUN, find_workflow, replay
 from workflows import bloc_round, decision, nomination, sitting
 
@@ -68,12 +67,7 @@ async def test_the_appraisal_times_its_consultations(monkeypatch):
     async def wait_without_consultations(self):
         await self._wait_with_deadline("the standing body")
 
-    def adapt_all_but_consultations(self, request):
-        return request if isinstance(request, Consult) else adapt(self, request)
-
     cls = nomination.NominationWorkflow
-    adapt = cls._adapt_to_old_history
-    monkeypatch.setattr(cls, "_adapt_to_old_history", adapt_all_but_consultations)
     await replay("agency-agrees.2-nomination")
     monkeypatch.setattr(cls, "_await_appraisal", wait_without_consultations)
     with pytest.raises(workflow.NondeterminismError):

@@ -99,6 +99,13 @@ class CaseDriver:
         """The service that restarts this office's cases if Temporal has lost them."""
         return WorkflowRepairer(self.client, self.database, rule_packs(), self.task_queue)
 
+    async def relay(self) -> None:
+        """Deliver every stored message, as the API's relay does once it has waited too long."""
+        messages = self.database.messages
+        for backlog in messages.list_backlogs():
+            for message in messages.list_outbox(backlog.sender):
+                await self.repairs.deliver(message)
+
     def change_merit(self, **terms: Any) -> None:
         """Give the certificate other terms than the demonstration's province does."""
         awards = (replace(one, **terms) if one.id == MERIT else one for one in self.rulebook.awards)

@@ -77,7 +77,6 @@ from tests.domain.cases import (
 from tests.factories.act_samples import prepare_case
 from workflows.base import notices
 from workflows.base.notices import DecisionNotices, NominationNotices, RecordedAct, RoundNotices, SittingNotices
-from workflows.base.patches import WRITES_LESS
 
 WORDING = Wording.load()
 SOMETHING = "so-y-te"
@@ -109,7 +108,7 @@ def some(request: type[Request[Any]]) -> Request[Any]:
 
 def after(about, *causes, before=None, stage_to=""):
     """Send the notices of acts with these causes."""
-    return [about.send_in_old_history(RecordedAct(cause, before, stage_to)) for cause in causes]
+    return [about._send(about._build_for_act(RecordedAct(cause, before, stage_to))) for cause in causes]
 
 
 def nomination_notices() -> list[Awaitable[None]]:
@@ -133,7 +132,6 @@ def decision_notices() -> list[Awaitable[None]]:
     others = (some(request) for request in ON_DECISIONS if request is not StrikeRecipient)
     return [
         *(about.notify_signer(code) for code in ("decision_reminder", "decision_overdue")),
-        about.notify_clerk_to_issue(),
         *after(about, replace(some(StrikeRecipient), nomination_id="n1"), *others),
     ]
 
@@ -186,17 +184,16 @@ def sitting_notices() -> list[Awaitable[None]]:
 
 @pytest.fixture
 def sent(monkeypatch: pytest.MonkeyPatch) -> list[Notice]:
-    """What is written where no workflow runs. Each notice is sent on its own, as in an old run."""
+    """What is written where no workflow runs."""
     found: list[Notice] = []
 
     async def done(activity: Any, question: Any) -> Any:
-        if activity is RegisterActivities.tell:
-            found.append(question)
+        if activity is RegisterActivities.notify:
+            found.extend(question)
         return Turnout("b", 1, 2, (Voter("ban-dan-toc", "Ban Dân tộc"),))
 
     monkeypatch.setattr(notices, "call_activity", done)
     monkeypatch.setattr(workflow, "now", lambda: NOW)
-    monkeypatch.setattr(workflow, "patched", lambda patch: patch != WRITES_LESS)
     return found
 
 

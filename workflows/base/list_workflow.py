@@ -1,66 +1,74 @@
 """The base class of the workflows that list nominations: round, sitting and decision."""
 
+import asyncio
 from abc import abstractmethod
-from collections.abc import Iterable
-from enum import StrEnum
-from typing import Any
+from collections.abc import Iterable, Sequence
+from typing import Any, ClassVar
 
 from temporalio import workflow
 
 from suyton.domain.audit import Receipt
+from suyton.domain.errors import DomainError
+from suyton.domain.nomination.bodies import AddressedAct
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.procedure import Act, Procedure, Step
 from suyton.domain.request import Request
-from suyton.domain.signals import Occasion, Signals
-from workflows.base import patches
-from workflows.base.running_case import CaseWorkflow, IfEnded, T
+from suyton.domain.signals import ListChange, Message, NominationWithdrawn, Signals
+from workflows import compatibility
+from workflows.base import patches, signals
+from workflows.base.running_case import AppliedAct, CaseWorkflow, T, build_system_act
 
 
 class ListWorkflow(CaseWorkflow[T]):
-    """Sends the signals that the domain's `derive_signals` yields: after an act, and again in recovery."""
+    """Signals the messages that each act has stored for the nominations, and takes their withdrawals."""
+
+    _procedure: ClassVar[Procedure[Any, Any]]
+
+    def __init__(self) -> None:
+        self._signal_lock = asyncio.Lock()
+        """Keeps signals to nominations in the order of their acts."""
+        self._stores_messages = workflow.patched(patches.STORES_MESSAGES)
 
     @staticmethod
     @abstractmethod
-    def _derive_signals(state: T, occasion: Occasion, /) -> Iterable[Signals]: ...
+    def _derive_signals(change: ListChange[T], /) -> Iterable[Signals]: ...
 
     async def _handle_act(self, request: Request[T]) -> Receipt:
-        receipt = await self._record_act(request)
-        await self._signal(request.act)
-        return receipt
+        return await self._signal(await self._apply_request(request))
 
-    async def _signal(self, act: StrEnum | None = None, if_ended: IfEnded | None = None, **occasion: Any) -> None:
-        """Send the signals of an act. The keyword arguments are fields of `Occasion`."""
-        for batch in self._derive_signals(self._state, Occasion(act, **occasion)):
-            await self._send(batch, if_ended)
+    async def _signal(self, applied: AppliedAct[T], nominations: tuple[Nomination, ...] = ()) -> Receipt:
+        """Signal what follows from an act, and return its receipt. A long list returns first (see `Outbox`)."""
+        if applied.change:
+            act = self._procedure.get_act_of_tag(applied.receipt.tag)
+            for batch in self._derive_signals(ListChange(act, *applied.change, nominations)):
+                await self._send(batch.acts, reopens=batch.reopens)
+        return applied.receipt
 
-    async def _send(self, batch: Signals, if_ended: IfEnded | None = None) -> None:
-        if batch.reopens:
-            await self._case.signal_or_reopen(batch.acts, self._rulebook)
-        else:
-            await self._case.signal_nominations(batch.acts, if_ended)
+    async def _send(self, acts: Iterable[AddressedAct], *, reopens: bool = False) -> None:
+        acts = tuple(acts)
 
-    async def resend_signals_since(self, before: T) -> None:
-        derives = workflow.patched(patches.DERIVES_SIGNALS)
-        await (self._recover(before) if derives else self._catch_up_in_old_history(before))
+        async def send_batch(batch: Sequence[AddressedAct]) -> None:
+            async with self._signal_lock:
+                if reopens:
+                    await signals.signal_or_reopen(batch, self._rulebook)
+                    return
+                missed = await signals.signal_nominations(batch)
+            if missed and not self._stores_messages and compatibility.places_nominations(acts):
+                await compatibility.drop_ended(missed, self._take_unstored_withdrawal)
 
-    async def resend_all_signals(self) -> None:
-        stage = self._state.stage
-        await (self._recover(None) if workflow.patched(patches.DERIVES_SIGNALS) else self._resend_in_old_history())
-        # The signals of an act that came in between may have arrived too early, and been ignored.
-        if self._state.stage is not stage and workflow.patched(patches.RESENDS_AFTER_NEW_ACT):
-            await self.resend_all_signals()
+        await self._case.outbox.send_or_queue(acts, send_batch)
 
-    @abstractmethod
-    async def _recover(self, before: T | None) -> None:
-        """Do again what follows from the acts since `before`, or from all acts if it is None."""
+    async def _receive_withdrawal(self, withdrawn: NominationWithdrawn) -> None:
+        await (self._case.take_messages() if withdrawn.is_stored else self._take_unstored_withdrawal(withdrawn))
 
-    # --- old histories ---------------------------------------------------------------------------
-
-    @abstractmethod
-    async def _catch_up_in_old_history(self, before: T) -> None: ...
+    async def take_message(self, message: Message) -> None:
+        nomination_id, act = message.sender.partition(":")[2], build_system_act(message.key, message.content.reason)
+        result = await self._case.try_apply_act(lambda act: self._record_withdrawal(nomination_id, act), act)
+        if isinstance(result, DomainError):
+            await self._case.refuse_message(message, result)
 
     @abstractmethod
-    async def _resend_in_old_history(self) -> None: ...
+    def _record_withdrawal(self, nomination_id: str, act: Act) -> Step[T]: ...
 
-    async def _resend_only(self, state: T, *acts: StrEnum, **occasion: Any) -> None:
-        for act in acts:
-            for batch in self._derive_signals(state, Occasion(act, is_recovery=True, **occasion)):
-                await self._send(batch)
+    @abstractmethod
+    async def _take_unstored_withdrawal(self, withdrawn: NominationWithdrawn) -> None: ...

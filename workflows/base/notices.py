@@ -39,7 +39,6 @@ from suyton.domain.sitting.procedure import SittingAct, SittingStage
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from suyton.ports import Notice
-from workflows.base import patches
 from workflows.base.activity_calls import call_activity
 
 NO_FACTS: Mapping[str, str] = {}
@@ -67,8 +66,6 @@ class Notices(ABC, Generic[CaseT]):
 
     def list_for_act(self, cause: Cause, after: CaseT) -> tuple[Notice, ...]:
         """List the notices to write with the act that leads from the current state to ``after``."""
-        if not workflow.patched(patches.WRITES_LESS):
-            return ()
         later = copy(self)
         later._get_state = lambda: after
         act = RecordedAct(cause, self._case, after.stage)
@@ -76,8 +73,7 @@ class Notices(ABC, Generic[CaseT]):
 
     def remember_notices_saved(self, after: CaseT) -> None:
         """Remember that the act which led to this state was written with its notices."""
-        if workflow.patched(patches.WRITES_LESS):
-            self._announced = after
+        self._announced = after
 
     def _build_for_act(self, act: RecordedAct[CaseT]) -> Iterator[Notice]:
         """Yield the notices that an act causes: the one its request declares, and more in subclasses."""
@@ -111,11 +107,7 @@ class Notices(ABC, Generic[CaseT]):
             await self._send(notices)
 
     async def _send(self, *groups: Iterable[Notice]) -> None:
-        notices = chain(*groups)
-        if not workflow.patched(patches.WRITES_LESS):
-            for notice in notices:
-                await call_activity(RegisterActivities.tell, notice)
-        elif batch := tuple(notices):
+        if batch := tuple(chain(*groups)):
             await call_activity(RegisterActivities.notify, batch)
 
     @property
@@ -156,13 +148,6 @@ class Notices(ABC, Generic[CaseT]):
             facts={**self._common_facts, **facts},
         )
 
-    # --- old histories ---------------------------------------------------------------------------
-
-    async def send_in_old_history(self, act: RecordedAct[CaseT]) -> None:
-        """Send an act's notices in a run that is too old to write them with the act."""
-        if not workflow.patched(patches.WRITES_LESS):
-            await self._send(self._build_for_act(act))
-
 
 class NominationNotices(Notices[Nomination]):
     def __init__(
@@ -175,8 +160,7 @@ class NominationNotices(Notices[Nomination]):
 
     async def send_outcome(self) -> None:
         """Notify the unit of the outcome, unless this run wrote the notice with its act."""
-        is_old_history = not workflow.patched(patches.WRITES_LESS)
-        if is_old_history or has_unannounced_outcome(self._announced, self._case):
+        if has_unannounced_outcome(self._announced, self._case):
             await self._send([self._build_outcome_notice_for_unit()])
 
     async def send_reminder(self) -> None:
@@ -245,10 +229,6 @@ class NominationNotices(Notices[Nomination]):
 class DecisionNotices(Notices[Decision]):
     async def notify_signer(self, code: str) -> None:
         await self._send([self._build_for_signer(code)])
-
-    async def notify_clerk_to_issue(self) -> None:
-        """Notify the records clerk that a signed decision awaits its number and the seal."""
-        await self._send([self._build_for_clerk()])
 
     def _build_for_act(self, act: RecordedAct[Decision]) -> Iterator[Notice]:
         match act.cause:
@@ -353,12 +333,10 @@ class RoundNotices(Notices[BlocRound]):
             case on_round.AssignChecks():
                 yield from self._build_for_cross_checkers()
             case on_round.CrossCheckScore() | sheets.CrossCheckSheet():
-                if patches.has_earlier_patch(patches.NOTIFIES_OF_CHANGED_SCORES):
-                    yield from self._build_if_cross_check_differs(request.unit_id, request.explained)
+                yield from self._build_if_cross_check_differs(request.unit_id, request.explained)
             case on_round.AdoptScores() | sheets.AdoptSheets():
-                if patches.has_earlier_patch(patches.NOTIFIES_OF_CHANGED_SCORES):
-                    for final in request.finals:
-                        yield from self._build_if_adopted_score_differs(final.unit_id, final.explained)
+                for final in request.finals:
+                    yield from self._build_if_adopted_score_differs(final.unit_id, final.explained)
 
     def _build_for_cross_checkers(self) -> Iterator[Notice]:
         for line in self._case.scores:
@@ -481,11 +459,8 @@ class SittingNotices(Notices[Sitting]):
 
     def _build_act_undone(self, before: Sitting) -> Iterator[Notice]:
         """Build every member's notice that an act was undone; `before` is the state before the undo."""
-        if before.last_act is None:
-            return
-        is_opinion = before.last_act.act == SittingAct.RECORD_OPINION
-        if is_opinion and patches.has_earlier_patch(patches.UNDO_NOTIFIES_ONE_MEMBER):
-            return
+        if before.last_act is None or before.last_act.act == SittingAct.RECORD_OPINION:
+            return  # only its member is told of an undone opinion
         facts, variant = {"act": before.last_act.act}, str(before.revision)
         for seat in before.seats:
             yield self._build_for_member("sitting_act_taken_back", seat.account_id, facts, variant)

@@ -16,19 +16,18 @@ SendBatch = Callable[[Sequence[AddressedAct]], Awaitable[None]]
 class Outbox:
     """Sends a short list's signals at once, and a long list's in batches in the background.
 
-    Each nomination gets its signals in order. The queue is workflow state, so a replay restores it;
-    a run must not end while `is_sending` is true.
+    The queue is workflow state, so a replay restores it; a run must not end while `is_sending` is true. If the run is
+    lost, the API's relay signals the stored messages.
     """
 
-    def __init__(self, *, answers_first: bool) -> None:
-        self.answers_first = answers_first
+    def __init__(self) -> None:
         self._queue: list[tuple[AddressedAct, SendBatch]] = []
         self._sender: asyncio.Task[None] | None = None
 
     async def send_or_queue(self, acts: Iterable[AddressedAct], send_batch: SendBatch) -> None:
         """Send the acts now, or queue them if they are many or others are queued already."""
         acts = tuple(acts)
-        if not (self.answers_first and (self.is_sending or len(acts) > MAX_SYNCHRONOUS_LIST_SIZE)):
+        if not self.is_sending and len(acts) <= MAX_SYNCHRONOUS_LIST_SIZE:
             await send_batch(acts)
             return
         self._queue += [(act, send_batch) for act in acts]

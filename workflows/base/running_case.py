@@ -6,8 +6,9 @@ continue-as-new before its history grows too long.
 
 import asyncio
 from abc import ABC, abstractmethod
-from collections.abc import Awaitable, Callable, Coroutine, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Coroutine, Iterator, Mapping
 from contextlib import contextmanager
+from dataclasses import dataclass
 from datetime import datetime
 from functools import wraps
 from typing import Any, Generic, NoReturn, Protocol, TypeVar
@@ -15,25 +16,26 @@ from typing import Any, Generic, NoReturn, Protocol, TypeVar
 from temporalio import workflow
 from temporalio.exceptions import ApplicationError
 
-from activities.failures import find_refusal_in_causes, refusals_as_application_errors
+from activities.failures import find_refusal_in_causes, is_stale, refusals_as_application_errors
+from activities.messages import MessageActivities, RefusedMessage
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import CaseFull, StaleRevision
-from suyton.domain.nomination.bodies import AddressedAct
+from suyton.domain.errors import CaseFull, DomainError, StaleRevision
 from suyton.domain.nomination.limits import compute_reminder_time
 from suyton.domain.procedure import Act, Case, Step
 from suyton.domain.request import Request, get_request_name
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.signals import Message
 from suyton.domain.task import Task
 from suyton.ports import Notice
 from workflows.base import options, patches, signals
-from workflows.base.activity_calls import Callback, Deadline, DueAt, wait_until
+from workflows.base.activity_calls import Callback, Deadline, DueAt, call_activity, wait_until
 from workflows.base.ids import act_key_of_update
-from workflows.base.notices import Cause, Notices, RecordedAct
+from workflows.base.notices import Cause, Notices
 from workflows.base.outbox import Outbox
 from workflows.base.search_attributes import upsert_stage_attribute
-from workflows.messages import CaseStatus, NominationWithdrawn, Unheard, UnknownAct, WorkerProgress
+from workflows.messages import CaseStatus, Unheard, UnknownAct, WorkerProgress
 
 
 class ClosableCase(Case, Protocol):
@@ -43,7 +45,6 @@ class ClosableCase(Case, Protocol):
 
 T = TypeVar("T", bound=ClosableCase)
 
-IfEnded = Callable[[NominationWithdrawn], Awaitable[None]]
 Transition = Callable[[Act], Step[T]]
 """Computes an act's step from the current state; raises DomainError if the act is refused."""
 
@@ -60,6 +61,13 @@ async def do_nothing() -> None:
     pass
 
 
+@dataclass(frozen=True)
+class AppliedAct(Generic[T]):
+    receipt: Receipt
+    change: tuple[T, T] | None = None
+    """The states before and after the act; None if it had been applied already."""
+
+
 class RunningCase(Generic[T]):
     """Holds one case's state, and applies acts from updates, signals and timers one at a time."""
 
@@ -69,21 +77,16 @@ class RunningCase(Generic[T]):
         self.state = state
         self._receipts = dict(receipts)
         self._workflow = owner
-        self._state_before_catching_up: T | None = None
         self.history_limit_events = history_limit_events
         self.deadline_moved_at: datetime | None = None
         self.pending_acts = 0
         """How many acts are being written or waiting for the lock."""
+        self.reloads = 0
+        """How often the run has reloaded from the database. What it decided before a reload, it must decide again."""
         self._act_lock = asyncio.Lock()
         """Keeps `state` from changing between validating an act and writing it."""
-        self._signal_lock = asyncio.Lock()
-        """Keeps signals to nominations in the order of their acts."""
-        self.writes_less = workflow.patched(patches.WRITES_LESS)
-        self._reloads_before_refusing = patches.has_earlier_patch(patches.RELOADS_BEFORE_REFUSING)
-        is_list = not state.chain.startswith("nomination:")
-        self.outbox = Outbox(answers_first=is_list and workflow.patched(patches.ANSWERS_FIRST))
-        if is_list:
-            workflow.patched(patches.NAMES_SIGNALS)  # the SDK remembers the answer for `signals`
+        self.outbox = Outbox()
+        patches.deprecate_at_start(is_list=not state.chain.startswith("nomination:"))
 
     def validate_act(self, check: Callable[[Act], object], act: Act) -> None:
         """Run `check` in an update validator. A repeated act passes, so that it gets its receipt."""
@@ -99,43 +102,43 @@ class RunningCase(Generic[T]):
 
     async def apply_act(
         self, transition: Transition[T], act: Act, *, before_write: Callback = do_nothing, cause: Cause = None
-    ) -> Receipt:
+    ) -> AppliedAct[T]:
         """Apply an act and write it to the database. A repeated act returns the same receipt.
 
-        `before_write` runs once the act is validated. `cause` decides which notices are written.
+        `before_write` runs once the act is validated. `cause` decides which notices are written. If the database has
+        a newer state or a waiting message, the run takes these first, and then validates the act again.
         """
-        try:
-            with self._count_as_pending():
-                async with self._act_lock:
-                    if act.key not in self._receipts:
-                        receipt = await self._write_act(transition, act, before_write, cause)
-                        self._receipts[act.key] = receipt
-                        if not self.writes_less:
-                            self._workflow.publish_status()
-                    return self._receipts[act.key]
-        finally:
-            await self._resend_after_catching_up()
+        with self._count_as_pending():
+            while True:
+                try:
+                    async with self._act_lock:
+                        if act.key in self._receipts:
+                            return AppliedAct(self._receipts[act.key])
+                        applied = await self._write_act(transition, act, before_write, cause)
+                    break
+                except ApplicationError as failure:
+                    if not is_stale(failure) or not await self.reload():
+                        raise
+            if applied.change is None:
+                await self.reload()
+            return applied
 
     async def try_apply_act(
         self, transition: Transition[T], act: Act, *, before_write: Callback = do_nothing, cause: Cause = None
-    ) -> bool:
-        """Apply a signal's or timer's act; return False if refused. A refusal due to stale state is retried."""
+    ) -> AppliedAct[T] | DomainError:
+        """Apply a signal's or timer's act, or return its refusal. A refusal due to stale state is retried."""
         while True:
             revision = self.state.revision
             try:
-                await self.apply_act(transition, act, before_write=before_write, cause=cause)
+                return await self.apply_act(transition, act, before_write=before_write, cause=cause)
             except Exception as failure:
                 refusal = find_refusal_in_causes(failure)
                 if refusal is None:
                     raise
-            else:
-                return True
-            if self._reloads_before_refusing:
-                await self.catch_up_with_database()
-            if not self._reloads_before_refusing or self.state.revision == revision:
-                break
-        workflow.logger.info("signal.ignored", extra={"chain": self.state.chain, "refusal": refusal.code})
-        return False
+            await self.reload(only_if_behind=True)
+            if self.state.revision == revision:
+                workflow.logger.info("signal.ignored", extra={"chain": self.state.chain, "refusal": refusal.code})
+                return refusal
 
     @contextmanager
     def _count_as_pending(self) -> Iterator[None]:
@@ -150,84 +153,63 @@ class RunningCase(Generic[T]):
 
     def _decrement_pending_acts(self) -> None:
         self.pending_acts -= 1
-        if self.writes_less:
-            self._workflow.publish_status()
+        self._workflow.publish_status()
 
-    async def _write_act(self, transition: Transition[T], act: Act, before_write: Callback, cause: Cause) -> Receipt:
-        while True:
-            with refusals_as_application_errors(self.state.revision):
-                step = transition(act)
-            await before_write()
-            try:
-                receipt, after = await self._workflow.save_step_with_notices(step, cause)
-            except ApplicationError as failure:
-                if failure.type != StaleRevision.code or not await self._load_newer_state():
-                    raise
-                continue
-            if receipt.sequence == step.state.revision:
-                due_at = self._workflow.find_due_at()
-                self.state = after
-                if self._workflow.find_due_at() != due_at:
-                    self.deadline_moved_at = act.at
-            else:
-                # An earlier run wrote this act, and others followed it: load the latest state.
-                await self._load_newer_state()
-            return receipt
+    async def _write_act(
+        self, transition: Transition[T], act: Act, before_write: Callback, cause: Cause
+    ) -> AppliedAct[T]:
+        before = self.state
+        with refusals_as_application_errors(before.revision):
+            step = transition(act)
+        await before_write()
+        receipt, after = await self._workflow.save_step_with_notices(step, cause)
+        self._receipts[act.key] = receipt
+        if receipt.sequence != step.state.revision:
+            return AppliedAct(receipt)  # an earlier run wrote it, from another state
+        due_at = self._workflow.find_due_at()
+        self.state = after
+        if self._workflow.find_due_at() != due_at:
+            self.deadline_moved_at = act.at
+        return AppliedAct(receipt, (before, after))
 
-    async def _load_newer_state(self) -> bool:
-        """Load the state from the database if it is newer; return whether it was.
+    async def reload(self, *, only_if_behind: bool = False, is_repair: bool = False) -> bool:
+        """Take over what the database knows: state, ballot and messages. Return False if it has lost acts.
 
-        An act is written before Temporal records that its update was accepted. If the server or the
-        worker dies in between, the act is in the audit log but not in this workflow's state.
+        An act is written before Temporal records it. So after a crash, or if Temporal was restored, the database knows
+        more than this run.
         """
-        stored = await self._workflow.load_state()
-        if stored is None or stored.revision <= self.state.revision:
-            return False
-        workflow.logger.warning("case.caught_up", extra={"chain": stored.chain})
-        self._state_before_catching_up = self._state_before_catching_up or self.state
-        self.state = stored
+        async with self._act_lock:
+            before, stored = self.state, await self._workflow.load_state()
+            revision = stored.revision if stored else 0
+            if revision < before.revision:
+                return False
+            if stored and revision > before.revision:
+                workflow.logger.warning("case.caught_up", extra={"chain": stored.chain})
+                self.state = stored
+            elif only_if_behind:
+                return True
+            self.reloads += 1
+            await self._workflow.load_rules_and_ballot(before, is_repair=is_repair)
+        await self.take_messages()
+        await self._workflow.finish_last_act()
         return True
 
-    async def catch_up_with_database(self) -> None:
-        """Load newer state from the database, and send the signals of the acts that were missed."""
-        async with self._act_lock:
-            await self._load_newer_state()
-        await self._resend_after_catching_up()
+    async def take_messages(self) -> None:
+        """Apply the stored messages in order. The transaction that records a message's act deletes the message."""
+        for message in await call_activity(MessageActivities.list_messages, self.state.chain):
+            await self._workflow.take_message(message)
 
-    async def _resend_after_catching_up(self) -> None:
-        # Outside the lock: a signalled workflow may signal back, and that handler needs it.
-        if self._state_before_catching_up is not None:
-            before, self._state_before_catching_up = self._state_before_catching_up, None
-            await self._workflow.resend_signals_since(before)
+    async def refuse_message(self, message: Message, refusal: DomainError, reply: Message | None = None) -> None:
+        if isinstance(refusal, StaleRevision):
+            return  # the database has lost acts, so the message waits for the repair
+        refused = RefusedMessage(message, refusal.code, reply, workflow.now())
+        await call_activity(MessageActivities.refuse_message, refused)
+        if reply:
+            await signals.announce(reply)
 
     async def run_holding_act_lock(self, action: Callable[[], Awaitable[bool]]) -> bool:
         async with self._act_lock:
             return await action()
-
-    async def signal_nominations(self, acts: Iterable[AddressedAct], if_ended: IfEnded | None = None) -> None:
-        """Signal acts to nominations in order, and call `if_ended` for each that has ended.
-
-        Out of order, an award could reach a nomination before the signal that places it in the
-        draft, and be ignored. For a long list this returns before they are sent (see `Outbox`).
-        """
-
-        async def send_batch(batch: Sequence[AddressedAct]) -> None:
-            async with self._signal_lock:
-                undelivered = await signals.signal_nominations(batch)
-            if if_ended is not None:
-                for withdrawal in await signals.build_withdrawals_for_closed(undelivered):
-                    await if_ended(withdrawal)
-
-        await self.outbox.send_or_queue(acts, send_batch)
-
-    async def signal_or_reopen(self, acts: Iterable[AddressedAct], rulebook: Rulebook) -> None:
-        """Signal nominations in order, and reopen those whose workflow has ended."""
-
-        async def send_batch(batch: Sequence[AddressedAct]) -> None:
-            async with self._signal_lock:
-                await signals.signal_or_reopen(batch, rulebook)
-
-        await self.outbox.send_or_queue(acts, send_batch)
 
     async def wait_for_earlier_signals(self, act: Act) -> None:
         """Let a new act wait until the signals of earlier acts are sent."""
@@ -311,6 +293,9 @@ class CaseWorkflow(ABC, Generic[T]):
         return await self._record_act(request)
 
     async def _record_act(self, request: Request[T], before_write: Callback = do_nothing) -> Receipt:
+        return (await self._apply_request(request, before_write)).receipt
+
+    async def _apply_request(self, request: Request[T], before_write: Callback = do_nothing) -> AppliedAct[T]:
         """Check the request against the current state, and write the act to the database."""
         return await self._case.apply_act(
             lambda act: self._compute_step(request, act),
@@ -320,13 +305,9 @@ class CaseWorkflow(ABC, Generic[T]):
         )
 
     def _compute_step(self, request: Request[T], act: Act) -> Step[T]:
-        step = self._add_run_state_to_request(request).validate_and_apply(self._state, act, self._rulebook)
+        step = request.validate_and_apply(self._state, act, self._rulebook)
         request.check_expected_revision(self._state.revision)  # last, so only authorised users see it
         return step
-
-    def _add_run_state_to_request(self, request: Request[T]) -> Request[T]:
-        """Add to the request the state that only this run has, such as withdrawals since the count."""
-        return request
 
     # --- database and recovery -------------------------------------------------------------------
 
@@ -344,29 +325,37 @@ class CaseWorkflow(ABC, Generic[T]):
     async def load_state(self) -> T | None: ...
 
     @abstractmethod
-    async def resend_signals_since(self, before: T) -> None:
-        """Send what follows from the acts since `before`, the last state that this run knew.
+    async def take_message(self, message: Message) -> None:
+        """Record the act that a stored message asks for, or refuse the message."""
 
-        Called after catching up with the database: an act that was written in a workflow task that
-        then failed may have sent nothing. Signals and notices have idempotency keys, so repeating
-        them is harmless.
-        """
+    async def load_rules_and_ballot(self, before: T, *, is_repair: bool) -> None:
+        """Load what the run holds beside its state, which was `before` until the reload. No act runs meanwhile."""
 
-    @abstractmethod
-    async def resend_all_signals(self) -> None:
-        """Resend everything that follows from the current state, whatever was sent before."""
+    async def finish_last_act(self) -> None:
+        """Do what follows from the reloaded state, in case the run that recorded its last act did not."""
 
     @workflow.signal
     async def look_up(self, unknown: UnknownAct) -> None:
         """Catch up with the database if this run has no receipt for the given act."""
         if unknown.key not in self._case.recent_receipts:
-            await self._case.catch_up_with_database()
+            await self._case.reload(only_if_behind=True)
 
     @workflow.signal
     async def say_again(self, unheard: Unheard) -> None:
-        """Resend this case's signals, because it or a related case was restarted."""
-        workflow.logger.info("signals.resent", extra={"restarted": unheard.chain})
-        await self.resend_all_signals()
+        """Resume from the database. A restart and `suyton repair` send it."""
+        workflow.logger.info("case.resumed", extra={"restarted": unheard.chain})
+        await self._resume(unheard.chain)
+
+    async def _resume(self, restarted: str) -> None:
+        await self._case.reload(is_repair=True)
+
+    async def resend_signals_since(self, before: T) -> None:
+        """Reload; kept for programs of earlier releases. Messages are stored now, and need no resending."""
+        await self._case.reload()
+
+    async def resend_all_signals(self) -> None:
+        """Do as `say_again` does; kept for programs of earlier releases."""
+        await self._resume(self._state.chain)
 
     # --- queries ---------------------------------------------------------------------------------
 
@@ -393,7 +382,7 @@ class CaseWorkflow(ABC, Generic[T]):
 
     def publish_status(self) -> None:
         """Update the status in the Temporal Web UI and the `Stage` search attribute."""
-        if self._case.pending_acts and self._case.writes_less:
+        if self._case.pending_acts:
             return  # the last queued act updates it
         workflow.set_current_details(self.status().as_markdown())
         upsert_stage_attribute(self._state.stage)
@@ -424,7 +413,7 @@ class CaseWorkflow(ABC, Generic[T]):
             return self._state.revision > before  # the act may have arrived as the time ran out
         if not await wait_until(lambda: self._state.stage != "new", until, "the first act"):
             await workflow.wait_condition(workflow.all_handlers_finished)
-            await self._case.catch_up_with_database()
+            await self._case.reload(only_if_behind=True)
         return self._state.stage != "new"
 
     async def _wait_for(
@@ -470,7 +459,7 @@ class CaseWorkflow(ABC, Generic[T]):
         """
         at, since = compute_reminder_time(due_at, self._rulebook), self._state.stage_since
         began = max(since, self._case.deadline_moved_at or since)
-        return None if at is not None and at <= began and self._case.writes_less else at
+        return None if at is not None and at <= began else at
 
     async def _wait_or_continue_as_new(self, is_done: Callable[[], bool]) -> None:
         await workflow.wait_condition(lambda: is_done() or self._case.should_continue_as_new)
@@ -485,12 +474,6 @@ class CaseWorkflow(ABC, Generic[T]):
     @abstractmethod
     def _build_next_run_input(self) -> object: ...
 
-    # --- old histories ---------------------------------------------------------------------------
-
-    def _adapt_to_old_history(self, request: Request[T]) -> Request[T]:
-        """Return the request with the options under which an old history recorded it."""
-        return request
-
 
 W = TypeVar("W", bound=CaseWorkflow[Any])
 R = TypeVar("R", bound=Request[Any])
@@ -498,15 +481,13 @@ UpdateHandler = Callable[[W, R], Coroutine[Any, Any, Receipt]]
 
 
 def wrap_user_act_handler(handler: UpdateHandler[W, R]) -> UpdateHandler[W, R]:
-    """Make an update handler wait for the signals of earlier acts, and follow old histories."""
+    """Make an update handler wait for the signals of earlier acts."""
 
     @wraps(handler)
     async def handle(self: Any, request: R) -> Receipt:
         await self._case.wait_for_earlier_signals(build_user_act(request))
-        before = self._state
-        receipt = await handler(self, self._adapt_to_old_history(request))
-        await self._notices.send_in_old_history(RecordedAct(request, before, receipt.stage))
-        return receipt
+        patches.deprecate_before_update(request, self._state)
+        return await handler(self, request)
 
     return handle
 

@@ -1,7 +1,6 @@
 """Signals between nominations and the lists that hold them (rounds, sittings, decisions).
 
-An undeliverable signal means that the case has ended meanwhile, for example by withdrawal. A
-nomination ignores signals from a list that it is not on.
+Most announce a message that is already stored. If one cannot be delivered, the API's relay starts its receiver.
 """
 
 import asyncio
@@ -13,18 +12,14 @@ from temporalio.common import WorkflowIDReusePolicy
 from temporalio.exceptions import ApplicationError, WorkflowAlreadyStartedError
 
 from activities.register import RegisterActivities
-from suyton.domain.nomination import incidents
 from suyton.domain.nomination.bodies import AddressedAct, BodyAct
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.signals import LIST_SIGNALS, Message, address_to_nominations
 from workflows.base import ids, options, patches
 from workflows.base.activity_calls import call_activity
 from workflows.base.search_attributes import build_child_search_attributes
 from workflows.messages import NominationCase, NominationWithdrawn, Unheard
-
-LIST_SIGNALS = {row.act: row.signal for row in PROCEDURE.transitions if row.signal}
-"""The name of the signal that carries each act of a list to a nomination."""
 
 C = TypeVar("C", bound=type)
 
@@ -41,7 +36,7 @@ def add_case_act_signal_handlers(cls: C) -> C:
     return cls
 
 
-async def _send_signal(workflow_id: str, name: str, argument: object) -> bool:
+async def send_signal(workflow_id: str, name: str, argument: object) -> bool:
     """Send a signal to a workflow. Return False if it could not be delivered."""
     try:
         await workflow.get_external_workflow_handle(workflow_id).signal(name, argument)
@@ -52,19 +47,15 @@ async def _send_signal(workflow_id: str, name: str, argument: object) -> bool:
     return True
 
 
-# --- from a list to the nominations on it --------------------------------------------------------
-
-
-async def _signal_nomination(nomination_id: str, name: str, argument: object) -> bool:
-    if not workflow.patched(patches.NAMES_SIGNALS):
-        name = _OLD_NAMES.get(name, name)
-    return await _send_signal(ids.nomination_workflow_id(nomination_id), name, argument)
+async def announce(message: Message) -> bool:
+    """Signal a stored message to its receiver; return False if that workflow is not running."""
+    return await send_signal(message.receiver, message.signal, message.content)
 
 
 async def signal_nominations(acts: Iterable[AddressedAct]) -> tuple[str, ...]:
-    """Signal acts to nominations concurrently; return the ids of those that have ended."""
+    """Signal acts to nominations concurrently; return the ids of those whose workflow is not running."""
     acts = tuple(acts)
-    delivered = await asyncio.gather(*(_signal_nomination(id_, LIST_SIGNALS[sent.act], sent) for id_, sent in acts))
+    delivered = await asyncio.gather(*map(announce, address_to_nominations(acts)))
     return tuple(id_ for (id_, _), arrived in zip(acts, delivered, strict=True) if not arrived)
 
 
@@ -76,7 +67,8 @@ async def signal_or_reopen(acts: Iterable[AddressedAct], rulebook: Rulebook) -> 
 async def _signal_or_reopen_one(nomination_id: str, act: BodyAct, rulebook: Rulebook) -> None:
     while await signal_nominations([(nomination_id, act)]):
         (stored,) = await load_nominations((nomination_id,))
-        if stored.pack_id != rulebook.pack_id and workflow.patched(patches.LOADS_RULES_OF_EACH_CASE):
+        if stored.pack_id != rulebook.pack_id:
+            patches.deprecate_before_loading_rules()
             own = await call_activity(RegisterActivities.rules_of_nomination, nomination_id)
             rulebook = own.with_dated_rules_of(rulebook)
         case = NominationCase(stored, rulebook, woken=True)
@@ -93,12 +85,6 @@ async def _signal_or_reopen_one(nomination_id: str, act: BodyAct, rulebook: Rule
             workflow.logger.info("workflow.already_reopened", extra={"nomination": nomination_id})
 
 
-async def build_withdrawals_for_closed(nomination_ids: tuple[str, ...]) -> tuple[NominationWithdrawn, ...]:
-    """Return a withdrawal message for each of these nominations that is closed."""
-    nominations = await load_nominations(nomination_ids)
-    return tuple(build_withdrawal_signal(case) for case in nominations if case.is_closed)
-
-
 async def load_nominations(nomination_ids: tuple[str, ...]) -> tuple[Nomination, ...]:
     """Load nominations by id, in batches to stay within Temporal's payload limit."""
     found: list[Nomination] = []
@@ -108,60 +94,23 @@ async def load_nominations(nomination_ids: tuple[str, ...]) -> tuple[Nomination,
     return tuple(found)
 
 
-async def ask_nominations_to_resend(nomination_ids: Iterable[str], restarted_id: str) -> None:
-    """Signal nominations to resend their withdrawals to a round, sitting or decision that was restarted."""
-    restarted = Unheard(restarted_id)
-    await asyncio.gather(*(_signal_nomination(id_, "say_again", restarted) for id_ in nomination_ids))
-
-
-async def answer_struck_from_draft(withdrawal: NominationWithdrawn) -> None:
-    await _signal_nomination(withdrawal.nomination_id, "struck_from_draft", withdrawal)
-
-
-async def answer_already_signed(withdrawal: NominationWithdrawn) -> None:
-    await _signal_nomination(withdrawal.nomination_id, "already_signed", withdrawal)
-
-
-# --- from a nomination to the list it is on ------------------------------------------------------
-
-
-def build_withdrawal_signal(nomination: Nomination, key: str = "") -> NominationWithdrawn:
-    """Build the signal that a nomination has left its list; its default key is stable once the case closes."""
-    key = key or f"{nomination.chain}:{nomination.revision}"
-    return NominationWithdrawn(nomination.id, nomination.reason or incidents.NO_LONGER_THERE, key)
-
-
-def find_containing_workflow_id(nomination: Nomination, stage: NominationStage) -> str | None:
-    """Return the workflow id of the list that holds a nomination at this stage, if any."""
-    return {
-        NominationStage.IN_BALLOT: ids.round_workflow_id(nomination.round_id),
-        NominationStage.IN_COUNCIL: ids.sitting_workflow_id(nomination.sitting_id),
-        NominationStage.IN_SIGNING: ids.decision_workflow_id(nomination.decision_id),
-    }.get(stage)
-
-
-async def signal_withdrawal(nomination: Nomination, left: NominationStage, key: str = "") -> None:
-    """Signal the withdrawal to the round or sitting of the stage `left`. For a draft, use `request_strike`."""
-    list_id = find_containing_workflow_id(nomination, left)
-    if list_id is not None and left is not NominationStage.IN_SIGNING:
-        await _send_signal(list_id, "nomination_withdrawn", build_withdrawal_signal(nomination, key))
-
-
-async def signal_withdrawal_if_added_late(nomination: Nomination, placing: BodyAct) -> None:
-    """Tell a round, sitting or decision that listed the nomination too late to leave it off."""
-    if find_containing_workflow_id(nomination, nomination.stage) != placing.source:
-        withdrawal = build_withdrawal_signal(nomination, placing.key)
-        await _send_signal(placing.source, "nomination_withdrawn", withdrawal)
+# --- a nomination asks to leave a draft; the request is not stored, because no act is recorded yet ---
 
 
 async def request_strike(decision_id: str, withdrawal: NominationWithdrawn) -> None:
     """Ask a decision to strike a nomination; it answers `struck_from_draft` or `already_signed`."""
-    await _send_signal(ids.decision_workflow_id(decision_id), "nomination_withdrawn", withdrawal)
+    await send_signal(ids.decision_workflow_id(decision_id), "nomination_withdrawn", withdrawal)
 
 
-# --- old histories -------------------------------------------------------------------------------
+async def answer_struck_from_draft(withdrawal: NominationWithdrawn) -> None:
+    await send_signal(ids.nomination_workflow_id(withdrawal.nomination_id), "struck_from_draft", withdrawal)
 
-_OLD_NAMES = dict.fromkeys(LIST_SIGNALS.values(), "hear") | {
-    "struck_from_draft": "hear_struck",
-    "already_signed": "hear_signed",
-}
+
+async def answer_already_signed(withdrawal: NominationWithdrawn) -> None:
+    await send_signal(ids.nomination_workflow_id(withdrawal.nomination_id), "already_signed", withdrawal)
+
+
+async def ask_for_strike_requests(nomination_ids: Iterable[str], decision_chain: str) -> None:
+    """Ask nominations to repeat the requests that a restarted decision has not answered."""
+    receivers, restarted = map(ids.nomination_workflow_id, nomination_ids), Unheard(decision_chain)
+    await asyncio.gather(*(send_signal(one, "say_again", restarted) for one in receivers))

@@ -80,7 +80,6 @@ class LostUpdateRecovery(PeriodicTask):
     async def _signal_lost_act_to_workflow(self, audit_entry: SealedEntry) -> bool:
         chain, unknown = audit_entry.entry.chain, UnknownAct(audit_entry.entry.key)
         if not await send_signal(self._client, chain, "look_up", unknown):
-            # Restart a lost workflow. A closed case finished its follow-up work before it ended.
             return await self._bring_back(chain)
         # Possibly needless: Temporal knows only the updates of a workflow's latest run.
         log.info("workflow.catch_up_requested", extra={"chain": chain})

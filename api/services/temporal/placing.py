@@ -14,7 +14,7 @@ from suyton.adapters.threads import run_in_threadpool
 
 FIRST_POLL_SECONDS, POLL_SECONDS = 0.03, 0.3
 STALLED_SECONDS = 10.0
-"""After this long without progress the act is sent anyway, which repairs a lost workflow."""
+"""After this long without progress the act is sent anyway; its workflow or the database then refuses it if it must."""
 RECEIPT_STALLED_SECONDS = 3.0
 """After this long without progress the receipt is returned anyway: Temporal may be down, or a count may lack its key."""
 
@@ -22,7 +22,7 @@ log = logging.getLogger("suyton.acts")
 
 
 async def wait_for_nomination_updates(count_pending: Callable[[], int]) -> bool:
-    """Hold back an act until a long list has updated its nominations; return False if that stalls."""
+    """Hold back an act until the messages that it depends on are taken; return False if that stalls."""
     return await _poll_until_zero(count_pending, STALLED_SECONDS)
 
 

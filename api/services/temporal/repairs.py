@@ -1,8 +1,7 @@
-"""Restarts lost or stale workflows from the state in the database.
+"""Compares cases with their workflows, and restarts lost or stale workflows from the state in the database.
 
-Restoring Temporal from a backup loses later events, and a workflow may be terminated by mistake.
-The new workflow starts from the stored case, as after continue-as-new, and resends its signals.
-Each signal has an idempotency key, so none is applied twice.
+Restoring Temporal from a backup loses later events, and a workflow may be terminated by mistake. The new workflow
+starts from the stored case, as after continue-as-new, and takes its stored messages.
 """
 
 import asyncio
@@ -22,21 +21,26 @@ from temporalio.client import (
 )
 from temporalio.service import RPCStatusCode
 
-from api.services.temporal.errors import NotRunning, translate_temporal_errors, translate_workflow_not_found
+from api.services.temporal.errors import (
+    NotRunning,
+    send_signal,
+    translate_temporal_errors,
+    translate_workflow_not_found,
+)
 from api.services.temporal.starts import StartOptions, StartOptionsBuilder, WorkflowStart, build_workflow_start
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
 from suyton.adapters.persistence.audit.log import build_receipt
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
-from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.errors import DomainError, EngineAway, Unavailable, Unknown
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.signals import Message
 from suyton.ports import Rulebooks
-from workflows.base.ids import TASK_QUEUE, is_workflow_case_chain
+from workflows.base.ids import TASK_QUEUE, decision_workflow_id, is_workflow_case_chain
 from workflows.base.options import RECEIPTS_KEPT
 from workflows.connection import RPC_LIMIT
-from workflows.messages import RoundCase, SittingCase, Unheard, WorkerProgress
+from workflows.messages import Unheard, WorkerProgress
 
 MAX_CONCURRENT_COMPARISONS = 16
 """Limited because a worker may have to replay each case's history."""
@@ -64,10 +68,14 @@ class Gap(StrEnum):
     SILENT = "silent"
     """The workflow runs but does not answer: there is no worker, or none can run it."""
     UNHEARD = "unheard"
-    """A closed round, sitting or decision has not delivered its result to a nomination."""
+    """A message of the case has not been taken by its receiver."""
+    UNCOUNTED = "uncounted"
+    """The case's vote is over, but has no result."""
+    STRANDED = "stranded"
+    """A list is done with a nomination, and an earlier release stored no message for it."""
 
 
-REPAIRABLE_GAPS = frozenset({Gap.GONE, Gap.BEHIND, Gap.REMEMBERED, Gap.UNHEARD})
+REPAIRABLE_GAPS = frozenset({Gap.GONE, Gap.BEHIND, Gap.REMEMBERED})
 """The gaps where the database is complete, so that a restart loses nothing."""
 
 
@@ -104,17 +112,24 @@ class WorkflowRepairer:
         self._client = client
         self._records = database.records
         self._registered = database.registered
+        self._messages = database.messages
         self._rulebooks = rulebooks
         self._starts = StartOptionsBuilder(client, task_queue)
 
     # --- what differs --------------------------------------------------------------------------
 
     async def list_out_of_sync_cases(self) -> tuple[CaseGap, ...]:
-        """List the cases that differ from their workflows: nominations first, then the cases that signal them."""
+        return await self.find_sync_gaps(await self.list_live_chains())
+
+    async def list_live_chains(self) -> tuple[str, ...]:
+        """List the cases that are open, or whose workflow runs."""
         chains = dict.fromkeys(await run_in_threadpool(self._registered.list_open_case_chains))
         async for run in self._client.list_workflows('ExecutionStatus = "Running"'):
             if is_workflow_case_chain(run.id):
                 chains.setdefault(run.id)
+        return tuple(chains)
+
+    async def find_sync_gaps(self, chains: Iterable[str]) -> tuple[CaseGap, ...]:
         slots = asyncio.Semaphore(MAX_CONCURRENT_COMPARISONS)
 
         async def find_gap_in_slot(chain: str) -> CaseGap | None:
@@ -124,14 +139,7 @@ class WorkflowRepairer:
                     return replace(found, gap=Gap.RULES_LOST)
                 return found
 
-        gaps = await asyncio.gather(*map(find_gap_in_slot, chains))
-        found = {one.chain: one for one in gaps if one is not None}
-        for chain in await run_in_threadpool(self._registered.list_cases_owing_signals):
-            # A closed list keeps running until it has signalled all its nominations.
-            if chain not in found and not await self._is_workflow_running(chain):
-                standing = await run_in_threadpool(self._registered.get_revision_and_closed_flag, chain)
-                found[chain] = CaseGap(chain, Gap.UNHEARD, standing.revision, standing.revision)
-        return tuple(found.values())
+        return tuple(filter(None, await asyncio.gather(*map(find_gap_in_slot, chains))))
 
     async def _are_rules_lost(self, case_gap: CaseGap) -> bool:
         """Return whether the database lacks the rules in the input of the inspected run."""
@@ -142,12 +150,6 @@ class WorkflowRepairer:
                 await codec.decode(started.workflow_execution_started_event_attributes.input.payloads)
         except (PayloadUnreadable, RPCError) as error:
             return isinstance(error, RulesMissingFromDatabase)
-        return False
-
-    async def _is_workflow_running(self, chain: str) -> bool:
-        with suppress(NotRunning), translate_workflow_not_found():
-            run = await self._client.get_workflow_handle(chain).describe(rpc_timeout=RPC_LIMIT)
-            return run.status is WorkflowExecutionStatus.RUNNING
         return False
 
     async def find_sync_gap(self, chain: str) -> CaseGap | None:
@@ -198,7 +200,7 @@ class WorkflowRepairer:
             if not isinstance(error, EngineAway):
                 return await self._classify_refusal_permanence(chain, error)
             if isinstance(error.__cause__, WorkflowUpdateRPCTimeoutOrCancelledError):
-                await self.restart_lost_parent_cases(chain)
+                await self.restart_lost_draft(chain)
         return Obstacle.LASTING
 
     async def _classify_refusal_permanence(self, chain: str, refusal: DomainError) -> Obstacle:
@@ -223,13 +225,14 @@ class WorkflowRepairer:
         return found.revision > refusal.revision
 
     async def _is_case_about_to_change(self, chain: str) -> bool:
-        """Return whether the case's ballot is being counted, a result is on its way, or it was just restarted."""
+        """Return whether the case's ballot is being counted, a message is on its way, or it was just restarted."""
         if await self._is_case_closed(chain):
             return False
         found = await self._find_and_repair_gap(chain)
         if found is not None:
             return found.gap in REPAIRABLE_GAPS
-        return await run_in_threadpool(self._registered.will_advance_automatically, chain)
+        is_awaiting_message = await run_in_threadpool(self._messages.count_awaited, chain)
+        return bool(is_awaiting_message) or await run_in_threadpool(self._registered.is_count_due, chain)
 
     # --- repairs ---
 
@@ -240,10 +243,12 @@ class WorkflowRepairer:
         found = await self._find_and_repair_gap(chain)
         return found is None or found.gap in REPAIRABLE_GAPS
 
-    async def restart_lost_parent_cases(self, chain: str) -> None:
-        """Restart any lost round, sitting or decision that a nomination may be waiting for."""
-        for one in await run_in_threadpool(self._registered.list_cases_holding_nomination, chain):
-            await self.restart_if_lost(one)
+    async def restart_lost_draft(self, chain: str) -> None:
+        """Restart the lost decision from which a nomination may be asking to be struck out."""
+        if chain.startswith("nomination:") and not await self._is_case_closed(chain):
+            nomination = await run_in_threadpool(self._records.get_nomination, chain.partition(":")[2])
+            if nomination.stage is NominationStage.IN_SIGNING:
+                await self.restart_if_lost(decision_workflow_id(nomination.decision_id))
 
     async def _is_case_closed(self, chain: str) -> bool:
         standing = await run_in_threadpool(self._registered.get_revision_and_closed_flag, chain)
@@ -256,29 +261,28 @@ class WorkflowRepairer:
         return found
 
     async def restart_workflows(self, gaps: Iterable[CaseGap]) -> None:
-        """Restart these cases' workflows, and make their rounds, sittings and decisions resend their signals."""
-        begun: set[str] = set()
-        lists: dict[str, str] = {}
         for one in gaps:
             log.warning("workflow.restarting", extra={"chain": one.chain, "gap": one.gap.value})
             if one.run_id:
                 await self._terminate_inspected_run(one)
-            if not one.registered:  # a database restore lost the whole case
-                continue
-            await self._start_and_resend_signals(one.chain, one.chain)
-            begun.add(one.chain)
-            named = await run_in_threadpool(self._registered.list_cases_holding_nomination, one.chain)
-            lists |= dict.fromkeys(named, one.chain)
-        for chain, requested_by in lists.items():
-            if chain not in begun:
-                await self._start_and_resend_signals(chain, requested_by)
+            if one.registered:  # or a database restore lost the whole case
+                await self._start_from_database(one.chain)
+
+    async def deliver(self, message: Message) -> None:
+        """Signal a stored message, and start its receiver if that is not running."""
+        if not await send_signal(self._client, message.receiver, message.signal, message.content):
+            await self._start_from_database(message.receiver)
+
+    async def resume(self, chain: str) -> None:
+        """Make a running workflow read its state, ballot and messages from the database again."""
+        await send_signal(self._client, chain, "say_again", Unheard(chain))
 
     async def _terminate_inspected_run(self, case_gap: CaseGap) -> None:
         handle = self._client.get_workflow_handle(case_gap.chain, run_id=case_gap.run_id)
         with suppress(NotRunning), translate_workflow_not_found():
             await handle.terminate("restarted from the database", rpc_timeout=RPC_LIMIT)
 
-    async def _start_and_resend_signals(self, chain: str, requested_by: str) -> None:
+    async def _start_from_database(self, chain: str) -> None:
         start = await run_in_threadpool(self._rebuild_workflow_input, chain)
 
         async def start_with_signal(options: StartOptions) -> None:
@@ -287,7 +291,7 @@ class WorkflowRepairer:
                 start.case,
                 **options,
                 start_signal="say_again",
-                start_signal_args=[Unheard(requested_by)],
+                start_signal_args=[Unheard(chain)],
                 rpc_timeout=RPC_LIMIT,
             )
 
@@ -295,20 +299,10 @@ class WorkflowRepairer:
 
     def _rebuild_workflow_input(self, chain: str) -> WorkflowStart:
         """Rebuild the input that the workflow would have passed to continue-as-new."""
-        start = build_workflow_start(self._records.get_case(chain), self._records, self._rulebooks)
+        stored = self._records.get_case(chain)
+        start = build_workflow_start(stored, self._records, self._rulebooks, woken=stored.is_closed)
         latest = self._records.list_chain_entries(chain)[-RECEIPTS_KEPT:]
-        case = replace(start.case, receipts={one.entry.key: build_receipt(one) for one in latest})
-        match case:
-            case RoundCase(round_):
-                case = replace(case, withdrawn=self._list_withdrawn_ids(round_.slate))
-            case SittingCase(sitting):
-                items = (*sitting.agenda, *(one.item for one in sitting.set_aside))
-                case = replace(case, withdrawn=self._list_withdrawn_ids(items))
-        return replace(start, case=case)
-
-    def _list_withdrawn_ids(self, candidates: Iterable[Candidate]) -> tuple[str, ...]:
-        nominations = self._records.find_nominations_by_id(one.nomination_id for one in candidates)
-        return tuple(one.id for one in nominations.values() if one.stage is NominationStage.WITHDRAWN)
+        return replace(start, case=replace(start.case, receipts={one.entry.key: build_receipt(one) for one in latest}))
 
 
 async def _query_workflow_progress(handle: WorkflowHandle[object, object]) -> WorkerProgress | None:

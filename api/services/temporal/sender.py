@@ -69,6 +69,7 @@ class ActSender:
         self._records = database.records
         self._accounts = database.accounts
         self._progress = database.registered
+        self._messages = database.messages
         self._repairs = repairs
         self._starts = StartOptionsBuilder(client)
 
@@ -84,14 +85,12 @@ class ActSender:
         return self._records.get_case(sent_act.chain)
 
     async def wait_for_pending_updates(self, sent_act: SentAct, nomination_ids: Collection[str] = ()) -> bool:
-        """Wait until the nominations that a new act depends on have their pending updates.
+        """Wait until the messages of a new act's case are taken, and those for the nominations that it names.
 
-        A large round, sitting or decision updates its nominations asynchronously. Returns True if it waited and all
-        were updated. Raises Unsettled if the caller's roles changed meanwhile, so that the request is authorised again.
+        Returns True if it waited and all were taken. Raises Unsettled if the caller's roles changed meanwhile, so that
+        the request is authorised again.
         """
-        if sent_act.request.procedure.noun == "nomination":
-            nomination_ids = (sent_act.case_id,)
-        count = partial(self._records.count_nominations_awaiting_update, sent_act.chain, nomination_ids)
+        count = partial(self._messages.count_awaited, sent_act.chain, nomination_ids)
         if not await run_in_threadpool(count) or await self.find_receipt_async(sent_act):
             return False
         find_actor = partial(self._accounts.get_actor, sent_act.request.actor.account_id)

@@ -1,6 +1,7 @@
 """The Database object: built once at startup, it holds every database adapter."""
 
 from datetime import datetime
+from functools import cached_property
 from types import TracebackType
 from typing import Self
 
@@ -33,6 +34,7 @@ from suyton.adapters.persistence.cases.allowances import AllowanceQueries
 from suyton.adapters.persistence.cases.ballot_box import SqlBallotBox, TurnoutOutbox
 from suyton.adapters.persistence.cases.casework import Casework
 from suyton.adapters.persistence.cases.documents import UploadRecords
+from suyton.adapters.persistence.cases.messages import SqlMessages
 from suyton.adapters.persistence.cases.movements import Movements
 from suyton.adapters.persistence.cases.repository import SqlCaseRepository
 from suyton.adapters.persistence.decisions.final_checks import FinalChecks
@@ -44,6 +46,7 @@ from suyton.adapters.persistence.history.order import AuditLogOrder
 from suyton.adapters.persistence.history.transparency_log import TransparencyLog
 from suyton.adapters.persistence.maintenance.consistency import ConsistencyChecks
 from suyton.adapters.persistence.maintenance.data_repairs import DataRepairs
+from suyton.adapters.persistence.maintenance.pending_upgrades import PendingUpgrades
 from suyton.adapters.persistence.maintenance.scheduled_jobs import ScheduledJobs
 from suyton.adapters.persistence.maintenance.verification_runs import SqlVerifications
 from suyton.adapters.persistence.organisation.province_settings import ProvinceSettingsStore
@@ -163,6 +166,14 @@ class Database:
         if inspect(self.engine).has_table(BackupRow.__tablename__):
             with self._transactions.open_write_session() as session:
                 session.add(BackupRow(taken_at=at))
+
+    @cached_property
+    def messages(self) -> SqlMessages:
+        return SqlMessages(self._transactions)
+
+    @property
+    def upgrades(self) -> PendingUpgrades:
+        return PendingUpgrades(self._transactions)
 
     @property
     def jobs(self) -> ScheduledJobs:

@@ -28,7 +28,6 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     build_visibility_conditions,
 )
 from suyton.adapters.persistence.queries.placing import (
-    count_nominations_awaiting_update,
     get_nomination_update_progress,
 )
 from suyton.adapters.persistence.queries.search import Search
@@ -157,11 +156,6 @@ class RegisterQueries(
         """Count how many nominations of a round, sitting or decision have recorded its last act."""
         with self._transactions.open_read_session() as session:
             return get_nomination_update_progress(session, chain)
-
-    def count_nominations_awaiting_update(self, chain: str, nomination_ids: Collection[str] = ()) -> int:
-        """Count the nominations not yet updated by this case, or by other cases that list these nominations."""
-        with self._transactions.open_read_session() as session:
-            return count_nominations_awaiting_update(session, chain, nomination_ids)
 
     def get_nomination(self, nomination_id: str) -> Nomination:
         found: Nomination | None = self._find_case_state(NominationRow, nomination_id, None)

@@ -26,6 +26,7 @@ from suyton.domain.nomination.procedure import (
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.rules.edition import extract_own_suffix
 from suyton.domain.rules.terms import CommendationKind, Station
+from suyton.domain.signals import find_awaited_chain
 from suyton.domain.task import Task
 
 
@@ -43,15 +44,8 @@ def find_decision_date(case: Nomination) -> date | None:
 
 
 def find_awaited_chain_id(case: Nomination) -> str:
-    """Return the audit chain of the round, sitting or decision that a case waits for."""
-    match case.stage:
-        case NominationStage.IN_BLOC | NominationStage.IN_BALLOT | NominationStage.ACCLAIMED:
-            return f"round:{case.round_id}"
-        case NominationStage.IN_COUNCIL:
-            return f"sitting:{case.sitting_id}"
-        case NominationStage.IN_SIGNING:
-            return f"decision:{case.decision_id}"
-    return ""
+    """Return the audit chain of the list that must hold a case. One that awaits a fresh ballot reopens its round."""
+    return "" if case.stage is NominationStage.AWAITING_FRESH_BALLOT else find_awaited_chain(case)
 
 
 def verify_awaited_case_lists_it(case: Nomination, *, is_listed: bool) -> Iterator[Violation]:

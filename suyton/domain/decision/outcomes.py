@@ -8,9 +8,9 @@ from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.nomination.bodies import AddressedAct, BodyAct
-from suyton.domain.nomination.incidents import DRAFT_TAKEN_BACK, Outcome
+from suyton.domain.nomination.incidents import DRAFT_TAKEN_BACK, LEFT_DRAFT, Outcome
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.signals import Occasion, Signals
+from suyton.domain.signals import ListChange, Signals
 
 ACT_ON_ISSUE = {
     DecisionKind.GRANT: NominationAct.AWARD,
@@ -26,23 +26,30 @@ ACT_ON_ANNULMENT = {
 }
 
 
-def derive_signals(decision: Decision, occasion: Occasion) -> Iterator[Signals]:
-    """Yield what the decision signals on this occasion, in order."""
-    follows, is_issued = occasion.follows, decision.stage is DecisionStage.ISSUED
-    if follows(DecisionAct.ANNUL_ENTRY, resend_if=True) and (annulled := tuple(list_acts_on_annulment(decision))):
-        yield Signals(annulled, reopens=True)
-    if follows(DecisionAct.DRAFT, resend_if=True):
-        struck = list_acts_on_strike(decision) if occasion.is_recovery else ()
-        placing = _build_nomination_act(decision, NominationAct.PLACE_ON_DECISION)
-        yield Signals((*list_acts_on_drafting(decision), *((one, placing) for one, _ in struck)))
-    if follows(DecisionAct.STRIKE_RECIPIENT, resend_if=True):
-        yield Signals(list_acts_on_strike(decision))
-    if follows(DecisionAct.SEND_BACK, DecisionAct.TAKE_BACK, resend_if=decision.stage is DecisionStage.SENT_BACK):
-        yield Signals(list_acts_on_send_back(decision))
-    if follows(DecisionAct.ISSUE, DecisionAct.ISSUE_ON_PAPER, DecisionAct.CORRECT_ENTRY, resend_if=is_issued):
-        yield Signals(list_acts_on_issue(decision), reopens=not decision.kind.takes_from_lists)
-        if decision.numbers_before:
-            yield Signals(list_acts_on_renumbering(decision), reopens=True)
+def derive_signals(change: ListChange[Decision]) -> Iterator[Signals]:
+    """Yield what follows from an act of the decision, in order."""
+    decision = change.after
+    match change.act:
+        case DecisionAct.DRAFT:
+            yield Signals(list_acts_on_drafting(decision))
+        case DecisionAct.STRIKE_RECIPIENT:
+            yield Signals(list_acts_on_strike(decision))
+        case DecisionAct.SEND_BACK | DecisionAct.TAKE_BACK:
+            yield Signals(list_acts_on_send_back(decision))
+        case DecisionAct.ISSUE | DecisionAct.ISSUE_ON_PAPER | DecisionAct.CORRECT_ENTRY:
+            yield Signals(list_acts_on_issue(decision), reopens=not decision.kind.takes_from_lists)
+            if decision.numbers_before:
+                yield Signals(list_acts_on_renumbering(decision), reopens=True)
+        case DecisionAct.ANNUL_ENTRY:
+            yield Signals(list_acts_on_annulment(decision), reopens=True)
+
+
+def build_release_act(decision: Decision, key: str) -> BodyAct:
+    """Build the act that frees a nomination that the draft has struck out at its own request.
+
+    The withdrawal or hold that asked for it normally takes its place. It applies only if that act was lost.
+    """
+    return BodyAct(NominationAct.SEND_BACK, decision.chain, key, LEFT_DRAFT, outcome=Outcome.LEFT_DRAFT.value)
 
 
 def list_acts_on_drafting(decision: Decision) -> Iterator[AddressedAct]:

@@ -50,6 +50,8 @@ class BodyAct:
     """An ``Outcome`` code; empty for the act's default outcome."""
     council_id: str = ""
     """The council, if the act comes from a sitting."""
+    is_stored: bool = False
+    """Whether its sender stored it. The signal then only tells the receiver to take its stored messages."""
 
 
 AddressedAct = tuple[str, BodyAct]

@@ -1,6 +1,6 @@
 """A bloc's vote that was held on paper: whom it is about, and its tally."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
@@ -28,13 +28,9 @@ def with_paper_ballot(
 
 
 def tally_bloc_paper_count(
-    round_: BlocRound,
-    count: PaperCount,
-    nominations: Sequence[Nomination],
-    rulebook: Rulebook,
-    withdrawn_ids: Collection[str] = (),
+    round_: BlocRound, count: PaperCount, nominations: Sequence[Nomination], rulebook: Rulebook
 ) -> Tally:
     """Tally the round's paper ballot. As in a ballot held here, a case that a hold kept off the slate takes no place."""
     held = (one.id for one in nominations if one.is_held and one.stage is not NominationStage.IN_BALLOT)
     ballot, ranking = build_bloc_ballot(round_, rulebook), rank_candidates_by_score(round_)
-    return tally_paper_count(ballot, count, ranking, {*withdrawn_ids, *held})
+    return tally_paper_count(ballot, count, ranking, {*round_.withdrawn_ids, *held})

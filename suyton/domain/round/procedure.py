@@ -40,7 +40,7 @@ class RoundAct(StrEnum):
     MISS_COUNT = "miss_count"
     """The papers could not be decrypted; the ballot is void."""
     TAKE_OFF = "take_off"
-    """A candidate withdrew while the bloc votes."""
+    """A candidate withdrew while the bloc votes, or while a tie is open."""
     LAUNCH = "launch_year"
     REGISTER = "register"
     REVIEW = "review_year"
@@ -141,7 +141,7 @@ PROCEDURE: Procedure[RoundAct, RoundStage] = Procedure(
             tag="bloc:ballot:quorum_missed", needs_reason=True, departure=USUAL,
         ),
         define_transition(
-            Act.TAKE_OFF, at={Stage.BALLOTING}, by=(Role.PROCESS,),
+            Act.TAKE_OFF, at={Stage.BALLOTING, Stage.TIED}, by=(Role.PROCESS,),
             tag="bloc:candidate:withdrawn", needs_reason=True, departure=USUAL,
         ),
         define_transition(

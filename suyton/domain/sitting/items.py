@@ -59,6 +59,7 @@ def add_agenda_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
         numbered=(*numbers, *(one for one in new if one not in numbers)),
         returned=(*sitting.returned, *(one for one in new if one in numbers)),
         set_aside=tuple(one for one in sitting.set_aside if one.item.nomination_id not in new),
+        withdrawn_late=tuple(one for one in sitting.withdrawn_late if one not in new),
     )
     agenda = sorted((*sitting.agenda, *new.values()), key=lambda one: after.numbers[one.nomination_id])
     return replace(after, agenda=tuple(agenda))

@@ -30,7 +30,9 @@ def with_paper_ballot(sitting: Sitting, rulebook: Rulebook, now: datetime, gone:
     if sitting.stage is not SittingStage.TIED:
         return replace(opened, tally=None, item_votes=(), meeting=None)
     rules = {one.award_id: one.rule for one in list_council_ballot_rules(sitting, sitting.agenda, rulebook)}
-    second = ties.build_next_second_ballot(sitting.tally, sitting.agenda, rules, sitting.second, gone)
+    second = ties.build_next_second_ballot(
+        sitting.tally, sitting.agenda, rules, sitting.second, (*sitting.withdrawn_ids, *gone)
+    )
     return replace(opened, second=second, first_opinions=(*sitting.first_opinions, *sitting.opinions))
 
 

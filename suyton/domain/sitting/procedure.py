@@ -72,7 +72,7 @@ PROCEDURE: Procedure[SittingAct, SittingStage] = Procedure(
             tag="council:item:added", undone_by=Act.TAKE_BACK, departure=USUAL,
         ),
         define_transition(
-            Act.TAKE_OFF, at={Stage.CONVENED, Stage.VOTING}, by=(Role.PROCESS,),
+            Act.TAKE_OFF, at={Stage.CONVENED, Stage.VOTING, Stage.TIED}, by=(Role.PROCESS,),
             tag="council:item:taken_off", needs_reason=True, departure=USUAL,
         ),
         define_transition(

@@ -129,7 +129,7 @@ async def test_an_act_is_not_sent_if_its_caller_was_dismissed_while_it_waited(se
         await administrator.do("/people/thu-ky/dismissal", {"reason": "Nghỉ việc"})
         return True
 
-    monkeypatch.setattr(type(service.database.records), "count_nominations_awaiting_update", lambda *_: 1)
+    monkeypatch.setattr(type(service.database.messages), "count_awaited", lambda *_: 1)
     monkeypatch.setattr(sender, "wait_for_nomination_updates", dismiss)
     body = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(1), "nomination_ids": ids}
     assert code(await secretary.act("/sittings", body)) == (503, "unsettled")

@@ -20,8 +20,8 @@ from suyton.domain.round import outcomes
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound
-from suyton.domain.signals import Occasion
 from suyton.domain.sitting.minutes import build_round_minutes
+from suyton.domain.unsent_messages import list_unsent_acts_of_round
 from tests.domain.cases import (
     DAY,
     FLAG,
@@ -142,9 +142,8 @@ def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more
     assert once_more.tally.line(BACK.id).result == "carried"
 
 
-def test_a_word_of_the_first_vote_that_comes_late_does_not_end_it_again(reported):
-    for batch in outcomes.derive_signals(reported, Occasion(is_recovery=True, nominations=(BACK,))):
-        assert apply_signals(BACK, batch.acts) == BACK
+def test_the_upgrade_does_not_end_it_again_with_the_result_of_the_first_vote(reported):
+    assert list(list_unsent_acts_of_round(reported, (BACK,), (), None)) == []
 
 
 def test_without_such_a_complaint_there_is_nothing_to_vote_on(reported):

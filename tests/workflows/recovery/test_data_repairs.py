@@ -3,7 +3,10 @@
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
-from suyton.cli.repair import find_missed_signals
+import pytest
+
+from api.services.temporal.repairs import Gap
+from suyton.cli.repair import repair_cases
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.requests import IssueOnPaper
@@ -13,6 +16,8 @@ from suyton.domain.procedure import Act
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, SetAside
 from tests.adapters.persistence.wrong_data import Awards
+from tests.factories.databases import drop_messages
+from tests.fixtures.temporal import running_dev_server
 from tests.paths.decision import granted
 from tests.support.invariants import assert_invariants_hold, list_violations
 
@@ -23,10 +28,18 @@ CANCELLING = {
 }
 
 
+@pytest.fixture
+async def dev_server():
+    """One of its own: the repair asks every case, and those of other tests answer nobody."""
+    async with running_dev_server() as environment:
+        yield environment
+
+
 async def resend(office, chain):
-    unheard = find_missed_signals(office.database, (), timedelta())
-    assert [one.chain for one in unheard] == [chain]
-    await office.repairs.restart_workflows(unheard)
+    drop_messages(office.database)
+    report = await repair_cases(office.database, office.repairs, trust_database=False, settling=timedelta())
+    assert [one.chain for one in report.found if one.gap is Gap.STRANDED] == [chain]
+    assert report.remaining == ()
 
 
 async def test_a_cancellation_that_its_case_never_received_is_sent_again(office):

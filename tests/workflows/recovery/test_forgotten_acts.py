@@ -78,21 +78,25 @@ async def test_a_forgotten_opening_of_the_ballot_is_made_good_by_the_next_act(of
     await office.forget(office.round, opening)
     with pytest.raises(WrongStage):
         await office.act(office.round_chain, request)
+    await office.relay()
     await office.reaches(name, "in_ballot")
     await office.acclaim(name)
 
 
 async def catch_up(office, chain):
     await office.client.get_workflow_handle(chain).signal("look_up", UnknownAct("forgotten"))
+    await office.relay()
 
 
 async def restart(office, chain):
     await office.repairs.restart_workflows([await office.repairs.find_sync_gap(chain)])
+    await office.relay()
 
 
 async def rebuild(office, chain):
     await office.client.get_workflow_handle(chain).terminate("lost")
     await office.repairs.restart_if_lost(chain)
+    await office.relay()
 
 
 @pytest.mark.parametrize("recover", [catch_up, rebuild])

@@ -7,13 +7,14 @@ from sqlalchemy import delete
 from temporalio.api.history.v1 import HistoryEvent
 from temporalio.client import WorkflowExecutionStatus, WorkflowQueryFailedError
 
+from api.services.temporal.full_repair import RepairReport
 from api.services.temporal.repairs import REPAIRABLE_GAPS, WorkflowRepairer
 from suyton.adapters.operator_errors import describe_operator_error
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from suyton.adapters.persistence.tables.rules import CarriedRulesRow
-from suyton.cli.repair import format_workflow_mismatch_report
+from suyton.cli.repair import format_repair_report
 
 CHAIN = "nomination:a"
 
@@ -56,7 +57,7 @@ async def test_a_silent_workflow_is_reported_by_its_cause(
     monkeypatch.setattr(sqlite_database.registered, "get_revision_and_closed_flag", progress)
     repairs = WorkflowRepairer(client, sqlite_database, Mock())
     (found,) = await repairs.list_out_of_sync_cases()
-    _, advice, line = format_workflow_mismatch_report([found], [], dry_run=False)
+    _, advice, line = format_repair_report(RepairReport((found,), (found,)), dry_run=False)
     assert description in line
     assert "--by-register" in advice
     assert found.gap not in REPAIRABLE_GAPS
@@ -64,7 +65,7 @@ async def test_a_silent_workflow_is_reported_by_its_cause(
         await repairs.restart_workflows([found])
         client.get_workflow_handle().terminate.assert_awaited_once()
         client.start_workflow.assert_not_called()
-        assert "0 of them were started again" in next(format_workflow_mismatch_report([found], [found], dry_run=False))
+        assert "1 workflows were ended" in [*format_repair_report(RepairReport((found,), ()), dry_run=False)][1]
 
 
 async def test_lost_rules_are_not_blamed_on_the_keys(sqlite_database):

@@ -15,12 +15,12 @@ from pathlib import Path
 
 import pytest
 from sqlalchemy.orm import Session
-from temporalio import workflow
 from temporalio.client import Client
 from temporalio.service import RPCError
 from temporalio.testing import WorkflowEnvironment
 
 from api.services.background.tasks import run_act_with_retries
+from api.services.temporal.full_repair import list_owed
 from api.services.temporal.repairs import CaseGap, Gap
 from api.services.temporal.sender import ActSender, SentAct
 from suyton.adapters.persistence.database import Database
@@ -32,8 +32,6 @@ from suyton.domain.errors import Unavailable
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.requests import OpenBallot
-from suyton.domain.sitting.requests import SetAsideItem
-from suyton.domain.sitting.state import Aside
 from suyton.process import find_free_port
 from tests.fixtures.offices import office_on
 from tests.fixtures.temporal import running_dev_server
@@ -42,7 +40,6 @@ from tests.support.office import Office
 from tests.support.servers.processes import copy_in_use, processes, put_back, temporal_server
 from tests.workflows.test_lists_and_withdrawal import withdraw
 from tests.workflows.test_time import count_notices
-from workflows.bloc_round import BlocRoundWorkflow
 from workflows.connection import connect
 
 
@@ -116,39 +113,18 @@ async def test_a_year_comes_out_as_any_other_when_temporal_loses_everything_afte
 
 
 async def test_a_nomination_that_was_lost_while_its_bloc_voted_receives_the_result(office):
-    lost, other = names = await office.bring(2, "in_bloc")
+    lost, other = names = await office.bring(2, "in_ballot")
     await lose(office, f"nomination:{lost}")
-    await office.put_to_vote(other)
     await office.vote(office.officers, names)
     await office.reaches(other, "acclaimed")
     await office.send_up(other)
-    assert office.stage(lost) == "in_bloc"
+    assert office.stage(lost) == "in_ballot"
     found = await differing(office)
-    gaps = {one.chain: one.gap for one in found}
-    assert gaps == {f"nomination:{lost}": Gap.GONE, office.round_chain: Gap.UNHEARD}
+    assert [(one.chain, one.gap) for one in found] == [(f"nomination:{lost}", Gap.GONE)]
+    assert list_owed(office.database) == (CaseGap(office.round_chain, Gap.UNHEARD, 2),)
     await office.repairs.restart_workflows(found)
     await office.reaches(lost, "in_appraisal")
     assert await differing(office) == []
-
-
-async def test_a_winner_goes_on_although_the_report_overtakes_its_repair(office, monkeypatch):
-    load = BlocRoundWorkflow._load_nominations
-
-    async def load_after_report(self):
-        if workflow.current_update_info() is None:  # the round is resending its signals
-            await workflow.wait_condition(lambda: self._state.is_closed)
-            await workflow.sleep(1)
-        return await load(self)
-
-    monkeypatch.setattr(BlocRoundWorkflow, "_load_nominations", load_after_report)
-    lost, other = names = await office.bring(2, "in_bloc")
-    await lose(office, f"nomination:{lost}")
-    await office.put_to_vote(other)
-    await office.vote(office.officers, names)
-    await office.reaches(other, "acclaimed")
-    await office.repairs.restart_workflows(await differing(office))
-    await office.send_up(other)
-    await office.reaches(lost, "in_appraisal")
 
 
 async def test_a_winner_that_an_earlier_version_ended_is_reported(office):
@@ -156,19 +132,6 @@ async def test_a_winner_that_an_earlier_version_ended_is_reported(office):
     stored_as(office.database, replace(office.case(name), stage=NominationStage.NOT_ACCLAIMED))
     found = office.database.consistency.find_violations(timedelta())
     assert [one.subject for one in found if "won the ballot" in one.detail] == [f"nomination:{name}"]
-
-
-async def test_repair_frees_an_item_that_the_office_had_set_aside_as_withdrawn(office, monkeypatch):
-    sitting, nomination = await office.bring_to_council()
-    monkeypatch.delattr(SetAsideItem, "check_before_accepting")  # as in the release that allowed it
-    await office.set_aside(sitting, nomination, Aside.WITHDRAWN)
-    await office.concludes(sitting)
-    await office.client.get_workflow_handle(f"sitting:{sitting}").result()
-    assert office.stage(nomination) == "in_council"
-    found = await differing(office)
-    assert [(one.chain, one.gap) for one in found] == [(f"sitting:{sitting}", Gap.UNHEARD)]
-    await office.repairs.restart_workflows(found)
-    await office.reaches(nomination, "awaiting_council")
 
 
 async def test_a_case_that_knows_less_than_the_database_restarts_and_signals_what_follows(office):
@@ -181,6 +144,7 @@ async def test_a_case_that_knows_less_than_the_database_restarts_and_signals_wha
     assert found.registered == found.known + 1
     # The box was never set up: nobody could vote.
     await asyncio.gather(office.repairs.restart_workflows([found]), office.repairs.restart_workflows([found]))
+    await office.relay()
     await office.reaches(name, "in_ballot")
     await office.acclaim(name)
 
@@ -271,7 +235,7 @@ async def test_a_unit_that_waits_for_a_lost_draft_to_strike_it_is_let_go(office)
     going = asyncio.create_task(withdraw(office, leaving))
     await asyncio.sleep(0.5)
     assert office.stage(leaving) == "in_signing"
-    await office.repairs.restart_lost_parent_cases(f"nomination:{leaving}")
+    await office.repairs.restart_lost_draft(f"nomination:{leaving}")
     assert await going == "withdrawn"
     await office.sign(drafted)
     await office.reaches(staying, "awarded")
@@ -320,17 +284,17 @@ async def test_a_limit_that_passed_while_a_case_was_lost_is_called_late_once(tim
 async def test_an_act_that_came_too_early_is_accepted_when_it_is_sent_again(dev_server, sqlite_database, monkeypatch):
     """Temporal would repeat its first refusal for good; the signer has waited, and sends it again."""
     monkeypatch.setattr("workflows.decision.PLACED_WITHIN", timedelta(0))
+    monkeypatch.setattr("api.services.temporal.placing.STALLED_SECONDS", 0)
     async with office_on(dev_server, sqlite_database) as office:
         nomination = await office.bring_one("awaiting_decision")
-        draft = await office.lay(nomination)
+        await lose(office, f"nomination:{nomination}")
+        draft = await office.draft([nomination])
         sender = ActSender(office.client, sqlite_database, office.repairs)
         signing = SentAct(draft, Prepare(office.signer).with_input_hash(), "key")
-        placed = sqlite_database.records.get_nomination(nomination)
-        on_its_way = replace(placed, stage=NominationStage.AWAITING_DECISION, decision_id="")
-        stored_as(sqlite_database, on_its_way)
         with pytest.raises(Unavailable):
             await sender.send_act(signing)
-        stored_as(sqlite_database, placed)
+        await office.relay()
+        await office.reaches(nomination, "in_signing")
         receipt = await sender.send_act(signing)
         assert (receipt.tag, receipt.key) == ("signer:decision:prepared", signing.id)
 

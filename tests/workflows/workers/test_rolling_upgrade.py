@@ -5,8 +5,8 @@ from contextlib import asynccontextmanager, contextmanager
 import pytest
 from temporalio import workflow
 
+from suyton.domain.signals import LIST_SIGNALS
 from tests.fixtures.offices import at_work, close, office_of
-from workflows.base.signals import LIST_SIGNALS
 from workflows.nomination import NominationWorkflow
 
 
@@ -52,7 +52,7 @@ async def test_a_new_worker_applies_an_ignored_signal_with_the_next_one(office):
         await close(office)
 
 
-async def test_repair_resends_an_ignored_last_signal(office):
+async def test_the_relay_delivers_an_ignored_last_signal(office):
     async with old_worker(office):
         with old_lists():
             nomination, _, decision = await office.bring_to_signer()
@@ -60,7 +60,6 @@ async def test_repair_resends_an_ignored_last_signal(office):
         await office.client.get_workflow_handle(f"decision:{decision}").result()
         await assert_signal_ignored(office, nomination, "in_signing")
     async with at_work(office):
-        gaps = await office.repairs.list_out_of_sync_cases()
-        await office.repairs.restart_workflows(gap for gap in gaps if gap.chain == f"decision:{decision}")
+        await office.relay()
         await office.reaches(nomination, "awarded")
         await close(office)

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from random import SystemRandom
 
-from sqlalchemy import Text, bindparam, delete, func, insert, select, update
+from sqlalchemy import Text, bindparam, delete, exists, func, insert, select, update
 from sqlalchemy.orm import Session
 
 from suyton.adapters.ballot_encryption import count_file, paper
@@ -21,10 +21,15 @@ from suyton.adapters.persistence.audit.log import (
     replace_tasks,
     set_task_deadlines,
 )
+from suyton.adapters.persistence.cases.messages import IS_PENDING, list_awaited_receivers
 from suyton.adapters.persistence.mapping import build_turnout_from_row
+from suyton.adapters.persistence.queries.tasks import Tasks, serves_on_council
+from suyton.adapters.persistence.tables import STATE_ROWS
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.ballots import BallotRow, CountRow, PaperRow, RollRow, TurnoutRow
+from suyton.adapters.persistence.tables.bodies import AppointmentRow
 from suyton.adapters.persistence.tables.cases import RoundRow
+from suyton.adapters.persistence.tables.messages import MessageRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import IN_PLACE_OF_FACT, Entry, SealedEntry
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
@@ -53,14 +58,16 @@ from suyton.domain.errors import (
     ActedOnSince,
     AlreadyVoted,
     BallotClosed,
+    BallotKeyMissing,
     BallotNotOpen,
     IdempotencyKeyReused,
     PaperUnreadable,
+    StaleRevision,
     Unknown,
     WrongStage,
 )
 from suyton.domain.task import Task
-from suyton.ports import BallotKeys, OpenedBox
+from suyton.ports import BallotKeys, BoxStatus, OpenedBox, OwnerState
 
 
 @dataclass(frozen=True)
@@ -276,6 +283,40 @@ class SqlBallotBox:
     def turnout(self, ballot_id: str) -> Turnout:
         with self._transactions.open_read_session() as session:
             return build_turnout_from_row(_require_ballot_row_found(session.get(BallotRow, ballot_id), ballot_id))
+
+    def check_owner(self, owner: OwnerState, at: datetime) -> None:
+        case_type, _, case_id = owner.chain.partition(":")
+        row = STATE_ROWS[case_type]
+        has_message = exists().where(IS_PENDING, MessageRow.receiver == owner.chain)
+        has_returned = exists().where(AppointmentRow.account_id.in_(owner.voters_left), serves_on_council(at))
+        known = select(row.id).where(row.id == case_id, row.revision == owner.revision, ~has_message, ~has_returned)
+        if not self._transactions.fetch_rows(known, {}):
+            raise StaleRevision(subject=owner.chain)
+
+    def is_slate_settled(self, owner_chain: str) -> bool:
+        with self._transactions.open_autocommit_session() as session:
+            # A sitting has reserved its items, so none can refuse.
+            return not (owner_chain.startswith("round:") and list_awaited_receivers(session, owner_chain))
+
+    def list_uncounted(self, owner_chain: str) -> tuple[str, ...]:
+        uncounted = BallotRow.stage.in_((BallotStage.OPEN, BallotStage.CLOSED))
+        with self._transactions.open_autocommit_session() as session:
+            return tuple(session.scalars(select(BallotRow.id).where(BallotRow.owner == owner_chain, uncounted)))
+
+    def is_key_gone(self, ballot_id: str) -> bool:
+        try:
+            self._keys.unseal(ballot_id, [])
+        except BallotKeyMissing as missing:
+            # A file that cannot be read, for example for its permissions, is not gone.
+            return not isinstance(missing.__cause__, OSError) or isinstance(missing.__cause__, FileNotFoundError)
+        return False
+
+    def read_status(self, owner_chain: str, ballot_id: str, at: datetime) -> BoxStatus:
+        voters_left = Tasks(self._transactions).list_ex_members_with_vote_tasks(at).get(owner_chain, ())
+        with self._transactions.open_read_session() as session:
+            if (row := session.get(BallotRow, ballot_id)) is None:
+                return BoxStatus(0, is_closed=False, voters_left=voters_left)
+            return BoxStatus(build_turnout_from_row(row).cast, row.stage is not BallotStage.OPEN, voters_left)
 
 
 def _check_ballot_closed(row: BallotRow) -> None:

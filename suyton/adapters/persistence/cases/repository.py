@@ -1,4 +1,4 @@
-"""The case repository. Each write stores a state, its audit entry and its tasks atomically."""
+"""The case repository. Each write stores a state, its audit entry, tasks and messages atomically."""
 
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import nullcontext, suppress
@@ -18,9 +18,11 @@ from suyton.adapters.persistence.audit.log import (
     lock_audit_chains,
 )
 from suyton.adapters.persistence.audit.undo_notices import notify_author_of_undone_act
+from suyton.adapters.persistence.cases import consequences
 from suyton.adapters.persistence.cases.erasure import FILES_TO_DESTROY, erase_dossier_personal_data
 from suyton.adapters.persistence.cases.home_unit_notices import build_home_unit_notices
 from suyton.adapters.persistence.cases.member_notices import build_council_member_notices
+from suyton.adapters.persistence.cases.messages import take_message
 from suyton.adapters.persistence.cases.movements import complete_movement_dossier_task
 from suyton.adapters.persistence.cases.score_keeping import store_score_sheets, store_score_table
 from suyton.adapters.persistence.cases.writer import CaseWriter, check_next_revision
@@ -45,6 +47,7 @@ from suyton.adapters.persistence.mapping import (
     from_row,
 )
 from suyton.adapters.persistence.organisation.rulebooks import read_case_rulebook
+from suyton.adapters.persistence.queries.placing import get_nomination_update_progress
 from suyton.adapters.persistence.records.record_links import lock_people, read_linked_records
 from suyton.adapters.persistence.tables.bodies import UnitRow
 from suyton.adapters.persistence.tables.cases import (
@@ -61,7 +64,6 @@ from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, Fa
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import SYSTEM_ACTOR, Assignment
-from suyton.domain.decision.annulment import STAGE_AFTER_ISSUE
 from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.errors import (
     AchievementRewarded,
@@ -116,7 +118,7 @@ class SqlCaseRepository(Queries):
             writer = CaseWriter(session, NominationRow, after.id, step)
             if receipt := writer.find_receipt():
                 return receipt
-            writer.check_next_revision()
+            writer.check_turn_and_take_message()
             stored = writer.stored_state
             before = stored.stage if stored else None
             _check_undo_not_overtaken(session, before, step)
@@ -139,6 +141,7 @@ class SqlCaseRepository(Queries):
             if NominationStage.AWARDED in {before, after.stage} or after.destroyed_at:
                 self._after_nomination(session, step)
             insert_notices(session, (*notices, *build_home_unit_notices(before, step)))
+            consequences.store_messages_of_nomination(session, stored, step)
             concern = AuditFilterKeys(after.unit_id, after.bloc_id, after.award_id)
             return writer.append_audit_entry(concern)
 
@@ -150,7 +153,7 @@ class SqlCaseRepository(Queries):
             writer = CaseWriter(session, RoundRow, after.id, step)
             if receipt := writer.find_receipt():
                 return receipt
-            writer.check_next_revision()
+            writer.check_turn_and_take_message()
             if after.last_act is not None:
                 writer.save_state_for_undo()
             writer.write_state()
@@ -159,6 +162,7 @@ class SqlCaseRepository(Queries):
             store_score_sheets(session, after.id, sheets)
             writer.replace_tasks(bloc_round.list_open_tasks(after))
             insert_notices(session, notices)
+            consequences.store_messages_of_round(session, writer.stored_state, step)
             concern = AuditFilterKeys(unit_id=step.entry.facts.get("unit"), bloc_id=after.bloc_id)
             return writer.append_audit_entry(concern)
 
@@ -168,7 +172,7 @@ class SqlCaseRepository(Queries):
             writer = CaseWriter(session, SittingRow, after.id, step)
             if receipt := writer.find_receipt():
                 return receipt
-            writer.check_next_revision()
+            writer.check_turn_and_take_message()
             stored = writer.stored_state
             before = {one.nomination_id for one in stored.agenda} if stored else set()
             added = {one.nomination_id for one in after.agenda} - before
@@ -182,6 +186,7 @@ class SqlCaseRepository(Queries):
             writer.write_state(convened_at=step.entry.at)
             notify_author_of_undone_act(session, step, after.council_name)
             writer.replace_tasks(sitting.list_open_tasks(after))
+            consequences.store_messages_of_sitting(session, stored, step)
             return writer.append_audit_entry(NO_FILTER_KEYS)
 
     def record_decision(self, step: Step[Decision], notices: Sequence[Notice] = ()) -> RecordedDecision:
@@ -192,6 +197,7 @@ class SqlCaseRepository(Queries):
             if receipt is not None and stored is not None:
                 return RecordedDecision(receipt, stored.state)
             check_next_revision(step.state, stored.revision if stored else 0)
+            take_message(session, step.state.chain, step.entry.key)
             before = stored.stage if stored else None
             earlier = stored.state if stored else step.state
             if stored is not None:
@@ -217,6 +223,7 @@ class SqlCaseRepository(Queries):
             if before is after.stage and earlier.is_public != after.is_public:
                 self._after_decision(session, list_decision_nominations(session, after), step)
             update_decision_tasks(session, after, step.entry.at)
+            consequences.store_messages_of_decision(session, earlier, step)
             receipt = append_audit_entry(session, head, step.entry, AuditFilterKeys(award_id=after.award_id))
             return RecordedDecision(receipt, after)
 
@@ -255,17 +262,9 @@ class SqlCaseRepository(Queries):
         return self._list_values(ids.order_by(NominationRow.id))
 
     def find_placing(self, decision_id: str) -> Placing:
-        row = NominationRow
         with self._transactions.open_read_session() as session:
-            draft = session.scalar(select(DecisionRow.state).where(DecisionRow.id == decision_id))
-            listed_ids = [one.nomination_id for one in draft.standing] if draft else []
-            columns = select(row.id, row.is_closed, row.decision_id, row.stage)
-            found = session.execute(columns.where(row.id.in_(listed_ids))).all()
-        # After an annulment, a nomination that this draft closed is about to be reopened.
-        reopening = (decision_id, STAGE_AFTER_ISSUE[draft.kind]) if draft else None
-        ended = tuple(one.id for one in found if one.is_closed and (one.decision_id, one.stage) != reopening)
-        placed = sum(one.decision_id == decision_id and not one.is_closed for one in found)
-        return Placing(placed, len(listed_ids) - placed - len(ended), ended)
+            progress = get_nomination_update_progress(session, f"decision:{decision_id}")
+        return Placing(progress.placed, progress.total - progress.placed, ended=())
 
     def nominations_named(self, nomination_ids: Sequence[str]) -> tuple[Nomination, ...]:
         query = select(NominationRow.state).where(NominationRow.id.in_(nomination_ids))
@@ -357,8 +356,7 @@ def release_case_reservations(session: Session, case_type: str, holder_chain: st
     """Release the reservations of a closed sitting or decision, once signalled.
 
     A nomination that is still listed, or at the stage before, has yet to receive the signal, and stays reserved.
-    Otherwise another case could take it before the old signal arrives, and a lost signal could not be traced to its
-    sender.
+    Otherwise another case could take it before the old signal arrives.
     """
     before, listed, _ = LISTING_STAGES[case_type]
     unsignalled = select(NominationRow.id).where(NominationRow.stage.in_((before, listed)))

@@ -23,6 +23,7 @@ from suyton.adapters.persistence.audit.log import (
     replace_tasks,
 )
 from suyton.adapters.persistence.audit.state_hashes import hash_case_state
+from suyton.adapters.persistence.cases.messages import CONCERNS_ACT, take_message
 from suyton.adapters.persistence.tables.audit_log import EntryRow, TaskRow
 from suyton.adapters.persistence.tables.cases import CaseRow, StateBeforeRow
 from suyton.domain.audit import Receipt
@@ -59,8 +60,11 @@ class CaseWriter(Generic[CaseT]):
         """Return the step's receipt if it was written before; raises IdempotencyKeyReused."""
         return find_receipt(self._session, self._step.entry) if self._may_have_stored_key_or_tasks("key") else None
 
-    def check_next_revision(self) -> None:
+    def check_turn_and_take_message(self) -> None:
+        """Raise StaleRevision unless the step follows the stored state and overtakes no message."""
         check_next_revision(self._step.state, self._stored["revision"] if self._stored else 0)
+        if self._stored and self._stored["has_messages"]:
+            take_message(self._session, self._head.chain, self._step.entry.key)
 
     def add_facts(self, facts: Mapping[str, str]) -> None:
         """Add to the audit entry what only this transaction could find out."""
@@ -117,10 +121,11 @@ def _build_case_statements(row_type: Hashable) -> _Statements:
     own, chain = table.c.id == bindparam("case"), bindparam("of_chain", type_=Text)
     has_key = exists().where(entries.c.chain == chain, entries.c["key"] == bindparam("key"))
     has_tasks = exists().where(tasks.c.subject == chain)
+    has_messages = exists().where(CONCERNS_ACT).label("has_messages")
     state_json = type_coerce(table.c.state, JSON)
     return _Statements(
         tuple(column.key for column in table.c if column.key != "state"),
-        select(table, has_key.label("has_key"), has_tasks.label("has_tasks")).where(own),
+        select(table, has_key.label("has_key"), has_tasks.label("has_tasks"), has_messages).where(own),
         insert(table).returning(state_json),
         update(table).where(own).returning(state_json),
     )

@@ -10,7 +10,7 @@ from sqlalchemy.orm import InstrumentedAttribute, aliased
 
 from suyton.adapters.persistence.mapping import bundle_columns, from_row
 from suyton.adapters.persistence.tables.audit_log import NoticeRow, TaskRow
-from suyton.adapters.persistence.tables.bodies import AppointmentRow, BlocMemberRow
+from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, BlocMemberRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page
 from suyton.domain.authority import BLOC_ROLES, Actor, Role, extract_bloc_id
@@ -38,6 +38,12 @@ def build_task(columns: Iterable[Any]) -> Task:
 _NOTICE_ORDER = (SortColumn(NoticeRow.id, int, falls=True),)
 
 
+def serves_on_council(at: datetime) -> ColumnElement[bool]:
+    """Build the condition for a council member's appointment that has not ended."""
+    is_live = or_(AppointmentRow.valid_to.is_(None), AppointmentRow.valid_to > at)
+    return (AppointmentRow.role == Role.COUNCIL_MEMBER) & is_live
+
+
 class Tasks(Queries):
     def list_user_tasks(self, actor: Actor, at: datetime) -> tuple[Task, ...]:
         return self._list_tasks_by_deadline(build_recipient_filter(actor, at, TaskRow))
@@ -52,13 +58,10 @@ class Tasks(Queries):
 
     def list_ex_members_with_vote_tasks(self, at: datetime) -> Mapping[str, tuple[str, ...]]:
         """List, by sitting (``sitting:id``), the former members who still have a task to vote."""
-        live = or_(AppointmentRow.valid_to.is_(None), AppointmentRow.valid_to > at)
-        serves = exists().where(
-            AppointmentRow.account_id == TaskRow.account_id, AppointmentRow.role == Role.COUNCIL_MEMBER, live
-        )
+        serves = exists().where(AppointmentRow.account_id == TaskRow.account_id, serves_on_council(at))
         # A ballot's task names the sitting as its scope, a written opinion's as its subject.
         query = select(TaskRow.subject, TaskRow.scope_id, TaskRow.account_id).where(
-            TaskRow.role == Role.COUNCIL_MEMBER, TaskRow.account_id != "", ~serves
+            TaskRow.role == Role.COUNCIL_MEMBER, TaskRow.account_id.in_(select(AccountRow.id)), ~serves
         )
         former_members: dict[str, set[str]] = {}
         for subject, scope_id, account_id in self._list_rows(query):

@@ -10,6 +10,7 @@ from suyton.adapters.persistence.tables import (
     documents,
     exemplars,
     history_imports,
+    messages,
     personal,
     records,
     rules,
@@ -18,7 +19,18 @@ from suyton.adapters.persistence.tables import (
 )
 from suyton.adapters.persistence.tables.base import Base
 
-__all__ = ["STATE_ROWS", "Base", "audit_log", "ballots", "documents", "personal", "records", "rules", "signing"]
+__all__ = [
+    "STATE_ROWS",
+    "Base",
+    "audit_log",
+    "ballots",
+    "documents",
+    "messages",
+    "personal",
+    "records",
+    "rules",
+    "signing",
+]
 
 STATE_ROWS: dict[str, Any] = {
     "nomination": cases.NominationRow,

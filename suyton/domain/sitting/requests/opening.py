@@ -187,7 +187,7 @@ class CorrectPresence(OnSitting):
     present: tuple[str, ...]
     """Everyone who is present now."""
     asks_absent_only: Annotated[bool, LookedUp] = False
-    """True in the workflow histories of earlier releases; see ``Sitting.asks_absent_only``."""
+    """See ``Sitting.asks_absent_only``."""
     endpoint = Endpoint("/presence-correction", "Correct who is present")
     example = {"present": ["uy-vien-01", "uy-vien-02", "uy-vien-03"]}
     refusals = "not_a_seat member_came already_voted ballot_closed quorum_lost"

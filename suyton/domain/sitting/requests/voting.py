@@ -190,7 +190,7 @@ class BreakTie(OnSitting):
     nomination_ids: tuple[str, ...]
     reason: Reason
     gone: Annotated[tuple[str, ...], LookedUp] = ()
-    """Nominations withdrawn since the count. They do not use up the quota."""
+    """Nominations that take no place, besides those that the sitting knows as withdrawn."""
     endpoint = Endpoint("/tie", "Break a tie at a sitting", defaults={"nomination_ids": ()})
     example = {"nomination_ids": ["2023.vhxh.ban-dan-toc.provincial_certificate_of_merit"],
                "reason": "Thành tích nổi trội hơn trong phong trào chung"}  # fmt: skip
@@ -199,7 +199,7 @@ class BreakTie(OnSitting):
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = require_chair_seat(case, act.actor)
         rules = {rule.id: build_council_ballot_rule(case, rule) for rule in rulebook.awards}
-        tally = ties.apply_chairs_tie_choice(case.tally, self.nomination_ids, rules, self.gone)
+        tally = ties.apply_chairs_tie_choice(case.tally, self.nomination_ids, rules, (*case.withdrawn_ids, *self.gone))
         broken = TieBreak(seat.account_id, seat.name, seat.post, self.reason, act.at)
         after = replace(case, tally=tally, tie_break=broken)
         return Change(after, {"post": seat.post, **tally.facts()})
@@ -217,9 +217,9 @@ class HoldSecondBallot(OnSitting):
 
     closes_at: datetime
     gone: Annotated[tuple[str, ...], LookedUp] = ()
-    """Nominations withdrawn since the count."""
+    """See `BreakTie.gone`."""
     holds_again: Annotated[bool, LookedUp] = True
-    """Whether a void second ballot is held again. False in older workflow histories."""
+    """Whether a void second ballot is held again."""
     endpoint = Endpoint("/second-ballot", "Hold a second ballot at a sitting")
     example = {"closes_at": "2023-12-20T17:00:00+07:00"}
     refusals = "paper_count_pending not_in_the_chair no_second_ballot deadline_in_past"
@@ -227,7 +227,9 @@ class HoldSecondBallot(OnSitting):
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = require_chair_seat(case, act.actor)
         rules = {rule.id: build_council_ballot_rule(case, rule) for rule in rulebook.awards}
-        second = ties.build_next_second_ballot(case.tally, case.agenda, rules, case.second, self.gone)
+        second = ties.build_next_second_ballot(
+            case.tally, case.agenda, rules, case.second, (*case.withdrawn_ids, *self.gone)
+        )
         check_deadline_in_future(self.closes_at, act.at)
         second = replace(second, holds_again=self.holds_again)
         after = replace(
@@ -268,7 +270,7 @@ class EnterPaperCount(OnSitting):
     minutes: File = None
     """The scan of the signed minutes. A correction may leave it out."""
     gone: Annotated[tuple[str, ...], LookedUp] = ()
-    """Nominations withdrawn since the first count."""
+    """See `BreakTie.gone`."""
     places_left: Annotated[Mapping[str, int] | None, LookedUp] = None
     """See ``Sitting.places_left``."""
     earliest: Annotated[datetime | None, LookedUp] = None
@@ -315,7 +317,7 @@ class ConfirmPaperCount(OnSitting):
     ballot_id: str
     """The `ballot_id` of the pending entry in `paper_counts`."""
     gone: Annotated[tuple[str, ...], LookedUp] = ()
-    """Nominations withdrawn since the first count."""
+    """See `BreakTie.gone`."""
     places_left: Annotated[Mapping[str, int] | None, LookedUp] = None
     """See ``Sitting.places_left``."""
     earliest: Annotated[datetime | None, LookedUp] = None

@@ -70,9 +70,7 @@ def test_a_sitting_that_ends_releases_the_nominations_that_got_its_signal(databa
     database.register.record_sitting(called_off)
     with pytest.raises(NominationNotReady, match="in_council"):
         database.register.record_sitting(samples.convened((listed,), "s-2"))
-    assert database.registered.list_cases_owing_signals() == (step.state.chain,)  # should its word be lost
     free = _apply_signal(database, listed, NominationAct.TAKE_OFF_AGENDA, "w2")
-    assert database.registered.list_cases_owing_signals() == ()
     database.register.record_sitting(samples.convened((free,), "s-3"))
 
 

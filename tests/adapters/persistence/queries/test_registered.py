@@ -11,7 +11,7 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import ItemVote
-from tests.adapters.persistence.samples import NOW, at_stage, convened, drafted, later, opened_round, store, unit_ballot
+from tests.adapters.persistence.samples import NOW, convened, later, opened_round, store, unit_ballot
 
 
 def on(database: Database, changed: BlocRound) -> BlocRound:
@@ -22,42 +22,17 @@ def on(database: Database, changed: BlocRound) -> BlocRound:
     return after
 
 
-def test_a_round_that_is_over_still_owes_a_signal_to_whoever_waits_in_it(database):
-    waiting = store(database, NominationStage.ACCLAIMED)
-    signalled = store(database, NominationStage.IN_APPRAISAL, "so-y-te")
-    registered, opened = database.registered, opened_round()
-    database.register.record_round(opened)
-    assert registered.list_cases_owing_signals() == ()
-    over = on(database, replace(opened.state, stage=RoundStage.REPORTED))
-    assert registered.list_cases_owing_signals() == (over.chain,)
-    assert registered.list_cases_owing_signals(waiting.id) == (over.chain,)
-    assert registered.list_cases_owing_signals(signalled.id) == ()
-    assert registered.will_advance_automatically(waiting.chain)
-    assert not registered.will_advance_automatically(signalled.chain)
-
-
 def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(database):
     opened, ballot = opened_round(), unit_ballot()
     database.register.record_round(opened)
     voting = replace(opened.state, stage=RoundStage.BALLOTING, ballot_id=ballot.id)
     voting = on(database, voting)
     database.box.open(ballot, "open", NOW)
-    assert not database.registered.will_advance_automatically(voting.chain)
+    assert not database.registered.is_count_due(voting.chain)
     database.box.close(ballot.id, "close", later(hours=1))
-    assert database.registered.will_advance_automatically(voting.chain)
+    assert database.registered.is_count_due(voting.chain)
     on(database, replace(voting, stage=RoundStage.COUNTED))
-    assert not database.registered.will_advance_automatically(voting.chain)
-
-
-def test_a_nomination_moves_by_itself_once_a_list_has_taken_it_until_it_is_signalled(database):
-    waiting = at_stage(NominationStage.AWAITING_DECISION)
-    database.register.record_nomination(waiting)
-    assert not database.registered.will_advance_automatically(waiting.state.chain)
-    database.register.record_decision(drafted((waiting.state,)))
-    assert database.registered.will_advance_automatically(waiting.state.chain)
-    signalled = replace(waiting.state, stage=NominationStage.IN_SIGNING, revision=2)
-    database.register.record_nomination(Step(signalled, replace(waiting.entry, key="heard")))
-    assert not database.registered.will_advance_automatically(waiting.state.chain)
+    assert not database.registered.is_count_due(voting.chain)
 
 
 def test_a_sitting_between_two_items_waits_for_people_and_does_not_move_by_itself(database):
@@ -81,7 +56,7 @@ def test_a_sitting_between_two_items_waits_for_people_and_does_not_move_by_itsel
             revision=revision,
         )
         database.register.record_sitting(Step(state, replace(step.entry, key=f"k{revision}")))
-        return database.registered.will_advance_automatically(state.chain)
+        return database.registered.is_count_due(state.chain)
 
     first, second = (ItemVote(one.id, ballot.id, NOW, is_closed=True) for one in listed)
     assert is_moving(replace(first, is_closed=False)), "the end of its vote is about to be written"

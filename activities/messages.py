@@ -1,0 +1,30 @@
+"""Activities by which a case reads its stored messages, and refuses one. Recording an act takes its message."""
+
+from dataclasses import dataclass
+from datetime import datetime
+
+from activities.failures import activity_with_final_refusals
+from suyton.domain.signals import Message
+from suyton.ports import Messages
+
+
+@dataclass(frozen=True)
+class RefusedMessage:
+    message: Message
+    code: str
+    reply: Message | None
+    at: datetime
+
+
+class MessageActivities:
+    def __init__(self, messages: Messages) -> None:
+        self._messages = messages
+
+    @activity_with_final_refusals
+    def list_messages(self, chain: str) -> tuple[Message, ...]:
+        """List the oldest messages that a case has yet to take, in order."""
+        return tuple(self._messages.list_inbox(chain))
+
+    @activity_with_final_refusals
+    def refuse_message(self, refused: RefusedMessage) -> None:
+        self._messages.refuse(refused.message, refused.code, refused.reply, refused.at)

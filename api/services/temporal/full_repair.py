@@ -1,0 +1,63 @@
+"""Repairs every case, waits until nothing is owed, and looks again."""
+
+import asyncio
+from dataclasses import dataclass
+from time import monotonic
+
+from api.services.temporal.relay import MessageRelay
+from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, WorkflowRepairer
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
+from suyton.domain.ballot.ballot import BallotStage
+
+STALLED_SECONDS = 20.0
+"""What is still owed after this long without progress is reported."""
+
+
+@dataclass(frozen=True)
+class RepairReport:
+    found: tuple[CaseGap, ...]
+    remaining: tuple[CaseGap, ...]
+    """What the second look still found."""
+    void_ballots: tuple[str, ...] = ()
+    """The ballots that were voided uncounted, because their key is gone."""
+
+
+def list_owed(database: Database) -> tuple[CaseGap, ...]:
+    """List the cases with undelivered messages, which `registered` counts, and the votes that await only their count."""
+    progress = database.registered
+    return (
+        *(CaseGap(one.sender, Gap.UNHEARD, one.count) for one in database.messages.list_backlogs()),
+        *(CaseGap(chain, Gap.UNCOUNTED, 0) for chain in progress.list_voting_chains() if progress.is_count_due(chain)),
+    )
+
+
+async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_database: bool = False) -> RepairReport:
+    """Repair what can be repaired without loss; with ``trust_database``, also give up acts that only Temporal has."""
+    owed = await run_in_threadpool(list_owed, database)
+    voting = await run_in_threadpool(database.registered.list_voting_chains)
+    uncounted = await run_in_threadpool(lambda: [one for chain in voting for one in database.box.list_uncounted(chain)])
+    for chain in voting:  # first of all, so that nobody votes in a ballot whose key is gone
+        await repairs.resume(chain)
+    gaps = await repairs.list_out_of_sync_cases()
+    await repairs.restart_workflows(one for one in gaps if trust_database or one.gap in REPAIRABLE_GAPS)
+    # A workflow answers the comparison only after it has handled the signal above.
+    differing = await repairs.find_sync_gaps(dict.fromkeys((*voting, *(one.chain for one in gaps))))
+    still_owed = await wait_until_nothing_is_owed(database, repairs)
+    remaining = await repairs.find_sync_gaps(one.chain for one in differing)
+    boxes = await run_in_threadpool(lambda: [database.records.get_ballot_view(one) for one in uncounted])
+    void = tuple(box.ballot.id for box in boxes if box.stage is BallotStage.VOID and box.tally is None)
+    return RepairReport((*gaps, *owed), (*remaining, *still_owed), void)
+
+
+async def wait_until_nothing_is_owed(database: Database, repairs: WorkflowRepairer) -> tuple[CaseGap, ...]:
+    """Deliver messages until none waits and no count is due; return what has stalled instead."""
+    relay = MessageRelay(database.messages, repairs)
+    since: dict[CaseGap, float] = {}
+    while owed := await run_in_threadpool(list_owed, database):
+        since = {one: since.get(one, monotonic()) for one in owed}
+        if stalled := tuple(one for one in owed if monotonic() - since[one] > STALLED_SECONDS):
+            return stalled
+        await relay.run_once()
+        await asyncio.sleep(relay.pause_seconds)
+    return ()

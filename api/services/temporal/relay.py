@@ -1,0 +1,47 @@
+"""Delivers the stored messages that their sender's workflow has not delivered."""
+
+import asyncio
+
+from api.services.periodic_task import PeriodicTask
+from api.services.temporal.repairs import WorkflowRepairer
+from suyton.adapters.persistence.cases.messages import Backlog, SqlMessages
+from suyton.adapters.threads import run_in_threadpool
+
+FIRST_WAIT_PASSES, LONGEST_WAIT_PASSES = 2, 256
+"""The wait doubles after each attempt, so that signals do not fill a history while no worker runs."""
+
+
+class MessageRelay(PeriodicTask):
+    """Signals the messages of a case once none has been taken for two seconds, and starts missing receivers."""
+
+    name = "messages"
+    pause_seconds = 1.0
+
+    def __init__(self, messages: SqlMessages, repairs: WorkflowRepairer) -> None:
+        super().__init__()
+        self._messages = messages
+        self._repairs = repairs
+        self._passes: dict[Backlog, int] = {}
+        """For how many passes each backlog has been unchanged."""
+
+    async def run_once(self) -> None:
+        backlogs = await run_in_threadpool(self._messages.list_backlogs)
+        passes = {one: self._passes.get(one, -1) + 1 for one in backlogs}
+        due = [one for one in backlogs if _is_attempt_due(passes[one])]
+        attempts = (self._deliver(one.sender, is_repeated=passes[one] > FIRST_WAIT_PASSES) for one in due)
+        failures = dict(zip(due, await asyncio.gather(*attempts, return_exceptions=True), strict=True))
+        # One case that cannot be started must not hold up the others, and an outage must not lengthen the wait.
+        self._passes = {one: count for one, count in passes.items() if not failures.get(one)}
+        if failure := next(filter(None, failures.values()), None):
+            raise failure
+
+    async def _deliver(self, sender: str, *, is_repeated: bool) -> None:
+        messages = await run_in_threadpool(self._messages.list_outbox, sender)
+        for message in {one.receiver: one for one in messages}.values():
+            await self._repairs.deliver(message)
+        if messages and is_repeated:  # a worker that knows more than a restored Temporal ignores signals
+            await self._repairs.restart_if_lost(messages[0].receiver)
+
+
+def _is_attempt_due(passes: int) -> bool:
+    return passes >= FIRST_WAIT_PASSES and (passes.bit_count() == 1 or passes % LONGEST_WAIT_PASSES == 0)

@@ -1,0 +1,115 @@
+"""Takes over the running cases of an earlier release, once, before the first new worker polls.
+
+Every step can be repeated, so an upgrade that was killed goes on at the next start.
+"""
+
+import logging
+from collections.abc import AsyncIterator, Callable, Sequence
+from contextlib import suppress
+from functools import cached_property
+
+from temporalio.api.enums.v1 import EventType
+from temporalio.api.history.v1 import HistoryEvent
+from temporalio.client import Client, WorkflowExecutionStatus, WorkflowHistory
+from temporalio.worker import Replayer, UnsandboxedWorkflowRunner
+
+from api.services.temporal.errors import NotRunning, translate_workflow_not_found
+from api.services.temporal.repairs import CaseGap, Gap, WorkflowRepairer
+from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.maintenance.pending_upgrades import RESTART_OLD_RUNS
+from suyton.adapters.threads import run_in_threadpool
+from suyton.ports import Rulebooks
+from suyton.version import VERSION
+from workflows.connection import RPC_LIMIT
+
+PROGRESS_EVERY_CASES = 500
+
+log = logging.getLogger("suyton.upgrade")
+
+
+class RunningCaseUpgrade:
+    def __init__(self, client: Client, database: Database, load_rulebooks: Callable[[], Rulebooks]) -> None:
+        self._client, self._database, self._load_rulebooks = client, database, load_rulebooks
+        self._run_id = ""
+        """The run whose history is being replayed."""
+        self._restarted = 0
+
+    async def run(self, workflows: Sequence[type], must_stop: Callable[[], bool]) -> None:
+        """Store the messages that were not delivered, and restart from the database each run that cannot replay."""
+        await run_in_threadpool(self._database.upgrades.store_unsent_messages_once)
+        if await run_in_threadpool(self._database.registered.list_open_case_chains):
+            await self._restart_old_runs(workflows, must_stop)
+        if not must_stop():
+            await run_in_threadpool(self._database.upgrades.mark_done, RESTART_OLD_RUNS)
+
+    @cached_property
+    def _repairs(self) -> WorkflowRepairer:
+        return WorkflowRepairer(self._client, self._database, self._load_rulebooks())
+
+    async def _restart_old_runs(self, workflows: Sequence[type], must_stop: Callable[[], bool]) -> None:
+        replayer = Replayer(
+            workflows=workflows,
+            data_converter=self._client.data_converter,
+            workflow_runner=UnsandboxedWorkflowRunner(),
+            namespace=self._client.namespace,
+            build_id=VERSION,
+            debug_mode=True,  # on a busy machine, the deadlock detector would fail a sound run
+        )
+        chains = await self._repairs.list_live_chains()
+        async with replayer.workflow_replay_iterator(self._fetch_histories(chains)) as results:
+            async for result in results:
+                if result.replay_failure:
+                    await self._restart(result.history.workflow_id, self._run_id)
+                if must_stop():
+                    return
+        log.info("upgrade.finished", extra={"cases": len(chains), "restarted": self._restarted})
+
+    async def _fetch_histories(self, chains: Sequence[str]) -> AsyncIterator[WorkflowHistory]:
+        """Yield the history of each run. A missing run is started: the last attempt may have only ended the old one."""
+        for number, chain in enumerate(chains):
+            if number % PROGRESS_EVERY_CASES == 0:
+                log.info("upgrade.checking", extra={"checked": number, "cases": len(chains)})
+            self._run_id = await self._find_running_run_id(chain)
+            if not self._run_id:
+                await self._restart(chain, "")
+                continue
+            handle = self._client.get_workflow_handle(chain, run_id=self._run_id)
+            events = _drop_unfinished_task((await handle.fetch_history(rpc_timeout=RPC_LIMIT)).events)
+            if events and await self._is_readable(events[0]):
+                yield WorkflowHistory(chain, events)
+
+    async def _find_running_run_id(self, chain: str) -> str:
+        with suppress(NotRunning), translate_workflow_not_found():
+            run = await self._client.get_workflow_handle(chain).describe(rpc_timeout=RPC_LIMIT)
+            return run.run_id if run.status is WorkflowExecutionStatus.RUNNING else ""
+        return ""
+
+    async def _is_readable(self, started: HistoryEvent) -> bool:
+        """Raise PayloadUnreadable for a wrong key file, which must not make every run look as if it could not replay."""
+        with suppress(RulesMissingFromDatabase):  # `suyton repair` reports it
+            if codec := self._client.data_converter.payload_codec:
+                await codec.decode(started.workflow_execution_started_event_attributes.input.payloads)
+            return True
+        return False
+
+    async def _restart(self, chain: str, run_id: str) -> None:
+        stored = await run_in_threadpool(self._database.registered.get_revision_and_closed_flag, chain)
+        if stored.revision and (run_id or not stored.is_closed):
+            gap = CaseGap(chain, Gap.SILENT if run_id else Gap.GONE, stored.revision, run_id=run_id)
+            await self._repairs.restart_workflows([gap])
+            self._restarted += 1
+
+
+def _drop_unfinished_task(events: Sequence[HistoryEvent]) -> Sequence[HistoryEvent]:
+    """Keep the events up to the commands of the last completed workflow task; none if there is no such task."""
+    kinds = [one.event_type for one in events]
+    completed = [place for place, kind in enumerate(kinds) if kind == EventType.EVENT_TYPE_WORKFLOW_TASK_COMPLETED]
+    if not completed:
+        return ()
+    later = (
+        place
+        for place in range(completed[-1], len(kinds))
+        if kinds[place] == EventType.EVENT_TYPE_WORKFLOW_TASK_SCHEDULED
+    )
+    return events[: next(later, len(events))]

@@ -1,0 +1,61 @@
+"""Stores, in the transaction of an act, the messages that follow from it."""
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.cases.messages import list_awaited_receivers, store_messages, store_signals
+from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
+from suyton.domain.decision import outcomes as decision_outcomes
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import PROCEDURE as DECISIONS
+from suyton.domain.decision.procedure import DecisionAct
+from suyton.domain.errors import Unsettled
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
+from suyton.domain.procedure import Step
+from suyton.domain.round import outcomes as round_outcomes
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import PROCEDURE as ROUNDS
+from suyton.domain.round.procedure import RoundAct
+from suyton.domain.signals import ListChange, Signals, list_messages_of_nomination
+from suyton.domain.sitting import outcomes as sitting_outcomes
+from suyton.domain.sitting.procedure import PROCEDURE as SITTINGS
+from suyton.domain.sitting.state import Sitting
+
+_PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
+
+
+def store_messages_of_nomination(session: Session, before: Nomination | None, step: Step[Nomination]) -> None:
+    if step.entry.tag in _PROPOSAL_TAGS and step.state.round_id:
+        # Wait for a report that is being written. It then either sees this proposal, or is seen by its workflow.
+        session.execute(select(RoundRow.id).filter_by(id=step.state.round_id).with_for_update(read=True))
+    if before is not None:
+        store_messages(session, list_messages_of_nomination(before, step.state), step.entry.at)
+
+
+def store_messages_of_round(session: Session, before: BlocRound | None, step: Step[BlocRound]) -> None:
+    """Store the messages once the round's row is written.
+
+    Raise Unsettled if a ballot would open while a nomination has yet to hear of the last one, and so would miss it.
+    """
+    act, round_ = ROUNDS.get_act_of_tag(step.entry.tag), step.state
+    if act in {RoundAct.OPEN_BALLOT, RoundAct.CONFIRM_PAPER_COUNT} and list_awaited_receivers(session, round_.chain):
+        raise Unsettled()
+    cases = select(NominationRow.state).filter_by(round_id=round_.id).order_by(NominationRow.id)
+    nominations = tuple(session.scalars(cases)) if act in round_outcomes.ACTS_READING_NOMINATIONS else ()
+    change = ListChange(act, before or round_, round_, nominations)
+    store_signals(session, round_outcomes.derive_signals(change), step.entry.at)
+
+
+def store_messages_of_sitting(session: Session, before: Sitting | None, step: Step[Sitting]) -> None:
+    change = ListChange(SITTINGS.get_act_of_tag(step.entry.tag), before or step.state, step.state)
+    store_signals(session, sitting_outcomes.derive_signals(change), step.entry.at)
+
+
+def store_messages_of_decision(session: Session, before: Decision, step: Step[Decision]) -> None:
+    """Store the messages once the decision has its number."""
+    act, entry = DECISIONS.get_act_of_tag(step.entry.tag), step.entry
+    store_signals(session, decision_outcomes.derive_signals(ListChange(act, before, step.state)), entry.at)
+    if act in {DecisionAct.STRIKE, DecisionAct.LAPSE} and before.kind.takes_from_lists:
+        release = entry.facts["nomination"], decision_outcomes.build_release_act(step.state, entry.key)
+        store_signals(session, [Signals([release])], entry.at)

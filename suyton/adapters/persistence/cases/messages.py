@@ -1,0 +1,129 @@
+"""Stores the messages between cases with their acts, and lets each receiver take them once and in order."""
+
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from sqlalchemy import bindparam, delete, exists, func, insert, or_, select, update
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import lock_chain_head
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.adapters.persistence.tables.messages import MessageRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.errors import ActedOnSince, StaleRevision
+from suyton.domain.nomination.bodies import PLACING_ACTS
+from suyton.domain.signals import Message, Signals, address_to_nominations, build_strike_key
+
+MESSAGES_AT_ONCE = 100
+
+IS_PENDING = MessageRow.refusal.is_(None)
+_TO_CASE = MessageRow.receiver == bindparam("of_chain")
+CONCERNS_ACT = _TO_CASE & or_(IS_PENDING, MessageRow.key == bindparam("key"))
+"""Selects a case's pending messages, and the trace of a refused one with an act's key."""
+
+# Built once: building a statement costs more than running it.
+_INSERT = insert(MessageRow)
+_DELETE = delete(MessageRow).where(MessageRow.id == bindparam("message"))
+_FIND_FOR_ACT = select(MessageRow.id, MessageRow.key, MessageRow.refusal).where(CONCERNS_ACT).order_by(MessageRow.id)
+_IS_RECORDED = exists().where(EntryRow.chain == MessageRow.receiver, EntryRow.key == MessageRow.key)
+_PENDING = select(MessageRow.sender, MessageRow.receiver, MessageRow.content).where(IS_PENDING).order_by(MessageRow.id)
+_FIND_INBOX = _PENDING.add_columns(_IS_RECORDED).where(_TO_CASE).limit(MESSAGES_AT_ONCE)
+_FIND_RECEIVERS = select(MessageRow.receiver).where(IS_PENDING, MessageRow.sender == bindparam("of_chain"))
+_FIND_ENDED = select(NominationRow.id).where(
+    NominationRow.id.in_(bindparam("ids", expanding=True)),
+    NominationRow.is_closed,
+    ~exists().where(IS_PENDING, MessageRow.receiver == "nomination:" + NominationRow.id),
+)
+_BACKLOGS = (
+    select(MessageRow.sender, func.count(), func.min(MessageRow.sent_at)).where(IS_PENDING).group_by(MessageRow.sender)
+)
+
+
+def store_messages(session: Session, messages: Iterable[Message], at: datetime) -> None:
+    rows = [
+        {"sender": one.sender, "receiver": one.receiver, "key": one.key, "sent_at": at, "content": one.content}
+        for one in messages
+    ]
+    if rows:
+        session.connection().execute(_INSERT, rows)
+
+
+def store_signals(session: Session, batches: Iterable[Signals], at: datetime) -> None:
+    """Store a list's acts. A nomination that has ended gets only those that reopen it, or that it must answer."""
+    for batch in batches:
+        acts = list(batch.acts)
+        if ids := [id_ for id_, act in acts if not batch.reopens and act.act not in PLACING_ACTS]:
+            ended = set(session.connection().scalars(_FIND_ENDED, {"ids": ids}))
+            acts = [(id_, act) for id_, act in acts if id_ not in ended]
+        store_messages(session, address_to_nominations(acts), at)
+
+
+def take_message(session: Session, chain: str, act_key: str) -> None:
+    """Delete the oldest message of a locked case if this act takes it.
+
+    Raises:
+        StaleRevision: another message waits, which the workflow must take first.
+        ActedOnSince: the act repeats a message that was refused.
+    """
+    rows = session.connection().execute(_FIND_FOR_ACT, {"of_chain": chain, "key": act_key}).all()
+    oldest = next((row for row in rows if row.refusal is None), None)
+    if oldest is not None:
+        if oldest.key not in {act_key, build_strike_key(act_key)}:
+            raise StaleRevision(subject=chain)
+        session.connection().execute(_DELETE, {"message": oldest.id})
+    elif rows:
+        raise ActedOnSince()
+
+
+def list_awaited_receivers(session: Session, sender: str) -> set[str]:
+    """List the cases that have yet to take a message of this one."""
+    return set(session.connection().scalars(_FIND_RECEIVERS, {"of_chain": sender}))
+
+
+@dataclass(frozen=True)
+class Backlog:
+    """The undelivered messages of one case."""
+
+    sender: str
+    count: int
+    since: datetime
+
+
+class SqlMessages(Queries):
+    """Reads pending messages, and records refusals. The transaction of an act stores and takes them."""
+
+    def list_inbox(self, chain: str) -> Sequence[Message]:
+        """List a case's oldest messages. Those that repeat an act which it has recorded are deleted instead."""
+        rows = self._fetch_rows(_FIND_INBOX, of_chain=chain)
+        if not any(is_recorded for *_, is_recorded in rows):
+            return [Message(sender, receiver, content) for sender, receiver, content, _ in rows]
+        with self._transactions.open_write_session() as session:
+            session.connection().execute(delete(MessageRow).where(_TO_CASE, _IS_RECORDED), {"of_chain": chain})
+        return self.list_inbox(chain)
+
+    def refuse(self, message: Message, code: str, reply: Message | None, at: datetime) -> None:
+        """Keep only the trace of a message, and store the reply to it; idempotent."""
+        own = MessageRow.receiver == message.receiver, MessageRow.key == message.key, IS_PENDING
+        with self._transactions.open_write_session() as session:
+            lock_chain_head(session, message.receiver)
+            refused = session.connection().execute(update(MessageRow).where(*own).values(refusal=code, content=None))
+            if refused.rowcount and reply:
+                store_messages(session, [reply], at)
+
+    def list_backlogs(self) -> list[Backlog]:
+        """List the cases whose messages wait, the oldest first."""
+        return sorted((Backlog(*row) for row in self._fetch_rows(_BACKLOGS)), key=lambda one: one.since)
+
+    def list_outbox(self, sender: str) -> Sequence[Message]:
+        """List the oldest pending messages of a case."""
+        oldest = _PENDING.where(MessageRow.sender == sender).limit(MESSAGES_AT_ONCE)
+        return [Message(*row) for row in self._fetch_rows(oldest)]
+
+    def count_awaited(self, chain: str, nomination_ids: Collection[str] = ()) -> int:
+        """Count the pending messages of this case, and of each case that has one for it or for these nominations."""
+        receivers = [chain, *(f"nomination:{one}" for one in nomination_ids)]
+        senders = select(MessageRow.sender).where(IS_PENDING, MessageRow.receiver.in_(receivers)).correlate(None)
+        awaited = or_(MessageRow.sender == chain, MessageRow.sender.in_(senders))
+        return self._find_first_value(select(func.count()).where(IS_PENDING, awaited)) or 0

@@ -1,0 +1,94 @@
+"""The database's part in taking over the running cases of releases up to 1.2.0."""
+
+from collections.abc import Collection, Iterable
+
+from sqlalchemy import ColumnElement, delete, exists, or_, select, union
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import lock_audit_chains
+from suyton.adapters.persistence.cases.messages import store_messages
+from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.queries.placing import ListCase, load_list
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, ReservationRow, RoundRow, SittingRow
+from suyton.adapters.persistence.tables.messages import MessageRow, PendingUpgradeRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain import unsent_messages
+from suyton.domain.decision.decision import DecisionKind
+from suyton.domain.decision.procedure import ENTRY_ANNULLED, ENTRY_CORRECTED
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.signals import Message, address_to_nominations, build_withdrawal, find_holding_chain
+from suyton.domain.sitting.state import Sitting
+
+STORE_UNSENT_MESSAGES, RESTART_OLD_RUNS = "store_unsent_messages", "restart_old_runs"
+
+_LISTS_THAT_MAY_OWE = union(
+    select("round:" + RoundRow.id).where(~RoundRow.is_closed),
+    select("round:" + NominationRow.round_id).where(NominationRow.round_id != "", ~NominationRow.is_closed),
+    select("sitting:" + SittingRow.id).where(~SittingRow.is_closed),
+    select("decision:" + DecisionRow.id).where(
+        or_(~DecisionRow.is_closed, DecisionRow.kind.in_((DecisionKind.CORRECT, DecisionKind.CANCEL)))
+    ),
+    select(EntryRow.chain).where(EntryRow.tag.in_((ENTRY_ANNULLED, ENTRY_CORRECTED))),
+    select(ReservationRow.holder),
+)
+
+
+class PendingUpgrades(Queries):
+    def is_pending(self, name: str) -> bool:
+        return self._find_first_value(select(PendingUpgradeRow.name).filter_by(name=name)) is not None
+
+    def mark_done(self, name: str) -> None:
+        with self._transactions.open_write_session() as session:
+            session.execute(delete(PendingUpgradeRow).filter_by(name=name))
+
+    def store_unsent_messages_once(self) -> None:
+        """Store what the old workers had not delivered, in one transaction. Another worker waits for it."""
+        with self._transactions.open_write_session() as session:
+            if session.connection().execute(delete(PendingUpgradeRow).filter_by(name=STORE_UNSENT_MESSAGES)).rowcount:
+                _store_unsent_messages(session, session.scalars(_LISTS_THAT_MAY_OWE).all())
+
+    def store_unsent_messages_of(self, chains: Iterable[str]) -> None:
+        """Do the same for single lists, on which an old worker has acted after the upgrade."""
+        with self._transactions.open_write_session() as session:
+            _store_unsent_messages(session, chains)
+
+
+def _store_unsent_messages(session: Session, chains: Iterable[str]) -> None:
+    for chain in sorted(chains):
+        lock_audit_chains(session, [chain])
+        if case := load_list(session, chain):
+            new = [one for one in _list_unsent_messages(session, case) if not _is_known(session, one)]
+            store_messages(session, new, case.stage_since)
+
+
+def _is_known(session: Session, message: Message) -> bool:
+    is_recorded = exists().where(EntryRow.chain == message.receiver, EntryRow.key == message.key)
+    is_stored = exists().where(MessageRow.receiver == message.receiver, MessageRow.key == message.key)
+    return bool(session.scalar(select(is_recorded | is_stored)))
+
+
+def _list_unsent_messages(session: Session, case: ListCase) -> list[Message]:
+    changed: Collection[str] = ()
+    if isinstance(case, BlocRound):
+        nominations = _read_nominations(session, NominationRow.round_id == case.id)
+        is_newer = exists().where(EntryRow.chain == "nomination:" + NominationRow.id, EntryRow.at > case.stage_since)
+        changed = set(session.scalars(select(NominationRow.id).where(NominationRow.round_id == case.id, is_newer)))
+        rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
+        acts = unsent_messages.list_unsent_acts_of_round(case, nominations, changed, rulebook)
+    else:
+        held = set(session.scalars(select(ReservationRow.nomination_id).filter_by(holder=case.chain)))
+        names = case.all_items if isinstance(case, Sitting) else case.recipients
+        nominations = _read_nominations(session, NominationRow.id.in_({*held, *(one.nomination_id for one in names)}))
+        reserved = [one for one in nominations if one.id in held or find_holding_chain(one) == case.chain]
+        if isinstance(case, Sitting):
+            acts = unsent_messages.list_unsent_acts_of_sitting(case, reserved)
+        else:
+            acts = unsent_messages.list_unsent_acts_of_decision(case, reserved)
+    left = unsent_messages.list_unheard_withdrawals(case, nominations, changed)
+    return [*address_to_nominations(acts), *(build_withdrawal(one, case.chain, str(one.revision)) for one in left)]
+
+
+def _read_nominations(session: Session, where: ColumnElement[bool]) -> list[Nomination]:
+    return list(session.scalars(select(NominationRow.state).where(where).order_by(NominationRow.id)))

@@ -1,0 +1,40 @@
+"""Tables for the messages between cases, and for upgrades that a worker has yet to make."""
+
+from datetime import datetime
+
+from sqlalchemy import Index
+from sqlalchemy.orm import Mapped, mapped_column
+
+from suyton.adapters.persistence.tables.base import BIG_ID, Base, Structured, partial_index_where
+from suyton.domain.nomination.bodies import BodyAct
+from suyton.domain.signals import NominationWithdrawn
+
+
+class MessageRow(Base):
+    """A message that its receiver has yet to take, or the trace of one that it refused. A taken one is deleted."""
+
+    __tablename__ = "messages"
+    __table_args__ = (
+        Index(None, "receiver", "key"),
+        Index("ix_messages_pending", "sender", **partial_index_where("refusal IS NULL")),
+    )
+
+    id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
+    sender: Mapped[str]
+    receiver: Mapped[str]
+    key: Mapped[str]
+    sent_at: Mapped[datetime]
+    content: Mapped[BodyAct | NominationWithdrawn] = mapped_column(
+        Structured(BodyAct | NominationWithdrawn), nullable=True
+    )
+    """Erased when the message is refused, because its reason may name a person."""
+    refusal: Mapped[str | None]
+    """The code of the error with which the receiver refused it."""
+
+
+class PendingUpgradeRow(Base):
+    """Work that must wait until the old workers have stopped. The first new worker does it, and deletes the row."""
+
+    __tablename__ = "pending_upgrades"
+
+    name: Mapped[str] = mapped_column(primary_key=True)
