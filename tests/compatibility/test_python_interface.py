@@ -1,7 +1,7 @@
 """Programs that import the released Python interface keep working.
 
-``python-2.txt`` (f2746246) and ``-3`` (a04f0b00) list its names by module, and ``parameters-3.txt`` their parameters.
-``python_interface.py`` prints both kinds of file. Never change or remove a line.
+``python-2.txt`` (f2746246), ``-3`` (a04f0b00) and ``-4`` (c43c46d5) list its names by module, and ``parameters-3.txt``
+and ``-4`` their parameters. ``python_interface.py`` prints both kinds of file. Never change or remove a line.
 """
 
 import re

@@ -11,7 +11,7 @@ from suyton.domain.record.record import Answer, Attestation, Claim, SubjectRecor
 from suyton.domain.rules.terms import Condition, Ground, Route, SubjectKind
 from tests.adapters.rules.test_own_awards import load_file
 from tests.architecture.source import ROOT
-from tests.compatibility.released_code import RELEASES
+from tests.compatibility.released_code import FIRST_RELEASE, RELEASES, SECOND_RELEASE
 
 COMMUNE, OLD_NAME, NEW_NAME = "exemplary_commune", "leads_provincial_movement", "notable_in_provincial_movement"
 
@@ -33,7 +33,7 @@ def list_names(pack):
 
 @pytest.mark.parametrize("commit", RELEASES)
 def test_todays_packs_have_every_name_of_a_release(commit, tmp_path):
-    folder = "suyton/adapters/rules" if commit == RELEASES[-1] else "suyton/rules"
+    folder = "suyton/rules" if commit in {FIRST_RELEASE, SECOND_RELEASE} else "suyton/adapters/rules"
     archive = subprocess.run(["git", "archive", f"{commit}:{folder}"], cwd=ROOT, capture_output=True, check=True)
     subprocess.run(["tar", "-x"], input=archive.stdout, cwd=tmp_path, check=True)
     today = {pack.id: set(list_names(pack)) for pack in RulePacks.load(overlay="").list_source_packs()}
