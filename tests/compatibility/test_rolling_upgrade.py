@@ -1,6 +1,6 @@
-"""The rollout of docs/upgrading.md, from the real code of releases f2746246 and a04f0b00 on PostgreSQL.
+"""The rollout of docs/upgrading.md, from the real code of releases f2746246, a04f0b00 and c43c46d5 on PostgreSQL.
 
-In both runs f2746246 installs the province, and its demo plays the users over HTTP.
+In every run f2746246 installs the province, and its demo plays the users over HTTP.
 """
 
 import json
@@ -18,12 +18,14 @@ import httpx
 import pytest
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.rules import RulePacks
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 from suyton.process import find_free_port
 from suyton.version import VERSION
 from tests.adapters.persistence.plain_sql import read_column
 from tests.compatibility.released_code import (
+    FOURTH_RELEASE,
     SECOND_RELEASE,
     THIRD_RELEASE,
     build_release_environment,
@@ -120,14 +122,19 @@ def list_tables_with_stale_rows(database_url):
 
 @pytest.mark.parametrize(
     ("commit", "reported_version", "pack_id"),
-    [(SECOND_RELEASE, None, "2026-10.5"), (THIRD_RELEASE, "1.1.0", "2026-10.6")],
-    ids=[SECOND_RELEASE, THIRD_RELEASE],
+    [
+        (SECOND_RELEASE, None, "2026-10.5"),
+        (THIRD_RELEASE, "1.1.0", "2026-10.6"),
+        (FOURTH_RELEASE, "1.2.0", "2026-10.7"),
+    ],
+    ids=[SECOND_RELEASE, THIRD_RELEASE, FOURTH_RELEASE],
 )
 def test_cases_at_every_stage_finish_across_a_rolling_upgrade(
     commit, reported_version, pack_id, postgres_server, tmp_path
 ):
     environs = {one: build_release_environment(check_out_release(one, tmp_path)) for one in {SECOND_RELEASE, commit}}
     released, users = environs[commit], environs[SECOND_RELEASE]
+    is_pack_corrected = pack_id not in {pack.pack_id for pack in RulePacks.load(overlay="").packs()}
     temporal_port, api_port = find_free_port(), find_free_port()
     url = f"http://127.0.0.1:{api_port}"
     with new_postgres_database(postgres_server) as database_url:
@@ -153,7 +160,7 @@ def test_cases_at_every_stage_finish_across_a_rolling_upgrade(
                 assert httpx.get(f"{url}/health/ready").json().get("version") == reported_version
                 play("reach_every_stage")
                 preview = run_command(service, "migrate", "--dry-run").stdout
-                assert f"keep {pack_id}" in preview
+                assert (f"keep {pack_id}" in preview) == is_pack_corrected
                 assert "of their own" not in preview
                 wait_for_imminent_nightly_check()
                 run_command(service, "migrate")
@@ -171,7 +178,7 @@ def test_cases_at_every_stage_finish_across_a_rolling_upgrade(
                 assert list_tables_with_stale_rows(database_url) == []
                 twins = play("share_sitting_and_decision")
                 counts = [len({one[name] for one in twins}) for name in ("pack_id", "sitting_id", "decision_id")]
-                assert counts == [2, 1, 1]
+                assert counts == [2 if is_pack_corrected else 1, 1, 1]
                 stages = play("finish_every_case")
                 run_command(service, "verify")
                 run_command(service, "verify", "invariants", "--at-once")
