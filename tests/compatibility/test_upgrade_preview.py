@@ -7,7 +7,7 @@ from contextlib import closing
 import pytest
 
 from suyton.__main__ import run
-from tests.compatibility.test_earlier_folder import CASES_IN_COUNCIL, home  # noqa: F401 (a fixture)
+from tests.compatibility.test_earlier_folder import home  # noqa: F401 (a fixture)
 from tests.compatibility.test_stored_rule_names import COMMUNE, NEW_NAME, OLD_NAME, override
 
 
@@ -24,13 +24,20 @@ def dump(file):
         return list(connection.iterdump())
 
 
-@pytest.mark.parametrize("archive_name", CASES_IN_COUNCIL)
+@pytest.mark.parametrize("archive_name", ["var-1", "var-2", "var-3"])
 def test_a_dry_run_lists_open_cases_and_changes_nothing(archive_name, database, capsys):
     before = dump(database)
     assert run(["migrate", "--dry-run"]) == 0
     report = capsys.readouterr().out
     assert "it will be migrated to" in report
     assert "Old and new ones can share a sitting." in report
+    assert dump(database) == before
+
+
+@pytest.mark.parametrize("archive_name", ["var-4"])
+def test_a_dry_run_changes_nothing_in_a_province_with_rules_of_its_own(database):
+    before = dump(database)
+    assert run(["migrate", "--dry-run"]) == 0
     assert dump(database) == before
 
 
@@ -64,7 +71,9 @@ def test_a_dry_run_names_the_rounds_in_which_several_places_will_lead(database, 
     assert "the first 2 places lead the bloc for provincial_emulation_flag" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize(("archive_name", "overlay"), [("var-1", "bac-kan"), ("var-2", ""), ("var-3", "")])
+@pytest.mark.parametrize(
+    ("archive_name", "overlay"), [("var-1", "bac-kan"), ("var-2", ""), ("var-3", ""), ("var-4", "")]
+)
 def test_the_folder_of_an_embedded_service_needs_no_settings(archive_name, overlay, database, monkeypatch, capsys):
     monkeypatch.setenv("SUYTON_PROVINCE_OVERLAY", overlay)
     assert run(["migrate", "--dry-run"]) == 0
