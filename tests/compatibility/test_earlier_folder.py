@@ -1,15 +1,24 @@
-"""A data folder that a release left in the middle of its work opens, and its cases continue.
+"""A data folder that a release left in the middle of its work opens, and its cases finish.
 
-Each archive is the embedded service's folder: ``var-1.tar.xz`` of 7c61bc3c, stopped while a council's sitting was
-convened; ``var-2.tar.xz`` of f2746246, with nominations at every stage; and ``var-3.tar.xz`` of a04f0b00, which also
-has imported awards and linked records. Never regenerate them.
+Each archive is the embedded service's folder. Never regenerate them.
+
+- ``var-1.tar.xz`` of 7c61bc3c was stopped while a council's sitting was convened.
+- ``var-2.tar.xz`` of f2746246 has nominations at every stage.
+- ``var-3.tar.xz`` of a04f0b00 also has imported awards and linked records.
+- ``var-4.tar.xz`` of c43c46d5 has nominations at every stage, and two special cases. Three units stand for two places
+  in a ballot that is open until 2199, without a vote yet. The one with the best score was taken off the ballot because
+  it was on hold, and the hold is cleared. And the service was stopped while a draft decision was signalling its 80
+  nominations.
 """
 
 import os
 import signal
 import sqlite3
 import tarfile
+import time
+from collections import Counter
 from contextlib import closing
+from datetime import UTC, datetime
 from pathlib import Path
 
 import psycopg
@@ -20,21 +29,31 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.migrating import migrate_schema
 from suyton.client import Suyton
 from suyton.process import find_free_port
+from tests.compatibility.finishing_staff import finish_every_nomination, staff_of
 from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import PASSWORD
 from tests.support.machine import running_machine
 from tests.support.not_run import needs_postgresql
-from tests.support.servers.processes import answers, processes, suyton
+from tests.support.servers.processes import START_SECONDS, answers, processes, suyton
 
 FIRST_REVISION = "0027"
+DEMOS = {"var-1": ("bac-kan", 2024), "var-2": ("son-ha", 2026), "var-3": ("son-ha", 2026), "var-4": ("son-ha", 2026)}
+"""By archive: the province, and the year of its open nominations."""
 CASES_IN_COUNCIL = {
     "var-1": ("thanh-tra", "2024.noi-chinh.thanh-tra.provincial_certificate_of_merit"),
     "var-2": ("so-khoa-hoc", "2026.so-khoa-hoc.state_order.so-khoa-hoc-ba-nguyen-thu-oanh"),
     "var-3": ("so-giao-duc", "2026.so-giao-duc.government_emulation_flag"),
+    "var-4": ("so-nong-nghiep", "2026.so-nong-nghiep.national_emulation_fighter.so-nong-nghiep-ba-ho-ngoc-giang"),
 }
 """By archive: a unit's login, and its nomination."""
 LINKED_RECORDS = {"var-3": {"aeb9e9d05aad": 20, "so-khoa-hoc-ba-nguyen-thu-oanh": 21}}
 """By archive: a moved and a joined record, each with the number of facts that the release showed."""
+KEEP_THEIR_RUNS = {"var-3", "var-4"}
+"""The archives whose open workflows must go on as they are, without a restart from the database."""
+INTERRUPTED_DRAFT = "d-63fbc4a195"
+ROUND_WITH_QUOTA = "2026.noi-chinh"
+FIRST_BALLOT_CLOSES_AT = datetime(2199, 12, 31, 10, tzinfo=UTC)
+TAKEN_OFF_BALLOT = "2026.noi-chinh.van-phong.provincial_certificate_of_merit"
 
 pytestmark = pytest.mark.timeout(600)
 
@@ -55,19 +74,63 @@ def withdraw_from_council(url: str, archive_name: str) -> None:
         assert unit.nominations.get(case)["stage"] == "withdrawn"
 
 
-@pytest.mark.parametrize("archive_name", CASES_IN_COUNCIL)
-def test_what_a_release_began_goes_on(archive_name, home, tmp_path):
-    port = find_free_port()
+def read_run_ids(home, *, only_open=False):
+    """Read the latest run id of each case's workflow from the database of a stopped Temporal server."""
+    completed = 3  # WORKFLOW_EXECUTION_STATE_COMPLETED
+    with closing(sqlite3.connect(home / "temporal.db")) as temporal:
+        rows = temporal.execute("SELECT workflow_id, hex(run_id), state FROM current_executions").fetchall()
+    return {
+        workflow_id: run_id
+        for workflow_id, run_id, state in rows
+        if workflow_id.startswith(("nomination:", "round:", "sitting:", "decision:"))
+        and not (only_open and state == completed)
+    }
+
+
+def wait_until_draft_has_all_its_nominations(staff):
+    drafted = {one["nomination_id"] for one in staff.fetch_case(f"decision:{INTERRUPTED_DRAFT}")["recipients"]}
+    give_up_at = time.monotonic() + START_SECONDS
+    while True:
+        stages = Counter(case["stage"] for case in staff.list_nominations() if case["id"] in drafted)
+        if stages == {"in_signing": 80}:
+            return
+        assert time.monotonic() < give_up_at, stages
+        time.sleep(0.5)
+
+
+def assert_candidate_taken_off_is_not_endorsed(staff):
+    round_ = staff.fetch_case(f"round:{ROUND_WITH_QUOTA}")
+    if round_["ballots_held"] > 1 and datetime.now(UTC) >= FIRST_BALLOT_CLOSES_AT:
+        return  # the first ballot expired without a vote, and the candidate may stand in the next
+    carried = {line["nomination_id"] for line in round_["tally"]["lines"] if line["result"] == "carried"}
+    assert carried == {one["nomination_id"] for one in round_["slate"]} - {TAKEN_OFF_BALLOT}
+    assert len(carried) == 2
+    assert staff.fetch_case(f"nomination:{TAKEN_OFF_BALLOT}")["stage"] == "not_acclaimed"
+
+
+@pytest.mark.parametrize("archive_name", DEMOS)
+def test_what_a_release_began_is_finished(archive_name, home, tmp_path):
+    port, open_runs = find_free_port(), read_run_ids(home, only_open=True)
+    assert f"nomination:{CASES_IN_COUNCIL[archive_name][1]}" in open_runs
     with processes(tmp_path, {}) as started:
-        serving = started.start("serve", suyton("serve", "--var", str(home), "--port", str(port)))
+        serving = started.start("serve", suyton("serve", "--var", str(home), "--port", str(port), "--no-story"))
         url = f"http://127.0.0.1:{port}"
         answers(f"{url}/health/ready", expected={"engine": "ok"})
-        withdraw_from_council(url, archive_name)
-        for record_id, count in LINKED_RECORDS.get(archive_name, {}).items():
-            with Suyton.by_password(url, "so-noi-vu", PASSWORD) as office:
-                assert len(office.subjects.get(record_id)["facts"]) == count
+        with staff_of(url, *DEMOS[archive_name]) as staff:
+            if archive_name == "var-4":
+                wait_until_draft_has_all_its_nominations(staff)  # before any act
+            withdraw_from_council(url, archive_name)
+            for record_id, count in LINKED_RECORDS.get(archive_name, {}).items():
+                with Suyton.by_password(url, "so-noi-vu", PASSWORD) as office:
+                    assert len(office.subjects.get(record_id)["facts"]) == count
+            finish_every_nomination(staff)
+            if archive_name == "var-4":
+                assert_candidate_taken_off_is_not_endorsed(staff)
         os.kill(serving.pid, signal.SIGINT)
         assert serving.wait(20) == 0
+        if archive_name in KEEP_THEIR_RUNS:
+            runs = read_run_ids(home)
+            assert [case for case, run_id in open_runs.items() if runs.get(case) != run_id] == []
         verified = started.run("verify", "--var", str(home))
         assert verified.returncode == 0, verified.stdout
         checked = started.run("verify", "invariants", "--var", str(home))

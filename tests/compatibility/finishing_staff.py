@@ -1,0 +1,63 @@
+"""Today's demo staff, who take over an earlier release's folder and do every task until all nominations are closed."""
+
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from functools import partial
+
+from suyton.client import Refused
+from suyton.demo.player import StoryPlayer
+from suyton.demo.province import DEMO_PROVINCE_FILES
+from suyton.demo.province_file import read_province_file
+from suyton.demo.site import Site
+from suyton.demo.staff import TASK_HANDLERS, Staff, convene_sittings, draft_decisions
+from suyton.domain.nomination.procedure import CLOSED_STAGES
+
+HANDLERS = {act: handler for handlers in TASK_HANDLERS.values() for act, handler in handlers.items()}
+STALL_SECONDS = 120
+"""Give up after this long without a recorded act."""
+PAUSE_SECONDS = 0.3
+THREADS = 3
+
+
+@contextmanager
+def staff_of(url, province_id, year):
+    province = read_province_file(DEMO_PROVINCE_FILES[province_id])
+    with Site(url, province.initial_password) as site:
+        yield Staff(StoryPlayer(site, "upgraded", lambda line: None), province, year)
+
+
+def read_open_stages(staff):
+    return {case["id"]: case["stage"] for case in staff.list_nominations() if case["stage"] not in CLOSED_STAGES}
+
+
+def finish_every_nomination(staff):
+    refusals = {}
+
+    def try_act(name, act):
+        try:
+            act()
+        except Refused as refusal:  # a task can be listed before it can be done, or after; it is tried again
+            if refusal.status != 409:
+                raise
+            refusals[name] = str(refusal)
+
+    with ThreadPoolExecutor(THREADS) as pool:
+        list(pool.map(staff.player.site.get_or_sign_in_user, staff.list_logins()))
+        give_up_at = time.monotonic() + STALL_SECONDS
+        while stages := read_open_stages(staff):
+            assert time.monotonic() < give_up_at, (stages, refusals)
+            done_before = staff.player.done
+            refusals.clear()
+            acts = {
+                (task["act"], task["subject"], login): partial(HANDLERS[task["act"]], staff, login, task)
+                for login, task in staff.list_open_tasks()
+                if task["act"] in HANDLERS
+            }
+            list(pool.map(try_act, acts, acts.values()))
+            for start_lists in (convene_sittings, draft_decisions):
+                try_act(start_lists.__name__, partial(start_lists, staff))
+            if staff.player.done > done_before:
+                give_up_at = time.monotonic() + STALL_SECONDS
+            else:
+                time.sleep(PAUSE_SECONDS)
