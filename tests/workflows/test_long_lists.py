@@ -4,7 +4,8 @@ import asyncio
 
 import pytest
 
-from api.services.temporal.repairs import Gap
+from api.services.temporal.full_repair import list_owed, wait_until_nothing_is_owed
+from api.services.temporal.repairs import CaseGap, Gap
 from suyton.domain.decision.requests import TakeBackDraft
 from suyton.domain.errors import AlreadySigned
 from suyton.domain.nomination.procedure import NominationAct
@@ -159,23 +160,14 @@ async def test_a_postponement_shows_its_progress_though_no_stage_changes(office,
     await shows(office, chain, NAMES)
 
 
-async def test_a_closed_list_needs_repair_only_once_its_workflow_is_lost(office, held):
+async def test_the_relay_finishes_a_list_whose_workflow_is_lost(office, held):
     names = await appraised(office, Station.COUNCIL)
     chain = f"sitting:{await office.put_on_agenda(*names)}"
     held.acts = {A.TAKE_OFF_AGENDA}
     await office.act(chain, Cancel(office.secretary, "Hoãn đến năm sau"))
     await shows(office, chain, BATCH)
-
-    async def find_gaps():
-        return [one for one in await office.repairs.list_out_of_sync_cases() if one.chain == chain]
-
-    assert await find_gaps() == []
-    violations = office.database.consistency.find_violations()
-    assert [one for one in violations if not one.subject.startswith("role:")] == []
     await office.client.get_workflow_handle(chain).terminate("by mistake")
-    held.acts = set()
-    gaps = await find_gaps()
-    assert [one.gap for one in gaps] == [Gap.UNHEARD]
-    await office.repairs.restart_workflows(gaps)
-    await shows(office, chain, NAMES)
+    assert list_owed(office.database) == (CaseGap(chain, Gap.UNHEARD, NAMES - BATCH),)
+    assert await wait_until_nothing_is_owed(office.database, office.repairs) == ()
+    await office.reaches(names, "awaiting_council")
     assert {len(tags(office, one)) for one in names} == {4}

@@ -286,6 +286,7 @@ async def test_an_act_that_came_too_early_is_accepted_when_it_is_sent_again(dev_
     monkeypatch.setattr("workflows.decision.PLACED_WITHIN", timedelta(0))
     monkeypatch.setattr("api.services.temporal.placing.STALLED_SECONDS", 0)
     async with office_on(dev_server, sqlite_database) as office:
+        monkeypatch.setattr(sqlite_database.accounts, "get_actor", lambda _account_id: office.signer)
         nomination = await office.bring_one("awaiting_decision")
         await lose(office, f"nomination:{nomination}")
         draft = await office.draft([nomination])

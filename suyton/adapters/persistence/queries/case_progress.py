@@ -67,9 +67,14 @@ class ProgressQueries(Queries):
 
     def list_voting_chains(self) -> tuple[str, ...]:
         """List the rounds and sittings whose vote is open, or is being counted."""
-        rounds = select("round:" + RoundRow.id).filter_by(stage=RoundStage.BALLOTING)
-        sittings = select("sitting:" + SittingRow.id).filter_by(stage=SittingStage.VOTING)
-        return *self._list_values(rounds), *self._list_values(sittings)
+        votes = ("round:", RoundRow, RoundStage.BALLOTING), ("sitting:", SittingRow, SittingStage.VOTING)
+        return tuple(
+            chain
+            for prefix, row, stage in votes
+            for chain in self._list_values(
+                select(prefix + row.id).where(~row.is_closed, row.state["stage"].as_string() == stage.value)
+            )
+        )
 
     def is_count_due(self, chain: str) -> bool:
         """Return whether the case has a vote that waits only for its workflow, and for no person."""

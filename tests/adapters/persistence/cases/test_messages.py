@@ -27,6 +27,8 @@ class Bloc:
 
     def __init__(self, database):
         self.there = there = replace(Registrar.begin(database), keeps_messages=True)
+        awards = (replace(one, bloc_ballot=replace(one.bloc_ballot, quota=None)) for one in there.rulebook.awards)
+        there.rulebook = replace(there.rulebook, awards=tuple(awards))
         self.records, self.messages = database.records, database.messages
         self.leader = self.records.get_bloc_year("vhxh", 2023).leader_unit_id
         self.adopted = there.scored(there.round("vhxh", 2023, self.leader), self.leader)
