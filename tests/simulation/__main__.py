@@ -8,6 +8,7 @@ import sys
 import time
 from collections.abc import AsyncIterator
 from contextlib import ExitStack
+from dataclasses import replace
 from itertools import count
 
 import uvloop
@@ -17,6 +18,7 @@ from tests.simulation.coverage import list_complaints, list_missed, take_every_r
 from tests.simulation.games import Game, explore
 from tests.simulation.moves import ROWS
 from tests.simulation.pairs import PAIRS, list_pair_complaints
+from tests.simulation.recoveries import RECOVERIES
 from tests.simulation.run import Report
 from tests.simulation.shrink import shrink
 from tests.support.binaries import POSTGRES_URL
@@ -35,6 +37,8 @@ def parse_options() -> argparse.Namespace:
     length.add_argument("--minutes", type=float, default=math.inf)
     length.add_argument("--steps", type=int, default=math.inf)
     length.add_argument("--every-row", action="store_true", help="fail if a row or a pair is missed")
+    length.add_argument("--recovery", choices=("all", *RECOVERIES), help="play scripted damage to Temporal")
+    add("--no-damage", action="store_true", help="let no seed damage Temporal")
     add("--database", choices=("sqlite", "postgresql"), default="sqlite")
     add("--shrink-seconds", type=float, default=300, help="how long to shrink a failure")
     add("--go-on", action="store_true", help="collect one finding of each kind; shrink none")
@@ -56,7 +60,7 @@ async def play_seeds(options: argparse.Namespace, postgres_server: str) -> Async
     for seed in count(options.seed):
         if left <= 0 or time.monotonic() > ends_at:
             return
-        game = Game.of_seed(seed, min(STEPS_A_SEED, left))
+        game = replace(Game.of_seed(seed, min(STEPS_A_SEED, left)), has_damage=not options.no_damage)
         report = await explore(game, postgres_server, ends_at=ends_at, go_on=options.go_on)
         report.title = f"seed {seed} ({report.title})"
         left -= len(report.steps)
@@ -65,15 +69,23 @@ async def play_seeds(options: argparse.Namespace, postgres_server: str) -> Async
         yield report
 
 
+async def play_recoveries(options: argparse.Namespace, postgres_server: str) -> AsyncIterator[Report]:
+    for name, opening in RECOVERIES.items():
+        if options.recovery in {"all", name}:
+            yield await explore(Game(opening=opening), postgres_server, go_on=options.go_on)
+
+
 async def simulate(options: argparse.Namespace, server: str) -> int:
     """Play and report; return the exit status."""
     played, taken, met, has_failed = 0, set(), set(), False
-    async for report in take_every_row(server) if options.every_row else play_seeds(options, server):
+    play = play_recoveries if options.recovery else play_seeds
+    async for report in take_every_row(server) if options.every_row else play(options, server):
         played += len(report.steps)
         taken |= report.taken
         met |= report.met
         done = list(report.answers.values()).count("done")
-        print(f"{report.title}: {len(report.steps)} steps, {done} of them accepted.", flush=True)
+        damaged = sum(step.damage is not None for step in report.steps)
+        print(f"{report.title}: {len(report.steps)} steps, {done} of them accepted, {damaged} with damage.", flush=True)
         if report.findings:
             has_failed = True
             await print_failure(report, options, server)
@@ -81,7 +93,7 @@ async def simulate(options: argparse.Namespace, server: str) -> int:
                 return 1
     print(f"{played} steps took {len(taken)} of {len(ROWS)} rows, and met {len(met)} of {len(PAIRS)} pairs.")
     complaints = list_complaints(taken) if options.every_row else []
-    if not options.every_row:
+    if not (options.every_row or options.recovery):
         print(f"Not taken: {', '.join(map(str, list_missed(taken))) or 'none'}.")
     if options.every_row or LONG_RUN_MINUTES <= options.minutes < math.inf:
         complaints += list_pair_complaints(met)

@@ -2,7 +2,7 @@
 
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass
 from datetime import date, datetime
 from itertools import filterfalse, product
@@ -27,7 +27,7 @@ BASE_WAGES = {date(2023, 7, 1): 1_800_000, date(2024, 7, 1): 2_340_000, date(202
 LASTING_REFUSALS = {"wrong_stage", "not_authorised"}
 """Whoever is awaited for an act must not get one of these."""
 OVERTAKEN = {"already_cancelled", "grant_changed", "dossier_destroyed"}
-MAY_RENAME = re.compile(r"^(decision|record|unit)\.|propose|_decision$|take_back$")
+MAY_RENAME = re.compile(r"^(decision|record|unit)\.|propose|_decision$|take_back$|^(damage|repair)$")
 """The moves that may change the name on a record."""
 
 
@@ -233,9 +233,9 @@ class Checks:
 
     # --- the cases that it touched -----------------------------------------------------------------
 
-    def check_cases(self, step: Step) -> Findings:
+    def check_cases(self, step: Step, earlier_chains: Collection[str] = ()) -> Findings:
         view = self._view
-        chains = set(view.touched) & set(view.states)
+        chains = {*view.touched, *earlier_chains} & set(view.states)
         for decision in [view.states[one] for one in chains if one.startswith("decision:")]:
             chains |= {f"nomination:{one.nomination_id}" for one in decision.recipients}
         for chain in sorted(chains):
@@ -266,7 +266,7 @@ class Checks:
         record = self._view.database.subject_records.record(case.honoured_id)
         name_before = self._record_names.setdefault(case.honoured_id, record.name)
         self._record_names[case.honoured_id] = record.name
-        if case.subject_id and not MAY_RENAME.search(step.move):
+        if case.subject_id and not (step.damage or MAY_RENAME.search(step.move)):
             kind = "an act that names nobody renames the record"
             yield from compare(Invariant.ONE_SOURCE, kind, case.id, record.name, name_before)
         honours = [one for one in record.honours if one.nomination_id == case.id]

@@ -1,10 +1,12 @@
 """Plays the steps that an opening names. It fills in whatever the opening leaves unsaid."""
 
+from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import timedelta
 from random import Random
 from typing import Any
 
+from tests.simulation.damage import BACK_UP, DAMAGE, REPAIR, Damage
 from tests.simulation.forms import Form, NothingFits
 from tests.simulation.moves import MOVES, REVISION
 from tests.simulation.pairs import find_stage
@@ -29,7 +31,8 @@ class _Typical(Random):
 class Director:
     """Cases are named by their audit chains."""
 
-    def __init__(self, run: Run, seed: int) -> None:
+    def __init__(self, run: Run, seed: int, play: Callable[[Step], Awaitable[dict[str, Any]]]) -> None:
+        self._play = play
         self._run, self.states = run, run.view.states
         self.rng = Random(seed)
 
@@ -72,7 +75,7 @@ class Director:
         return replace(step, files=tuple(form.files), filled_in=number)
 
     async def send(self, step: Step) -> dict[str, Any]:
-        return await self._run.play(replace(step, number=self._run.next_number, at=self._run.now))
+        return await self._play(replace(step, number=self._run.next_number, at=self._run.now))
 
     async def read(self, login: str, path: str) -> None:
         await self.send(Step(0, self._run.now, login, "read", path))
@@ -82,6 +85,15 @@ class Director:
 
     async def lose_ballot_keys(self) -> None:
         await self.send(Step(0, self._run.now, "", LOSE_KEYS, "the ballot keys are lost"))
+
+    async def back_up(self) -> None:
+        await self.send(Step(0, self._run.now, "", BACK_UP, "Temporal's data is copied"))
+
+    async def damage(self, damage: Damage) -> None:
+        await self.send(Step(0, self._run.now, "", DAMAGE, "at rest", damage=damage))
+
+    async def repair(self) -> None:
+        await self.send(Step(0, self._run.now, "", REPAIR, "repair runs"))
 
     def _give_up(self, why: str) -> None:
         kind = "it cannot go on; see tests/simulation/openings.py"
@@ -111,7 +123,9 @@ class Director:
         """Let these people say yes to everything in the one ballot that is open."""
         for login in voters:
             ballots = self._run.view.list_cases("ballot")
-            await self.do("ballot.cast", ballots[0].chain if ballots else "", by=login)
+            if not ballots:
+                self._give_up(f"no ballot is open for {login}")
+            await self.do("ballot.cast", ballots[0].chain, by=login)
 
     async def draft(self, *nominations: str) -> str:
         named = list(map(id_of, nominations))

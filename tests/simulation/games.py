@@ -13,6 +13,7 @@ from tests.simulation.openings import OPENINGS, changing_attendance, people_and_
 from tests.simulation.parades import PARADES
 from tests.simulation.player import Player
 from tests.simulation.run import Report, Stopped, running
+from tests.simulation.saboteur import Saboteur
 
 Opening = Callable[[Director], Awaitable[None]]
 
@@ -29,6 +30,8 @@ class Game:
     """Chance plays until the run has so many."""
     is_about_people: bool = False
     """Chance then spends most steps on persons, their records and their units."""
+    has_damage: bool = False
+    """Whether chance also damages Temporal."""
 
     @classmethod
     def of_seed(cls, seed: int, steps: int) -> "Game":
@@ -55,16 +58,18 @@ async def explore(game: Game, postgres_server: str = "", *, ends_at: float = mat
         def is_over() -> bool:
             return bool(report.findings and not go_on) or time.monotonic() > ends_at
 
+        saboteur = Saboteur(run, game.seed)
+        play = saboteur.play if game.has_damage else run.play
         run.must_stop = lambda: is_over() or len(report.steps) >= game.opening_steps
         with suppress(Stopped):
             if game.opening:
-                await game.opening(Director(run, game.seed))
-        run.must_stop = is_over
+                await game.opening(Director(run, game.seed, play))
+        run.must_stop, saboteur.is_scripted = is_over, False
         player = Player(game.seed, run.view, report, run.next_number, is_about_people=game.is_about_people)
         with suppress(Stopped):
             while step := player.seek(game.wanted, run.next_number, run.now):
                 await run.play(step)
             while len(report.steps) < game.steps:
-                await run.play(step := player.choose(run.next_number, run.now))
+                await play(step := player.choose(run.next_number, run.now))
                 player.learn_from_result(step, report.answers.get(step.number) == "done")
     return report

@@ -3,19 +3,25 @@
 from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from typing import Any
 from unittest.mock import patch
+
+import httpx
 
 from api.services.temporal import placing
 from tests.simulation.checks import Checks, Finding, Turn
 from tests.simulation.clock import START
+from tests.simulation.damage import BACK_UP, DAMAGE, REPAIR
 from tests.simulation.invariants.actor_checks import ActorChecks
 from tests.simulation.invariants.award_checks import AwardChecks
 from tests.simulation.invariants.exception_checks import ExceptionChecks
 from tests.simulation.invariants.input_checks import InputChecks
+from tests.simulation.invariants.list_checks import ListChecks
 from tests.simulation.invariants.record_checks import RecordChecks
+from tests.simulation.invariants.recovery_checks import RecoveryChecks
 from tests.simulation.invariants.sharing_checks import SharingChecks
+from tests.simulation.invariants.vote_checks import VoteChecks
 from tests.simulation.ledger import Ledger
 from tests.simulation.moves import Row, find_row
 from tests.simulation.offices import Offices
@@ -26,6 +32,10 @@ from tests.simulation.view import View
 from tests.simulation.world import LOSE_KEYS, Step, World, new_world
 
 BETWEEN_STEPS = timedelta(minutes=5)
+STALLED_SECONDS = 1.2
+"""After damage, an act waits so long for signals that may never come: two passes of the relay."""
+RETRIES = 2
+"""How often a client sends a request again that got a 503 after damage, before it calls the operator."""
 
 
 class Stopped(Exception):
@@ -62,6 +72,14 @@ class Run:
         self._input_checks = InputChecks(self.view, self._rules)
         self._exception_checks = ExceptionChecks(world, self.view, self._offices)
         self._sharing_checks = SharingChecks(world, self.view)
+        self._vote_checks = VoteChecks(world, self.view)
+        self._list_checks = ListChecks(self.view)
+        self._recovery_checks = RecoveryChecks(world, self.view)
+        self.is_count_hindered = self._checks.is_count_hindered
+        self.is_damaged = False
+        """From damage until the next repair. Cases may then lag behind their lists."""
+        self._unchecked: set[str] = set()
+        """The chains that changed meanwhile."""
         self.must_stop: Callable[[], bool] = lambda: False
 
     @property
@@ -73,37 +91,106 @@ class Run:
         if self.must_stop():
             raise Stopped
         self.report.steps.append(step)
+        if self.is_damaged and (step.move == "wait" or step.at - self.now >= timedelta(days=1)):
+            await self._repair_and_check()
         if step.at > self.now:
             self.now = step.at
             await self._settle()
-            self.note(self._checks.check_cases(Step(step.number, step.at, "", "wait", "")))
+            self._check_cases(Step(step.number, step.at, "", "wait", ""))
         if step.move == LOSE_KEYS:
             self._world.lose_ballot_keys()
-        return {} if step.move in {"wait", LOSE_KEYS} else await self._send(step)
+        elif step.move == BACK_UP:
+            self._world.back_up()
+        elif step.move == DAMAGE:
+            await self._damage_at_rest(step)
+        elif step.move == REPAIR:
+            await self._repair_and_check()
+        elif step.move != "wait":
+            return await self._send(step)
+        return {}
+
+    async def _damage_at_rest(self, step: Step) -> None:
+        must_change_nothing = step.damage.is_repaired and not (self.is_damaged or step.damage.days_down)
+        without_key = self._recovery_checks.list_votes_without_key()
+        self.is_damaged = True
+        self.now += timedelta(days=step.damage.days_down)
+        await self._world.damage(step.damage)
+        if step.damage.is_repaired:
+            await self._repair()
+        self._read_changes()
+        if must_change_nothing:
+            self.note(self._recovery_checks.check_nothing_happened(without_key))
+        self._check_cases(Step(step.number, self.now, "", DAMAGE, ""))
+
+    async def _repair(self) -> None:
+        self.note(await self._recovery_checks.check_repair())
+        await self._world.fire_deadlines(datetime.now(UTC))
+        self._world.repairs.flush()
+        self.is_damaged = False
+
+    async def _repair_and_check(self) -> None:
+        await self._repair()
+        self._read_changes()
+        self._check_cases(Step(self.report.steps[-1].number, self.now, "", REPAIR, ""))
+
+    def _check_cases(self, step: Step) -> None:
+        self.note(self._vote_checks.check_boxes(step))
+        self._list_checks.enter_changes()
+        findings = list(self._checks.check_cases(step, self._unchecked))  # it also notes what it sees
+        if self.is_damaged:
+            self._unchecked.update(self.view.touched)
+        else:
+            self._unchecked.clear()
+            self.note((*self._list_checks.check_places(), *self._list_checks.check_results(), *findings))
 
     async def _settle(self) -> None:
         await self._world.advance_to(self.now)
+        self._read_changes()
+
+    def _read_changes(self) -> None:
         self.view.refresh()
         for entry in self.view.entries:
             if row := find_row(entry.tag, entry.stage_from):
                 self.report.taken.add(row)
                 self.report.reached.setdefault((row.noun, entry.stage_to), len(self.report.steps))
-        self.report.touched[self.report.steps[-1].number] = set(self.view.touched)
+        self.report.touched.setdefault(self.report.steps[-1].number, set()).update(self.view.touched)
+
+    async def _send_despite_damage(self, step: Step) -> httpx.Response:
+        """Send a request, and again with its key while it gets no answer or a 503, as a client would."""
+        self.is_damaged = True
+        response = await (self._world.send_and_damage(step) if step.damage else self._world.send(step))
+        if step.damage and step.damage.is_repaired:
+            await self._repair()
+            self.view.reload_states()
+            self.note(self._list_checks.check_places())  # the client might never come back
+        for retry in range(RETRIES + 1):
+            if response is not None and response.status_code != httpx.codes.SERVICE_UNAVAILABLE:
+                break
+            await self._world.wait_for_workflows()
+            if retry == RETRIES:
+                await self._repair()
+            response = await self._world.send(step)
+        return response
 
     async def _send(self, step: Step) -> dict[str, Any]:
         view, checks = self.view, self._checks
         before = view.actors.get(step.login), view.states.get(step.chain), view.tasks, view.records
         is_hindered = checks.is_count_hindered()
-        with patch.object(placing, "RECEIPT_STALLED_SECONDS", 0 if is_hindered else 20):  # however busy the machine
-            response = await self._world.send(step)
+        meets_damage = self.is_damaged or step.damage is not None
+        if meets_damage:
+            with patch.multiple(placing, RECEIPT_STALLED_SECONDS=0, STALLED_SECONDS=STALLED_SECONDS):
+                response = await self._send_despite_damage(step)
+        else:
+            with patch.object(placing, "RECEIPT_STALLED_SECONDS", 0 if is_hindered else 20):  # however busy the machine
+                response = await self._world.send(step)
         is_json = "json" in response.headers.get("content-type", "")
         answer = response.json() if is_json and response.content.startswith(b"{") else {}
         turn = Turn(step, response.status_code, answer, *before)
         self.report.answers[step.number] = "done" if response.is_success else answer.get("code", "")
-        if not is_hindered:
+        if not (is_hindered or meets_damage):
             self.note(await checks.check_read_after_receipt(turn))
         self.now += BETWEEN_STEPS
-        if turn.is_done and step.is_sent_twice:
+        if turn.is_done and step.is_sent_twice and not self.is_damaged:
             await self._world.advance_to(self.now - BETWEEN_STEPS / 4)
             again = await self._world.send(step)
             if again.json() != answer and again.status_code != 401:
@@ -111,7 +198,7 @@ class Run:
         await self._settle()
         self.note(checks.check_answer(turn))
         self.note(self._sharing_checks.check_answer(turn))
-        for repair in self._world.repairs.buffer:
+        for repair in () if self.is_damaged else self._world.repairs.buffer:
             kind = "an open case has lost its workflow"
             self.note([Finding("no_stuck_workflow", kind, getattr(repair, "chain", ""))])
         if turn.is_done:
@@ -123,7 +210,7 @@ class Run:
         else:
             self.note(self._award_checks.check_refusal(turn))
             self.note(self._input_checks.check_refusal(turn))
-        self.note(checks.check_cases(step))
+        self._check_cases(step)
         self.note(await checks.check_issued(step))
         self.note(await checks.check_history(step))
         return answer
@@ -134,6 +221,7 @@ class Run:
         self.note(self._record_checks.check_act(turn))
         self.report.met |= list_pairs_met(step, receipt, self.view, self._persons)
         self._ledger.enter(step, receipt, self.view)
+        self._vote_checks.enter(step, receipt)
         self._offices.enter(step, receipt)
         self._persons.enter(step, receipt)
         self._rules.enter(step)
@@ -146,6 +234,8 @@ class Run:
         self.note(await self._exception_checks.check_act(turn, irregular))
 
     async def finish(self) -> None:
+        if self.is_damaged:
+            await self._repair_and_check()
         self.note(await self._checks.check_all(self.now, self._award_checks.is_explained))
 
     def note(self, findings) -> None:

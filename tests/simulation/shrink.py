@@ -6,6 +6,7 @@ from typing import TypeVar
 
 from suyton.domain.errors import Unknown
 from tests.simulation.checks import Finding
+from tests.simulation.damage import BACK_UP, REPAIR
 from tests.simulation.run import Report, replay
 from tests.simulation.world import Step
 
@@ -28,13 +29,13 @@ async def minimise(items: Sequence[T], fails: Callable[[list[T]], Awaitable[bool
 
 
 def _find_related(report: Report, finding: Finding, steps: list[Step]) -> list[Step]:
-    """Keep the last step, and those that changed the finding's cases or what these rest on."""
+    """Keep the last step, all damage, and the steps that changed the finding's cases or what these rest on."""
     known = {chain for chains in report.touched.values() for chain in chains}
     related_chains = {one for one in known if one.partition(":")[2] in finding.detail} | {steps[-1].chain}
     kept = []
     for step in reversed(steps):
         touched = report.touched.get(step.number, set())
-        if step is steps[-1] or touched & related_chains:
+        if step is steps[-1] or touched & related_chains or step.damage or step.move in {BACK_UP, REPAIR}:
             kept.insert(0, step)
             related_chains |= touched | {one for one in known if one.partition(":")[2] in str(step)}
     return kept

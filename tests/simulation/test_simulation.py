@@ -17,6 +17,7 @@ from tests.simulation.guards import GUARDS
 from tests.simulation.moves import MOVES, ROWS
 from tests.simulation.pairs import PAIRS, list_pair_complaints
 from tests.simulation.parades import PARADES
+from tests.simulation.recoveries import RECOVERIES
 from tests.simulation.run import Report
 from tests.simulation.shrink import minimise, shrink
 from tests.simulation.world import Step
@@ -67,9 +68,15 @@ def test_chance_finds_the_double_vote_when_its_guard_is_removed():
         "from tests.simulation.__main__ import main\n"
         f"with patch({GUARDS[Invariant.ONE_VOICE].function!r}, return_value=set()): main()"
     )
-    command = [sys.executable, "-c", program, "--seed=4", "--steps=40", "--go-on"]
+    command = [sys.executable, "-c", program, "--seed=4", "--steps=40", "--go-on", "--no-damage"]
     printed = subprocess.run(command, capture_output=True, text=True).stdout
     assert "a member has two voices on one item" in printed
+
+
+@pytest.mark.proof
+@pytest.mark.timeout(900)
+def test_every_case_reaches_its_outcome_after_each_scripted_damage_to_temporal():
+    assert run_module("tests.simulation", "--recovery=all", "--go-on").count("with damage") == len(RECOVERIES)
 
 
 def test_each_invariant_has_a_guard_to_remove():

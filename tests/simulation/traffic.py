@@ -1,6 +1,10 @@
-"""Detects when the workflows have done all that follows from an act, so that no step races with it."""
+"""Detects when the workflows have done all that follows from an act, so that no step races with it.
+
+It can also hold signals back, so that damage strikes while they are under way.
+"""
 
 import asyncio
+import math
 from collections.abc import Awaitable
 
 from temporalio import client, worker, workflow
@@ -15,6 +19,29 @@ class Traffic(client.Interceptor, worker.Interceptor):
     def __init__(self) -> None:
         self.stirred: set[str] = set()
         self._under_way: set[object] = set()
+        self.held_senders: list[str] = []
+        self._signals_left = math.inf
+        self._holds_one_sender = False
+
+    @property
+    def is_holding(self) -> bool:
+        return self._signals_left < math.inf
+
+    def hold_signals(self, after: int, *, of_one_sender: bool) -> None:
+        """Let so many signals pass. The senders of the others wait for ever, so they must be destroyed."""
+        self._signals_left, self._holds_one_sender = after, of_one_sender
+
+    def stop_holding(self) -> None:
+        self._signals_left, self.held_senders = math.inf, []
+
+    async def _wait_if_held(self) -> None:
+        sender = workflow.info().workflow_id
+        if workflow.unsafe.is_replaying() or (self._holds_one_sender and self.held_senders[:1] not in ([], [sender])):
+            return
+        self._signals_left -= 1
+        if self._signals_left < 0:
+            self.held_senders.append(sender)
+            await workflow.wait_condition(lambda: False)
 
     async def wait_until_quiet(self, temporal: client.Client) -> None:
         while self._under_way or self.stirred:
@@ -47,6 +74,11 @@ class Traffic(client.Interceptor, worker.Interceptor):
                 await super().signal_workflow(call)
                 stirred.add(call.id)
 
+            async def start_workflow(self, call):
+                handle = await super().start_workflow(call)
+                stirred.add(call.id)
+                return handle
+
         return Outbound(following)
 
     def workflow_interceptor_class(self, call):
@@ -54,6 +86,7 @@ class Traffic(client.Interceptor, worker.Interceptor):
 
         class Outbound(worker.WorkflowOutboundInterceptor):
             async def signal_external_workflow(self, call):
+                await traffic._wait_if_held()
                 await traffic.follow(call.workflow_id, super().signal_external_workflow(call))
 
             async def start_child_workflow(self, call):

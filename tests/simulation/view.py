@@ -64,6 +64,13 @@ class View:
             everyone = sorted(accounts.list_accounts(), key=lambda one: one.id)
             self.actors = {one.id: accounts.get_actor(one.id) for one in everyone if one.active}
 
+    def reload_states(self) -> None:
+        """Read the cases that changed since the last refresh, and leave their entries to the next."""
+        with Session(self.database.engine) as session:
+            chains = set(session.scalars(select(EntryRow.chain).where(EntryRow.id > self._last_ids[EntryRow])))
+        for chain in filter(is_workflow_case_chain, chains):
+            self.states[chain] = self.database.records.get_case(chain)
+
     def _read_new(self, session: Session, table) -> list:
         newer = select(table).where(table.id > self._last_ids[table]).order_by(table.id)
         rows = list(session.scalars(newer))

@@ -5,33 +5,40 @@ import hashlib
 import io
 import json
 import logging
-from collections.abc import AsyncIterator
-from contextlib import ExitStack, asynccontextmanager
+from collections.abc import AsyncIterator, Callable, Coroutine
+from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from logging.handlers import BufferingHandler
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
+from unittest.mock import patch
 
 import httpx
 from PIL import Image
 from temporalio.client import Client
+from temporalio.worker import Worker
 
 from api.services.background.tasks import TurnoutRelay, send_signal
+from api.services.temporal import repairs
+from api.services.temporal.errors import NotRunning, translate_workflow_not_found
 from suyton.adapters.ballot_encryption.configured import build_ballot_key_store
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from suyton.adapters.persistence.database import Database
+from suyton.cli.repair import describe_gap, find_missed_signals
 from suyton.demo import province
 from tests.factories.databases import LOG_KEYS, QUICK_HASHER
 from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import rule_packs
 from tests.fixtures.service import application, settings_for
-from tests.fixtures.temporal import running_dev_server
 from tests.simulation.clock import START, Clock, simulated_time
+from tests.simulation.damage import Damage, Harm
 from tests.simulation.moves import MOVES
+from tests.simulation.server import Server, new_server
 from tests.simulation.traffic import TIME_PASSED, Traffic
 from tests.support.papers.plain_papers import bind_plain, pdf, plain_paperwork
 from worker import build_worker
@@ -51,6 +58,8 @@ PROPOSE_LIST = "propose_list"
 
 PATIENCE_SECONDS = 60
 """In real time. A request or a workflow that takes longer is stuck."""
+RELAY_PAUSE_SECONDS = 0.5
+"""Between two passes of the relay while a request waits."""
 
 
 @dataclass(frozen=True)
@@ -61,7 +70,7 @@ class Step:
     at: datetime
     login: str
     move: str
-    """``noun.route``, ``read`` for a request that changes no case, ``wait``, ``LOSE_KEYS`` or ``PROPOSE_LIST``."""
+    """``noun.route``, ``read`` for a request that changes no case, ``wait``, or a move named here or in ``damage``."""
     path: str
     body: dict[str, Any] | None = None
     """None for a GET."""
@@ -73,6 +82,7 @@ class Step:
     is_sent_twice: bool = False
     filled_in: int = 0
     """The number that its reasons bear."""
+    damage: Damage | None = None
 
     @classmethod
     def wait(cls, number: int, now: datetime, days: int) -> "Step":
@@ -81,7 +91,9 @@ class Step:
     def __str__(self) -> str:
         body = "" if self.body is None else json.dumps(_without_files(self.body), ensure_ascii=False)
         stale = "" if self.revision is None else f" (filled in at revision {self.revision})"
-        return f"{self.number:5} {self.at:%Y-%m-%d %H:%M} {self.login}: {self.path} {body}{stale}"
+        when = f"after {self.damage.signals_sent} signals, " if self.damage and self.login else ""
+        damage = f" [{when}{self.damage}]" if self.damage else ""
+        return f"{self.number:5} {self.at:%Y-%m-%d %H:%M} {self.login}: {self.path} {body}{stale}{damage}"
 
 
 def _without_files(value: Any) -> Any:
@@ -109,13 +121,17 @@ def refer_to(content: bytes, kind: str, media_type: str) -> dict[str, Any]:
 class World:
     """A running service that takes steps."""
 
-    def __init__(self, app, http: httpx.AsyncClient, clock: Clock, traffic: Traffic) -> None:
+    def __init__(
+        self, app, http: httpx.AsyncClient, clock: Clock, traffic: Traffic, server: Server, worker: Callable[[], Worker]
+    ) -> None:
         self.container = app.state.container
         self.database: Database = self.container.database
         self.records = self.database.records
         self._http = http
         self._clock = clock
         self._traffic = traffic
+        self._server, self._build_worker, self._worker = server, worker, AsyncExitStack()
+        self._deadlines_in_backup = {}
         self.repairs = BufferingHandler(capacity=1000)
         """What the API logs when it finds a case without its workflow."""
         self.lost_keys: set[str] = set()
@@ -134,15 +150,21 @@ class World:
             while self._relaying:
                 await self._relaying.pop()
             await self._traffic.wait_until_quiet(self.container.client)
+            while not self._traffic.is_holding and await self.run_relay_pass():
+                await self._traffic.wait_until_quiet(self.container.client)
 
     async def advance_to(self, timestamp: datetime) -> None:
         """Let the workflows finish, then let time pass and fire the deadlines on the way.
 
         Raises TimeoutError if a workflow is stuck.
         """
-        temporal, deadlines = self.container.client, self._clock.deadlines
         await self._relay.run_once()
         await self._finish_history_imports()
+        await self.fire_deadlines(timestamp)
+        self._clock.set(timestamp)
+
+    async def fire_deadlines(self, timestamp: datetime) -> None:
+        temporal, deadlines = self.container.client, self._clock.deadlines
         while True:
             await self.wait_for_workflows()
             waiting = dict(deadlines)
@@ -152,7 +174,6 @@ class World:
             until, workflow_id = deadlines.pop(token)
             self._clock.set(max(until, datetime.now(UTC)))
             await send_signal(temporal, workflow_id, TIME_PASSED, None)
-        self._clock.set(timestamp)
 
     async def _finish_history_imports(self) -> None:
         async with asyncio.timeout(PATIENCE_SECONDS):
@@ -164,6 +185,71 @@ class World:
         for key in self.container.settings.ballot_keys_dir.glob("*.key"):
             self.lost_keys.add(key.stem)
             key.unlink()
+
+    # --- the product's recovery ----------------------------------------------------------------------
+
+    async def repair(self) -> tuple[list[str], list[str]]:
+        """Do what ``suyton repair`` does, without its schedules; return what it found, and what it left."""
+        repairer = repairs.WorkflowRepairer(self.container.client, self.database, self.container.rulebooks)
+        with patch.object(repairs, "CATCH_UP_SECONDS", 0):  # no act is being written
+            found = await repairer.list_out_of_sync_cases()
+        await repairer.restart_workflows(one for one in found if one.gap in repairs.REPAIRABLE_GAPS)
+        await self.wait_for_workflows()
+        missed = find_missed_signals(self.database, {one.chain for one in found}, timedelta())
+        await repairer.restart_workflows(missed)
+        left = [one for one in found if one.gap not in repairs.REPAIRABLE_GAPS]
+        return [*map(describe_gap, (*found, *missed))], [*map(describe_gap, left)]
+
+    async def run_relay_pass(self) -> bool:
+        """Deliver the messages between cases that have waited, and return whether any are left. None are stored."""
+        return False
+
+    # --- damage --------------------------------------------------------------------------------------
+
+    async def start_worker(self) -> None:
+        await self._worker.enter_async_context(self._build_worker())
+
+    async def stop_worker(self) -> None:
+        await self._worker.aclose()
+
+    def back_up(self) -> None:
+        self._server.back_up()
+        self._deadlines_in_backup = dict(self._clock.deadlines)
+
+    async def damage(self, damage: Damage) -> None:
+        """Do the damage, and let the deadlines fire that are overdue after it."""
+        victim = next(iter(self._traffic.held_senders), damage.chain)
+        if damage.harm is not Harm.TERMINATE:
+            await self._replace_temporal_data(from_backup=damage.harm is Harm.REWIND)
+        elif victim:
+            with suppress(NotRunning), translate_workflow_not_found():
+                await self.container.client.get_workflow_handle(victim).terminate()
+        self._traffic.stop_holding()
+        self._clock.set(datetime.now(UTC) + timedelta(days=damage.days_down))
+        await self.fire_deadlines(datetime.now(UTC))
+
+    async def _replace_temporal_data(self, *, from_backup: bool) -> None:
+        await self.stop_worker()
+        await self._server.restart(from_backup=from_backup)
+        self._traffic.stirred.clear()
+        self._clock.deadlines.clear()
+        if from_backup:  # as Temporal's own timers would, these wake the workflows that no worker has loaded
+            self._clock.deadlines.update(self._deadlines_in_backup)
+        await self.start_worker()
+
+    # --- requests ------------------------------------------------------------------------------------
+
+    async def send_and_damage(self, step: Step) -> httpx.Response | None:
+        """Do the step's damage while its signals are held back. Return the answer, if one came before."""
+        self._traffic.hold_signals(step.damage.signals_sent, of_one_sender=step.damage.harm is Harm.TERMINATE)
+        sending = asyncio.create_task(self.send(step))
+        while not (sending.done() or self._traffic.held_senders):
+            await asyncio.wait([sending], timeout=0.01)
+        await self.wait_for_workflows()
+        sending.cancel()
+        await asyncio.wait([sending])
+        await self.damage(step.damage)
+        return None if sending.cancelled() else sending.result()
 
     async def send(self, step: Step) -> httpx.Response:
         """Upload the step's files and send its request. Raises TimeoutError."""
@@ -188,10 +274,20 @@ class World:
         headers = {"Authorization": f"Bearer {self._tokens[login]}", "Idempotency-Key": key}
         async with asyncio.timeout(PATIENCE_SECONDS):
             method = "GET" if body is None else "POST"
-            answer = await self._http.request(method, path, json=body, files=files, headers=headers)
+            answer = await self._relay_during(self._http.request(method, path, json=body, files=files, headers=headers))
         if answer.status_code == httpx.codes.UNAUTHORIZED:  # a password reset ends tokens
             del self._tokens[login]
         return answer
+
+    async def _relay_during(self, request: Coroutine) -> httpx.Response:
+        waiting = asyncio.create_task(request)
+        try:
+            while not (await asyncio.wait([waiting], timeout=RELAY_PAUSE_SECONDS))[0]:
+                if not self._traffic.is_holding:
+                    await self.run_relay_pass()
+            return waiting.result()
+        finally:
+            waiting.cancel()
 
 
 @asynccontextmanager
@@ -200,10 +296,11 @@ async def new_world(postgres_server: str = "") -> AsyncIterator[World]:
 
     Of the API's background work only the turnout relay runs, so nothing is sent or fetched.
     """
-    async with running_dev_server() as server:
+    with TemporaryDirectory() as folder, new_server(Path(folder)) as server:
+        connected = await server.start()
         with ExitStack() as stack:
             clock, traffic = stack.enter_context(simulated_time()), Traffic()
-            settings = settings_for(Path(stack.enter_context(TemporaryDirectory())))
+            settings = settings_for(Path(folder))
             url = settings.database_url
             if postgres_server:
                 url = stack.enter_context(new_postgres_database(postgres_server))
@@ -214,14 +311,16 @@ async def new_world(postgres_server: str = "") -> AsyncIterator[World]:
             bind_plain(database)
             database.rulebooks.save_rulebooks(rule_packs().packs(), START)
             converter = with_rules_by_hash(DATA_CONVERTER, database.rulebooks)
-            client = Client(**server.client.config() | {"data_converter": converter, "interceptors": [traffic]})
+            client = Client(**connected.config() | {"data_converter": converter, "interceptors": [traffic]})
             app = application(settings, database, client)
             transport = httpx.ASGITransport(app, raise_app_exceptions=False)
-            async with (
-                build_worker(client, database, plain_paperwork(build_document_store(settings))),
-                httpx.AsyncClient(transport=transport, base_url="http://service.test/api/v1") as http,
-            ):
-                world, log = World(app, http, clock, traffic), logging.getLogger("suyton.repairs")
+            worker = partial(build_worker, client, database, plain_paperwork(build_document_store(settings)))
+            async with httpx.AsyncClient(transport=transport, base_url="http://service.test/api/v1") as http:
+                world, log = World(app, http, clock, traffic, server, worker), logging.getLogger("suyton.repairs")
                 log.addHandler(world.repairs)
                 stack.callback(log.removeHandler, world.repairs)
-                yield world
+                await world.start_worker()
+                try:
+                    yield world
+                finally:
+                    await world.stop_worker()

@@ -1,0 +1,37 @@
+"""Checks that repair succeeds, and that it invents nothing."""
+
+from tests.simulation.checks import Finding, Findings
+from tests.simulation.view import View
+from tests.simulation.world import World
+
+RULE = "recovery"
+
+
+class RecoveryChecks:
+    def __init__(self, world: World, view: View) -> None:
+        self._world, self._view = world, view
+
+    async def check_repair(self) -> list[Finding]:
+        """Repair, and look again."""
+        _, left = await self._world.repair()
+        await self._world.wait_for_workflows()
+        found_again, _ = await self._world.repair()
+        await self._world.wait_for_workflows()
+        kinds = {"repair leaves a difference": left, "repair finds something when it looks again": found_again}
+        return [Finding(RULE, kind, " ".join(cases)) for kind, cases in kinds.items() if cases]
+
+    def list_votes_without_key(self) -> set[str]:
+        """List the chains of the open votes that have lost a key, and of their ballots. A restart may void these."""
+        chains = set()
+        for case in (*self._view.list_states("round", "balloting"), *self._view.list_states("sitting", "voting")):
+            ballot_ids = {one.ballot.id for one in self._world.records.list_ballot_views(case.chain)}
+            if ballot_ids & self._world.lost_keys:
+                chains |= {case.chain, *(f"ballot:{one}" for one in ballot_ids)}
+        return chains
+
+    def check_nothing_happened(self, excused_chains: set[str]) -> Findings:
+        """Check the entries of damage at rest and its repair. No time has passed, so no deadline is due."""
+        for entry in self._view.entries:
+            if not excused_chains & {entry.chain, entry.facts.get("source")}:
+                detail = f"{entry.chain} goes from {entry.stage_from} to {entry.stage_to}: {entry.reason}"
+                yield Finding(RULE, f"damage at rest and repair record {entry.tag}", detail)

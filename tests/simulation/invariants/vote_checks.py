@@ -1,0 +1,84 @@
+"""Counts the votes that were acknowledged, and checks each ballot box when it is closed and counted."""
+
+from collections import defaultdict
+
+from suyton.domain.invariants import Invariant
+from tests.simulation.checks import Finding, Findings, compare
+from tests.simulation.view import View
+from tests.simulation.world import Step, World
+
+
+def _says_yes(form: dict, nomination_id: str, rule) -> bool:
+    blank = None if rule.form == "choose" else form.get("rest")
+    return form["choices"].get(nomination_id, blank) == "yes"
+
+
+class VoteChecks:
+    """The marks are those that people sent. Only who is listed, and whose opinion stands, is read from the case."""
+
+    def __init__(self, world: World, view: View) -> None:
+        self._world, self._view = world, view
+        self._papers: dict[str, dict[str, dict]] = defaultdict(dict)
+        """The forms, by ballot chain and voter."""
+        self._opinions: dict[tuple[str, str, str], dict] = {}
+        """The latest form, by sitting, member and nomination."""
+
+    def enter(self, step: Step, receipt: dict) -> None:
+        if step.move == "ballot.cast":
+            self._papers[step.chain][receipt["voter_id"]] = step.body
+        elif step.move in {"sitting.give_opinion", "sitting.record_opinion"}:
+            member = step.body.get("member_id", step.login)
+            own = [one for one in self._view.states[step.chain].opinions if one.account_id == member]
+            for nomination_id in own[-1].choices if own else ():
+                self._opinions[step.chain, member, nomination_id] = step.body
+
+    def check_boxes(self, step: Step) -> Findings:
+        for entry in self._view.entries:
+            if entry.tag in {"process:ballot:closed", "process:ballot:counted"}:
+                box = self._world.records.get_ballot_view(entry.chain.partition(":")[2])
+                owner = self._view.states[box.ballot.owner]
+                if entry.tag == "process:ballot:counted":
+                    yield from self._check_count(box, owner)
+                elif step.move != "sitting.close_item":
+                    yield from self._check_closing(box, owner, entry)
+
+    def _list_standing(self, ballot, owner) -> set[str]:
+        """List the candidates on the papers who were not taken off since."""
+        printed = {one.nomination_id for one in ballot.slate}
+        if owner.chain.startswith("round:"):
+            return printed - {one.candidate.nomination_id for one in owner.withdrawn}
+        return printed & {one.nomination_id for one in owner.agenda}
+
+    def _check_closing(self, box, owner, entry) -> Findings:
+        ballot = box.ballot
+        if entry.at >= ballot.closes_at or ballot.id in self._world.lost_keys or not self._list_standing(ballot, owner):
+            return
+        awaited = {one.id for one in ballot.roll} - set(self._papers[entry.chain])
+        is_sitting = owner.chain.startswith("sitting:")
+        if is_sitting and box.stage == "counted" and (owner.second or owner.vote_by != "item_by_item"):
+            awaited |= {one.account_id for one in owner.absent} - {one.account_id for one in owner.opinions}
+        if awaited:
+            detail = f"{entry.chain} is open until {ballot.closes_at:%F %R}, and awaits {sorted(awaited)}"
+            yield Finding(Invariant.ONE_VOICE, "a box closes before its deadline while a voter is awaited", detail)
+
+    def _check_count(self, box, owner) -> Findings:
+        ballot, rule = box.ballot, Invariant.ONE_VOICE
+        chain, counted = f"ballot:{ballot.id}", {line.nomination_id: line for line in box.tally.lines}
+        standing = self._list_standing(ballot, owner)
+        for one in sorted(counted):
+            if one not in standing or self._view.states[f"nomination:{one}"].stage == "withdrawn":
+                detail = f"{chain} has {one} as {counted[one].result}"
+                yield Finding(rule, "a candidate who was taken off the ballot is counted", detail)
+        for candidate in (one for one in ballot.slate if one.nomination_id in standing):
+            line, where = counted.get(candidate.nomination_id), f"{chain} on {candidate.nomination_id}"
+            kind = "the yes votes are not those of the papers and the opinions that stand"
+            yield from compare(rule, kind, where, line and line.yes, self._count_yes(ballot, owner, candidate))
+
+    def _count_yes(self, ballot, owner, candidate) -> int:
+        rule, nomination_id = ballot.rule(candidate.award_id), candidate.nomination_id
+        papers = self._papers[f"ballot:{ballot.id}"]
+        forms = [form for voter, form in papers.items() if rule.recusal == "none" or voter != candidate.unit_id]
+        for opinion in getattr(owner, "opinions", ()):
+            if nomination_id in opinion.choices:
+                forms.append(self._opinions.get((owner.chain, opinion.account_id, nomination_id), {"choices": {}}))
+        return sum(_says_yes(form, nomination_id, rule) for form in forms)
