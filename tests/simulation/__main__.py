@@ -1,7 +1,9 @@
 """Simulate a province: ``python -m tests.simulation --seed 1 --minutes 10``."""
 
 import argparse
+import asyncio
 import gc
+import logging
 import math
 import os
 import sys
@@ -102,7 +104,13 @@ async def simulate(options: argparse.Namespace, server: str) -> int:
     return int(has_failed or bool(complaints))
 
 
+def _is_worth_logging(record: logging.LogRecord) -> bool:
+    """Leave out the error that Temporal's client logs when a request is given up at damage."""
+    return not (record.exc_info and isinstance(record.exc_info[1], asyncio.CancelledError))
+
+
 def main() -> int:
+    logging.getLogger("asyncio").addFilter(_is_worth_logging)
     os.environ.setdefault("TEMPORAL_DEBUG", "1")  # both as tests/conftest.py has them
     gc.set_threshold(50_000)
     options, server = parse_options(), ""

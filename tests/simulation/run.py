@@ -181,7 +181,8 @@ class Run:
             with patch.multiple(placing, RECEIPT_STALLED_SECONDS=0, STALLED_SECONDS=STALLED_SECONDS):
                 response = await self._send_despite_damage(step)
         else:
-            with patch.object(placing, "RECEIPT_STALLED_SECONDS", 0 if is_hindered else 20):  # however busy the machine
+            patience = 2 if self.report.findings else 20  # however busy the machine, until a case may be stuck
+            with patch.object(placing, "RECEIPT_STALLED_SECONDS", 0 if is_hindered else patience):
                 response = await self._world.send(step)
         is_json = "json" in response.headers.get("content-type", "")
         answer = response.json() if is_json and response.content.startswith(b"{") else {}

@@ -8,7 +8,7 @@ from tests.simulation.damage import BACK_UP, DAMAGE, REPAIR, Damage, Harm
 from tests.simulation.run import Run
 from tests.simulation.world import Step
 
-STEPS_BETWEEN = (12, 36)
+STEPS_BETWEEN = (8, 24)
 HARMS = {Harm.TERMINATE: 6, Harm.REWIND: 2.5, Harm.LOSE: 1.5}
 """With their weights. The last two restart the server, and make repair start most workflows again."""
 STEPS_BEFORE_REPAIR = (2, 10)
