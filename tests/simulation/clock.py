@@ -5,7 +5,7 @@ one and fires the workflows' deadlines itself.
 """
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
 from unittest.mock import patch
 
@@ -17,8 +17,8 @@ from suyton.domain.calendar import HANOI
 START = datetime(2026, 6, 22, 8, tzinfo=HANOI)
 """Every run starts here, whatever the real date is: nine days before the base wage rises."""
 
-LONG_SLEEP = timedelta(hours=6)
-"""A workflow's sleep of a minute or more lasts at least this long, so that a day has few retries."""
+COUNT_RETRY_INTERVAL = timedelta(hours=6)
+"""Replaces the product's, so that a day has few retries."""
 
 
 class Clock:
@@ -27,7 +27,6 @@ class Clock:
     def __init__(self, traveller) -> None:
         self._traveller = traveller
         self._server_now, self._wait_condition = workflow.now, workflow.wait_condition
-        self._sleep = workflow.sleep
         self._offsets: list[tuple[datetime, timedelta]] = []
         """Each with the real time from which it holds, so that a replay reads the same times."""
         self.deadlines: dict[object, tuple[datetime, str]] = {}
@@ -57,19 +56,14 @@ class Clock:
         if not is_met():
             raise TimeoutError
 
-    async def sleep(self, duration: timedelta | float, **options) -> None:
-        if not isinstance(duration, timedelta) or duration < timedelta(minutes=1):
-            await self._sleep(duration, **options)
-            return
-        with suppress(TimeoutError):
-            await self.wait_condition(lambda: False, timeout=max(duration, LONG_SLEEP))
-
 
 @contextmanager
 def simulated_time() -> Iterator[Clock]:
     """Set this whole process to ``START``."""
     with time_machine.travel(START.timestamp()) as traveller:
         clock = Clock(traveller)
-        waits = {"wait_condition": clock.wait_condition, "sleep": clock.sleep}
-        with patch.multiple(workflow, now=clock.workflow_now, **waits):
+        with (
+            patch.multiple(workflow, now=clock.workflow_now, wait_condition=clock.wait_condition),
+            patch("workflows.base.ballot.COUNT_RETRY_INTERVAL", COUNT_RETRY_INTERVAL),
+        ):
             yield clock

@@ -126,6 +126,7 @@ class Run:
         self.note(await self._recovery_checks.check_repair())
         await self._world.fire_deadlines(datetime.now(UTC))
         self._world.repairs.flush()
+        self._world.left_to_relay.clear()
         self.is_damaged = False
 
     async def _repair_and_check(self) -> None:
@@ -202,6 +203,8 @@ class Run:
         for repair in () if self.is_damaged else self._world.repairs.buffer:
             kind = "an open case has lost its workflow"
             self.note([Finding("no_stuck_workflow", kind, getattr(repair, "chain", ""))])
+        for sender in () if self.is_damaged else self._world.left_to_relay:
+            self.note([Finding("no_stuck_workflow", "a sound workflow leaves its messages to the relay", sender)])
         if turn.is_done:
             await self._enter_and_check(turn)
         elif step.move == "read":

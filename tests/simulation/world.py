@@ -24,12 +24,13 @@ from temporalio.worker import Worker
 from api.services.background.tasks import TurnoutRelay, send_signal
 from api.services.temporal import repairs
 from api.services.temporal.errors import NotRunning, translate_workflow_not_found
+from api.services.temporal.relay import MessageRelay
 from suyton.adapters.ballot_encryption.configured import build_ballot_key_store
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from suyton.adapters.persistence.database import Database
-from suyton.cli.repair import describe_gap, find_missed_signals
+from suyton.cli.repair import describe_gap, repair_cases
 from suyton.demo import province
 from tests.factories.databases import LOG_KEYS, QUICK_HASHER
 from tests.fixtures.database import new_postgres_database
@@ -134,6 +135,9 @@ class World:
         self._deadlines_in_backup = {}
         self.repairs = BufferingHandler(capacity=1000)
         """What the API logs when it finds a case without its workflow."""
+        self._message_relay = next(one for one in self.container.background_tasks if isinstance(one, MessageRelay))
+        self.left_to_relay: set[str] = set()
+        """The cases that came to rest with undelivered messages."""
         self.lost_keys: set[str] = set()
         """By the ids of their ballots."""
         self._tokens: dict[str, str] = {}
@@ -150,6 +154,7 @@ class World:
             while self._relaying:
                 await self._relaying.pop()
             await self._traffic.wait_until_quiet(self.container.client)
+            self.left_to_relay.update(one.sender for one in self.database.messages.list_backlogs())
             while not self._traffic.is_holding and await self.run_relay_pass():
                 await self._traffic.wait_until_quiet(self.container.client)
 
@@ -191,18 +196,16 @@ class World:
     async def repair(self) -> tuple[list[str], list[str]]:
         """Do what ``suyton repair`` does, without its schedules; return what it found, and what it left."""
         repairer = repairs.WorkflowRepairer(self.container.client, self.database, self.container.rulebooks)
-        with patch.object(repairs, "CATCH_UP_SECONDS", 0):  # no act is being written
-            found = await repairer.list_out_of_sync_cases()
-        await repairer.restart_workflows(one for one in found if one.gap in repairs.REPAIRABLE_GAPS)
-        await self.wait_for_workflows()
-        missed = find_missed_signals(self.database, {one.chain for one in found}, timedelta())
-        await repairer.restart_workflows(missed)
-        left = [one for one in found if one.gap not in repairs.REPAIRABLE_GAPS]
-        return [*map(describe_gap, (*found, *missed))], [*map(describe_gap, left)]
+        with patch.object(repairs, "CATCH_UP_SECONDS", 0), patch.object(MessageRelay, "pause_seconds", 0.05):
+            report = await repair_cases(self.database, repairer, trust_database=False, settling=timedelta())
+        return [*map(describe_gap, report.found)], [*map(describe_gap, report.remaining)]
 
     async def run_relay_pass(self) -> bool:
-        """Deliver the messages between cases that have waited, and return whether any are left. None are stored."""
-        return False
+        """Deliver the messages between cases that have waited, and return whether any were left."""
+        if not self.database.messages.list_backlogs():
+            return False
+        await self._message_relay.run_once()
+        return True
 
     # --- damage --------------------------------------------------------------------------------------
 
@@ -294,7 +297,7 @@ class World:
 async def new_world(postgres_server: str = "") -> AsyncIterator[World]:
     """Start a service with an empty province, on SQLite unless a PostgreSQL server is given.
 
-    Of the API's background work only the turnout relay runs, so nothing is sent or fetched.
+    Of the API's background work only the two relays run, so nothing is sent or fetched.
     """
     with TemporaryDirectory() as folder, new_server(Path(folder)) as server:
         connected = await server.start()

@@ -79,7 +79,7 @@ class ProgressQueries(Queries):
     def is_count_due(self, chain: str) -> bool:
         """Return whether the case has a vote that waits only for its workflow, and for no person."""
         with self._transactions.open_read_session() as session:
-            case = None if chain.startswith("nomination:") else load_list(session, chain)
+            case = load_list(session, chain)
             return case is not None and _is_count_due(session, case)
 
     def count_pending_effects(self, chain: str) -> int:

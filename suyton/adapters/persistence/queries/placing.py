@@ -14,7 +14,10 @@ ListCase = BlocRound | Sitting | Decision
 
 
 def load_list(session: Session, chain: str) -> ListCase | None:
+    """Load a round, sitting or decision; return None for a nomination, or a case that is not stored."""
     case_type, _, case_id = chain.partition(":")
+    if case_type == "nomination":
+        return None
     row = STATE_ROWS[case_type]
     found: ListCase | None = session.scalar(select(row.state).where(row.id == case_id))
     return found
