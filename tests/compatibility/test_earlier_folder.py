@@ -50,6 +50,7 @@ LINKED_RECORDS = {"var-3": {"aeb9e9d05aad": 20, "so-khoa-hoc-ba-nguyen-thu-oanh"
 """By archive: a moved and a joined record, each with the number of facts that the release showed."""
 KEEP_THEIR_RUNS = {"var-3", "var-4"}
 """The archives whose open workflows must go on as they are, without a restart from the database."""
+KILLED_WHILE_UPGRADING = "var-2"
 INTERRUPTED_DRAFT = "d-63fbc4a195"
 ROUND_WITH_QUOTA = "2026.noi-chinh"
 FIRST_BALLOT_CLOSES_AT = datetime(2199, 12, 31, 10, tzinfo=UTC)
@@ -87,6 +88,20 @@ def read_run_ids(home, *, only_open=False):
     }
 
 
+def kill_upgrade_halfway(started, command, home, open_runs):
+    """Return the runs that the upgrade had started in place of the release's."""
+    started.start("killed", command)
+    give_up_at = time.monotonic() + START_SECONDS
+    while started.log("killed").count("workflow.restarting") < 10:
+        assert time.monotonic() < give_up_at, started.log("killed")
+        time.sleep(0.02)
+    started.kill("killed")
+    runs = read_run_ids(home, only_open=True)
+    restarted = {case: run_id for case, run_id in runs.items() if run_id != open_runs.get(case)}
+    assert 0 < len(restarted) < len(runs) / 2
+    return restarted
+
+
 def wait_until_draft_has_all_its_nominations(staff):
     drafted = {one["nomination_id"] for one in staff.fetch_case(f"decision:{INTERRUPTED_DRAFT}")["recipients"]}
     give_up_at = time.monotonic() + START_SECONDS
@@ -113,7 +128,11 @@ def test_what_a_release_began_is_finished(archive_name, home, tmp_path):
     port, open_runs = find_free_port(), read_run_ids(home, only_open=True)
     assert f"nomination:{CASES_IN_COUNCIL[archive_name][1]}" in open_runs
     with processes(tmp_path, {}) as started:
-        serving = started.start("serve", suyton("serve", "--var", str(home), "--port", str(port), "--no-story"))
+        command = suyton("serve", "--var", str(home), "--port", str(port), "--no-story")
+        kept_runs = open_runs if archive_name in KEEP_THEIR_RUNS else {}
+        if archive_name == KILLED_WHILE_UPGRADING:
+            kept_runs = kill_upgrade_halfway(started, command, home, open_runs)
+        serving = started.start("serve", command)
         url = f"http://127.0.0.1:{port}"
         answers(f"{url}/health/ready", expected={"engine": "ok"})
         with staff_of(url, *DEMOS[archive_name]) as staff:
@@ -128,9 +147,8 @@ def test_what_a_release_began_is_finished(archive_name, home, tmp_path):
                 assert_candidate_taken_off_is_not_endorsed(staff)
         os.kill(serving.pid, signal.SIGINT)
         assert serving.wait(20) == 0
-        if archive_name in KEEP_THEIR_RUNS:
-            runs = read_run_ids(home)
-            assert [case for case, run_id in open_runs.items() if runs.get(case) != run_id] == []
+        runs = read_run_ids(home)
+        assert [case for case, run_id in kept_runs.items() if runs.get(case) != run_id] == []
         verified = started.run("verify", "--var", str(home))
         assert verified.returncode == 0, verified.stdout
         checked = started.run("verify", "invariants", "--var", str(home))
