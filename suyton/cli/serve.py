@@ -56,6 +56,8 @@ from worker import WORKFLOWS, build_worker
 from workflows.connection import connect
 from workflows.schedules import register_attributes_and_schedules
 
+CASES_WORTH_ANNOUNCING = 100
+"""The upgrade of so many open cases delays the start noticeably."""
 WORKER_STOPS_WITHIN_SECONDS = 8
 
 
@@ -120,6 +122,8 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         client = await connect(temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime)
         await register_attributes_and_schedules(client)
         if database.upgrades.is_pending(RESTART_OLD_RUNS):
+            if (open_cases := len(database.registered.list_open_case_chains())) >= CASES_WORTH_ANNOUNCING:
+                options.print_message("upgrading", count=open_cases)
             await RunningCaseUpgrade(client, database, lambda: rulebooks).run(WORKFLOWS, stop.is_set)
             if stop.is_set():
                 return 0

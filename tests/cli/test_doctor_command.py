@@ -4,16 +4,20 @@ import json
 import shutil
 import sqlite3
 from contextlib import closing
+from datetime import UTC, datetime
 from unittest.mock import AsyncMock, Mock
 
 import pytest
+from sqlalchemy.orm import Session
 
 from api.services.background.service_health import ServiceHealth, Trouble
 from api.services.temporal.repairs import CaseGap, Gap
 from suyton.__main__ import run
 from suyton.adapters.payloads.keys import append_new_key_to_file, create_key_file
+from suyton.adapters.persistence.cases.messages import store_messages
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
+from suyton.domain.signals import Message, NominationWithdrawn
 from tests.adapters.persistence import samples
 from tests.support.servers.small_servers import closed_address, serving_text
 from tests.support.tampering import corrupt_page, tamper
@@ -155,6 +159,19 @@ def test_each_kind_of_workflow_gap_has_its_own_next_step(doctor, production, wor
     found, printed = doctor(**production)
     assert (found, advice in find_line(printed, f"{'✗' if status == 1 else '?'} Workflows")) == (status, True)
     assert "    And 2 more." in printed
+
+
+def test_the_oldest_undelivered_message_is_shown(home, doctor, monkeypatch):
+    monkeypatch.setattr("suyton.cli.doctor_checks.OWED_FOR_SECONDS", 0)
+    assert "✓ Messages between cases" in doctor()[1]
+    with connect(home) as database, Session(database.engine) as session, session.begin():
+        for name, day in (("newer", 2), ("older", 1)):
+            message = Message(f"nomination:{name}", f"sitting:{name}", NominationWithdrawn(name, "Rút", name))
+            store_messages(session, [message], datetime(2026, 3, day, tzinfo=UTC))
+    status, printed = doctor()
+    line = find_line(printed, "✗ Messages between cases")
+    assert (status, "Undelivered messages: 2." in line, "`suyton repair`" in line) == (1, True, True)
+    assert f"{line}\n    nomination:older → sitting:older: nomination_withdrawn\n" in printed
 
 
 def test_a_named_folder_of_backups_is_test_restored_and_nothing_is_recorded(home, doctor, tmp_path):

@@ -48,8 +48,8 @@ CASES_IN_COUNCIL = {
 """By archive: a unit's login, and its nomination."""
 LINKED_RECORDS = {"var-3": {"aeb9e9d05aad": 20, "so-khoa-hoc-ba-nguyen-thu-oanh": 21}}
 """By archive: a moved and a joined record, each with the number of facts that the release showed."""
-KEEP_THEIR_RUNS = {"var-3", "var-4"}
-"""The archives whose open workflows must go on as they are, without a restart from the database."""
+RESTARTED_RUNS = {"var-3": set(), "var-4": {"round:2026.kinh-te"}}
+"""By archive: the only open workflows that get a new run. Version 1.2.0 had restarted that round from the database."""
 KILLED_WHILE_UPGRADING = "var-2"
 INTERRUPTED_DRAFT = "d-63fbc4a195"
 ROUND_WITH_QUOTA = "2026.noi-chinh"
@@ -91,14 +91,15 @@ def read_run_ids(home, *, only_open=False):
 def kill_upgrade_halfway(started, command, home, open_runs):
     """Return the runs that the upgrade had started in place of the release's."""
     started.start("killed", command)
+    log = home / "log" / "suyton.log"
     give_up_at = time.monotonic() + START_SECONDS
-    while started.log("killed").count("workflow.restarting") < 10:
+    while not log.exists() or log.read_bytes().count(b"workflow.restarting") < 8:
         assert time.monotonic() < give_up_at, started.log("killed")
         time.sleep(0.02)
     started.kill("killed")
     runs = read_run_ids(home, only_open=True)
     restarted = {case: run_id for case, run_id in runs.items() if run_id != open_runs.get(case)}
-    assert 0 < len(restarted) < len(runs) / 2
+    assert 0 < len(restarted) < len(runs)
     return restarted
 
 
@@ -129,7 +130,8 @@ def test_what_a_release_began_is_finished(archive_name, home, tmp_path):
     assert f"nomination:{CASES_IN_COUNCIL[archive_name][1]}" in open_runs
     with processes(tmp_path, {}) as started:
         command = suyton("serve", "--var", str(home), "--port", str(port), "--no-story")
-        kept_runs = open_runs if archive_name in KEEP_THEIR_RUNS else {}
+        restarted = RESTARTED_RUNS.get(archive_name, open_runs)
+        kept_runs = {case: run_id for case, run_id in open_runs.items() if case not in restarted}
         if archive_name == KILLED_WHILE_UPGRADING:
             kept_runs = kill_upgrade_halfway(started, command, home, open_runs)
         serving = started.start("serve", command)

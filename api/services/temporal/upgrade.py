@@ -11,6 +11,7 @@ from functools import cached_property
 from temporalio.api.enums.v1 import EventType
 from temporalio.api.history.v1 import HistoryEvent
 from temporalio.client import Client, WorkflowExecutionStatus, WorkflowHistory
+from temporalio.runtime import Runtime, TelemetryConfig
 from temporalio.worker import Replayer, UnsandboxedWorkflowRunner
 
 from api.services.temporal.errors import NotRunning, translate_workflow_not_found
@@ -54,13 +55,16 @@ class RunningCaseUpgrade:
             workflow_runner=UnsandboxedWorkflowRunner(),
             namespace=self._client.namespace,
             build_id=VERSION,
+            runtime=Runtime(telemetry=TelemetryConfig(logging=None)),  # or an expected failure looks like a fault
             debug_mode=True,  # on a busy machine, the deadlock detector would fail a sound run
         )
         chains = await self._repairs.list_live_chains()
         async with replayer.workflow_replay_iterator(self._fetch_histories(chains)) as results:
             async for result in results:
-                if result.replay_failure:
-                    await self._restart(result.history.workflow_id, self._run_id)
+                if failure := result.replay_failure:
+                    chain = result.history.workflow_id
+                    log.info("upgrade.cannot_replay", extra={"chain": chain, "reason": str(failure)})
+                    await self._restart(chain, self._run_id)
                 if must_stop():
                     return
         log.info("upgrade.finished", extra={"cases": len(chains), "restarted": self._restarted})

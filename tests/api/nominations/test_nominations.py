@@ -1,9 +1,11 @@
 """A nomination over HTTP: sent twice, sent by others, sent with a used key, seen and unseen."""
 
 from collections.abc import AsyncIterator
+from unittest.mock import AsyncMock
 
 import httpx
 import pytest
+from temporalio.client import WorkflowHandle, WorkflowQueryFailedError
 
 from tests.api.callers import API, FLAG, MERIT, ApiClient, Json, code, fresh_key, in_days, sign_in_client
 from tests.fixtures.service import Service
@@ -225,3 +227,17 @@ async def test_the_workflow_of_a_case_reports_where_it_stands(client):
     assert code(await outsider.ask(where)) == (404, "unknown")
     bloc = await unit.read(f"/rounds/{ROUND}/workflow")
     assert bloc["status"]["stage"] == "scoring"
+
+
+async def test_the_database_reports_where_a_case_stands_if_its_workflow_cannot(client, monkeypatch):
+    unit = await sign_in_client(client, "bao-hiem")
+    sent = await unit.act("/nominations", await proposal(unit, "bao-hiem", FLAG))
+    paths = f"{sent.headers['location'].removeprefix(API)}/workflow", f"/rounds/{ROUND}/workflow"
+    answers = [await unit.read(path) for path in paths]
+    monkeypatch.setattr(WorkflowHandle, "query", AsyncMock(side_effect=WorkflowQueryFailedError("cannot replay")))
+    for path, queried in zip(paths, answers, strict=True):
+        stored = await unit.read(path)
+        assert (queried.pop("is_from_database"), stored.pop("is_from_database")) == (False, True)
+        assert queried["status"].pop("waits_for")
+        assert stored["status"].pop("waits_for")
+        assert stored == queried

@@ -11,6 +11,7 @@ from temporalio.testing import WorkflowEnvironment
 from temporalio.worker import Worker
 
 from suyton.adapters.persistence.database import Database
+from suyton.version import VERSION
 from tests.fixtures.offices import office_of
 from tests.fixtures.temporal import running_dev_server
 from tests.support.papers.plain_papers import plain_paperwork
@@ -64,3 +65,10 @@ async def test_a_running_case_goes_on_with_the_version_that_is_current(sqlite_da
         case = client.get_workflow_handle(f"round:{office.round_id}")
         found = (await case.describe()).raw_description.workflow_execution_info.versioning_info
         assert found.deployment_version.build_id == "2"
+
+
+async def test_a_history_names_the_release_that_ran_it(office):
+    nomination = await office.bring_one("in_appraisal")
+    history = await office.client.get_workflow_handle(f"nomination:{nomination}").fetch_history()
+    tasks = [one.workflow_task_completed_event_attributes for one in history.events]
+    assert {one.worker_version.build_id or one.binary_checksum for one in tasks if one.identity} == {VERSION}
