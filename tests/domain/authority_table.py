@@ -98,7 +98,7 @@ break_tie         | tied       | bloc_leader                          | counted 
 hold_second_ballot | tied      | bloc_leader                          | balloting |
 miss_quorum       | balloting  | process                              | adopted   | reason
 miss_count        | balloting  | process                              | adopted   | reason
-take_off          | balloting  | process                              | =         | reason
+take_off          | balloting, tied | process                         | =         | reason
 report_round      | counted    | bloc_leader bloc_deputy              | reported  |
 enter_paper_count | adopted, tied, counted, reported | bloc_leader bloc_deputy standing_officer | = |
 confirm_paper_count | adopted, tied, counted, reported | bloc_leader bloc_deputy standing_officer | balloting |
@@ -110,7 +110,7 @@ report_round      | adopted, tied | bloc_leader bloc_deputy              | repor
 SITTING = """
 convene         | new              | council_secretary standing_officer | convened  |
 add_items       | convened, voting | council_secretary standing_officer | =         |
-take_off        | convened, voting | process                            | =         | reason
+take_off        | convened, voting, tied | process                      | =         | reason
 postpone        | convened         | council_secretary standing_officer | =         | reason
 record_presence | convened         | council_secretary standing_officer | voting    |
 correct_presence | voting          | council_secretary standing_officer | =         |

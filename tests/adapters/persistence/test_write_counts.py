@@ -39,7 +39,7 @@ def test_a_step_of_a_nomination_locks_reads_and_writes_state_entry_and_head(data
     samples.store(database, NominationStage.IN_BLOC, "first")  # a process reads a pack's allowances once
     proposed = samples.proposed()
     final_check = 2 if database.engine.dialect.name == "postgresql" else 1  # SQLite needs no lock of its own
-    assert count(database, record, proposed) == 7 + final_check
+    assert count(database, record, proposed) == 8 + final_check
     placing = samples.act("placed", SYSTEM_ACTOR)
     placed = nomination.apply_nomination_act(proposed.state, NominationAct.PLACE_ON_SLATE, placing)
     assert count(database, record, placed) == 5
@@ -71,7 +71,7 @@ def test_a_step_of_a_round_takes_one_statement_for_all_its_notices(database):
 def test_convening_reserves_all_its_nominations_at_once(database, names):
     stage = NominationStage.AWAITING_COUNCIL
     items = tuple(samples.store(database, stage, f"u{number}") for number in range(names))
-    assert count(database, database.register.record_sitting, samples.convened(items)) == 12
+    assert count(database, database.register.record_sitting, samples.convened(items)) == 13
 
 
 def test_an_act_and_its_notices_are_written_together_or_not_at_all(database):

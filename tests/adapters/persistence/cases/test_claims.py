@@ -7,7 +7,7 @@ import pytest
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.decision.requests import SendBack
-from suyton.domain.errors import ActedOnSince, CaseHeld, NominationNotReady, Unknown
+from suyton.domain.errors import ActedOnSince, CaseHeld, NominationNotReady, StaleRevision, Unknown
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.nomination import Nomination
@@ -25,10 +25,13 @@ from suyton.domain.procedure import Act, LastAct
 from suyton.domain.sitting.requests import Cancel
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, SIGNER, STANDING, act, done
+from tests.factories.databases import drop_messages
 
 
-def _apply_signal(database: Database, before: Nomination, what: NominationAct, key: str) -> Nomination:
-    return samples.move(database, before, what, Act(key, SYSTEM_ACTOR, NOW, reason="Theo danh sách"))
+def _apply_signal(database: Database, before: Nomination, what: NominationAct) -> Nomination:
+    message = database.messages.list_inbox(before.chain)[0]
+    assert message.content.act is what
+    return samples.move(database, before, what, Act(message.key, SYSTEM_ACTOR, NOW, reason="Theo danh sách"))
 
 
 def test_an_agenda_lists_only_nominations_that_await_the_council(database):
@@ -56,8 +59,8 @@ def test_a_cancelled_sitting_frees_a_nomination_once_it_is_signalled(database):
     database.register.record_sitting(called_off)
     with pytest.raises(NominationNotReady):
         database.register.record_sitting(samples.convened((item,), "s-2"))
-    listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA, "w1")
-    free = _apply_signal(database, listed, NominationAct.TAKE_OFF_AGENDA, "w2")
+    listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
+    free = _apply_signal(database, listed, NominationAct.TAKE_OFF_AGENDA)
     database.register.record_sitting(samples.convened((free,), "s-3"))
 
 
@@ -65,12 +68,12 @@ def test_a_sitting_that_ends_releases_the_nominations_that_got_its_signal(databa
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     step = samples.convened((item,))
     database.register.record_sitting(step)
-    listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA, "w1")
+    listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
     called_off = done(step.state, Cancel(STANDING, "Bận"), "cancel")
     database.register.record_sitting(called_off)
     with pytest.raises(NominationNotReady, match="in_council"):
         database.register.record_sitting(samples.convened((listed,), "s-2"))
-    free = _apply_signal(database, listed, NominationAct.TAKE_OFF_AGENDA, "w2")
+    free = _apply_signal(database, listed, NominationAct.TAKE_OFF_AGENDA)
     database.register.record_sitting(samples.convened((free,), "s-3"))
 
 
@@ -80,18 +83,18 @@ def test_a_draft_sent_back_frees_its_nominations(database):
     database.register.record_decision(step)
     with pytest.raises(NominationNotReady):
         database.register.record_decision(samples.drafted((item,), "d-2"))
-    listed = _apply_signal(database, item, NominationAct.PLACE_ON_DECISION, "w1")
+    listed = _apply_signal(database, item, NominationAct.PLACE_ON_DECISION)
     returned = done(step.state, SendBack(SIGNER, "Sai tên"), "back")
     database.register.record_decision(returned)
-    free = _apply_signal(database, listed, NominationAct.SEND_BACK, "w2")
+    free = _apply_signal(database, listed, NominationAct.SEND_BACK)
     database.register.record_decision(samples.drafted((free,), "d-2"))
 
 
 def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     database.register.record_sitting(samples.convened((item,)))
-    unit = samples.officer(item.unit_id)
-    gone = samples.move(database, item, NominationAct.WITHDRAW, act("out", unit, reason="Xin rút"))
+    unit, listed = samples.officer(item.unit_id), _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
+    gone = samples.move(database, listed, NominationAct.WITHDRAW, act("out", unit, reason="Xin rút"))
     back = nomination.apply_nomination_act(gone, NominationAct.PROPOSE, act("in", unit))
     ready = samples.altered(back, stage=NominationStage.AWAITING_COUNCIL)
     database.register.record_nomination(ready)
@@ -122,6 +125,7 @@ def test_a_case_held_before_a_drafts_signal_arrives_is_free_for_another(database
     """It declines the first draft, so no signal from that draft will free it."""
     item = samples.store(database, NominationStage.AWAITING_DECISION)
     database.register.record_decision(samples.drafted((item,)))
+    drop_messages(database)
     free = _after(database, item, OpenHold(STANDING, HoldCause.PRESS, "Báo nêu"), NO_FAULT)
     database.register.record_decision(samples.drafted((free,), "d-2"))
 
@@ -129,6 +133,7 @@ def test_a_case_held_before_a_drafts_signal_arrives_is_free_for_another(database
 def test_a_case_returned_before_an_agendas_signal_arrives_is_free_for_another(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     database.register.record_sitting(samples.convened((item,)))
+    drop_messages(database)
     unit = samples.officer(item.unit_id)
     again = ReturnForSupplement(STANDING, "Thiếu báo cáo"), Resubmit(unit), PassAppraisal(STANDING)
     ready = _after(database, item, *again)
@@ -141,5 +146,8 @@ def test_an_appraisal_cannot_be_undone_once_a_list_has_taken_the_nomination(data
     passed = LastAct("pass_appraisal", Role.STANDING_OFFICER, item.standing_body_id)
     before = replace(item, stage=NominationStage.IN_APPRAISAL, revision=item.revision - 1)
     undo = done(replace(item, last_act=passed), TakeBack(STANDING, before=before), "undo")
+    with pytest.raises(StaleRevision):
+        database.register.record_nomination(undo)
+    drop_messages(database)
     with pytest.raises(ActedOnSince):
         database.register.record_nomination(undo)

@@ -25,6 +25,7 @@ from suyton.adapters.persistence.schema_revision import (
 from suyton.adapters.persistence.tables import Base
 from suyton.adapters.persistence.tables.base import get_type_adapter
 from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.adapters.persistence.tables.messages import MessageRow
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.identity import build_name_key
@@ -146,9 +147,11 @@ def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url, monkey
     with Database.connect(blank_url) as old:
         migrate_schema(old.engine, "0024")
         run_sql(old, "ALTER TABLE rounds ADD COLUMN derived_by TEXT")  # today's writer needs it
+        MessageRow.__table__.create(old.engine)  # and this
         old.register.record_round(opened)
         old.register.record_round(samples.dated(scored, samples.later(days=1)))
         run_sql(old, "ALTER TABLE rounds DROP COLUMN derived_by")
+        MessageRow.__table__.drop(old.engine)
         old.migrate()
         first, last = (samples.later(days=day).date() for day in (0, 1))
         assert old.records.with_past_day(last).get_round(scored.state.id) == scored.state
