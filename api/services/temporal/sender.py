@@ -20,7 +20,6 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.errors import DomainError, EngineAway, EnteredUntold, IdempotencyKeyReused, Unavailable, Unsettled
-from suyton.domain.placing import may_have_pending_signals
 from suyton.domain.request import Request, get_request_name
 from workflows.base.ids import build_retry_update_id, build_update_id
 from workflows.connection import RPC_LIMIT
@@ -43,6 +42,11 @@ class SentAct:
     def chain(self) -> str:
         """The case's audit chain id, which is also its workflow id."""
         return f"{self.request.procedure.noun}:{self.case_id}"
+
+    @property
+    def is_on_list(self) -> bool:
+        """Whether the case is a round, sitting or decision."""
+        return self.request.procedure.noun != "nomination"
 
     @property
     def update_name(self) -> str:
@@ -107,7 +111,7 @@ class ActSender:
         if logged: a lost workflow task may have left it only there, and resending repairs that. If
         it is logged but the workflow does not answer, EnteredUntold is raised.
         """
-        if may_have_pending_signals(sent_act.request):
+        if sent_act.is_on_list:
             await self.wait_for_pending_updates(sent_act)
         try:
             followed = None if is_new else await self._find_confirmed_receipt(sent_act)
@@ -122,7 +126,7 @@ class ActSender:
         return receipt
 
     async def _wait_for_effects(self, sent_act: SentAct) -> None:
-        if may_have_pending_signals(sent_act.request):
+        if sent_act.is_on_list:
             await wait_for_effects(partial(self._progress.count_pending_effects, sent_act.chain))
 
     async def _send_workflow_update(self, sent_act: SentAct, *, may_repeat: bool) -> Receipt:
@@ -133,7 +137,7 @@ class ActSender:
             return await self._await_receipt(sent_act, pending)
         except (NotRunning, DomainError) as error:
             # Acts on nominations are many, so only a refused one looks for a list to wait for.
-            may_wait = may_repeat and sent_act.request.procedure.noun == "nomination"
+            may_wait = may_repeat and not sent_act.is_on_list
             if may_wait and await self.wait_for_pending_updates(sent_act):
                 return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
             obstacle = await self._repairs.diagnose_failed_act_and_repair(sent_act.chain, error)
