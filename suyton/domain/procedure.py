@@ -212,7 +212,7 @@ class Procedure(Generic[ActT, StageT]):
         raise errors.WrongStage(stage=stage.value, act=act.value, allowed=", ".join(allowed))
 
     def get_act_of_tag(self, tag: str) -> ActT:
-        return next(row.act for row in self.transitions if row.tag == tag)
+        return {row.tag: row.act for row in self.transitions}[tag]
 
     def check_proved(self, actor: Actor) -> None:
         """Raise KeyNeeded if the acts are binding and the actor has yet to use their passkey."""

@@ -10,6 +10,7 @@ from typing import Any, Self
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.schema_revision import is_schema_current
 from suyton.adapters.rules import RulePacks
+from suyton.domain.audit import Entry
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.ballot import ballot
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Tally, Voter
@@ -48,6 +49,12 @@ PAPER = DocumentReference("ab" * 32, 123456, "application/pdf", "Tờ trình.pdf
 FILE = DocumentReference("f" * 64, 10, "application/pdf", "quyet-dinh.pdf", "prepared")
 """A placeholder for a decision's PDF, for tests that do not read it."""
 MINUTES = DocumentReference("cd" * 32, 4096, "application/pdf", "Biên bản.pdf", "ballot_minutes")
+QUIET_TAGS = {
+    "round": "bloc:ballot:extended",
+    "sitting": "council:ballot:extended",
+    "decision": "signer:decision:prepared",
+}
+"""By type of list: the tag of an act that causes no message."""
 BODIES = {"bloc": "round", "council": "sitting", "decision": "decision"}
 """Maps the prefix of an audit tag to the type of case that causes that act on a nomination."""
 
@@ -98,6 +105,14 @@ class Registrar:
             drop_messages(self.database)
         found: CaseT = getattr(self.database.records, f"get_{case_type}")(case_id)
         return found
+
+    def overwrite(self, case: CaseT, key: str, stage_from: str = "") -> CaseT:
+        """Store a state as it is given, without the act that would lead to it."""
+        tag = QUIET_TAGS.get(case.chain.partition(":")[0], "test:case:put")
+        process = (SYSTEM_ACTOR.account_id, SYSTEM_ACTOR.name, Role.PROCESS.value, "")
+        return self.record_and_reload(
+            Step(case, Entry(case.chain, key, tag, self.now, *process, stage_from, case.stage))
+        )
 
     # --- rounds --------------------------------------------------------------------------
 

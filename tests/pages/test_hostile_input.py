@@ -21,10 +21,8 @@ from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.accounts.callers import Identity
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
-from suyton.domain.audit import Entry, Receipt
-from suyton.domain.authority import SYSTEM_ACTOR, Role
+from suyton.domain.audit import Receipt
 from suyton.domain.decision.decision import Decision
-from suyton.domain.procedure import Step
 from suyton.domain.request import Request, get_request_name
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.sitting.requests import GiveOpinion
@@ -86,9 +84,7 @@ def populated(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathF
 def put(there: Registrar, case: Any) -> Any:
     """Write a case as it is given here, whatever it has become meanwhile."""
     now = getattr(there.database.records, "get_" + case.chain.partition(":")[0])(case.id)
-    process = (SYSTEM_ACTOR.account_id, SYSTEM_ACTOR.name, Role.PROCESS.value, "")
-    line = Entry(case.chain, fresh_key(), "test:case:put", there.now, *process, now.stage, case.stage)
-    return there.record_and_reload(Step(replace(case, revision=now.revision + 1), line))
+    return there.overwrite(replace(case, revision=now.revision + 1), fresh_key(), now.stage)
 
 
 @pytest.fixture

@@ -6,10 +6,7 @@ from datetime import timedelta
 import pytest
 
 from api.pages.base.bulk_acts import build_bulk_act_url
-from suyton.domain.audit import Entry
-from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.procedure import Step
 from suyton.domain.sitting.procedure import SittingStage
 from tests.factories.blanks import FLAG
 from tests.pages.page_reading import open_page
@@ -38,8 +35,7 @@ def add_people(there, stage, count=MANY, like=PROPOSED, **more):
 def put(there, like, **fields):
     """Write a new case that is like this one; its id."""
     case = replace(like, revision=1, **fields)
-    process = (SYSTEM_ACTOR.account_id, SYSTEM_ACTOR.name, Role.PROCESS.value, "")
-    there.record_and_reload(Step(case, Entry(case.chain, "k", "test:case:put", there.now, *process, "", "")))
+    there.overwrite(case, "k")
     return case.id
 
 
