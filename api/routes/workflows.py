@@ -1,6 +1,7 @@
 """Routes that show the status of a case's Temporal workflow."""
 
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Annotated
@@ -50,22 +51,22 @@ class WorkflowShown:
     temporal_url: str | None = None
     """The workflow's page in Temporal's Web UI, if there is one; only for auditors, who can decrypt it."""
     is_from_database: bool = False
-    """Whether the query failed, so that ``status`` was read from the database."""
+    """Whether Temporal has no such workflow or its query failed, so that ``status`` was read from the database."""
 
 
 async def describe_case_workflow(client: Client, records: RegisterQueries, case: StoredCase) -> WorkflowShown:
     """Query the workflow's status, or else read it from the database; raise EngineAway if Temporal is unavailable."""
     handle = client.get_workflow_handle(case.chain)
-    try:
+    shown = WorkflowShown(case.chain)
+    # The query fails if no worker answers, or if the run is of a release that cannot replay.
+    with suppress(NotRunning, WorkflowQueryFailedError, RPCError):
         with translate_temporal_errors():
             found = await handle.describe(rpc_timeout=RPC_LIMIT)
-    except NotRunning:
-        return WorkflowShown(case.chain)
-    shown = WorkflowShown(case.chain, found.run_id, found.status is WorkflowExecutionStatus.RUNNING, found.start_time)
-    try:
+        shown = WorkflowShown(
+            case.chain, found.run_id, found.status is WorkflowExecutionStatus.RUNNING, found.start_time
+        )
         return replace(shown, status=await handle.query("status", result_type=CaseStatus, rpc_timeout=RPC_LIMIT))
-    except (WorkflowQueryFailedError, RPCError):  # no worker answers, or the run is of a release that cannot replay
-        return replace(shown, status=await run_in_threadpool(read_stored_status, records, case), is_from_database=True)
+    return replace(shown, status=await run_in_threadpool(read_stored_status, records, case), is_from_database=True)
 
 
 _CHAIN = examples.NOMINATION.chain

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import TypeVar
 
 import httpx
-from temporalio.client import Client
+from temporalio.client import Client, WorkflowFailureError
 
 from api.services.background.service_health import ServiceHealth, Trouble
 from api.services.temporal.full_repair import list_owed
@@ -264,13 +264,19 @@ class ServiceChecks(ExitStack):
             yield _build_diagnosis(Severity.UNCHECKED, "same_cause", check=_format("check.temporal"))
             return
         rulebooks = ArchivedRulebooks(RulePacks.load(), database.rulebooks)  # only a restart would use them
-        gaps = self._run(WorkflowRepairer(self._get_client(), database, rulebooks).list_out_of_sync_cases())
+        repairs = WorkflowRepairer(self._get_client(), database, rulebooks)
+        gaps = self._run(repairs.list_out_of_sync_cases())
         by_advice: dict[str, list[str]] = {}
         for one in gaps:
             by_advice.setdefault(_choose_advice(one), []).append(describe_gap(one))
         for advice, details in by_advice.items():
             severity = Severity.UNCHECKED if advice == "workflows_silent" else Severity.DAMAGED
             yield _build_diagnosis(severity, advice, details, count=len(details))
+        try:
+            if keyless := self._run(repairs.list_ballots_without_key()):
+                yield _build_diagnosis(Severity.DAMAGED, "ballots_without_key", keyless, count=len(keyless))
+        except WorkflowFailureError:
+            yield Diagnosis(Severity.UNCHECKED, format_console_message("condition.worker_away"))
 
     def _check_messages_and_counts(self) -> Iterator[Diagnosis]:
         database = self._get_database()

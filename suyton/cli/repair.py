@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import Path
 
 import click
-from temporalio.client import Client
+from temporalio.client import Client, WorkflowFailureError
 
 from api.services.temporal.full_repair import RepairReport, list_owed, repair_all, wait_until_nothing_is_owed
 from api.services.temporal.repairs import CaseGap, Gap, WorkflowRepairer
@@ -102,14 +102,19 @@ async def _repair_workflows(settings: Settings, dry_run: bool, trust_database: b
         if not dry_run:
             await register_attributes_and_schedules(client, tells_portal=settings.portal_file is not None)
         repairs = WorkflowRepairer(client, database, load_and_store_rulebooks(settings, database))
-        if dry_run:
-            found = (*await repairs.list_out_of_sync_cases(), *await asyncio.to_thread(list_owed, database))
-            found += await asyncio.to_thread(find_stranding_lists, database)
-            report = RepairReport(found, found)
-        else:
-            report = await repair_cases(database, repairs, trust_database=trust_database)
+        try:
+            repairing = partial(repair_cases, trust_database=trust_database)
+            report = await (_only_look if dry_run else repairing)(database, repairs)
+        except WorkflowFailureError as error:
+            raise CannotStart(format_console_message("condition.worker_away")) from error
     sys.stdout.writelines(f"{line}\n" for line in format_repair_report(report, dry_run=dry_run))
-    return int(bool(report.remaining))
+    return int(bool(report.remaining or (dry_run and report.void_ballots)))
+
+
+async def _only_look(database: Database, repairs: WorkflowRepairer) -> RepairReport:
+    found = (*await repairs.list_out_of_sync_cases(), *await asyncio.to_thread(list_owed, database))
+    found += await asyncio.to_thread(find_stranding_lists, database)
+    return RepairReport(found, found, await repairs.list_ballots_without_key())
 
 
 async def repair_cases(
@@ -150,8 +155,8 @@ def format_repair_report(report: RepairReport, *, dry_run: bool) -> Iterator[str
         yield UNREPAIRED_ADVICE
     elif kinds and not dry_run:
         yield STALLED_ADVICE
-    for ballot_id in report.void_ballots:
-        yield f"! ballot:{ballot_id}: it is void, because it can no longer be counted. Its body must vote again."
+    message = "console.ballot_without_key" if dry_run else "console.ballot_voided"
+    yield from (format_console_message(message, ballot=one) for one in report.void_ballots)
     yield from (f"✗ {describe_gap(one)}" for one in report.remaining)
     yield from (f"✓ {describe_gap(one)}" for one in repaired)
 

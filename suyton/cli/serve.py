@@ -17,6 +17,7 @@ import click
 import uvicorn
 import uvloop
 from fastapi import FastAPI
+from temporalio.client import WorkflowFailureError
 from temporalio.service import RPCError
 
 from api.app import create_app, warm_up
@@ -53,11 +54,12 @@ from suyton.transparency.configured import create_log_key_file, read_log_signing
 from suyton.transparency.witnesses import LogKeys
 from suyton.wording import Language, Wording
 from worker import WORKFLOWS, build_worker
-from workflows.connection import connect
+from workflows.connection import RPC_LIMIT, connect
 from workflows.schedules import register_attributes_and_schedules
 
 CASES_WORTH_ANNOUNCING = 100
 """The upgrade of so many open cases delays the start noticeably."""
+REPAIRS_AFTER_START = 3
 WORKER_STOPS_WITHIN_SECONDS = 8
 
 
@@ -169,7 +171,7 @@ async def _start_api(stack: contextlib.AsyncExitStack, app: FastAPI, options: Se
     stack.push_async_callback(server.stop)
     warming = asyncio.create_task(warm_up(app))
     stack.callback(warming.cancel)
-    repairing = asyncio.create_task(_repair_after_start(app.state.container))
+    repairing = asyncio.create_task(_repair_after_start(app.state.container, options))
     stack.callback(repairing.cancel)
     # Open event streams would keep the server from shutting down.
     stack.callback(app.state.container.close_streams)
@@ -193,10 +195,19 @@ async def _serve_until_stopped(
     return 0
 
 
-async def _repair_after_start(container: Container) -> None:
-    """Do in the background what `suyton repair` does, since the folder may have been restored."""
-    with contextlib.suppress(RPCError):
-        await repair_all(container.database, container.repairs)
+async def _repair_after_start(container: Container, options: ServeOptions) -> None:
+    """Do in the background what `suyton repair` does, since the folder may have been restored.
+
+    It is repeated, because a process that has just started may be too busy to answer in time.
+    """
+    for _ in range(REPAIRS_AFTER_START):
+        with contextlib.suppress(RPCError, WorkflowFailureError):
+            report = await repair_all(container.database, container.repairs)
+            for ballot_id in report.void_ballots:
+                options.print_message("ballot_voided", ballot=ballot_id)
+            if not report.remaining:
+                return
+        await asyncio.sleep(RPC_LIMIT.total_seconds())
 
 
 def migrate_and_seed_database(database: Database, store: FolderStore, demo_id: str = "bac-kan") -> ArchivedRulebooks:

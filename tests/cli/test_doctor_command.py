@@ -11,7 +11,7 @@ import pytest
 from sqlalchemy.orm import Session
 
 from api.services.background.service_health import ServiceHealth, Trouble
-from api.services.temporal.repairs import CaseGap, Gap
+from api.services.temporal.repairs import CaseGap, Gap, WorkflowRepairer
 from suyton.__main__ import run
 from suyton.adapters.payloads.keys import append_new_key_to_file, create_key_file
 from suyton.adapters.persistence.cases.messages import store_messages
@@ -159,6 +159,13 @@ def test_each_kind_of_workflow_gap_has_its_own_next_step(doctor, production, wor
     found, printed = doctor(**production)
     assert (found, advice in find_line(printed, f"{'✗' if status == 1 else '?'} Workflows")) == (status, True)
     assert "    And 2 more." in printed
+
+
+def test_an_open_ballot_without_its_key_is_damage(doctor, production, workflow_gaps, monkeypatch):
+    monkeypatch.setattr(WorkflowRepairer, "list_ballots_without_key", AsyncMock(return_value=("2023.vhxh.b1",)))
+    status, printed = doctor(**production)
+    assert (status, "put them back" in find_line(printed, "✗ Workflows")) == (1, True)
+    assert "    2023.vhxh.b1" in printed
 
 
 def test_the_oldest_undelivered_message_is_shown(home, doctor, monkeypatch):

@@ -17,6 +17,7 @@ from tests.adapters.persistence.organisation.test_own_rules import DAY, PROVINCE
 from tests.support.case_driver import FIRST
 from tests.support.office import Office
 from tests.support.people import ADMINISTRATOR
+from workflows.ballot_keys import BallotKeyCheckWorkflow
 from workflows.features.email import LettersWorkflow
 from workflows.features.exemplars import RemindersWorkflow
 from workflows.features.portal import PortalWorkflow
@@ -31,6 +32,14 @@ async def book_looked_through(office: Office) -> None:
     found = await handle.result()
     assert (found.chains > 0, found.broken) == (True, 0)
     assert office.database.verifications.list_latest_results() == (found,)
+
+
+async def ballot_keys_checked(office: Office) -> None:
+    """A worker tells that the key of an open ballot is gone, and the ballot stays open."""
+    await office.bring_one("in_ballot")
+    office.database.ballot_keys.destroy(office.round.ballot_id)
+    handle = await office.run(BallotKeyCheckWorkflow.run, f"ballot_keys:{uuid4().hex}", (office.round_chain,))
+    assert (await handle.result(), office.round.stage) == ((office.round.ballot_id,), "balloting")
 
 
 async def told_what_happens(office: Office) -> None:

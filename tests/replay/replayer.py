@@ -9,6 +9,7 @@ from worker import WORKFLOWS
 
 NOUNS = (
     "nomination round sitting decision verification reminders letters subscription portal history_import history_undo"
+    " ballot_keys"
 )
 WORKFLOW_BY_NOUN = dict(zip(NOUNS.split(), WORKFLOWS, strict=True))
 

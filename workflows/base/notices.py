@@ -392,7 +392,8 @@ class RoundNotices(Notices[BlocRound]):
 
     @property
     def _deduplication_key(self) -> str:
-        return self._ballot_or_scores_deadline_iso
+        deadline, held = self._ballot_or_scores_deadline_iso, self._case.ballots_held
+        return f"{deadline}:{held}" if held > 1 else deadline  # a repeated ballot may keep the deadline
 
     @property
     def _common_facts(self) -> Mapping[str, str]:

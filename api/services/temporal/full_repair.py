@@ -8,7 +8,6 @@ from api.services.temporal.relay import MessageRelay
 from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, WorkflowRepairer
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
-from suyton.domain.ballot.ballot import BallotStage
 
 STALLED_SECONDS = 20.0
 """What is still owed after this long without progress is reported."""
@@ -20,7 +19,7 @@ class RepairReport:
     remaining: tuple[CaseGap, ...]
     """What the second look still found."""
     void_ballots: tuple[str, ...] = ()
-    """The ballots that were voided uncounted, because their key is gone."""
+    """The ballots that the repair voids, because their key is gone."""
 
 
 def list_owed(database: Database) -> tuple[CaseGap, ...]:
@@ -36,7 +35,7 @@ async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_dat
     """Repair what can be repaired without loss; with ``trust_database``, also give up acts that only Temporal has."""
     owed = await run_in_threadpool(list_owed, database)
     voting = await run_in_threadpool(database.registered.list_voting_chains)
-    uncounted = await run_in_threadpool(lambda: [one for chain in voting for one in database.box.list_uncounted(chain)])
+    void = await repairs.list_ballots_without_key()
     for chain in voting:  # first of all, so that nobody votes in a ballot whose key is gone
         await repairs.resume(chain)
     gaps = await repairs.list_out_of_sync_cases()
@@ -45,8 +44,6 @@ async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_dat
     differing = await repairs.find_sync_gaps(dict.fromkeys((*voting, *(one.chain for one in gaps))))
     still_owed = await wait_until_nothing_is_owed(database, repairs)
     remaining = await repairs.find_sync_gaps(one.chain for one in differing)
-    boxes = await run_in_threadpool(lambda: [database.records.get_ballot_view(one) for one in uncounted])
-    void = tuple(box.ballot.id for box in boxes if box.stage is BallotStage.VOID and box.tally is None)
     return RepairReport((*gaps, *owed), (*remaining, *still_owed), void)
 
 

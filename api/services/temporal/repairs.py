@@ -9,7 +9,9 @@ import logging
 from collections.abc import Awaitable, Callable, Iterable
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from datetime import timedelta
 from enum import Enum, StrEnum, auto
+from uuid import uuid4
 
 from temporalio.client import (
     Client,
@@ -37,6 +39,7 @@ from suyton.domain.errors import DomainError, EngineAway, Unavailable, Unknown
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.signals import Message
 from suyton.ports import Rulebooks
+from workflows.ballot_keys import BallotKeyCheckWorkflow
 from workflows.base.ids import TASK_QUEUE, decision_workflow_id, is_workflow_case_chain
 from workflows.base.options import RECEIPTS_KEPT
 from workflows.connection import RPC_LIMIT
@@ -44,6 +47,7 @@ from workflows.messages import Unheard, WorkerProgress
 
 MAX_CONCURRENT_COMPARISONS = 16
 """Limited because a worker may have to replay each case's history."""
+KEY_CHECK_WITHIN = timedelta(seconds=30)
 CATCH_UP_SECONDS = 2.0
 """Time for a running workflow to catch up with an act that it was writing."""
 
@@ -114,6 +118,7 @@ class WorkflowRepairer:
         self._registered = database.registered
         self._messages = database.messages
         self._rulebooks = rulebooks
+        self._task_queue = task_queue
         self._starts = StartOptionsBuilder(client, task_queue)
 
     # --- what differs --------------------------------------------------------------------------
@@ -140,6 +145,15 @@ class WorkflowRepairer:
                 return found
 
         return tuple(filter(None, await asyncio.gather(*map(find_gap_in_slot, chains))))
+
+    async def list_ballots_without_key(self) -> tuple[str, ...]:
+        """Ask a worker which uncounted ballots have lost their key; raise WorkflowFailureError if none answers."""
+        if not (voting := await run_in_threadpool(self._registered.list_voting_chains)):
+            return ()
+        check, id_ = BallotKeyCheckWorkflow.run, f"ballot_keys:{uuid4().hex}"
+        return await self._client.execute_workflow(
+            check, voting, id=id_, task_queue=self._task_queue, execution_timeout=KEY_CHECK_WITHIN
+        )
 
     async def _are_rules_lost(self, case_gap: CaseGap) -> bool:
         """Return whether the database lacks the rules in the input of the inspected run."""

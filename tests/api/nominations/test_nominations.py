@@ -6,6 +6,7 @@ from unittest.mock import AsyncMock
 import httpx
 import pytest
 from temporalio.client import WorkflowHandle, WorkflowQueryFailedError
+from temporalio.service import RPCError, RPCStatusCode
 
 from tests.api.callers import API, FLAG, MERIT, ApiClient, Json, code, fresh_key, in_days, sign_in_client
 from tests.fixtures.service import Service
@@ -241,3 +242,8 @@ async def test_the_database_reports_where_a_case_stands_if_its_workflow_cannot(c
         assert queried["status"].pop("waits_for")
         assert stored["status"].pop("waits_for")
         assert stored == queried
+    monkeypatch.setattr(
+        WorkflowHandle, "describe", AsyncMock(side_effect=RPCError("gone", RPCStatusCode.NOT_FOUND, b""))
+    )
+    lost = await unit.read(paths[0])
+    assert (lost["is_running"], lost["is_from_database"], lost["status"]["stage"]) == (False, True, "in_bloc")

@@ -12,7 +12,7 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.decision.decision import strike_nomination
 from suyton.domain.procedure import Act
-from suyton.domain.round.requests import BreakTie, ExtendBallot
+from suyton.domain.round.requests import BreakTie, ExtendBallot, OpenBallot
 from suyton.domain.rules.terms import TieRule
 from suyton.domain.signals import build_strike_key
 from suyton.domain.sitting.requests import ExtendSitting, GiveOpinion, SetAsideItem
@@ -116,13 +116,19 @@ async def test_a_sitting_whose_last_item_was_set_aside_ends_after_a_restart(offi
 @pytest.mark.parametrize("votes", [0, 2, 5])
 async def test_repair_voids_a_ballot_whose_key_is_gone(office, votes):
     name = await office.bring_one("in_ballot")
-    ballot_id = office.round.ballot_id
+    ballot_id, closes_at = office.round.ballot_id, office.round.ballot_closes_at
+    assert await office.repairs.list_ballots_without_key() == ()
     office.database.ballot_keys.destroy(ballot_id)
     await office.vote(office.officers[:votes], [name])
     report = await repair_all(office.database, office.repairs)
     assert (report.void_ballots, report.remaining) == ((ballot_id,), ())
     assert (office.round.stage, office.case(name).outcome) == ("adopted", "ballot_uncounted")
-    await office.put_to_vote(name)
+    await office.act(office.round_chain, OpenBallot(office.leader, closes_at))
+    await office.reaches(name, "in_ballot")
+    for reader, opened in ((office.officers[-1], 2), (office.standing, 0)):
+        notices = office.database.records.list_notices(reader, await office.now(), limit=200).items
+        codes = [one.code for one in notices]
+        assert (codes.count("ballot_void"), codes.count("ballot_opened")) == (1, opened)
     await office.acclaim(name)
 
 

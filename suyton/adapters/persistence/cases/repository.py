@@ -25,6 +25,7 @@ from suyton.adapters.persistence.cases.member_notices import build_council_membe
 from suyton.adapters.persistence.cases.messages import take_message
 from suyton.adapters.persistence.cases.movements import complete_movement_dossier_task
 from suyton.adapters.persistence.cases.score_keeping import store_score_sheets, store_score_table
+from suyton.adapters.persistence.cases.void_notices import build_void_vote_notices
 from suyton.adapters.persistence.cases.writer import CaseWriter, check_next_revision
 from suyton.adapters.persistence.decisions import signing
 from suyton.adapters.persistence.decisions.changes import check_correction_or_cancellation, check_undo_keeps_corrections
@@ -161,7 +162,7 @@ class SqlCaseRepository(Queries):
             store_score_table(session, after)
             store_score_sheets(session, after.id, sheets)
             writer.replace_tasks(bloc_round.list_open_tasks(after))
-            insert_notices(session, notices)
+            insert_notices(session, (*build_void_vote_notices(step), *notices))
             consequences.store_messages_of_round(session, writer.stored_state, step)
             concern = AuditFilterKeys(unit_id=step.entry.facts.get("unit"), bloc_id=after.bloc_id)
             return writer.append_audit_entry(concern)
@@ -182,7 +183,7 @@ class SqlCaseRepository(Queries):
             if after.is_closed:
                 release_case_reservations(session, "sitting", after.chain)
             member_notices = build_council_member_notices(stored, step) if stored else ()
-            insert_notices(session, (*member_notices, *notices))
+            insert_notices(session, (*member_notices, *build_void_vote_notices(step), *notices))
             writer.write_state(convened_at=step.entry.at)
             notify_author_of_undone_act(session, step, after.council_name)
             writer.replace_tasks(sitting.list_open_tasks(after))
