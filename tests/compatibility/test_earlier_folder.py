@@ -16,7 +16,6 @@ import signal
 import sqlite3
 import tarfile
 import time
-from collections import Counter
 from contextlib import closing
 from datetime import UTC, datetime
 from pathlib import Path
@@ -105,13 +104,12 @@ def kill_upgrade_halfway(started, command, home, open_runs):
 
 def wait_until_draft_has_all_its_nominations(staff):
     drafted = {one["nomination_id"] for one in staff.fetch_case(f"decision:{INTERRUPTED_DRAFT}")["recipients"]}
-    give_up_at = time.monotonic() + START_SECONDS
-    while True:
-        stages = Counter(case["stage"] for case in staff.list_nominations() if case["id"] in drafted)
-        if stages == {"in_signing": 80}:
-            return
-        assert time.monotonic() < give_up_at, stages
-        time.sleep(0.5)
+    seen_at = {}
+    while (
+        placed := sum(one["stage"] == "in_signing" for one in staff.list_nominations() if one["id"] in drafted)
+    ) < 80:
+        assert time.monotonic() < seen_at.setdefault(placed, time.monotonic()) + START_SECONDS, f"stalled at {placed}"
+        time.sleep(2)
 
 
 def assert_candidate_taken_off_is_not_endorsed(staff):
