@@ -29,7 +29,7 @@ cli = CommandGroup(
         "verify": ("verify:verify_stored_data", "Verify the audit log, all cases and documents."),
         "backup": ("backup:backup", "Back up Temporal, the database and the documents."),
         "restore": ("restore:restore", "Restore a backup, while the service is stopped."),
-        "repair": ("repair:restart_lost_workflows", "Restart the workflows that Temporal has lost."),
+        "repair": ("repair:restart_lost_workflows", "Restart lost workflows; void ballots without a key."),
         "access": ("production:reset_password", "Reset a password that no administrator can."),
         "province": ("production:province_group", "Set up a province."),
         "payload-keys": ("payload_keys:payload_keys", "Manage the keys of Temporal's payloads."),

@@ -265,6 +265,11 @@ class ServiceChecks(ExitStack):
             return
         rulebooks = ArchivedRulebooks(RulePacks.load(), database.rulebooks)  # only a restart would use them
         repairs = WorkflowRepairer(self._get_client(), database, rulebooks)
+        try:  # first, because the repair that the other lines advise would void these ballots
+            if keyless := self._run(repairs.list_ballots_without_key()):
+                yield _build_diagnosis(Severity.DAMAGED, "ballots_without_key", keyless, count=len(keyless))
+        except WorkflowFailureError:
+            yield Diagnosis(Severity.UNCHECKED, format_console_message("condition.worker_away"))
         gaps = self._run(repairs.list_out_of_sync_cases())
         by_advice: dict[str, list[str]] = {}
         for one in gaps:
@@ -272,11 +277,6 @@ class ServiceChecks(ExitStack):
         for advice, details in by_advice.items():
             severity = Severity.UNCHECKED if advice == "workflows_silent" else Severity.DAMAGED
             yield _build_diagnosis(severity, advice, details, count=len(details))
-        try:
-            if keyless := self._run(repairs.list_ballots_without_key()):
-                yield _build_diagnosis(Severity.DAMAGED, "ballots_without_key", keyless, count=len(keyless))
-        except WorkflowFailureError:
-            yield Diagnosis(Severity.UNCHECKED, format_console_message("condition.worker_away"))
 
     def _check_messages_and_counts(self) -> Iterator[Diagnosis]:
         database = self._get_database()

@@ -158,7 +158,7 @@ def format_repair_report(report: RepairReport, *, dry_run: bool) -> Iterator[str
     message = "console.ballot_without_key" if dry_run else "console.ballot_voided"
     yield from (format_console_message(message, ballot=one) for one in report.void_ballots)
     yield from (f"✗ {describe_gap(one)}" for one in report.remaining)
-    yield from (f"✓ {describe_gap(one)}" for one in repaired)
+    yield from (f"✓ {describe_gap(one)} This is now repaired." for one in repaired)
 
 
 def describe_gap(found: CaseGap) -> str:

@@ -163,8 +163,10 @@ def test_each_kind_of_workflow_gap_has_its_own_next_step(doctor, production, wor
 
 def test_an_open_ballot_without_its_key_is_damage(doctor, production, workflow_gaps, monkeypatch):
     monkeypatch.setattr(WorkflowRepairer, "list_ballots_without_key", AsyncMock(return_value=("2023.vhxh.b1",)))
+    workflow_gaps.append(CaseGap("nomination:1", Gap.GONE, 1))
     status, printed = doctor(**production)
-    assert (status, "put them back" in find_line(printed, "✗ Workflows")) == (1, True)
+    first, second = (line for line in printed.splitlines() if line.startswith("✗ Workflows"))
+    assert (status, "before any repair" in first, "lost or behind" in second) == (1, True, True)
     assert "    2023.vhxh.b1" in printed
 
 

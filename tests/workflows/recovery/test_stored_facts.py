@@ -132,6 +132,16 @@ async def test_repair_voids_a_ballot_whose_key_is_gone(office, votes):
     await office.acclaim(name)
 
 
+async def test_a_void_council_vote_is_announced_to_its_members_and_its_secretary(office):
+    sitting = await office.convene([await office.bring_one("awaiting_council")])
+    await office.attend(sitting, office.members)
+    office.database.ballot_keys.destroy(office.sitting(sitting).ballot_id)
+    assert (await repair_all(office.database, office.repairs)).remaining == ()
+    for reader in (office.members[-1], office.secretary):
+        notices = office.database.records.list_notices(reader, await office.now(), limit=200).items
+        assert "ballot_void" in {one.code for one in notices}
+
+
 async def test_repair_leaves_a_sound_ballot_open_and_counts_one_whose_votes_were_not_signalled(office):
     name = await office.bring_one("in_ballot")
     assert await repair_all(office.database, office.repairs) == full_repair.RepairReport((), ())
