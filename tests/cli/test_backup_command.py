@@ -10,14 +10,16 @@ from unittest.mock import Mock
 import pytest
 from sqlalchemy import text
 
+from api.services.temporal.full_repair import RepairReport
 from api.services.temporal.repairs import CaseGap, Gap
 from suyton.__main__ import run
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.migrating import migrate_schema
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
-from suyton.cli.repair import format_workflow_mismatch_report
+from suyton.cli.repair import format_repair_report
 from suyton.process import StateFolder, build_sqlite_url
+from suyton.wording import Language
 
 DATABASES = ("temporal.db", "suyton.db")
 
@@ -114,13 +116,20 @@ def test_a_damaged_document_is_named_and_the_rest_is_copied(home, tmp_path, caps
 
 def test_a_repair_says_how_many_and_what_to_do_before_it_names_them():
     lost, ahead = CaseGap("nomination:a", Gap.GONE, 1), CaseGap("nomination:b", Gap.AHEAD, 2, 3)
-    count, advice, *cases = format_workflow_mismatch_report([lost, ahead], [], dry_run=True)
-    assert count == "2 cases differ; `suyton repair` starts 1 of them again."
+    count, advice, *cases = format_repair_report(RepairReport((lost, ahead), (lost, ahead)), dry_run=True)
+    assert count == "2 cases differ; `suyton repair` repairs 1 of them."
     assert "--by-register" in advice
     assert [case.partition(": ")[0] for case in cases] == ["✗ nomination:a", "✗ nomination:b"]
-    count, case = format_workflow_mismatch_report([lost], [lost], dry_run=False)
-    assert count == "1 cases differ, 1 of them were started again."
+    count, case = format_repair_report(RepairReport((lost,), ()), dry_run=False)
+    assert count == "1 cases differ, 1 of them were repaired."
     assert case.startswith("✓ nomination:a: no workflow runs")
+
+
+@pytest.mark.parametrize(("dry_run", "words"), [(True, "Put it back"), (False, "is void")])
+def test_a_repair_names_each_ballot_without_a_key(dry_run, words, monkeypatch):
+    monkeypatch.setattr("suyton.cli.base.get_console_language", lambda: Language.EN)
+    _, line = format_repair_report(RepairReport((), (), ("2026.vhxh.b1",)), dry_run=dry_run)
+    assert (line[0], "2026.vhxh.b1" in line, words in line) == ("!", True, True)
 
 
 def test_a_repair_without_the_engine_says_which_one_is_away(home, monkeypatch, capsys):
