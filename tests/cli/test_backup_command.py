@@ -19,7 +19,6 @@ from suyton.adapters.persistence.maintenance.migrating import migrate_schema
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from suyton.cli.repair import format_repair_report
 from suyton.process import StateFolder, build_sqlite_url
-from suyton.wording import Language
 
 DATABASES = ("temporal.db", "suyton.db")
 
@@ -127,7 +126,7 @@ def test_a_repair_says_how_many_and_what_to_do_before_it_names_them():
 
 @pytest.mark.parametrize(("dry_run", "words"), [(True, "Put it back"), (False, "is void")])
 def test_a_repair_names_each_ballot_without_a_key(dry_run, words, monkeypatch):
-    monkeypatch.setattr("suyton.cli.base.get_console_language", lambda: Language.EN)
+    monkeypatch.setattr("suyton.cli.base.get_console_language", lambda: "en")
     _, line = format_repair_report(RepairReport((), (), ("2026.vhxh.b1",)), dry_run=dry_run)
     assert (line[0], "2026.vhxh.b1" in line, words in line) == ("!", True, True)
 
