@@ -24,6 +24,7 @@ from suyton.adapters.persistence.cases.casework import build_casework_notices
 from suyton.adapters.persistence.cases.home_unit_notices import build_home_unit_notices
 from suyton.adapters.persistence.cases.member_notices import build_council_member_notices
 from suyton.adapters.persistence.cases.movements import build_movement_invitations
+from suyton.adapters.persistence.cases.void_notices import build_void_vote_notices
 from suyton.adapters.persistence.decisions.signer_notices import build_signer_notices
 from suyton.adapters.persistence.decisions.stalled_drafts import (
     make_clerk_print_request_notice,
@@ -43,7 +44,7 @@ from suyton.domain.features.exemplars.lifecycle import build_system_step_on_exem
 from suyton.domain.features.exemplars.model import ExemplarAct, Uptake, UptakeStanding
 from suyton.domain.nomination.appraisal import build_nomination_subject
 from suyton.domain.nomination.bodies import BodyAct
-from suyton.domain.nomination.incidents import Complaint, Consultation
+from suyton.domain.nomination.incidents import UNCOUNTED, Complaint, Consultation
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
 from suyton.domain.nomination.requests import Consult, OnNomination
@@ -284,6 +285,7 @@ def test_every_notice_says_a_whole_sentence(sent):
         *assignment_notices(),
         *signer_notices(),
         *member_notices(),
+        *build_void_vote_notices(Step(sitting(SittingStage.CONVENED), replace(some_entry(), reason=UNCOUNTED))),
         *substitute_notices(),
         *home_unit_notices(),
         *parent_notices(),

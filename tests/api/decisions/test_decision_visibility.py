@@ -17,6 +17,7 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, SIGNER, later
 from tests.api.callers import sign_in_client
+from tests.factories.databases import drop_messages
 from tests.factories.held_files import HeldFiles
 from tests.fixtures.province import rule_packs
 from tests.pages.signing_in import sign_in
@@ -52,6 +53,7 @@ def database(without_temporal, sqlite_database):
 
     do(StrikeRecipient(SIGNER, struck.id, "SECRET strike"), 0)
     do(enter(IssueOnPaper, ANNULLED), 0)
+    drop_messages(sqlite_database)
     for act in (NominationAct.PLACE_ON_DECISION, NominationAct.AWARD):
         own = replace(own, decision_id="d-1")
         own = samples.move(sqlite_database, own, act, samples.act(act, SYSTEM_ACTOR))
