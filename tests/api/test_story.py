@@ -11,6 +11,7 @@ from suyton.demo.story import play_story_and_print_result
 async def test_the_story_comes_out_as_the_article_says_and_playing_it_again_does_nothing(played):
     entries = len(list(played.database.records.list_chain_entries("round:2023.vhxh")))
     again: list[str] = []
+    await asyncio.sleep(2)  # the player tells old acts by the Date header, which can lag that much
     assert await asyncio.to_thread(play_story_and_print_result, played.base_url, echo=again.append) == 0, "\n".join(
         again
     )
