@@ -31,7 +31,7 @@ class NominationWithdrawn:
 
 @dataclass(frozen=True)
 class Message:
-    """What one case tells another. Sender and receiver are audit chains."""
+    """A stored message from one case to another. Sender and receiver are audit chains."""
 
     sender: str
     receiver: str

@@ -17,7 +17,7 @@ STALLED_SECONDS = 20.0
 class RepairReport:
     found: tuple[CaseGap, ...]
     remaining: tuple[CaseGap, ...]
-    """What the second look still found."""
+    """The gaps that a second comparison, after the repair, still found."""
     void_ballots: tuple[str, ...] = ()
     """The ballots that the repair voids, because their key is gone."""
 
