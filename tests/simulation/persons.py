@@ -152,6 +152,8 @@ class Persons:
             fact.record_ids, fact.import_id = holders or persons, import_id
             if not holders:
                 fact.is_of_other_body = False  # the copy that stands for it may not say so
+                if copies and not any(Fact.from_row(one).number for one in copies):
+                    fact.number = ""  # a list adds no number to an award that is on record without one
                 fact.is_in_doubt = any(one.standing not in {"declared", "confirmed"} for one in copies)
             self._facts[f"{import_id}/{position}"] = fact
 
