@@ -8,6 +8,7 @@ from typing import ParamSpec, TypeVar
 from temporalio import activity
 from temporalio.exceptions import ApplicationError, ApplicationErrorCategory
 
+from activities.compatibility import RELEASED_NAMES
 from suyton.domain.errors import ALL_ERRORS, DomainError, StaleRevision
 
 P = ParamSpec("P")
@@ -65,4 +66,4 @@ def activity_with_final_refusals(body: Callable[P, R]) -> Callable[P, R]:
         with refusals_as_application_errors():
             return body(*args, **kwargs)
 
-    return activity.defn(no_thread_cancel_exception=True)(with_refusals)
+    return activity.defn(name=RELEASED_NAMES.get(body.__name__), no_thread_cancel_exception=True)(with_refusals)

@@ -16,13 +16,13 @@ from bench.measuring import MACHINE, row, temporary_home
 from bench.pages import NO_ENGINE, settings_without_temporal
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
+from suyton.adapters.temporal.connection import connect
 from suyton.cli.production import load_and_store_rulebooks
 from suyton.demo.earlier_years import YEARS, format_history_as_csv, invent_history
 from suyton.demo.province import load_province_file
 from suyton.settings import Settings
 from tests.factories.databases import open_test_database
 from tests.factories.history_imports import finish_running_imports
-from workflows.connection import connect
 
 ROWS = 100_000
 SMALLER_BY = 10

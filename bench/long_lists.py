@@ -18,6 +18,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks
+from suyton.adapters.temporal.connection import connect
 from suyton.client import Json
 from suyton.demo.player import StoryPlayer, extract_case_id, format_time_from_now
 from suyton.demo.site import Site
@@ -27,7 +28,6 @@ from suyton.demo.story_file import SittingScript
 from tests.factories.blanks import MERIT
 from tests.factories.long_lists import enter_appraised
 from tests.factories.workload import PASSWORD, Workload, prepare, settings, units_of
-from workflows.connection import connect
 
 SHAPE = Workload(blocs=1, units=10, members=15)
 

@@ -140,4 +140,4 @@ def _propose(database: Database) -> None:
     officer = Actor(unit, unit, (Appointment(Role.UNIT_OFFICER, unit, now),))
     blank = blank_nomination("2023.vhxh", unit, FLAG, now)
     act = Act("k", officer, now, "", (PAPER,))
-    database.register.record_nomination(apply_nomination_act(blank, NominationAct.PROPOSE, act))
+    database.cases.record_nomination(apply_nomination_act(blank, NominationAct.PROPOSE, act))

@@ -21,11 +21,11 @@ from bench.launcher import BACKGROUND, COMMIT, FEED, REQUESTS
 from bench.load import TimedPlayer
 from bench.measuring import MACHINE, row, seconds_of
 from bench.world import World, running
+from suyton.adapters.temporal.connection import connect
 from suyton.demo.site import Site
 from suyton.demo.stories.council_story import STANDING_OFFICER
 from suyton.process import PROJECT_ROOT
 from tests.factories.workload import PASSWORD, Workload, play_blocs, sign_in_all
-from workflows.connection import connect
 
 SHAPE = Workload(blocs=4, units=10, members=15)
 SERVICE = ("Temporal", "worker", "api")

@@ -1,5 +1,5 @@
 """Suy Tôn's domain rules, adapters, command line and client."""
 
-from suyton import moved_modules
+from suyton import compatibility
 
-moved_modules.install_moved_module_finder()
+compatibility.install_moved_module_finder()

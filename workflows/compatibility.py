@@ -1,21 +1,22 @@
-"""What the case workflows keep for runs and programs of earlier releases.
+"""What the workflows keep for programs and runs of earlier releases: their names, and their unstored signals.
 
 Those releases did not store their messages. Their signals are in the histories of running cases, and programs may still
 send them. Each is applied as it comes, with the commands that its history has recorded.
 """
 
-from abc import ABC, abstractmethod
-from collections.abc import Awaitable, Callable, Iterable
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import replace
-from typing import TypeVar
+from typing import Any, Self, TypeVar
 
 from temporalio import workflow
 
+from suyton import compatibility
 from suyton.domain.errors import DomainError
-from suyton.domain.nomination.bodies import PLACING_ACTS, AddressedAct, BodyAct
 from suyton.domain.nomination.incidents import NO_LONGER_THERE
+from suyton.domain.nomination.list_acts import PLACING_ACTS, AddressedAct, ListAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Act
 from suyton.domain.round import bloc_round
 from suyton.domain.round.ballot import find_ballot_exclusion_reason
 from suyton.domain.round.bloc_round import BlocRound
@@ -26,26 +27,65 @@ from suyton.domain.signals import NominationWithdrawn, find_reply_to_refused_act
 from suyton.domain.sitting import items, sitting
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
-from workflows.base import patches, signals
-from workflows.base.running_case import RunningCase, build_system_act
+from workflows.base import patches
+from workflows.base.activity_calls import load_nominations
+from workflows.base.running_case import ActResult, RunningCase, T, Transition, build_system_act
+from workflows.base.signals import HoldsNominations, announce_withdrawal
 
-Voting = TypeVar("Voting", BlocRound, Sitting)
+# --- released names ------------------------------------------------------------------------------
+
+RELEASED_NAMES = {
+    "EmailWorkflow": "LettersWorkflow",
+    "ResumeRequest": "Unheard",
+    "SittingWorkflow": "CouncilSessionWorkflow",
+    "catch_up": "look_up",
+    "progress": "known",
+    "resume": "say_again",
+}
+"""By current name. Temporal knows a workflow, signal or query by its released name."""
+_UPDATES_WITH_RELEASED_VALIDATOR = (
+    "destroy_dossier open_hold pass_appraisal propose refuse set_day_of_receipt take_back withdraw"
+)
 
 
-class FormerSignalNames(ABC):
-    """The signals of a nomination under their names of 1.0.0."""
-
-    @abstractmethod
-    async def apply_list_act(self, list_act: BodyAct) -> None: ...
-
-    @abstractmethod
-    def struck_from_draft(self, withdrawal: NominationWithdrawn) -> None: ...
-
-    @abstractmethod
-    def already_signed(self, withdrawal: NominationWithdrawn) -> None: ...
+def add_released_names(module: dict[str, Any]) -> None:
+    """Add the released names to a module and its case workflow, once that is defined: it refuses two names for a handler."""
 
     @workflow.signal
-    async def hear(self, body: BodyAct) -> None:
+    async def say_again(self: Any, unheard: Any) -> None:
+        await self.resume(unheard)
+
+    for cls in (one for one in module.values() if hasattr(one, "resume") and one.__module__ == module["__name__"]):
+        cls.say_again, cls.look_up, cls.known = say_again, cls.catch_up, cls.progress
+        cls.resend_signals_since = lambda self, before: self._reload()
+        cls.resend_all_signals = lambda self: self._reload(is_repair=True)
+        for name in _UPDATES_WITH_RELEASED_VALIDATOR.split() if hasattr(cls, "propose") else ():
+            setattr(cls, f"validate_{name}", cls.validate_request)
+    compatibility.add_released_names(module, RELEASED_NAMES)
+
+
+class Reopenable:
+    """Gives a plain name to the field `woken` of a workflow's input."""
+
+    woken: bool
+
+    @property
+    def is_reopened(self) -> bool:
+        return self.woken
+
+    def as_reopened(self) -> Self:
+        return replace(self, woken=True)  # type: ignore[type-var]
+
+
+class FormerSignalNames:
+    """The signals of a nomination under their names of 1.0.0."""
+
+    apply_list_act: Callable[[ListAct], Awaitable[None]]
+    struck_from_draft: Callable[[NominationWithdrawn], None]
+    already_signed: Callable[[NominationWithdrawn], None]
+
+    @workflow.signal
+    async def hear(self, body: ListAct) -> None:
         await self.apply_list_act(body)
 
     @workflow.signal
@@ -57,9 +97,15 @@ class FormerSignalNames(ABC):
         self.already_signed(withdrawn)
 
 
-async def answer_refused_act(nomination: Nomination, refused: BodyAct) -> None:
+# --- signals without a stored message ------------------------------------------------------------
+
+Voting = TypeVar("Voting", BlocRound, Sitting)
+TryApplyAct = Callable[[Transition[T], Act], Awaitable[ActResult[T]]]
+
+
+async def answer_refused_act(nomination: Nomination, refused: ListAct) -> None:
     if reply := find_reply_to_refused_act(nomination, refused):
-        await signals.announce(replace(reply, content=replace(reply.content, is_stored=False)))
+        await announce_withdrawal(replace(reply, content=replace(reply.content, is_stored=False)))
 
 
 def with_withdrawals(state: Voting, nomination_ids: Iterable[str]) -> Voting:
@@ -68,25 +114,30 @@ def with_withdrawals(state: Voting, nomination_ids: Iterable[str]) -> Voting:
     return replace(state, withdrawn_late=(*state.withdrawn_late, *unknown))
 
 
-async def withdraw_from_round(case: RunningCase[BlocRound], withdrawn: NominationWithdrawn) -> None:
+async def withdraw_from_round(
+    case: RunningCase[BlocRound], try_apply: TryApplyAct[BlocRound], withdrawn: NominationWithdrawn
+) -> None:
     id_ = withdrawn.nomination_id
     if case.state.stage is RoundStage.BALLOTING:
         act = build_system_act(f"{withdrawn.key}:taken_out", withdrawn.reason)
-        await case.try_apply_act(lambda act: bloc_round.record_candidate_withdrawal(case.state, id_, act), act)
+        await try_apply(lambda act: bloc_round.record_candidate_withdrawal(case.state, id_, act), act)
     case.state = with_withdrawals(case.state, [id_])
 
 
 async def withdraw_from_sitting(
-    case: RunningCase[Sitting], withdrawn: NominationWithdrawn, is_counting: Callable[[], bool]
+    case: RunningCase[Sitting],
+    try_apply: TryApplyAct[Sitting],
+    withdrawn: NominationWithdrawn,
+    is_counting: Callable[[], bool],
 ) -> bool:
     """Return whether the item was set aside during the vote."""
     id_, stage, result = withdrawn.nomination_id, case.state.stage, None
     if stage is SittingStage.CONVENED:
         act = build_system_act(f"{withdrawn.key}:taken_off", withdrawn.reason)
-        await case.try_apply_act(lambda act: sitting.take_withdrawn_item_off_agenda(case.state, id_, act), act)
+        await try_apply(lambda act: sitting.take_withdrawn_item_off_agenda(case.state, id_, act), act)
         return False
     if stage is SittingStage.VOTING:
-        result = await case.try_apply_act(
+        result = await try_apply(
             lambda act: items.set_aside_withdrawn_item(case.state, id_, act, is_counting=is_counting()),
             build_system_act(f"{withdrawn.key}:taken_out", withdrawn.reason),
         )
@@ -94,17 +145,20 @@ async def withdraw_from_sitting(
     return result is not None and not isinstance(result, DomainError)
 
 
-def places_nominations(acts: Iterable[AddressedAct]) -> bool:
-    return any(act.act in PLACING_ACTS for _, act in acts)
-
-
-async def drop_ended(
-    nomination_ids: tuple[str, ...], withdraw: Callable[[NominationWithdrawn], Awaitable[None]]
+async def withdraw_unreached(
+    holder: HoldsNominations, acts: Iterable[AddressedAct], batch: Sequence[AddressedAct], delivered: Sequence[bool]
 ) -> None:
+    missed = tuple(id_ for (id_, _), arrived in zip(batch, delivered, strict=True) if not arrived)
+    if missed and any(act.act in PLACING_ACTS for _, act in acts):
+        await withdraw_ended(holder, missed)
+
+
+async def withdraw_ended(holder: HoldsNominations, nomination_ids: tuple[str, ...]) -> None:
     """Withdraw those of the nominations that ended before their list could place them."""
-    for one in await signals.load_nominations(nomination_ids):
+    for one in await load_nominations(nomination_ids):
         if one.is_closed:
-            await withdraw(NominationWithdrawn(one.id, one.reason or NO_LONGER_THERE, f"{one.chain}:{one.revision}"))
+            reason, key = one.reason or NO_LONGER_THERE, f"{one.chain}:{one.revision}"
+            await holder.nomination_withdrawn(NominationWithdrawn(one.id, reason, key))
 
 
 def adapt_candidates(round_: BlocRound, nominations: tuple[Nomination, ...], rules: Rulebook) -> tuple[Nomination, ...]:

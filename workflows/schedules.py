@@ -22,7 +22,7 @@ from temporalio.client import (
 
 from workflows.base.ids import LETTERS, LETTERS_AT_ONCE, PORTAL, REMINDERS, TASK_QUEUE, VERIFICATION
 from workflows.base.search_attributes import ALL as SEARCH_ATTRIBUTES
-from workflows.features.email import LettersWorkflow
+from workflows.features.email import EmailWorkflow
 from workflows.features.exemplars import RemindersWorkflow
 from workflows.features.portal import PortalWorkflow
 from workflows.verification import VerificationWorkflow
@@ -46,13 +46,13 @@ REMINDERS_SCHEDULE = Schedule(
 """Creates reminders at 06:00, in time for the morning e-mails."""
 
 MORNING_EMAIL_SCHEDULE = Schedule(
-    action=ScheduleActionStartWorkflow(LettersWorkflow.run, id=LETTERS, task_queue=TASK_QUEUE),
+    action=ScheduleActionStartWorkflow(EmailWorkflow.run, id=LETTERS, task_queue=TASK_QUEUE),
     spec=_make_daily_spec(ScheduleRange(6), ScheduleRange(30)),
 )
 """Sends e-mails at 06:30, before work. The mailer itself skips non-working days."""
 
 IMMEDIATE_EMAIL_SCHEDULE = Schedule(
-    action=ScheduleActionStartWorkflow(LettersWorkflow.run, True, id=LETTERS_AT_ONCE, task_queue=TASK_QUEUE),
+    action=ScheduleActionStartWorkflow(EmailWorkflow.run, True, id=LETTERS_AT_ONCE, task_queue=TASK_QUEUE),
     spec=_make_daily_spec(ScheduleRange(7, 18), ScheduleRange(0, 59, 5)),
 )
 """Sends immediate e-mails every five minutes during office hours."""

@@ -17,7 +17,7 @@ class VerificationWorkflow:
         # rolled back.
         last: Verification | None = workflow.get_last_completion_result(Verification)
         return await workflow.execute_activity_method(
-            VerificationActivities.verify_book,
+            VerificationActivities.verify_audit_log,
             args=[workflow.info().run_id, last.book_sum if last else ""],
             **options.LONG_ACTIVITY_OPTIONS,
         )

@@ -4,23 +4,27 @@ from datetime import date
 
 from temporalio import activity
 
+from activities import compatibility
 from activities.long_running import Thread
-from suyton.ports import Post
+from suyton.ports import Mailer
 
 
-class LetterActivities:
+class EmailActivities:
     """The activities that e-mail users their tasks and notices, each morning or immediately."""
 
-    def __init__(self, post: Post) -> None:
+    def __init__(self, post: Mailer) -> None:
         self._post = post
         self._thread = Thread("letters")
 
-    @activity.defn
-    async def send_letters(self, day: str) -> int:
+    @activity.defn(name=compatibility.RELEASED_NAMES["send_morning_emails"])
+    async def send_morning_emails(self, day: str) -> int:
         """Send the morning e-mails and return their number. A retry skips those already sent."""
         return await self._thread.run(self._post.deliver, date.fromisoformat(day))
 
-    @activity.defn
-    async def send_news(self, day: str) -> int:
+    @activity.defn(name=compatibility.RELEASED_NAMES["send_immediate_emails"])
+    async def send_immediate_emails(self, day: str) -> int:
         """Send the immediate e-mails and return their number. A retry skips those already sent."""
         return await self._thread.run(self._post.hurry, date.fromisoformat(day))
+
+
+compatibility.add_released_names(globals())

@@ -2,6 +2,7 @@
 
 from temporalio import activity
 
+from activities import compatibility
 from suyton.ports import Portal
 
 
@@ -11,7 +12,10 @@ class PortalActivities:
     def __init__(self, portal: Portal | None) -> None:
         self._portal = portal
 
-    @activity.defn(no_thread_cancel_exception=True)
-    def tell_portal(self, place: int) -> int:
+    @activity.defn(name=compatibility.RELEASED_NAMES["report_to_portal"], no_thread_cancel_exception=True)
+    def report_to_portal(self, place: int) -> int:
         """Report the audit entries after position `place`, and return the position reached."""
         return self._portal.tell(place) if self._portal else place
+
+
+compatibility.add_released_names(globals())

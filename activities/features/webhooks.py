@@ -6,7 +6,7 @@ from datetime import timedelta
 from temporalio import activity
 
 from activities.long_running import HEARTBEAT_INTERVAL
-from suyton.ports import Courier, SendResult
+from suyton.ports import SendResult, WebhookSender
 
 RUN_DURATION = timedelta(minutes=10)
 """How long one activity runs. Each run adds a few events to the workflow's history."""
@@ -15,7 +15,7 @@ IDLE_POLL_INTERVAL = timedelta(seconds=1)
 
 
 class SubscriptionActivities:
-    def __init__(self, courier: Courier) -> None:
+    def __init__(self, courier: WebhookSender) -> None:
         self._courier = courier
 
     @activity.defn

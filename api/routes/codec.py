@@ -12,13 +12,13 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 from temporalio.api.common.v1 import Payload, Payloads
 from temporalio.converter import PayloadCodec
 
-from activities.ballots import BallotCount
 from api.errors import ApiFault
 from api.services.visibility import may_read_temporal_histories
 from api.web.auth.identity import ReadOnlyCaller
 from api.web.container import AppContainer
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.domain.ballot.ballot import REVEALS_VOTE
+from suyton.domain.ballot.box import BallotCount
 from suyton.domain.sitting.requests import REQUESTS
 from suyton.domain.sitting.state import Opinion
 

@@ -11,14 +11,14 @@ from api.schemas.responses import Listed
 from api.services.visibility import get_visible_decision, get_visible_round, get_visible_sitting
 from api.web.openapi import build_list_route_openapi_args
 from api.web.routing import create_json_router
+from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
 from suyton.domain.audit import SealedEntry
 
 router = create_json_router()
 
 
-def _add_history_route(case_type: str, find_case: Callable[[RegisterQueries, Visibility, str], StoredCase]) -> None:
+def _add_history_route(case_type: str, find_case: Callable[[CaseQueries, Visibility, str], StoredCase]) -> None:
     def list_case_history(
         case_id: Annotated[str, Path(alias=f"{case_type}_id")], visibility: CallerVisibility, records: RecordsAsOf
     ) -> Listed[SealedEntry]:

@@ -13,7 +13,7 @@ from api.services.queries.next_steps import NextStep, list_steps_of_caller
 from api.web.act_links import ActLink, ActLinks, Links
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from suyton.adapters.persistence.register_queries import StoredCase
+from suyton.adapters.persistence.case_queries import StoredCase
 from suyton.domain.decision.decision import Decision
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound

@@ -13,8 +13,8 @@ from api.services.visibility import compute_visibility, get_user_province_id
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn, get_client_ip
 from api.web.container import AppContainer
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.calendar import has_day_ended
 
 DEFAULT_PAGE_SIZE = 50
@@ -55,7 +55,7 @@ async def parse_past_day(
 AsOf = Annotated[date | None, Depends(parse_past_day)]
 
 
-async def get_records_as_of(container: AppContainer, on: AsOf) -> RegisterQueries:
+async def get_records_as_of(container: AppContainer, on: AsOf) -> CaseQueries:
     return container.records.with_past_day(on)
 
 
@@ -88,7 +88,7 @@ def get_year_or_default(
 
 
 YearOrDefault = Annotated[int, Depends(get_year_or_default)]
-RecordsAsOf = Annotated[RegisterQueries, Depends(get_records_as_of)]
+RecordsAsOf = Annotated[CaseQueries, Depends(get_records_as_of)]
 RequestedPage = Annotated[PageParams, Depends()]
 OptionalPage = Annotated[OptionalPageParams, Depends()]
 CallerVisibility = Annotated[Visibility, Depends(get_caller_visibility)]

@@ -26,12 +26,13 @@ from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
 from api.web.openapi import build_route_openapi_args
 from api.web.routing import create_json_router
+from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
+from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.task import Task
-from workflows.connection import RPC_LIMIT
+from workflows.base.case_workflow import CaseWorkflow
 from workflows.messages import CaseStatus
 
 router = create_json_router()
@@ -54,8 +55,8 @@ class WorkflowShown:
     """Whether Temporal has no such workflow or its query failed, so that ``status`` was read from the database."""
 
 
-async def describe_case_workflow(client: Client, records: RegisterQueries, case: StoredCase) -> WorkflowShown:
-    """Query the workflow's status, or else read it from the database; raise EngineAway if Temporal is unavailable."""
+async def describe_case_workflow(client: Client, records: CaseQueries, case: StoredCase) -> WorkflowShown:
+    """Query the workflow's status, or else read it from the database; raise TemporalUnavailable if Temporal is unavailable."""
     handle = client.get_workflow_handle(case.chain)
     shown = WorkflowShown(case.chain)
     # The query fails if no worker answers, or if the run is of a release that cannot replay.
@@ -65,7 +66,7 @@ async def describe_case_workflow(client: Client, records: RegisterQueries, case:
         shown = WorkflowShown(
             case.chain, found.run_id, found.status is WorkflowExecutionStatus.RUNNING, found.start_time
         )
-        return replace(shown, status=await handle.query("status", result_type=CaseStatus, rpc_timeout=RPC_LIMIT))
+        return replace(shown, status=await handle.query(CaseWorkflow.status, rpc_timeout=RPC_LIMIT))
     return replace(shown, status=await run_in_threadpool(read_stored_status, records, case), is_from_database=True)
 
 
@@ -88,9 +89,7 @@ _EXAMPLE = WorkflowShown(
 )
 
 
-def _add_workflow_status_route(
-    case_type: str, find_case: Callable[[RegisterQueries, Visibility, str], StoredCase]
-) -> None:
+def _add_workflow_status_route(case_type: str, find_case: Callable[[CaseQueries, Visibility, str], StoredCase]) -> None:
     async def get_workflow_status(
         case_id: Annotated[str, Path(alias=f"{case_type}_id")],
         caller: SignedIn,

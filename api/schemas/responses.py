@@ -14,7 +14,7 @@ from api.schemas.fields import (
     build_from_attributes,
 )
 from api.services.queries.explanations import DeadlineSources
-from suyton.adapters.persistence.register_queries import BallotView
+from suyton.adapters.persistence.case_queries import BallotView
 from suyton.adapters.persistence.transactions import Page
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, BallotStage, Candidate, Tally, Turnout

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import TypeVar
 
-from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.nomination.annulled_votes import ANNULMENT_HISTORY_TAGS, mark_annulled_lines
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.sitting.state import Sitting
@@ -11,7 +11,7 @@ from suyton.domain.sitting.state import Sitting
 VotersT = TypeVar("VotersT", BlocRound, Sitting)
 
 
-def mark_annulled_results(records: RegisterQueries, case: VotersT) -> VotersT:
+def mark_annulled_results(records: CaseQueries, case: VotersT) -> VotersT:
     """Return the case for display. Only one with a count from paper costs a query."""
     if case.tally is None or not case.paper_counts:
         return case

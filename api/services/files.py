@@ -24,11 +24,11 @@ from api.services.visibility import (
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.documents.uploads.scans import Scan, ScanReader
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.cases.documents import UploadRecords
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.adapters.sandbox import MAX_CONCURRENT
 from suyton.adapters.threads import run_in_threadpool
@@ -113,7 +113,7 @@ class FileAccess:
     def open_file_for_user(self, actor: Actor, sha256: str, at: datetime) -> BinaryIO:
         """Open a stored file; raise Unknown both if it does not exist and if the user may not read it.
 
-        Raises DocumentMissing, DocumentDamaged or StoreAway if the store cannot deliver it.
+        Raises DocumentMissing, DocumentDamaged or StoreUnavailable if the store cannot deliver it.
         """
         check_visible(self.can_read_file(actor, sha256, at), "document", sha256[:64])
         for chain in self._database.handed_in.list_referring_chains(sha256):
@@ -153,9 +153,9 @@ def _refers_to_file(value: object, sha256: str) -> bool:
 
 
 def open_decision_pdf(
-    records: RegisterQueries, store: DocumentStore, visibility: Visibility, decision_id: str, stage: PaperStage
+    records: CaseQueries, store: DocumentStore, visibility: Visibility, decision_id: str, stage: PaperStage
 ) -> BinaryIO:
-    """Open that stage's PDF; raise Unknown, DocumentNotPrepared, DocumentMissing, DocumentDamaged or StoreAway."""
+    """Open that stage's PDF; raise Unknown, DocumentNotPrepared, DocumentMissing, DocumentDamaged or StoreUnavailable."""
     decision = get_visible_decision(records, visibility, decision_id)
     document = map_files_by_stage(decision)[stage]
     if document is None:
@@ -197,7 +197,7 @@ def find_signature_log_entry(database: Database, paper_status: PaperStanding) ->
     return None
 
 
-def find_paper_status_by_code(records: RegisterQueries, typed_code: str) -> PaperStanding | None:
+def find_paper_status_by_code(records: CaseQueries, typed_code: str) -> PaperStanding | None:
     """Look up a paper by its printed code; None if the code is unknown or the paper is not issued."""
     code = parse_lookup_code(typed_code)
     decision = records.find_issued_decision_by_code(code) if code else None
@@ -249,7 +249,7 @@ def _find_entry_by_embedded_proof(database: Database, examination: Examination) 
     return None
 
 
-def _build_paper_status(records: RegisterQueries, decision: Decision) -> PaperStanding | None:
+def _build_paper_status(records: CaseQueries, decision: Decision) -> PaperStanding | None:
     return build_public_decision_status(decision, records.list_decision_changes(decision.id))
 
 

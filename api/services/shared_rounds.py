@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.authority import Actor
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.request import RequestT
@@ -10,14 +10,14 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.parents import limit_actor_to_round, limit_request_to_round
 
 
-def limit_actor_to_case(records: RegisterQueries, actor: Actor, case: object, at: datetime) -> Actor:
+def limit_actor_to_case(records: CaseQueries, actor: Actor, case: object, at: datetime) -> Actor:
     """Return the actor with only the roles that count on this case."""
     if actor.has_inherited_roles and (round_ := _find_round(records, case)):
         return limit_actor_to_round(actor, round_, at)
     return actor
 
 
-def limit_request_to_case(records: RegisterQueries, request: RequestT, case: object, at: datetime) -> RequestT:
+def limit_request_to_case(records: CaseQueries, request: RequestT, case: object, at: datetime) -> RequestT:
     """Return the request with only the roles that count on this case; raise ParentInSameRound if none is left."""
     may_be_limited = request.actor.has_inherited_roles
     if may_be_limited and isinstance(case, BlocRound | Nomination) and (round_ := _find_round(records, case)):
@@ -25,7 +25,7 @@ def limit_request_to_case(records: RegisterQueries, request: RequestT, case: obj
     return request
 
 
-def _find_round(records: RegisterQueries, case: object) -> BlocRound | None:
+def _find_round(records: CaseQueries, case: object) -> BlocRound | None:
     if isinstance(case, Nomination) and case.round_id:
         return records.get_round(case.round_id)
     return case if isinstance(case, BlocRound) else None

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 
-from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.decision.decision import Decision
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules import sharing
@@ -16,19 +16,19 @@ def list_case_rules(rulebooks: Rulebooks, cases: Iterable[Nomination]) -> list[C
     return [CaseRules(rulebooks.of(one), one.award_id, one.subject_kind) for one in cases]
 
 
-def list_agenda_rules(records: RegisterQueries, rulebooks: Rulebooks, sitting: Sitting) -> list[CaseRules]:
+def list_agenda_rules(records: CaseQueries, rulebooks: Rulebooks, sitting: Sitting) -> list[CaseRules]:
     """List the rules of one item for each award."""
     ids = _list_first_id_of_each_group((one.award_id, one.nomination_id) for one in sitting.all_items)
     cases = records.find_nominations_by_id(ids)
     return list_case_rules(rulebooks, (cases[one] for one in ids))
 
 
-def load_sitting_rulebook(records: RegisterQueries, rulebooks: Rulebooks, sitting: Sitting) -> Rulebook:
+def load_sitting_rulebook(records: CaseQueries, rulebooks: Rulebooks, sitting: Sitting) -> Rulebook:
     return sharing.build_sitting_rulebook(list_agenda_rules(records, rulebooks, sitting))
 
 
 def load_decision_rulebooks(
-    records: RegisterQueries, rulebooks: Rulebooks, decisions: Sequence[Decision]
+    records: CaseQueries, rulebooks: Rulebooks, decisions: Sequence[Decision]
 ) -> Mapping[str, Rulebook]:
     """Map each decision's id to its rulebook, with one query. A draft whose nominations are not stored is left out."""
     ids = {one.id: _list_first_recipient_of_each_kind(one) for one in decisions}
@@ -40,7 +40,7 @@ def load_decision_rulebooks(
     }
 
 
-def load_decision_rulebook(records: RegisterQueries, rulebooks: Rulebooks, decision: Decision) -> Rulebook:
+def load_decision_rulebook(records: CaseQueries, rulebooks: Rulebooks, decision: Decision) -> Rulebook:
     cases = map(records.get_nomination, _list_first_recipient_of_each_kind(decision))
     return _build_decision_rulebook(rulebooks, decision, cases)
 

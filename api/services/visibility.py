@@ -13,11 +13,11 @@ from functools import partial
 
 from api.services.annulled_votes import mark_annulled_results
 from suyton.adapters.persistence.accounts.personal import UserDataStore
+from suyton.adapters.persistence.case_queries import BallotView, CaseQueries
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decisions.signing import SigningBatches
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import BallotView, RegisterQueries
 from suyton.adapters.persistence.transactions import iterate_all_items, require_found
 from suyton.domain.authority import BLOC_ROLES, Actor, Role
 from suyton.domain.ballot.ballot import BallotReceipt
@@ -73,7 +73,7 @@ def get_staff_province_id(provinces: Iterable[Province], actor: Actor, at: datet
     return require_found(next(found, None), "province", "")
 
 
-def get_user_province_id(records: RegisterQueries, actor: Actor, at: datetime, known: Iterable[Province] = ()) -> str:
+def get_user_province_id(records: CaseQueries, actor: Actor, at: datetime, known: Iterable[Province] = ()) -> str:
     """Return the province where the user works, whose rules apply. Pass provinces already loaded as ``known``."""
     active = [one for one in known or records.list_provinces() if not one.merged_into]
     if len(active) > 1:
@@ -106,13 +106,13 @@ def check_administers_account(actor: Actor, person: Person, at: datetime) -> Non
     check_visible(actor.holds(Role.ADMINISTRATOR, person.province_id, at), "account", person.id)
 
 
-def may_read_temporal_histories(records: RegisterQueries, actor: Actor, at: datetime) -> bool:
+def may_read_temporal_histories(records: CaseQueries, actor: Actor, at: datetime) -> bool:
     """Return whether the user is an auditor of every province."""
     return {one.id for one in records.list_provinces()} <= set(actor.scopes(Role.AUDITOR, at))
 
 
 def compute_visibility(
-    records: RegisterQueries,
+    records: CaseQueries,
     actor: Actor,
     at: datetime,
     get_provinces: Callable[[], Collection[Province]] | None = None,
@@ -159,7 +159,7 @@ def redact_nomination(visibility: Visibility, nomination: Nomination) -> Nominat
 
 
 def get_visible_nomination(
-    records: RegisterQueries, visibility: Visibility, nomination_id: str, on: date | None = None
+    records: CaseQueries, visibility: Visibility, nomination_id: str, on: date | None = None
 ) -> Nomination:
     """Load a redacted nomination, now or at the end of day `on`; raise Unknown unless it is readable today."""
     found = records.get_nomination(nomination_id)
@@ -167,7 +167,7 @@ def get_visible_nomination(
     return redact_nomination(visibility, records.get_nomination_as_of(nomination_id, on) if on else found)
 
 
-def get_unredacted_nomination(records: RegisterQueries, visibility: Visibility, nomination_id: str) -> Nomination:
+def get_unredacted_nomination(records: CaseQueries, visibility: Visibility, nomination_id: str) -> Nomination:
     """Load a nomination unredacted; raise Unknown unless the user may read its unit's data."""
     found = records.get_nomination(nomination_id)
     check_visible(may_read_unit_data(visibility, found.unit_id), "nomination", nomination_id)
@@ -182,26 +182,26 @@ def may_read_sitting(visibility: Visibility, sitting: Sitting) -> bool:
     return visibility.can_read_whole_province(sitting.province_id)
 
 
-def get_visible_round(records: RegisterQueries, visibility: Visibility, round_id: str) -> BlocRound:
+def get_visible_round(records: CaseQueries, visibility: Visibility, round_id: str) -> BlocRound:
     found = records.get_round(round_id)
     check_visible(may_read_round(visibility, found), "round", round_id)
     return mark_annulled_results(records, found)
 
 
-def get_visible_sitting(records: RegisterQueries, visibility: Visibility, sitting_id: str) -> Sitting:
+def get_visible_sitting(records: CaseQueries, visibility: Visibility, sitting_id: str) -> Sitting:
     found = records.get_sitting(sitting_id)
     check_visible(may_read_sitting(visibility, found), "sitting", sitting_id)
     return mark_annulled_results(records, found)
 
 
-def get_visible_decision(records: RegisterQueries, visibility: Visibility, decision_id: str) -> Decision:
+def get_visible_decision(records: CaseQueries, visibility: Visibility, decision_id: str) -> Decision:
     """Load a decision redacted for the user; raise Unknown if it is missing or hidden."""
     found = records.get_decision(decision_id, visibility)
     check_visible(may_read_decision(visibility, found), "decision", decision_id)
     return found
 
 
-def may_read_ballot(records: RegisterQueries, visibility: Visibility, owner: str) -> bool:
+def may_read_ballot(records: CaseQueries, visibility: Visibility, owner: str) -> bool:
     """Return whether the user may read `owner`, the ballot's round or sitting."""
     case_type, _, subject = owner.partition(":")
     if case_type == "round":
@@ -209,7 +209,7 @@ def may_read_ballot(records: RegisterQueries, visibility: Visibility, owner: str
     return may_read_sitting(visibility, records.get_sitting(subject))
 
 
-def get_visible_ballot(records: RegisterQueries, visibility: Visibility, ballot_id: str) -> BallotView:
+def get_visible_ballot(records: CaseQueries, visibility: Visibility, ballot_id: str) -> BallotView:
     """Load a ballot; raise Unknown if it is missing or hidden, and Unsettled while it is being created."""
     try:
         view = records.get_ballot_view(ballot_id)
@@ -220,7 +220,7 @@ def get_visible_ballot(records: RegisterQueries, visibility: Visibility, ballot_
     return view
 
 
-def _raise_if_ballot_still_opening(records: RegisterQueries, visibility: Visibility, ballot_id: str) -> None:
+def _raise_if_ballot_still_opening(records: CaseQueries, visibility: Visibility, ballot_id: str) -> None:
     """Raise Unsettled if a round or sitting names this ballot but its box is not ready."""
     owner_id = ballot_id.rpartition(".")[0]
     with suppress(Unknown):
@@ -393,7 +393,7 @@ def _redact_fact_if_hold(fact: RecordedFact) -> RecordedFact:
     return replace(fact, content=hide_complaint_as_hold_cause(content)) if isinstance(content, RecordedHold) else fact
 
 
-def list_vote_receipts(records: RegisterQueries, actor: Actor, at: datetime) -> tuple[BallotReceipt, ...]:
+def list_vote_receipts(records: CaseQueries, actor: Actor, at: datetime) -> tuple[BallotReceipt, ...]:
     """List the vote receipts of the user and their units, newest first."""
     queries = [
         HistoryFilter(tag=CAST_TAG, account_id=actor.account_id),

@@ -45,8 +45,8 @@ from suyton.adapters.documents.uploads.previews import PagePreviews
 from suyton.adapters.features.portal.interface import PortalConfig
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.payloads.keys import read_payload_keys
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
 from suyton.ports import DocumentStore, Paperwork, Rulebooks
@@ -147,7 +147,7 @@ class Container:
         )
 
     @property
-    def records(self) -> RegisterQueries:
+    def records(self) -> CaseQueries:
         return self.database.records
 
     async def store_upload(self, file: UploadFile, kind: str, account_id: str, at: datetime) -> DocumentReference:
@@ -187,7 +187,7 @@ def _build_paper_sources(
         IssuingOffices(settings.templates_dir, database.centres.find_province_and_settings),
         paperwork.store,
         wording,
-        database.register.recipients_on,
+        database.cases.recipients_on,
         database.accounts,
         settings.public_url,
         database.paper_entries,

@@ -13,7 +13,7 @@ from api.services.files import CHUNK_BYTES
 from api.services.papers.sources import PDF, RenderedFile
 from suyton.adapters.documents.page_pictures import render_page_png
 from suyton.adapters.documents.uploads.kinds import detect_file_kind
-from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.spreadsheets.sheet_layout import SheetToFill
 from suyton.adapters.spreadsheets.writers import sheet_writing
 from suyton.domain.documents import MEDIA_TYPES
@@ -97,7 +97,7 @@ XLSX_MEDIA_TYPE = "application/vnd.openxmlformats-officedocument.spreadsheetml.s
 _VOCABULARIES = ("sheet_file.", "criterion_kind.")
 
 
-def build_self_score_sheet(records: RegisterQueries, round_: BlocRound, unit_id: str) -> SheetToFill:
+def build_self_score_sheet(records: CaseQueries, round_: BlocRound, unit_id: str) -> SheetToFill:
     """Return the unit's current self-score sheet; raise NotAMember or NoScoreTable."""
     line, table = round_.line(unit_id), get_score_table(round_)
     sheet_lines = records.get_score_sheets_by_hash(round_)[line.self_sheet.sha256].lines if line.self_sheet else ()

@@ -18,11 +18,11 @@ from bench.ballots.held import open_by_workflow, working
 from bench.ballots.slates import new_ballot, paper
 from bench.measuring import seconds_of
 from bench.world import running
+from suyton.adapters.temporal.connection import connect
 from suyton.demo.site import Site
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Ballot
 from tests.factories.workload import PASSWORD, Workload
-from workflows.connection import connect
 
 MEMBERS, NAMES = 50, 10
 LONE_BALLOTS = 4

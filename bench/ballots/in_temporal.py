@@ -5,43 +5,38 @@ from datetime import timedelta
 
 from temporalio import activity, workflow
 
+from activities.ballots import BallotActivities, BoxAct
 from suyton.domain.ballot.ballot import Ballot, Tally
-from suyton.domain.errors import DomainError
-from workflows.base.activity_calls import wait_until
-from workflows.base.ballot import BallotWatch, build_count
+from suyton.domain.ballot.box import BallotCount
+from workflows.base.activity_calls import call_activity
+from workflows.base.timers import wait_until
 from workflows.messages import VotesCast
 
 
 @workflow.defn
 class HeldBallot:
-    """Opens, watches, closes and counts a ballot as rounds and sittings do, and nothing else."""
+    """Opens, watches, closes and counts a ballot with the activities of rounds and sittings, and nothing else."""
 
-    @workflow.init
-    def __init__(self, ballot: Ballot) -> None:
-        self._ballot = ballot
-        self._watch = BallotWatch("", 0)
+    def __init__(self) -> None:
+        self._is_open = False
+        self._votes_cast = 0
 
     @workflow.run
     async def run(self, ballot: Ballot) -> Tally:
-        await self._watch.open_box(ballot)
-        await wait_until(lambda: self._watch.votes_cast >= len(ballot.roll), ballot.closes_at)
-        await self._watch.close_box(ballot.id, None)
-        tally = await self._watch.count_votes(build_count(ballot, None, ()), self._log_failure, lambda: False)
-        if tally is None:
-            raise RuntimeError("the papers of a bench can be opened")
-        return tally
-
-    async def _log_failure(self, refusal: DomainError) -> None:
-        workflow.logger.error("bench.papers_stay_shut", extra={"code": refusal.code})
+        await call_activity(BallotActivities.open_box, ballot)
+        self._is_open = True
+        await wait_until(lambda: self._votes_cast >= len(ballot.roll), ballot.closes_at)
+        await call_activity(BallotActivities.close_box, BoxAct(ballot.id, "close", workflow.now()))
+        return await call_activity(BallotActivities.count_box, BallotCount(ballot, (), (), "count", workflow.now()))
 
     @workflow.update
     async def be_open(self) -> None:
         """Return once papers can be cast."""
-        await self._watch.wait_until_open(lambda: self._ballot.id)
+        await workflow.wait_condition(lambda: self._is_open)
 
     @workflow.signal
     def votes_cast(self, turnout: VotesCast) -> None:
-        self._watch.update_turnout(turnout, self._ballot.id)
+        self._votes_cast = max(self._votes_cast, turnout.cast)
 
 
 class VoteActivities:

@@ -20,7 +20,7 @@ from bench.ballots.in_temporal import VoteActivities, VotesAsUpdates
 from bench.ballots.slates import new_ballot, paper
 from bench.world import running_temporal
 from suyton.adapters.persistence.database import Database
-from workflows.connection import connect
+from suyton.adapters.temporal.connection import connect
 
 QUEUE = "suyton-bench-votes"
 VOTES, NAMES = 100, 10

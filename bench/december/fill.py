@@ -19,6 +19,7 @@ from bench.december.installation import SHAPE, Installation
 from bench.world import running_service
 from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import connect_from_settings
 from suyton.cli.production import load_and_store_rulebooks
 from suyton.demo.site import Site
 from suyton.domain.documents import DocumentReference
@@ -28,7 +29,6 @@ from suyton.domain.rules.terms import CommendationKind
 from suyton.settings import Settings
 from tests.factories.blanks import MERIT
 from tests.factories.workload import KINDS, PASSWORD, units_of
-from workflows.connection import connect_from_settings
 from workflows.messages import NominationCase
 
 Dossier = tuple[DocumentReference, ...]
@@ -79,7 +79,7 @@ class Proposals:
         draft = replace(draft, route=validate_candidature_get_route(candidature, self._rulebook.award(MERIT)))
         request = Propose(self._actors[candidature.unit_id], SUMMARY, self._dossier)
         step = request.validate_and_apply(draft, request.to_act(f"december-{number}", self._at), self._rulebook)
-        self._database.register.record_nomination(step)
+        self._database.cases.record_nomination(step)
         return NominationCase(self._database.records.get_nomination(draft.id), self._rulebook)
 
 

@@ -28,6 +28,7 @@ from bench.load import TimedPlayer
 from bench.measuring import MACHINE, at_least, row, seconds_of, temporary_home
 from bench.world import World, running_service
 from suyton.adapters.payloads.keys import PayloadKeys
+from suyton.adapters.temporal.connection import connect
 from suyton.demo.player import StoryPlayer
 from suyton.demo.site import Site
 from suyton.demo.stories import bloc_story, council_story
@@ -36,7 +37,6 @@ from suyton.process import CannotStart, StateFolder
 from tests.factories.postgres_cluster import DURABLE, QUICK, lack_of_cluster
 from tests.factories.process_tree import processor_seconds
 from tests.factories.workload import PASSWORD, script_of
-from workflows.connection import connect
 
 CASES = 15_000
 REPORTED = script_of(SHAPE, 0)

@@ -20,13 +20,13 @@ from suyton.adapters.monitoring.monitor import Monitor, monitor_process
 from suyton.adapters.outages import retry_during_outages
 from suyton.adapters.payloads.keys import PayloadKeys, read_payload_keys
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import connect_from_settings
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.cli.base import command, exit_on_errors
 from suyton.cli.production import build_first_run_message, load_and_store_rulebooks
 from suyton.process import KEEP_ALIVE_SECONDS, CannotStart
 from suyton.settings import Settings, SettingsFault
 from suyton.transparency.configured import load_log_key_and_witnesses
-from workflows.connection import connect_from_settings
 
 log = logging.getLogger("suyton")
 

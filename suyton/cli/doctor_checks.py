@@ -27,6 +27,7 @@ from suyton.adapters.persistence.maintenance.page_check import check_pages_reada
 from suyton.adapters.persistence.maintenance.verification_runs import WHOLE_LOG
 from suyton.adapters.rules import DataFileFault, RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, check_edition_unchanged
+from suyton.adapters.temporal.connection import WORKER_POLLS_WITHIN, connect_from_settings
 from suyton.cli.backup import Stores, verify_newest_backup
 from suyton.cli.base import format_console_message, get_console_language
 from suyton.cli.production import HASH_FILE, locate_stores, open_ready_database, read_saved_hash
@@ -38,7 +39,6 @@ from suyton.domain.calendar import HANOI
 from suyton.process import CannotStart
 from suyton.settings import Settings, to_env_var_name
 from suyton.transparency.configured import load_log_key_and_witnesses
-from workflows.connection import WORKER_POLLS_WITHIN, connect_from_settings
 
 T = TypeVar("T")
 

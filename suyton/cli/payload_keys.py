@@ -23,10 +23,10 @@ from suyton.adapters.payloads.keys import (
     read_payload_keys,
 )
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import TEMPORAL_UNAVAILABLE_ERRORS, connect_from_settings
 from suyton.cli.base import CommandGroup, exit_on_errors, print_error, var_option
 from suyton.cli.service_settings import read_running_service_settings
 from suyton.settings import Settings, SettingsFault
-from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS, connect_from_settings
 
 payload_keys = CommandGroup()
 

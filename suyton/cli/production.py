@@ -38,7 +38,7 @@ from suyton.demo import province
 from suyton.demo.province_file import ProvinceFile, read_province_file
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.errors import DomainError, StoreAway
+from suyton.domain.errors import DomainError, StoreUnavailable
 from suyton.domain.person import RenewAccess
 from suyton.ports import DocumentStore
 from suyton.process import CannotStart, build_sqlite_url
@@ -104,7 +104,7 @@ def run_on_database(environ: Mapping[str, str], home: Path, action: Callable[[Da
             return action(database)
     except ProofFault as error:
         return print_error(error)
-    except StoreAway:
+    except StoreUnavailable:
         return print_error("The document store does not answer. Run this check again later.")
 
 

@@ -17,15 +17,15 @@ from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.consistency import SETTLING_TIME
+from suyton.adapters.temporal.connection import connect_from_settings
+from suyton.adapters.temporal.worker_status import list_key_ids, list_worker_statuses
 from suyton.cli.base import CommandGroup, exit_on_errors, format_console_message, reason_option, var_option
 from suyton.cli.invariants import accept_violation, repair_data
 from suyton.cli.production import load_and_store_rulebooks, run_on_database
 from suyton.cli.service_settings import read_running_service_settings
 from suyton.process import CannotStart
 from suyton.settings import Settings, SettingsFault
-from workflows.connection import connect_from_settings
 from workflows.schedules import register_attributes_and_schedules
-from workflows.worker_status import list_key_ids, list_worker_statuses
 
 GAP_DESCRIPTIONS = {
     Gap.GONE: "no workflow runs, though the case is not over",

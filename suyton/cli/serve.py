@@ -38,6 +38,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.pending_upgrades import RESTART_OLD_RUNS
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
+from suyton.adapters.temporal.connection import RPC_LIMIT, connect
 from suyton.cli.base import print_error
 from suyton.cli.production import build_first_run_message
 from suyton.cli.service_settings import forget_embedded_settings, share_embedded_settings
@@ -54,7 +55,6 @@ from suyton.transparency.configured import create_log_key_file, read_log_signing
 from suyton.transparency.witnesses import LogKeys
 from suyton.wording import Language, Wording
 from worker import WORKFLOWS, build_worker
-from workflows.connection import RPC_LIMIT, connect
 from workflows.schedules import register_attributes_and_schedules
 
 CASES_WORTH_ANNOUNCING = 100
@@ -124,7 +124,7 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         client = await connect(temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime)
         await register_attributes_and_schedules(client)
         if database.upgrades.is_pending(RESTART_OLD_RUNS):
-            if (open_cases := len(database.registered.list_open_case_chains())) >= CASES_WORTH_ANNOUNCING:
+            if (open_cases := len(database.progress.list_open_case_chains())) >= CASES_WORTH_ANNOUNCING:
                 options.print_message("upgrading", count=open_cases)
             await RunningCaseUpgrade(client, database, lambda: rulebooks).run(WORKFLOWS, stop.is_set)
             if stop.is_set():

@@ -10,9 +10,9 @@ import time
 from pathlib import Path
 from typing import IO
 
+from suyton.adapters.temporal.connection import connect
 from suyton.cli.temporal_download import find_or_download_temporal_cli
 from suyton.process import CannotStart, reserve_port
-from workflows.connection import connect
 
 PORT, WEB_UI_PORT = 7233, 8233
 """The default ports of Temporal and its Web UI, which the Temporal CLI expects too."""

@@ -8,10 +8,10 @@ from datetime import UTC, datetime
 import click
 
 from suyton.adapters.payloads.keys import read_payload_keys
+from suyton.adapters.temporal.connection import TEMPORAL_UNAVAILABLE_ERRORS, connect_from_settings
+from suyton.adapters.temporal.worker_status import WorkerProblem, list_key_ids, list_worker_statuses, sample_keys_in_use
 from suyton.cli.base import command, exit_on_errors, format_console_message
 from suyton.settings import Settings, SettingsFault
-from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS, connect_from_settings
-from workflows.worker_status import WorkerProblem, list_key_ids, list_worker_statuses, sample_keys_in_use
 
 
 @command

@@ -23,7 +23,7 @@ from suyton.demo.site import Site
 from suyton.demo.staff import TASK_HANDLERS, UNPROMPTED_ACTS, Staff
 from suyton.demo.stories.council_story import STANDING_OFFICER
 from suyton.demo.subjects import read_subjects
-from suyton.domain.errors import EnteredUntold
+from suyton.domain.errors import EffectsPending
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 from suyton.wording import Language, Wording
 
@@ -170,7 +170,7 @@ class Season:
                 acts[name]()
                 self.refusals.pop(name, None)
             except Refused as refusal:
-                if refusal.code != EnteredUntold.code:  # the act is in the audit log nevertheless
+                if refusal.code != EffectsPending.code:  # the act is in the audit log nevertheless
                     self.refusals[name] = refusal
 
         with ThreadPoolExecutor(threads) as pool:

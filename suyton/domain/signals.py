@@ -9,13 +9,15 @@ from enum import StrEnum
 from typing import Generic
 
 from suyton.domain.nomination import incidents
-from suyton.domain.nomination.bodies import PLACING_ACTS, AddressedAct, BodyAct
+from suyton.domain.nomination.list_acts import PLACING_ACTS, AddressedAct, ListAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
 from suyton.domain.procedure import StateT
 
 LIST_SIGNALS = {row.act: row.signal for row in PROCEDURE.transitions if row.signal}
 """The name of the signal that carries each act of a list to a nomination."""
+MAX_SYNCHRONOUS_LIST_SIZE = 25
+"""An act on a list of at most this many nominations returns only when they all show it."""
 
 
 @dataclass(frozen=True)
@@ -26,7 +28,7 @@ class NominationWithdrawn:
     reason: str
     key: str
     is_stored: bool = False
-    """See `BodyAct.is_stored`."""
+    """See `ListAct.is_stored`."""
 
 
 @dataclass(frozen=True)
@@ -35,7 +37,7 @@ class Message:
 
     sender: str
     receiver: str
-    content: BodyAct | NominationWithdrawn
+    content: ListAct | NominationWithdrawn
 
     @property
     def key(self) -> str:
@@ -44,7 +46,7 @@ class Message:
 
     @property
     def signal(self) -> str:
-        return LIST_SIGNALS[self.content.act] if isinstance(self.content, BodyAct) else "nomination_withdrawn"
+        return LIST_SIGNALS[self.content.act] if isinstance(self.content, ListAct) else "nomination_withdrawn"
 
 
 @dataclass(frozen=True)
@@ -65,6 +67,19 @@ class Signals:
     acts: Iterable[AddressedAct]
     reopens: bool = False
     """Whether the acts are meant for nominations that have ended too."""
+
+
+@dataclass(frozen=True)
+class PlacingProgress:
+    """How many nominations have received the last signal of a round, sitting or decision."""
+
+    placed: int
+    total: int
+
+    @property
+    def is_long_list_pending(self) -> bool:
+        """Whether the list is long and some of its nominations are still to be placed."""
+        return self.total > MAX_SYNCHRONOUS_LIST_SIZE and self.placed < self.total
 
 
 def address_to_nominations(acts: Iterable[AddressedAct]) -> Iterator[Message]:
@@ -101,7 +116,7 @@ def list_messages_of_nomination(before: Nomination, after: Nomination) -> Iterat
         yield build_withdrawal(after, holder, str(after.revision))
 
 
-def find_reply_to_refused_act(nomination: Nomination, refused: BodyAct) -> Message | None:
+def find_reply_to_refused_act(nomination: Nomination, refused: ListAct) -> Message | None:
     """Return the message for a list that could not place the nomination, because it is on hold or has moved on."""
     if refused.act in PLACING_ACTS and find_holding_chain(nomination) != refused.source:
         return build_withdrawal(nomination, refused.source, refused.key)

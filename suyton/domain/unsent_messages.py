@@ -10,7 +10,7 @@ from dataclasses import replace
 from suyton.domain.decision import outcomes as decision_outcomes
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
-from suyton.domain.nomination.bodies import AddressedAct, BodyAct
+from suyton.domain.nomination.list_acts import AddressedAct, ListAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round import outcomes as round_outcomes
@@ -58,7 +58,7 @@ def list_unsent_acts_of_round(
         yield from round_outcomes.list_acts_on_report(round_, waiting)
 
 
-def _find_placing(round_: BlocRound, candidate: Nomination) -> BodyAct | None:
+def _find_placing(round_: BlocRound, candidate: Nomination) -> ListAct | None:
     """Return the act that puts a candidate on its ballot, if it still stands before that ballot."""
     if candidate.stage is NominationStage.IN_BLOC:
         round_ = replace(round_, second=None)

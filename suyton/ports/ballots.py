@@ -7,6 +7,7 @@ from typing import Protocol
 
 from suyton.domain.authority import Actor
 from suyton.domain.ballot.ballot import Ballot, BallotReceipt, Choice, Choices, Tally, Turnout
+from suyton.domain.ballot.box import BoxStatus, OwnerState
 from suyton.domain.ballot.published import PublishedCount, PublishedPaper
 
 
@@ -20,25 +21,6 @@ class OpenedBox:
 
     sealed: tuple[str, ...]
     papers: tuple[PublishedPaper, ...]
-
-
-@dataclass(frozen=True)
-class OwnerState:
-    """What the workflow of a round or sitting knew when it decided to act on a ballot box."""
-
-    chain: str
-    revision: int
-    voters_left: tuple[str, ...] = ()
-    """The members for whom it does not wait, because they have left the council."""
-
-
-@dataclass(frozen=True)
-class BoxStatus:
-    """What the database knows about the progress of a vote."""
-
-    cast: int
-    is_closed: bool
-    voters_left: tuple[str, ...]
 
 
 class BallotBox(Protocol):

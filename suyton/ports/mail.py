@@ -4,12 +4,14 @@ import re
 from datetime import date
 from typing import Protocol
 
+from suyton import compatibility
 
-class PostAway(Exception):
+
+class MailUnavailable(Exception):
     """E-mail cannot be sent now; the call is retried."""
 
 
-class Post(Protocol):
+class Mailer(Protocol):
     """Sends users e-mail about their tasks and notices."""
 
     def deliver(self, day: date) -> int:
@@ -32,3 +34,6 @@ _RELAY_REFUSAL = re.compile(
 def is_relay_refusal(refusal: str) -> bool:
     """Return whether the mail server refused to work for this service, and not just for one mailbox."""
     return bool(_RELAY_REFUSAL.search(refusal))
+
+
+compatibility.add_released_names(globals())

@@ -3,7 +3,7 @@
 from typing import Protocol
 
 
-class PortalAway(Exception):
+class PortalUnavailable(Exception):
     """The portal is unavailable; the call is retried."""
 
 
@@ -14,6 +14,6 @@ class Portal(Protocol):
         """Report a batch of audit entries after position ``place``, and return the new position.
 
         An update that the portal rejects for one dossier is set aside and retried. Resending does not duplicate
-        anything that has its own number. Raises `PortalAway`.
+        anything that has its own number. Raises `PortalUnavailable`.
         """
         ...

@@ -1,17 +1,19 @@
 """Protocols for the database of cases, the audit log, the document store and the rules."""
 
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from datetime import date, datetime
 from typing import BinaryIO, Protocol
 
+from suyton import compatibility
 from suyton.domain.audit import Receipt, Verification
-from suyton.domain.authority import Actor, Assignment, Role
+from suyton.domain.authority import Actor, Assignment
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.notices import Notice
 from suyton.domain.procedure import Step
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.linked_records import SubjectFile
@@ -45,29 +47,6 @@ class Placing:
     """Those that ended before they could join; empty, except in the histories of earlier releases."""
 
 
-@dataclass(frozen=True)
-class Notice:
-    """A notification for the holders of `role` at `scope_id`, or for one account.
-
-    `code` names a message, which `facts` fill in. It is stored once per `key`.
-    """
-
-    key: str
-    role: Role
-    scope_id: str
-    subject: str
-    code: str
-    at: datetime
-    account_id: str = ""
-    facts: Mapping[str, str] = field(default_factory=dict)
-
-    @property
-    def told(self) -> Mapping[str, str]:
-        """The facts for the message, with a State order's name in place of the award's."""
-        order = self.facts.get("order")
-        return {"granting": "given", **self.facts, **({"award": order} if order else {})}
-
-
 class Messages(Protocol):
     """The stored messages between cases. The transaction of an act stores those that follow from it."""
 
@@ -80,7 +59,7 @@ class Messages(Protocol):
         ...
 
 
-class CaseRegister(Protocol):
+class CaseRepository(Protocol):
     """Stores and loads cases.
 
     Each write is one transaction with the change, its audit entry, tasks, notices and messages. Repeating a step (same
@@ -109,7 +88,7 @@ class CaseRegister(Protocol):
         """
         ...
 
-    def tell(self, *notices: Notice) -> None: ...
+    def notify(self, *notices: Notice) -> None: ...
 
     def nomination(self, nomination_id: str) -> Nomination | None: ...
 
@@ -131,13 +110,13 @@ class CaseRegister(Protocol):
 
     def nominations_of_round(self, round_id: str) -> tuple[Nomination, ...]: ...
 
-    def list_nominated(self, round_id: str) -> tuple[str, ...]:
+    def list_nomination_ids(self, round_id: str) -> tuple[str, ...]:
         """List the ids of a round's nominations."""
         ...
 
     def find_placing(self, decision_id: str) -> Placing: ...
 
-    def nominations_named(self, nomination_ids: Sequence[str]) -> tuple[Nomination, ...]:
+    def load_nominations(self, nomination_ids: Sequence[str]) -> tuple[Nomination, ...]:
         """Return nominations in the order of the ids; raise `Unknown` if one does not exist."""
         ...
 
@@ -371,3 +350,6 @@ class SubjectRecords(Protocol):
     def close_year(self, subject_id: str, year: int, actor: Actor, key: str, at: datetime) -> Receipt:
         """Mark a year's record as complete. Raise Unknown, NotAuthorised, WrongStage, FactInvalid."""
         ...
+
+
+compatibility.add_released_names(globals())

@@ -9,8 +9,9 @@ import pytest
 from activities.documents import DocumentActivities
 from api.services.background.service_health import ServiceHealth
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import connect
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import StoreAway
+from suyton.domain.errors import StoreUnavailable
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
@@ -21,7 +22,6 @@ from tests.adapters.persistence.samples import NOW, done
 from tests.factories.held_files import HeldFiles
 from tests.fixtures.service import NO_SERVER, settings_for
 from tests.support.papers.plain_papers import plain_paperwork
-from workflows.connection import connect
 
 
 class Stubborn(HeldFiles):
@@ -31,7 +31,7 @@ class Stubborn(HeldFiles):
 
     def remove(self, sha256: str) -> None:
         if sha256 == self.stays:
-            raise StoreAway
+            raise StoreUnavailable
         super().remove(sha256)
 
     def put_texts(self, *texts: str) -> list[DocumentReference]:
@@ -45,13 +45,13 @@ def refused(database: Database, unit_id: str, *files: DocumentReference) -> Nomi
     proposing = Act("k1", samples.officer(unit_id), NOW, attachments=files)
     step = nomination.apply_nomination_act(samples.new_nomination(unit_id), NominationAct.PROPOSE, proposing)
     step = replace(step, state=replace(step.state, stage=NominationStage.REFUSED))
-    database.register.record_nomination(step)
+    database.cases.record_nomination(step)
     return step.state
 
 
 def destroy(database: Database, case: Nomination) -> None:
     request = DestroyDossier(samples.CLERK, "Hết thời hạn lưu", date.min)
-    database.register.record_nomination(done(case, request, "destroy"))
+    database.cases.record_nomination(done(case, request, "destroy"))
 
 
 def test_a_file_that_cannot_be_removed_does_not_block_the_others(database):
@@ -59,9 +59,9 @@ def test_a_file_that_cannot_be_removed_does_not_block_the_others(database):
     first, *others = store.put_texts("1", "2", "3")
     case = refused(database, "so-y-te", first, *others)
     destroy(database, case)
-    activities = DocumentActivities(plain_paperwork(store), database.certificates, database.register, database.log)
+    activities = DocumentActivities(plain_paperwork(store), database.certificates, database.cases, database.log)
     store.stays = first.sha256
-    with pytest.raises(StoreAway):
+    with pytest.raises(StoreUnavailable):
         activities.destroy_documents(case.chain)
     assert [store.has(one.sha256) for one in (first, *others)] == [True, False, False]
     store.stays = ""
@@ -73,11 +73,11 @@ def test_a_file_of_several_dossiers_goes_with_the_last(database):
     (shared,) = Stubborn().put_texts("Tờ trình chung")
     first, last = (refused(database, unit, shared) for unit in ("so-y-te", "ban-dan-toc"))
     destroy(database, first)
-    assert database.register.documents_of(first.chain) == ()
+    assert database.cases.documents_of(first.chain) == ()
     destroy(database, last)
-    assert database.register.documents_of(last.chain) == (shared.sha256,)
+    assert database.cases.documents_of(last.chain) == (shared.sha256,)
     database.handed_in.record_upload(shared, "so-y-te", "to-trinh.pdf", NOW)
-    assert database.register.documents_of(last.chain) == (), "it was handed in anew"
+    assert database.cases.documents_of(last.chain) == (), "it was handed in anew"
 
 
 async def test_every_night_what_came_back_goes_and_what_stays_is_named(database, tmp_path):

@@ -8,13 +8,13 @@ from typing import Any, cast
 from api.services.acts.openings import CaseOpener
 from api.services.files import FileAccess
 from api.services.temporal.sender import ActSender, SentAct
-from api.services.temporal.starts import WorkflowStart
 from suyton.adapters.documents.offices import IssuingOffices
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Receipt
 from tests.factories.held_files import HeldFiles
 from tests.fixtures.province import rule_packs
+from workflows.messages import AnyCase
 
 
 class Caught:
@@ -34,8 +34,8 @@ class Caught:
         """Every refusal is final."""
         yield
 
-    async def send_opening_act(self, sending: SentAct, opening: WorkflowStart) -> Receipt:
-        self.case = opening.case
+    async def send_opening_act(self, sending: SentAct, case: AnyCase) -> Receipt:
+        self.case = case
         return Receipt(sending.chain, 1, sending.key, "", datetime.now(UTC), "", "")
 
 

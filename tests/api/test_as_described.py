@@ -14,12 +14,12 @@ from openapi_python_client import generate
 from openapi_python_client.config import Config, ConfigFile, MetaType
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import connect
 from tests.api.callers import API, FLAG, ApiClient, Json, fresh_key, sign_in_client
 from tests.factories.databases import LOG_KEYS, QUICK_HASHER
 from tests.fixtures.service import NO_SERVER, Service, application
 from tests.support.openapi import list_problem_codes
 from tests.support.papers.plain_papers import pdf
-from workflows.connection import connect
 
 KEY = "Idempotency-Key"
 LACKS = {"request_invalid", "idempotency_key_missing", "reason_missing", "text_missing"}

@@ -123,14 +123,14 @@ def test_a_dossier_is_for_those_who_read_the_nomination(sqlite_database, reader,
     settle(sqlite_database)
     step = proposed()
     consultation = Consultation("c-1", "bao-hiem", "Bảo hiểm xã hội", "Có nợ không?", NOW, later(days=5))
-    sqlite_database.register.record_nomination(replace(step, state=replace(step.state, consultations=(consultation,))))
+    sqlite_database.cases.record_nomination(replace(step, state=replace(step.state, consultations=(consultation,))))
     visibility = FileAccess(HeldFiles(), sqlite_database)
     assert visibility.can_read_file(reader, PAPER.sha256, NOW) is may
 
 
 def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issued(sqlite_database):
     settle(sqlite_database)
-    repository, unit = sqlite_database.register, officer("so-tai-chinh")
+    repository, unit = sqlite_database.cases, officer("so-tai-chinh")
     visibility = FileAccess(HeldFiles(), sqlite_database)
     sqlite_database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     item = at_stage(NominationStage.AWAITING_DECISION)

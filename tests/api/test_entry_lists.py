@@ -12,7 +12,7 @@ import pytest
 from api.features.list_import.import_steps import ListStep
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import Actor
-from suyton.domain.errors import StoreAway
+from suyton.domain.errors import StoreUnavailable
 from suyton.domain.person import Appoint, DismissPerson
 from suyton.domain.units.organisation import UnitEnding
 from tests.adapters.spreadsheets.test_lists_of_offices import table, written
@@ -224,7 +224,7 @@ async def test_an_interrupted_confirmation_is_finished_by_sending_it_again(admin
 
     async def fail_second(step, key):
         if "duong.ba" in step.names[0]:
-            raise StoreAway()
+            raise StoreUnavailable()
         return await run(step, key)
 
     with monkeypatch.context() as patch:

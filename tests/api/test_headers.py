@@ -10,12 +10,12 @@ import pytest
 
 from suyton.adapters.persistence.accounts.credentials import Credentials
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import connect
 from tests.api.callers import API
 from tests.factories.databases import settle
 from tests.fixtures.province import PASSWORD
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.support.papers.plain_papers import pdf
-from workflows.connection import connect
 
 CHAIRMAN = {"login": "chu-tich", "password": PASSWORD}
 

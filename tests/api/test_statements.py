@@ -41,7 +41,7 @@ def judged(step: Step[CaseT]) -> Step[CaseT]:
 
 def add_cases(database: Database, numbers: range) -> None:
     """For each number, add a case at each listed stage, a sitting and a decision."""
-    repository = database.register
+    repository = database.cases
     for number in numbers:
         appraised, council, signing = (
             judged(samples.at_stage(stage, f"so-{number}-{stage.value}"))

@@ -7,7 +7,7 @@ from collections import defaultdict
 from tests.architecture.source import EVERYTHING, MIGRATIONS, PRODUCT, ROOT, sources
 
 CODE_NAME = re.compile(r"[A-Z][a-z]+[A-Z]\w*|[A-Za-z]*_\w+")
-"""A name that cannot be an ordinary word: `BodyAct`, `apply_act` or `LIST_SIGNALS`."""
+"""A name that cannot be an ordinary word: `ListAct`, `apply_act` or `LIST_SIGNALS`."""
 OF_OTHER_SOFTWARE = {"AlertExceedsMax", "SimpleSigner", "_x000D_", "cosigned_message", "sodium_pad"}
 
 

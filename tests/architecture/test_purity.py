@@ -59,9 +59,7 @@ def test_decisions_use_no_clock_no_dice_and_no_disk(place):
     found = {
         source.path: impure
         for source in sources(place)
-        # One place opens the connection and is never imported into a running workflow.
-        if source.path != "workflows/connection.py"
-        and (
+        if (
             impure := {name for name in modules_imported(source) if name in IMPURE_MODULES}
             | {called(node) for node in source.walk() if called(node) in IMPURE_CALLS}
         )

@@ -43,7 +43,7 @@ def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(tmp_path, sqlite_te
     url = f"sqlite:///{tmp_path}/suyton.db"
     with Database.connect(url, log_keys=LogKeys(LOG_KEYS.own)) as database:
         for year in (2023, 2024):
-            database.register.record_round(samples.opened_round(year))
+            database.cases.record_round(samples.opened_round(year))
         kept.write_text(str(database.log.sign_checkpoint_if_log_grew()), "utf-8")
         assert run([*asked, str(kept)]) == 0
         tamper(database, EDITED)

@@ -17,6 +17,8 @@ from api.services.background.service_health import ServiceHealth
 from api.services.temporal.starts import StartOptionsBuilder
 from suyton.adapters.payloads.keys import create_key_file, read_payload_keys
 from suyton.adapters.persistence.schema_revision import get_latest_migration_revision
+from suyton.adapters.temporal.connection import connect_from_settings
+from suyton.adapters.temporal.worker_status import WorkerStatus
 from suyton.cli.repair import _repair_workflows
 from suyton.cli.workers import check_local_workers
 from suyton.version import VERSION
@@ -25,9 +27,7 @@ from tests.fixtures.service import settings_for
 from tests.fixtures.temporal import running_dev_server
 from tests.support.waiting import until
 from workflows.base.search_attributes import ALL as SEARCH_ATTRIBUTES
-from workflows.connection import connect_from_settings
 from workflows.messages import NominationCase
-from workflows.worker_status import WorkerStatus
 
 
 @pytest.fixture

@@ -15,21 +15,23 @@ from typing import Any, get_args, get_type_hints
 from temporalio import workflow
 
 import activities.ballots
-import activities.register
+import activities.cases
 import activities.subject_records
 import workflows.messages
+from suyton import compatibility
 from suyton.adapters.persistence.database import Database
-from suyton.domain.nomination import bodies as nomination_bodies
+from suyton.adapters.temporal.connection import connect
+from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.request import LookedUp, Request, get_request_name, map_field_markers
 from tests.factories.act_samples import ALL_REQUESTS, WORKFLOW_NOUNS
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from worker import WORKFLOWS
-from workflows.connection import connect
+from workflows.compatibility import RELEASED_NAMES
 
 SNAPSHOT = Path(__file__).with_name("published-names.json")
 
 
-CONTRACTS = (workflows.messages, activities.ballots, activities.register, activities.subject_records)
+CONTRACTS = (workflows.messages, activities.ballots, activities.cases, activities.subject_records)
 REQUESTS = [one for one in ALL_REQUESTS if one.procedure.noun in WORKFLOW_NOUNS]
 """What people ask; each travels as the update of its name."""
 
@@ -38,7 +40,7 @@ def qualified_name(kind: type) -> str:
     """Qualify an act by its case type, because two types may have acts of the same name."""
     if issubclass(kind, Request):
         return f"{kind.procedure.noun}.{get_request_name(kind)}"
-    return kind.__name__
+    return (compatibility.RELEASED_NAMES | RELEASED_NAMES).get(kind.__name__, kind.__name__)
 
 
 def carried(kind: type) -> Iterator[Any]:
@@ -62,7 +64,7 @@ def named_in(annotation: Any) -> Iterator[type]:
 
 def travelling() -> dict[str, type]:
     """Every message, and every dataclass or enum that one carries, by name."""
-    waiting: list[type] = [*REQUESTS, nomination_bodies.BodyAct]
+    waiting: list[type] = [*REQUESTS, ListAct]
     waiting += [
         kind
         for contract in CONTRACTS

@@ -13,11 +13,11 @@ from typing import Any
 import httpx
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import connect
 from suyton.version import VERSION
 from tests.api.callers import API
 from tests.compatibility.released_code import RELEASES
 from tests.fixtures.service import NO_SERVER, application, settings_for
-from workflows.connection import connect
 
 Json = dict[str, Any]
 RELEASED = [Path(__file__).with_name(f"openapi-{number}.json.xz") for number, _ in enumerate(RELEASES, 1)]

@@ -15,9 +15,9 @@ from pkgutil import resolve_name
 import pytest
 
 from suyton.client import Suyton
+from suyton.compatibility import MOVED_MODULES
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.nomination.requests import Withdraw
-from suyton.moved_modules import MOVED_MODULES
 from tests.architecture.source import EVERYTHING, sources
 from tests.compatibility.python_interface import describe_parameters
 

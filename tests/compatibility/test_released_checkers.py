@@ -80,7 +80,7 @@ def case_file(sqlite_database, tmp_path):
     tags = [key.removeprefix("tag.") for key in Wording.load().sentences["en"] if key.startswith("tag.")]
     for revision, tag in enumerate(tags, 1):
         entry = replace(step.entry, key=tag, tag=tag, attachments=())
-        sqlite_database.register.record_nomination(
+        sqlite_database.cases.record_nomination(
             replace(step, state=replace(step.state, revision=revision), entry=entry)
         )
     proofs, key = sqlite_database.log.build_inclusion_proofs([step.state.chain]), LOG_KEYS.own.public_key

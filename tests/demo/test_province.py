@@ -61,7 +61,7 @@ def test_the_password_with_which_all_begin_costs_its_work_once(tmp_path):
 
 def test_the_vice_chairman_may_sign_and_the_audit_log_says_since_when(sqlite_database):
     load_province_file(sqlite_database)
-    live = sqlite_database.register.assignment_for("pho-chu-tich", "bac-kan", NOW)
+    live = sqlite_database.cases.assignment_for("pho-chu-tich", "bac-kan", NOW)
     assert live is not None
     assert len(sqlite_database.records.list_chain_entries(f"assignment:{live.id}")) == 1
 

@@ -28,13 +28,13 @@ MEMBERS = [f"uy-vien-{number:02}" for number in range(1, 16)]
 @pytest.fixture(scope="module")
 async def site(tmp_path_factory):
     async with running_dev_server() as temporal, running(temporal.client, tmp_path_factory.mktemp("route")) as service:
-        record = service.database.register.record_nomination
+        record = service.database.cases.record_nomination
 
         def record_slowly(*arguments):
             time.sleep(0.2)  # so that a receipt that does not wait for the nomination always overtakes it
             return record(*arguments)
 
-        service.database.register.record_nomination = record_slowly
+        service.database.cases.record_nomination = record_slowly
         yield service
 
 

@@ -39,17 +39,17 @@ from suyton.domain.decision.requests import (
 )
 from suyton.domain.errors import AlreadySigned, DomainError, NominationNotReady
 from suyton.domain.nomination import requests as on_case
-from suyton.domain.nomination.bodies import (
+from suyton.domain.nomination.incidents import AgencyAnswer, CancellationGround
+from suyton.domain.nomination.list_acts import (
     LISTING_STAGES,
     PLACING_ACTS,
     AddressedAct,
-    BodyAct,
+    ListAct,
     check_may_join_sitting_or_decision,
     is_freed_from_sitting_or_draft,
     record_act_from_other_case,
     record_agency_silence,
 )
-from suyton.domain.nomination.incidents import AgencyAnswer, CancellationGround
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.tasks import list_open_tasks as case_tasks
@@ -105,7 +105,7 @@ class ProvinceAtWork:
     """Each case as it was before the last act of a person on it."""
     printed: dict[str, prints.Print] = field(default_factory=dict)
     """The last print of each draft."""
-    words: tuple[tuple[str, BodyAct], ...] = ()
+    words: tuple[tuple[str, ListAct], ...] = ()
     acts: int = 0
 
     def copy(self) -> "ProvinceAtWork":

@@ -4,7 +4,7 @@ import pickle
 
 import pytest
 
-from suyton.domain.errors import ALL_ERRORS, EngineAway, OwnScore
+from suyton.domain.errors import ALL_ERRORS, OwnScore, TemporalUnavailable
 
 
 def test_a_refusal_is_called_by_its_name():
@@ -14,7 +14,7 @@ def test_a_refusal_is_called_by_its_name():
     assert {"engine_away", "entered_untold"} <= set(ALL_ERRORS)
 
 
-@pytest.mark.parametrize("kind", [OwnScore, EngineAway])
+@pytest.mark.parametrize("kind", [OwnScore, TemporalUnavailable])
 def test_a_refusal_survives_being_carried(kind):
     error = kind(unit="Ban Dân tộc", count=3)
     again = pickle.loads(pickle.dumps(error))

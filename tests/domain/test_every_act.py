@@ -14,7 +14,7 @@ import pytest
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import DomainError
-from suyton.domain.nomination.bodies import BodyAct, record_act_from_other_case
+from suyton.domain.nomination.list_acts import ListAct, record_act_from_other_case
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import PassAppraisal, Propose
@@ -75,7 +75,7 @@ def test_what_bodies_do_to_a_nomination_is_done_or_refused(what):
     }
     doing = act(SYSTEM_ACTOR, "vì")
     for source in (f"round:{cases.nomination().round_id}", "sitting:s", "decision:d"):
-        body = BodyAct(what, source, "k", "vì", facts=facts)
+        body = ListAct(what, source, "k", "vì", facts=facts)
         for case, rules in at_every_stage(sitting_id="s", decision_id="d"):
             answered(case.stage, partial(record_act_from_other_case, case, body, doing, rules))
 

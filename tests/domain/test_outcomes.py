@@ -9,8 +9,8 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.decision import outcomes as decision_outcomes
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.nomination.bodies import AddressedAct, record_act_from_other_case
 from suyton.domain.nomination.incidents import Hold, HoldCause, Outcome
+from suyton.domain.nomination.list_acts import AddressedAct, record_act_from_other_case
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step

@@ -10,13 +10,13 @@ from suyton.domain.nomination.nomination import apply_nomination_act
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import TakeBack
 from suyton.domain.procedure import Act
+from suyton.domain.signals import LIST_SIGNALS
 from tests.domain import cases
 from tests.domain.authority_table import FINAL_ACTS
 from tests.domain.case_types import CASE_TYPES
 from tests.domain.cases import NOW, someone
 from tests.factories.act_samples import UNDOABLE_NOUNS
 from tests.fixtures.province import rule_packs
-from workflows.base.signals import LIST_SIGNALS
 
 
 @pytest.mark.parametrize("noun", UNDOABLE_NOUNS)

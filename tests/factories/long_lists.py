@@ -42,7 +42,7 @@ async def enter_appraised(
         )
         step = nomination.apply_nomination_act(case, NominationAct.PROPOSE, Act(person, officers[unit], now))
         appraised = replace(step.state, stage=NominationStage.AWAITING_COUNCIL)
-        database.register.record_nomination(replace(step, state=appraised))
+        database.cases.record_nomination(replace(step, state=appraised))
         ids.append(case.id)
     await repairs.restart_workflows(CaseGap(f"nomination:{one}", Gap.GONE, 1) for one in ids)
     return ids

@@ -116,7 +116,7 @@ class PeopleOffice(Registrar):
         """Enter a paper that was signed by hand."""
         clerk, assignment = (
             self.actor("van-thu"),
-            self.database.register.assignment_for(draft.signer_id, "bac-kan", self.now),
+            self.database.cases.assignment_for(draft.signer_id, "bac-kan", self.now),
         )
         day, scan = self.act(clerk).at.astimezone(HANOI).date(), replace(FILE, sha256=f"{number:064}")
         return self.done(draft, IssueOnPaper(clerk, number, day, "", scan, None, assignment))

@@ -100,7 +100,7 @@ class Registrar:
         """Record a step and reload the case, since the database assigns a decision's number."""
         case_type, _, case_id = step.state.chain.partition(":")
         sheets = {"sheets": step.sheets} if isinstance(step, ScoredStep) else {}
-        getattr(self.database.register, f"record_{case_type}")(step, **sheets)
+        getattr(self.database.cases, f"record_{case_type}")(step, **sheets)
         if not self.keeps_messages:
             drop_messages(self.database)
         found: CaseT = getattr(self.database.records, f"get_{case_type}")(case_id)
@@ -254,7 +254,7 @@ class Registrar:
     def send_notice(self, one: Nomination, code: str, **facts: str) -> None:
         given = {"unit": one.unit_name, "award": one.award_id, "until": self.now.isoformat()}
         key, officer = next(self._keys), Role.UNIT_OFFICER
-        self.database.register.tell(Notice(key, officer, one.unit_id, one.chain, code, self.now, facts=given | facts))
+        self.database.cases.notify(Notice(key, officer, one.unit_id, one.chain, code, self.now, facts=given | facts))
 
     # --- council and decisions -------------------------------------------------------------
 
@@ -344,7 +344,7 @@ class Registrar:
         """Prepare and sign the draft as the vice-chairman."""
         signer = self.actor("pho-chu-tich")
         act = self.act(signer)
-        live = self.database.register.assignment_for(draft.signer_id, "bac-kan", act.at)
+        live = self.database.cases.assignment_for(draft.signer_id, "bac-kan", act.at)
         rendered = DrawnPaper(with_signing_capacity(draft, live, act), draft.recipients, FILE)
         prepared = self.done(draft, Prepare(signer, rendered))
         return self.done(prepared, Sign(signer, FILE, live, is_looked_up=True))

@@ -11,6 +11,7 @@ from temporalio.testing import WorkflowEnvironment
 
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import connect
 from suyton.client import Json
 from suyton.demo.site import Site, SiteUser
 from suyton.demo.stories.council_story import KEY_PASSWORD
@@ -19,7 +20,6 @@ from tests.support.case_driver import keep_dossier
 from tests.support.machine import Machine
 from tests.support.office import Office
 from workflows.base.ids import TASK_QUEUE
-from workflows.connection import connect
 
 COMES_WITHIN_SECONDS = 60
 TAGS = [

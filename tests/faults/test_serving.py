@@ -11,12 +11,12 @@ from pathlib import Path
 import httpx
 import pytest
 
+from suyton.adapters.temporal.connection import connect
 from suyton.cli import temporal_server
 from suyton.process import CannotStart, check_port_free, detect_console_language, find_free_port, reserve_port
 from tests.factories.process_tree import children_of, is_alive
 from tests.factories.workload import settings
 from tests.support.servers.processes import Processes, answers, processes, suyton
-from workflows.connection import connect
 
 
 @pytest.fixture

@@ -10,6 +10,7 @@ from fastapi import FastAPI
 from playwright.async_api import Browser, FilePayload, Page
 
 from suyton.adapters.documents.configured import build_document_store
+from suyton.adapters.temporal.connection import connect
 from suyton.wording import Language, Wording
 from tests.adapters.documents.signing.kit import SigningKit
 from tests.fixtures.browser import served, window
@@ -17,7 +18,6 @@ from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.pages import filling
 from tests.pages.published_papers import OnTheList, published
 from tests.support.not_run import needs_chromium
-from workflows.connection import connect
 
 pytestmark = needs_chromium
 

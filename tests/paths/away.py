@@ -36,7 +36,7 @@ async def register_away_at_the_appraisal(office: Office) -> None:
     """The database outage outlasts the quick retries; the act is answered once it is back."""
     nomination = await office.bring_one("in_appraisal")
     times = ATTEMPTS_BEFORE_PATIENCE + 1
-    with fail_calls(office.database.register, "record_nomination", times) as calls:
+    with fail_calls(office.database.cases, "record_nomination", times) as calls:
         await office.appraise(nomination)
     assert calls[0] == times + 1
     assert office.stage(nomination) == "awaiting_council"

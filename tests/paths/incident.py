@@ -8,7 +8,7 @@ from unittest.mock import patch
 import pytest
 
 from suyton.domain.authority import Actor, Role
-from suyton.domain.errors import CaseHeld, ConsultationOpen, LateUnwaived, NotAuthorised, StoreAway
+from suyton.domain.errors import CaseHeld, ConsultationOpen, LateUnwaived, NotAuthorised, StoreUnavailable
 from suyton.domain.nomination.incidents import HoldConclusion, RefusalGround
 from suyton.domain.nomination.requests import (
     AnswerComplaint,
@@ -195,7 +195,7 @@ async def dossier_destroyed(office: Office) -> None:
 
     def remove_at_second_asking(store: DocumentStore, sha256: str) -> None:
         if next(calls) == 0:
-            raise StoreAway()
+            raise StoreUnavailable()
         remove(store, sha256)
 
     with patch.object(kind, "remove", remove_at_second_asking):

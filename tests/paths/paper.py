@@ -67,7 +67,7 @@ async def signed_by_hand(office: Office) -> None:
 async def put_entry_right(office: Office, decision_id: str, number: int) -> None:
     """Correct the entry, which reopens the decision and its nominations."""
     issued = office.decision(decision_id)
-    leave = office.database.register.assignment_on(issued, issued.dated_on)
+    leave = office.database.cases.assignment_on(issued, issued.dated_on)
     correcting = CorrectEntry(office.clerk, number, issued.dated_on, assignment=leave, reason="Gõ nhầm số")
     case = DecisionCase(issued, office.rulebook, woken=True)
     await office.start("DecisionWorkflow", issued.chain, case, correcting)
@@ -98,7 +98,7 @@ async def annulled_and_forgotten(office: Office) -> None:
     that are still awarded, and the relay reopens them."""
     first, second, draft = await _entered_by_mistake(office)
     await office.forget(office.decision(draft), AnnulEntry(office.signer, "Chưa ký"))
-    placing = office.database.register.find_placing(draft)
+    placing = office.database.cases.find_placing(draft)
     assert (placing.awaited, placing.ended) == (2, ())
     assert await office.repairs.restart_if_lost(f"decision:{draft}")
     await office.relay()
@@ -228,7 +228,7 @@ async def withdrawn_after_it_was_signed(office: Office) -> None:
 async def forget_signature(office: Office, draft: str, signed: DocumentReference) -> None:
     """Record the signature in the audit log without its workflow knowing."""
     signer = office.signer
-    leave = office.database.register.assignment_for(signer.account_id, "bac-kan", await office.now())
+    leave = office.database.cases.assignment_for(signer.account_id, "bac-kan", await office.now())
     await office.forget(office.decision(draft), Sign(signer, signed, leave, is_looked_up=True))
 
 

@@ -18,7 +18,7 @@ from tests.support.case_driver import FIRST
 from tests.support.office import Office
 from tests.support.people import ADMINISTRATOR
 from workflows.ballot_keys import BallotKeyCheckWorkflow
-from workflows.features.email import LettersWorkflow
+from workflows.features.email import EmailWorkflow
 from workflows.features.exemplars import RemindersWorkflow
 from workflows.features.portal import PortalWorkflow
 from workflows.features.webhooks import SubscriptionWorkflow
@@ -76,7 +76,7 @@ async def letters_sent(office: Office) -> None:
     set_by(office.database, today, "today")  # also when the tests run on a day off
     office.database.letters.save_preferences(EmailPreferences(officer.account_id, "a@example.vn", "vi", now))
     await office.open_round()
-    handle = await office.run(LettersWorkflow.run, f"letters:{uuid4().hex}")
+    handle = await office.run(EmailWorkflow.run, f"letters:{uuid4().hex}")
     assert await handle.result() == 1
 
 

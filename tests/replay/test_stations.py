@@ -1,4 +1,4 @@
-"""Each station's method does that station's work: emptied, the station stops working."""
+"""Each station says whom it awaits, and one with a deadline or a count issues commands of its own."""
 
 import inspect
 import re
@@ -10,77 +10,76 @@ from tests.replay.replayer import WORKFLOW_BY_NOUN, find_workflow, replay
 from workflows import bloc_round, decision, nomination, sitting
 
 WITH_COMMANDS = [
-    ("agency-agrees.2-nomination", "_await_appraisal"),
-    ("returned-by-the-leader.2-nomination", "_await_completed_dossier"),
-    ("awarded.2-nomination", "_await_council_vote"),
-    ("awarded.2-nomination", "_await_signed_decision"),
-    ("begun-with-a-plan.1-round", "_await_registrations"),
-    ("awarded.1-round", "_await_scores"),
-    ("awarded.1-round", "_await_votes_and_count"),
-    ("awarded.3-sitting", "_await_attendance"),
-    ("awarded.3-sitting", "_await_votes_and_count"),
-    ("awarded.4-decision", "_await_signature"),
+    ("agency-agrees.2-nomination", "the standing body to pass"),
+    ("returned-by-the-leader.2-nomination", "its unit to complete"),
+    ("awarded.2-nomination", "the emulation council"),
+    ("awarded.2-nomination", "the decision to be signed"),
+    ("begun-with-a-plan.1-round", "units to register"),
+    ("awarded.1-round", "units to score"),
+    ("awarded.1-round", "every unit to vote"),
+    ("awarded.3-sitting", "the secretary to record"),
+    ("awarded.3-sitting", "every member to vote"),
+    ("awarded.4-decision", "the signer to read"),
 ]
-"""Stations that set timers or count votes in this history."""
+"""Stations that set timers or count votes in this history, by the first words of whom they await."""
 
-WITH_STATUS = [
-    ("awarded.2-nomination", "_await_bloc_endorsement", "its bloc to endorse"),
-    ("decided-by-the-unit.1-nomination", "_await_unit_decision", "the head of its unit"),
-    ("opinions-after-the-council.2-nomination", "_await_opinions", "the written opinions"),
-    ("cancelled.6-nomination", "_await_prize_recovery", "certificate and prize"),
-    ("awarded.1-round", "_await_ballot_opening", "the leader to open the ballot"),
-    ("tie-broken-in-the-bloc.1-round", "_await_tie_break", "the leader to break the tie"),
-    ("awarded.1-round", "_await_report", "the leader to report"),
-    ("tie-broken-at-the-council.4-sitting", "_await_tie_break", "the chair to break the tie"),
-    ("awarded.4-decision", "_await_number", "the records clerk to give it its number"),
-    ("awarded.4-decision", "_await_seal", "the records clerk to seal"),
+WITH_STATUS_ONLY = [
+    ("awarded.2-nomination", "its bloc to endorse"),
+    ("decided-by-the-unit.1-nomination", "the head of its unit"),
+    ("opinions-after-the-council.2-nomination", "the written opinions"),
+    ("cancelled.6-nomination", "certificate and prize"),
+    ("awarded.1-round", "the leader to open the ballot"),
+    ("tie-broken-in-the-bloc.1-round", "the leader to break the tie"),
+    ("awarded.1-round", "the leader to report"),
+    ("tie-broken-at-the-council.4-sitting", "the chair to break the tie"),
+    ("awarded.4-decision", "the records clerk to give it its number"),
+    ("awarded.4-decision", "the records clerk to seal"),
 ]
-"""Stations that only say in this history whom they await."""
+STATIONS = WITH_COMMANDS + WITH_STATUS_ONLY
+METHODS = {
+    "units to register": "_await_registrations",
+    "every unit to vote": "_await_votes_and_count",
+    "every member to vote": "_await_votes_and_count",
+}
+"""The stations that do not wait through `_wait_for`."""
 
 
-async def wait_for_next_stage(self):
-    stage = self._state.stage
-    await workflow.wait_condition(lambda: self._state.stage is not stage)
+@pytest.mark.parametrize(("history", "whom"), WITH_COMMANDS)
+async def test_an_emptied_station_issues_no_commands(history, whom, monkeypatch):
+    cls, name = find_workflow(history), METHODS.get(whom, "_wait_for")
+    wait = getattr(cls, name)
 
+    async def wait_for_next_stage(self, awaited=whom, *deadline, **notices):
+        if not awaited.startswith(whom):
+            return await wait(self, awaited, *deadline, **notices)
+        stage = self._state.stage
+        return await workflow.wait_condition(lambda: self._state.stage is not stage)
 
-@pytest.mark.parametrize(("history", "station"), WITH_COMMANDS)
-async def test_an_emptied_station_issues_no_commands(history, station, monkeypatch):
-    monkeypatch.setattr(find_workflow(history), station, wait_for_next_stage)
+    monkeypatch.setattr(cls, name, wait_for_next_stage)
     with pytest.raises(workflow.NondeterminismError):
         await replay(history)
 
 
-@pytest.mark.parametrize(("history", "station", "whom"), WITH_STATUS)
-async def test_an_emptied_station_awaits_nobody(history, station, whom, monkeypatch):
-    async def is_awaited():
-        statuses = []
-        monkeypatch.setattr(workflow, "set_current_details", statuses.append)
-        await replay(history)
-        return any(f"Waits for {whom}" in status for status in statuses)
-
-    assert await is_awaited()
-    monkeypatch.setattr(find_workflow(history), station, wait_for_next_stage)
-    assert not await is_awaited()
+@pytest.mark.parametrize(("history", "whom"), STATIONS)
+async def test_a_station_says_whom_it_awaits(history, whom, monkeypatch):
+    statuses = []
+    monkeypatch.setattr(workflow, "set_current_details", statuses.append)
+    await replay(history)
+    assert any(f"Waits for {whom}" in status for status in statuses)
 
 
 async def test_the_appraisal_times_its_consultations(monkeypatch):
-    async def wait_without_consultations(self):
-        await self._wait_with_deadline("the standing body")
-
-    cls = nomination.NominationWorkflow
     await replay("agency-agrees.2-nomination")
-    monkeypatch.setattr(cls, "_await_appraisal", wait_without_consultations)
+    monkeypatch.setattr(nomination.NominationWorkflow, "_start_consultation_timer", lambda _: None)
     with pytest.raises(workflow.NondeterminismError):
         await replay("agency-agrees.2-nomination")
 
 
-def test_every_station_is_tested_above():
-    tested = {(find_workflow(row[0]), row[1]) for row in (*WITH_COMMANDS, *WITH_STATUS)}
-    assert tested == {
-        (cls, station)
-        for cls in WORKFLOW_BY_NOUN.values()
-        for station in re.findall(r"self\.(_await_\w+)", inspect.getsource(cls.run))
-    }
+@pytest.mark.parametrize("cls", WORKFLOW_BY_NOUN.values())
+def test_every_station_is_tested_above(cls):
+    awaited = re.findall(r'_(?:wait_for|wait_with_deadline|publish_wait)\(\s*"([^"]+)', inspect.getsource(cls))
+    tested = tuple(whom for history, whom in STATIONS if find_workflow(history) is cls)
+    assert (len(awaited), [one for one in awaited if not one.startswith(tested)]) == (len(tested), [])
 
 
 @pytest.mark.parametrize(

@@ -73,7 +73,8 @@ def _is_for_scope(turn: Turn, task) -> bool:
     if turn.step.move == "nomination.answer_consultation":
         asked = next(one for one in turn.state.consultations if f"/consultations/{one.id}/" in turn.step.path)
         return asked.agency_id == task.scope_id if task.role == Role.AGENCY_OFFICER else asked.is_on_paper
-    return turn.step.body.get("by_unit_id", task.scope_id) == task.scope_id
+    is_own_entry = task.act in {"register", "submit_self_score"}
+    return turn.step.body.get("unit_id" if is_own_entry else "by_unit_id", task.scope_id) == task.scope_id
 
 
 class Checks:
@@ -121,7 +122,7 @@ class Checks:
     def _check_nothing_is_pending(self) -> Findings:
         """Check that the next receipt would not wait for an effect that never comes."""
         for chain in sorted(set(self._view.touched) & set(self._view.states)):
-            if self._view.database.registered.count_pending_effects(chain) and not self.is_count_hindered():
+            if self._view.database.progress.count_pending_effects(chain) and not self.is_count_hindered():
                 yield Finding("read_own_act", "a case at rest has pending effects", chain)
 
     def is_count_hindered(self) -> bool:

@@ -64,6 +64,6 @@ def simulated_time() -> Iterator[Clock]:
         clock = Clock(traveller)
         with (
             patch.multiple(workflow, now=clock.workflow_now, wait_condition=clock.wait_condition),
-            patch("workflows.base.ballot.COUNT_RETRY_INTERVAL", COUNT_RETRY_INTERVAL),
+            patch("workflows.base.running_vote.COUNT_RETRY_INTERVAL", COUNT_RETRY_INTERVAL),
         ):
             yield clock

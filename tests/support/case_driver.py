@@ -168,7 +168,7 @@ class CaseDriver:
         step = request.validate_and_apply(known, act_of(request, await self.now(), key), self.rulebook)
         sheets = {"sheets": step.sheets} if isinstance(step, ScoredStep) else {}
         case_type = known.chain.partition(":")[0]
-        return getattr(self.database.register, f"record_{case_type}")(step, **sheets)
+        return getattr(self.database.cases, f"record_{case_type}")(step, **sheets)
 
     async def start(self, kind: str, workflow_id: str, case: Any, request: Request[Any], *, key: str = "") -> Receipt:
         """Start a workflow with the act that opens its case, as the API does."""

@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 
 from temporalio import workflow
 
-from workflows.base import signals
+from workflows.base.outbox import Outbox
 
 NAMES, BATCH = 5, 2
 
@@ -18,28 +18,24 @@ class HeldSignals:
 
     def install(self, monkeypatch):
         monkeypatch.setattr("workflows.base.outbox.MAX_SYNCHRONOUS_LIST_SIZE", BATCH)
-        monkeypatch.setattr("suyton.domain.placing.MAX_SYNCHRONOUS_LIST_SIZE", BATCH)
+        monkeypatch.setattr("suyton.domain.signals.MAX_SYNCHRONOUS_LIST_SIZE", BATCH)
         monkeypatch.setattr("workflows.base.outbox.SIGNALS_AT_ONCE", BATCH)
-        for name in ("signal_nominations", "signal_or_reopen"):
-            monkeypatch.setattr(signals, name, self._held(getattr(signals, name)))
+        send_or_queue = Outbox.send_or_queue
+        monkeypatch.setattr(Outbox, "send_or_queue", lambda box, acts, send: send_or_queue(box, acts, self._held(send)))
 
     def _held(self, send):
-        async def held(acts, *more):
-            acts = tuple(acts)
-            if acts and acts[0][1].act in self.acts:
-                await self._wait(send.__name__, acts[0][1])
-            return await send(acts, *more)
+        is_first = True
+
+        async def held(batch):
+            nonlocal is_first
+            if batch and not is_first and (act := batch[0][1].act) in self.acts:
+                released = vars(workflow.instance()).setdefault("released", set())
+                workflow.set_signal_handler(act.value, lambda: released.add(act))
+                await workflow.wait_condition(lambda: act in released)
+            is_first = False
+            await send(batch)
 
         return held
-
-    async def _wait(self, way, body):
-        ways = vars(workflow.instance()).setdefault("first_ways", {})
-        released = vars(workflow.instance()).setdefault("released", set())
-        if body.key not in ways:
-            ways[body.key] = way
-        elif ways[body.key] == way:  # reopening goes through signal_nominations too
-            workflow.set_signal_handler(body.act.value, lambda: released.add(body.act))
-            await workflow.wait_condition(lambda: body.act in released)
 
 
 async def release(client, chain, act):

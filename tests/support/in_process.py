@@ -7,9 +7,9 @@ import httpx
 from fastapi import FastAPI
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import connect
 from suyton.ports import DecisionPapers
 from tests.fixtures.service import NO_SERVER, application, settings_for
-from workflows.connection import connect
 
 
 async def build_app(database: Database, folder: Path, papers: DecisionPapers | None = None, **settings: Any) -> FastAPI:

@@ -170,7 +170,7 @@ class Office(BlocDriver):
     async def convene(self, nominations: Sequence[str], body: Station = Station.COUNCIL, **terms: Any) -> str:
         """A sitting over these, in a minute; ``terms`` sets further fields of it."""
         now = await self.now()
-        listed = self.database.register.nominations_named(nominations)
+        listed = self.database.cases.load_nominations(nominations)
         blank = blank_sitting(
             f"s-{uuid4().hex[:8]}",
             self.council,
@@ -231,7 +231,7 @@ class Office(BlocDriver):
     async def draft(self, nominations: Sequence[str], award: str = MERIT, **terms: Any) -> str:
         """A draft before the signer; ``terms`` sets further fields of the decision."""
         now = await self.now()
-        listed = self.database.register.nominations_named(nominations)
+        listed = self.database.cases.load_nominations(nominations)
         blank = blank_decision(
             f"d-{uuid4().hex[:8]}",
             award,
@@ -251,7 +251,7 @@ class Office(BlocDriver):
         """A draft that corrects or cancels what a decision granted."""
         issued = self.decision(decision_id)
         named = [one.nomination_id for one in issued.recipients]
-        listed = self.database.register.nominations_named(named)
+        listed = self.database.cases.load_nominations(named)
         return await self.draft(
             named,
             recipients=drafting.build_change_recipients(issued, listed, names or {}),
@@ -279,7 +279,7 @@ class Office(BlocDriver):
     async def issue_on_paper(self, decision_id: str, number: int, **terms: Any) -> Receipt:
         """The draft was printed, signed by hand and stamped: the clerk enters what stands on it."""
         today = (await self.now()).astimezone(HANOI).date()
-        leave = self.database.register.assignment_on(self.decision(decision_id), today)
+        leave = self.database.cases.assignment_on(self.decision(decision_id), today)
         terms = {"scan": self.keep(b"%PDF-1.7 scanned"), "assignment": leave} | terms
         request = IssueOnPaper(self.clerk, number, today, **terms)
         return await self.act(f"decision:{decision_id}", request)

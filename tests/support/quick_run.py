@@ -24,7 +24,7 @@ QUICK_SET = (
     "tests/adapters/persistence/maintenance/test_migrations.py",
     "tests/replay",
     "tests/domain",
-    "tests/workflows/test_notices.py",
+    "tests/wording/test_notices.py",
     "tests/wording/test_wording.py",
     "tests/workflows/test_straight_path.py",
 )

@@ -18,7 +18,7 @@ async def test_a_letter_cannot_be_corrected_to_a_day_after_its_answer(office, is
     draft = await office.lay(nomination)
     await office.issue_on_paper(draft, 7)
     await office.reaches(nomination, "forwarded")
-    letter, repository = office.decision(draft), office.database.register
+    letter, repository = office.decision(draft), office.database.cases
     in_two_days = await office.soon(days=2)
 
     def correct(days):

@@ -9,8 +9,8 @@ from api.services.temporal.repairs import CaseGap, Gap
 from suyton.domain.decision.requests import TakeBackDraft
 from suyton.domain.errors import AlreadySigned
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.placing import PlacingProgress
 from suyton.domain.rules.terms import Station
+from suyton.domain.signals import PlacingProgress
 from suyton.domain.sitting.requests import Cancel, Postpone
 from tests.fixtures.offices import at_work, close, office_of
 from tests.support.held_signals import BATCH, NAMES, HeldSignals, release

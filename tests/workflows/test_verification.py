@@ -20,8 +20,8 @@ from workflows.schedules import register_attributes_and_schedules
 
 def two_cases_one_changed(database: Database) -> str:
     """Somebody who owns the database has cut the end off one chain; names it."""
-    database.register.record_round(samples.opened_round(2022))
-    database.register.record_round(samples.opened_round(2023))
+    database.cases.record_round(samples.opened_round(2022))
+    database.cases.record_round(samples.opened_round(2023))
     changed = samples.new_round(year=2023).chain
     with database.engine.begin() as connection:
         cut = text("UPDATE audit_chains SET length = 2 WHERE chain = :chain")
@@ -48,9 +48,9 @@ async def test_a_new_installation_verifies_its_audit_log_by_itself(sqlite_databa
 async def test_a_walk_that_was_ended_is_not_made_again(database):
     changed = two_cases_one_changed(database)
     activities = VerificationActivities(database.verifications, HeldFiles())
-    first = await ActivityEnvironment().run(activities.verify_book, "run-1")
+    first = await ActivityEnvironment().run(activities.verify_audit_log, "run-1")
     assert [link.chain for link in first.links] == [changed]
-    database.register.record_round(samples.opened_round(2024))
-    assert await ActivityEnvironment().run(activities.verify_book, "run-1") == first
-    assert (await ActivityEnvironment().run(activities.verify_book, "run-2")).chains == 3
+    database.cases.record_round(samples.opened_round(2024))
+    assert await ActivityEnvironment().run(activities.verify_audit_log, "run-1") == first
+    assert (await ActivityEnvironment().run(activities.verify_audit_log, "run-2")).chains == 3
     assert [one.id for one in database.verifications.list_latest_results(5)] == ["run-2", "run-1"]

@@ -1,23 +1,23 @@
-"""Workflow helpers that call database activities and wait for deadlines."""
+"""How the case workflows call their activities."""
 
-from collections.abc import Awaitable, Callable
-from contextlib import suppress
-from datetime import datetime
+from collections.abc import Callable, Iterable
 from typing import Any, TypeVar
 
 from temporalio import workflow
 from temporalio.exceptions import ActivityError, ApplicationError
 
+from activities.cases import CaseActivities, StepWithNotices
 from activities.failures import find_refusal_in_causes, to_application_error
-from activities.register import StepWithNotices
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.notices import Notice
 from suyton.domain.procedure import Step
-from suyton.ports import Notice
 from workflows.base import options
 
+A = TypeVar("A")
 R = TypeVar("R")
 
 
-async def call_activity(activity: Callable[[Any, Any], R], argument: object) -> R:
+async def call_activity(activity: Callable[[Any, A], R], argument: A) -> R:
     """Run a local activity, falling back to a regular one while the database is unavailable.
 
     A local activity takes milliseconds, but is retried only briefly. A refusal is raised as an
@@ -52,46 +52,16 @@ def _get_activity_summary(argument: object) -> str | None:
     return None
 
 
-async def wait_until(is_done: Callable[[], bool], at: datetime | None, label: str = "") -> bool:
-    """Wait for `is_done` until `at` (None: forever); return whether it holds. `label` names the timer."""
-    if at is None:
-        await workflow.wait_condition(is_done)
-        return True
-    remaining = at - workflow.now()
-    if remaining.total_seconds() > 0:
-        with suppress(TimeoutError):
-            await workflow.wait_condition(is_done, timeout=remaining, timeout_summary=label or None)
-    return is_done()
+async def load_nominations(nomination_ids: tuple[str, ...]) -> tuple[Nomination, ...]:
+    """Load nominations by id, in batches to stay within Temporal's payload limit."""
+    found: list[Nomination] = []
+    for start in range(0, len(nomination_ids), options.NOMINATIONS_PER_BATCH):
+        batch = nomination_ids[start : start + options.NOMINATIONS_PER_BATCH]
+        found += await call_activity(CaseActivities.load_nominations, batch)
+    return tuple(found)
 
 
-DueAt = Callable[[], datetime | None]
-Callback = Callable[[], Awaitable[None]]
-
-
-class Deadline:
-    """Waits for a deadline that may be moved meanwhile, sending a reminder before it if one is set."""
-
-    def __init__(self, due_at: DueAt, remind_at: DueAt, remind: Callback) -> None:
-        self._due_at = due_at
-        self._remind_at = remind_at
-        self._remind = remind
-        self._reminded_for: datetime | None = None
-
-    async def wait_for(self, is_done: Callable[[], bool]) -> bool:
-        """Wait for `is_done`, reminding once per due date; return False if the deadline passes."""
-        while not is_done():
-            due_at = self._due_at()
-
-            def has_moved(due_at: datetime | None = due_at) -> bool:
-                return is_done() or self._due_at() != due_at
-
-            remind_at = self._remind_at()
-            if due_at is not None and remind_at is not None and self._reminded_for != due_at:
-                if await wait_until(has_moved, remind_at, "the reminder"):
-                    continue
-                self._reminded_for = due_at
-                if workflow.now() < due_at:
-                    await self._remind()
-            if not await wait_until(has_moved, due_at, "the deadline"):
-                return False
-        return True
+async def notify(notices: Iterable[Notice]) -> None:
+    """Write notices that belong to no act, such as reminders."""
+    if batch := tuple(notices):
+        await call_activity(CaseActivities.notify, batch)

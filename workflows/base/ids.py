@@ -1,6 +1,6 @@
 """Names in Temporal: task queue, schedule, update and workflow ids. A workflow id names its audit chain."""
 
-TASK_QUEUE = "suyton"
+from suyton.adapters.temporal import TASK_QUEUE as TASK_QUEUE
 
 DEPLOYMENT = "suyton"
 """The name of the Temporal worker deployment, which holds the versions of our workers."""

@@ -2,73 +2,135 @@
 
 import asyncio
 from abc import abstractmethod
-from collections.abc import Iterable, Sequence
-from typing import Any, ClassVar
+from collections.abc import Callable, Coroutine, Iterable, Mapping, Sequence
+from dataclasses import replace
+from functools import wraps
+from typing import Any, ClassVar, TypeVar
 
 from temporalio import workflow
+from temporalio.exceptions import WorkflowAlreadyStartedError
 
+from activities.cases import CaseActivities
 from suyton.domain.audit import Receipt
 from suyton.domain.errors import DomainError
-from suyton.domain.nomination.bodies import AddressedAct
+from suyton.domain.nomination.list_acts import AddressedAct, ListAct
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.procedure import Act, Procedure, Step
 from suyton.domain.request import Request
-from suyton.domain.signals import ListChange, Message, NominationWithdrawn, Signals
+from suyton.domain.signals import LIST_SIGNALS, ListChange, Message, Signals
 from workflows import compatibility
-from workflows.base import patches, signals
-from workflows.base.running_case import AppliedAct, CaseWorkflow, T, build_system_act
+from workflows.base import ids, patches
+from workflows.base.activity_calls import call_activity, load_nominations
+from workflows.base.case_workflow import CaseWorkflow
+from workflows.base.outbox import Outbox
+from workflows.base.running_case import AppliedAct, T, build_system_act, build_user_act
+from workflows.base.search_attributes import build_child_search_attributes
+from workflows.base.signals import HoldsNominations, Signal, send_signal
+from workflows.base.timers import Callback, do_nothing
+from workflows.messages import AnyCase, NominationCase
+from workflows.nomination import NominationWorkflow
+
+W = TypeVar("W", bound="NominationListWorkflow[Any]")
+R = TypeVar("R", bound=Request[Any])
+Update = Callable[[W, R], Coroutine[Any, Any, Receipt]]
 
 
-class ListWorkflow(CaseWorkflow[T]):
-    """Signals the messages that each act has stored for the nominations, and takes their withdrawals."""
+def after_earlier_signals(update: Update[W, R]) -> Update[W, R]:
+    """Make a new act wait until the signals of a long list's earlier acts are sent."""
+
+    @wraps(update)
+    async def wait_and_handle(self: W, request: R) -> Receipt:
+        if not self._case.has_receipt(build_user_act(request).key):
+            await self._outbox.wait_until_sent()
+        return await update(self, request)
+
+    return wait_and_handle
+
+
+class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
+    """Signals to its nominations the messages that each of its acts has stored, and takes their withdrawals."""
 
     _procedure: ClassVar[Procedure[Any, Any]]
+    _route_signals: ClassVar[Mapping[NominationAct, Signal[ListAct]]]
+    """The signals that this list sends on the ordinary route. The nomination's `PROCEDURE` names the rarer ones."""
 
-    def __init__(self) -> None:
+    def __init__(self, state: T, case: AnyCase) -> None:
+        super().__init__(state, case)
+        self._outbox = Outbox()
         self._signal_lock = asyncio.Lock()
         """Keeps signals to nominations in the order of their acts."""
+        patches.deprecate_at_start(is_list=True)
         self._stores_messages = workflow.patched(patches.STORES_MESSAGES)
+
+    @after_earlier_signals
+    async def _handle_derived_update(self, request: Request[T]) -> Receipt:
+        return await self._record_act(request)
+
+    async def _record_act(self, request: Request[T], before_write: Callback = do_nothing) -> Receipt:
+        return await self._signal_consequences(await self._apply_request(request, before_write))
+
+    def _is_idle(self) -> bool:
+        return super()._is_idle() and not self._outbox.is_sending
+
+    # --- signals to the nominations --------------------------------------------------------------
 
     @staticmethod
     @abstractmethod
     def _derive_signals(change: ListChange[T], /) -> Iterable[Signals]: ...
 
-    async def _handle_act(self, request: Request[T]) -> Receipt:
-        return await self._signal(await self._apply_request(request))
-
-    async def _signal(self, applied: AppliedAct[T], nominations: tuple[Nomination, ...] = ()) -> Receipt:
+    async def _signal_consequences(self, applied: AppliedAct[T], nominations: tuple[Nomination, ...] = ()) -> Receipt:
         """Signal what follows from an act, and return its receipt. A long list returns first (see `Outbox`)."""
         if applied.change:
             act = self._procedure.get_act_of_tag(applied.receipt.tag)
             for batch in self._derive_signals(ListChange(act, *applied.change, nominations)):
-                await self._send(batch.acts, reopens=batch.reopens)
+                await self._signal_nominations(batch.acts, reopens=batch.reopens)
         return applied.receipt
 
-    async def _send(self, acts: Iterable[AddressedAct], *, reopens: bool = False) -> None:
-        acts = tuple(acts)
+    async def _signal_nominations(self, acts: Iterable[AddressedAct], *, reopens: bool = False) -> None:
+        acts, send = tuple(acts), self._signal_or_reopen if reopens else self._signal_nomination
 
         async def send_batch(batch: Sequence[AddressedAct]) -> None:
             async with self._signal_lock:
-                if reopens:
-                    await signals.signal_or_reopen(batch, self._rulebook)
-                    return
-                missed = await signals.signal_nominations(batch)
-            if missed and not self._stores_messages and compatibility.places_nominations(acts):
-                await compatibility.drop_ended(missed, self._take_unstored_withdrawal)
+                delivered = await asyncio.gather(*(send(*one) for one in batch))
+            if not self._stores_messages:
+                await compatibility.withdraw_unreached(self, acts, batch, delivered)
 
-        await self._case.outbox.send_or_queue(acts, send_batch)
+        await self._outbox.send_or_queue(acts, send_batch)
 
-    async def _receive_withdrawal(self, withdrawn: NominationWithdrawn) -> None:
-        await (self._case.take_messages() if withdrawn.is_stored else self._take_unstored_withdrawal(withdrawn))
+    async def _signal_nomination(self, nomination_id: str, act: ListAct) -> bool:
+        signal = self._route_signals.get(act.act) or getattr(NominationWorkflow, LIST_SIGNALS[act.act])
+        return await send_signal(ids.nomination_workflow_id(nomination_id), signal, replace(act, is_stored=True))
 
-    async def take_message(self, message: Message) -> None:
+    async def _signal_or_reopen(self, nomination_id: str, act: ListAct) -> bool:
+        """Signal a nomination, and start its workflow again if it has ended."""
+        rulebook = self._rulebook
+        while not await self._signal_nomination(nomination_id, act):
+            (stored,) = await load_nominations((nomination_id,))
+            if stored.pack_id != rulebook.pack_id:
+                patches.deprecate_before_loading_rules()
+                own = await call_activity(CaseActivities.rules_of_nomination, nomination_id)
+                rulebook = own.with_dated_rules_of(rulebook)
+            case = NominationCase(stored, rulebook).as_reopened()
+            try:
+                await workflow.start_child_workflow(
+                    NominationWorkflow.run,
+                    case,
+                    id=stored.chain,
+                    search_attributes=build_child_search_attributes(stored.chain, case),
+                    parent_close_policy=workflow.ParentClosePolicy.ABANDON,
+                )
+            except WorkflowAlreadyStartedError:
+                workflow.logger.info("workflow.already_reopened", extra={"nomination": nomination_id})
+        return True
+
+    # --- withdrawals of the nominations ----------------------------------------------------------
+
+    async def _take_message(self, message: Message) -> None:
         nomination_id, act = message.sender.partition(":")[2], build_system_act(message.key, message.content.reason)
-        result = await self._case.try_apply_act(lambda act: self._record_withdrawal(nomination_id, act), act)
+        result = await self._try_apply_act(lambda act: self._record_withdrawal(nomination_id, act), act)
         if isinstance(result, DomainError):
-            await self._case.refuse_message(message, result)
+            await self._refuse_message(message, result)
 
     @abstractmethod
     def _record_withdrawal(self, nomination_id: str, act: Act) -> Step[T]: ...
-
-    @abstractmethod
-    async def _take_unstored_withdrawal(self, withdrawn: NominationWithdrawn) -> None: ...

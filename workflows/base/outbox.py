@@ -6,8 +6,8 @@ from itertools import takewhile
 
 from temporalio import workflow
 
-from suyton.domain.nomination.bodies import AddressedAct
-from suyton.domain.placing import MAX_SYNCHRONOUS_LIST_SIZE
+from suyton.domain.nomination.list_acts import AddressedAct
+from suyton.domain.signals import MAX_SYNCHRONOUS_LIST_SIZE
 from workflows.base.options import SIGNALS_AT_ONCE
 
 SendBatch = Callable[[Sequence[AddressedAct]], Awaitable[None]]

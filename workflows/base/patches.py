@@ -12,8 +12,8 @@ from temporalio import workflow
 from suyton.domain.nomination.requests import AnswerComplaint, PassAppraisal
 from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round
-from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting import requests as on_sitting
+from suyton.domain.sitting.items import is_item_by_item
 
 STORES_MESSAGES = "store-messages-with-their-acts"
 """Before it, a list made up the withdrawal of a nomination that it could not signal.
@@ -42,7 +42,7 @@ def deprecate_before_update(request: Request[Any], state: Any) -> None:
             workflow.deprecate_patch("spare-a-result-that-came-after-the-complaint")
         case on_round.HoldSecondBallot() | on_sitting.HoldSecondBallot():
             workflow.deprecate_patch("hold-a-void-second-ballot-again")
-        case on_sitting.CorrectPresence() if state.vote_by is VoteBy.ITEM_BY_ITEM and state.second is None:
+        case on_sitting.CorrectPresence() if is_item_by_item(state):
             workflow.deprecate_patch("ask-each-member-about-the-items-they-missed")
 
 

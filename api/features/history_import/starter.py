@@ -6,10 +6,11 @@ from temporalio.common import WorkflowIDConflictPolicy
 from activities.features.history_import import HistoryBatch
 from api.services.periodic_task import PeriodicTask
 from suyton.adapters.features.history_import.store import SqlHistoryImports
+from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.features.history_import.model import ImportStage
 from workflows.base.ids import TASK_QUEUE
-from workflows.connection import RPC_LIMIT
+from workflows.features.history_import import HistoryImportWorkflow, HistoryUndoWorkflow
 
 
 class HistoryImportStarter(PeriodicTask):
@@ -28,7 +29,7 @@ class HistoryImportStarter(PeriodicTask):
         for case in await run_in_threadpool(self._imports.list_running_imports):
             is_undo = case.stage is ImportStage.UNDOING
             await self._client.start_workflow(
-                "HistoryUndoWorkflow" if is_undo else "HistoryImportWorkflow",
+                HistoryUndoWorkflow.run if is_undo else HistoryImportWorkflow.run,
                 HistoryBatch(case.id),
                 id=f"{case.chain}:undo" if is_undo else case.chain,
                 task_queue=TASK_QUEUE,

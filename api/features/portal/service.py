@@ -37,7 +37,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import Resubmit
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.organisation import Unit
-from suyton.ports import PortalAway
+from suyton.ports import PortalUnavailable
 from suyton.wording import Wording
 
 MAX_PROPOSALS_SEARCHED = 1_000
@@ -79,9 +79,9 @@ class PortalIntake(PeriodicTask):
                         try:
                             await self._import_dossier(portal, FiledDossier.model_validate(raw_dossier), award_id)
                         except Exception as error:  # one failure must not block the other dossiers
-                            is_expected = isinstance(error, PortalAway | DomainError)
+                            is_expected = isinstance(error, PortalUnavailable | DomainError)
                             waiting[number] = str(error) if is_expected else type(error).__name__
-            except PortalAway as error:
+            except PortalUnavailable as error:
                 waiting[procedure] = str(error)
         self.waiting = waiting
 

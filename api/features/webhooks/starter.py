@@ -5,9 +5,10 @@ from temporalio.common import WorkflowIDConflictPolicy
 
 from api.services.periodic_task import PeriodicTask
 from suyton.adapters.features.webhooks.store import Subscriptions
+from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
 from workflows.base.ids import TASK_QUEUE
-from workflows.connection import RPC_LIMIT
+from workflows.features.webhooks import SubscriptionWorkflow
 
 
 class SubscriptionStarter(PeriodicTask):
@@ -25,7 +26,7 @@ class SubscriptionStarter(PeriodicTask):
     async def run_once(self) -> None:
         for chain in await run_in_threadpool(self._subscriptions.list_active_chains):
             await self._client.start_workflow(
-                "SubscriptionWorkflow",
+                SubscriptionWorkflow.run,
                 chain.partition(":")[2],
                 id=chain,
                 task_queue=TASK_QUEUE,

@@ -57,8 +57,8 @@ from api.web.container import Container, get_app_container
 from api.web.templating import build_case_url, parse_case_from_path
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.adapters.persistence.accounts.personal import Bookmark, Sidebar
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter, Visibility
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.spreadsheets.workbook import TABLE_ENDINGS
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Actor, Appointment, Role
@@ -170,7 +170,7 @@ class PageContext(PageFormatter):
         return f"{path}?{query}" if query else path
 
     @property
-    def queries_as_of_day(self) -> RegisterQueries:
+    def queries_as_of_day(self) -> CaseQueries:
         return self.container.records.with_past_day(self.on)
 
     def get_visible_round(self, round_id: str) -> BlocRound:

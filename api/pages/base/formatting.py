@@ -249,7 +249,7 @@ class PageFormatter:
         return self.get_label("outcome.unit" if for_own_unit else "outcome.office", outcome)
 
     def format_notice(self, notice: Notice) -> str:
-        return self.say(f"notice.{notice.code}", **notice.told)
+        return self.say(f"notice.{notice.code}", **notice.message_facts)
 
     format_results = staticmethod(format_results)
 

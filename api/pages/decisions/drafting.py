@@ -136,7 +136,7 @@ def list_ready_and_barred_signers(ctx: PageContext, provinces: tuple[Province, .
         holders = database.accounts.list_role_holders(offices, province.id, ctx.now)
         for account, role in sorted(holders, key=lambda one: one[1] is Role.CHAIRMAN):  # a vice-chairman usually signs
             label = ctx.format_name_and_role(account.id, role)
-            assignment = database.register.assignment_for(account.id, province.id, ctx.now)
+            assignment = database.cases.assignment_for(account.id, province.id, ctx.now)
             if role is Role.CHAIRMAN:
                 ready.append((account.id, label))
             elif role not in award.signed_for_by:

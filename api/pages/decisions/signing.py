@@ -154,7 +154,7 @@ def _find_signing_assignment(ctx: PageContext, decision: Decision) -> Assignment
     """Find the assignment under which the user signs for the Chairman, if any."""
     if decision.signer_role is Role.CHAIRMAN:
         return None
-    register = ctx.container.database.register
+    register = ctx.container.database.cases
     return register.assignment_for(ctx.actor.account_id, decision.province_id, ctx.now)
 
 

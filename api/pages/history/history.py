@@ -35,7 +35,7 @@ from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.audit import SealedEntry, SignatureStatus, compute_entry_hash, personal_data_matches_hash
-from suyton.domain.errors import EngineAway
+from suyton.domain.errors import TemporalUnavailable
 from workflows.schedules import start_verification_now
 
 router = create_page_router()
@@ -123,7 +123,7 @@ async def start_log_check(ctx: SignedIn, form: Form) -> str:
         with translate_temporal_errors():
             await start_verification_now(ctx.container.client)
     except NotRunning as error:  # the first worker creates the schedule
-        raise EngineAway() from error
+        raise TemporalUnavailable() from error
     return last.id if last else ""
 
 

@@ -17,7 +17,7 @@ from api.pages.base.forms import CHOICE_FIELD_PREFIX, AnyReceipt, Form, FormErro
 from api.services.visibility import get_visible_ballot, list_vote_receipts
 from api.web.routing import create_page_router
 from suyton.adapters.ballot_encryption import count_file
-from suyton.adapters.persistence.register_queries import BallotView, RegisterQueries
+from suyton.adapters.persistence.case_queries import BallotView, CaseQueries
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import (
     Ballot,
@@ -62,7 +62,7 @@ def assess_vote_secrecy(
     return assess_ballot_secrecy(paper_count, rules)
 
 
-def may_break_tie(tally: Tally | None, records: RegisterQueries) -> bool:
+def may_break_tie(tally: Tally | None, records: CaseQueries) -> bool:
     """Return whether the chair may be offered the form that breaks a tie.
 
     Not while a second ballot is due, unless a tied candidate has withdrawn since: all the others
@@ -131,7 +131,7 @@ def _get_visible_ballot(ctx: PageContext, ballot_id: str) -> BallotView:
     return get_visible_ballot(ctx.container.records, ctx.visibility, ballot_id)
 
 
-def _get_candidate_numbers(records: RegisterQueries, ballot: Ballot) -> Mapping[str, int]:
+def _get_candidate_numbers(records: CaseQueries, ballot: Ballot) -> Mapping[str, int]:
     """Return the candidates' numbers: those of the sitting's agenda, or from 1 in a round."""
     case_type, _, owner_id = ballot.owner.partition(":")
     if case_type == "sitting":
@@ -147,7 +147,7 @@ class CandidateExit:
     at: datetime
 
 
-def _find_removed_candidates(records: RegisterQueries, round_or_sitting_chain: str) -> dict[str, CandidateExit]:
+def _find_removed_candidates(records: CaseQueries, round_or_sitting_chain: str) -> dict[str, CandidateExit]:
     case_type, _, owner_id = round_or_sitting_chain.partition(":")
     if case_type == "round":
         withdrawn = records.get_round(owner_id).withdrawn

@@ -43,7 +43,7 @@ class Acts:
     """Holds one service per subject. Each act runs under the caller's idempotency key.
 
     An act returns the receipt of its audit entry, and the same receipt on a retry. It raises a
-    DomainError if refused, EngineAway if the outcome is unknown, or EnteredUntold if it is in the
+    DomainError if refused, TemporalUnavailable if the outcome is unknown, or EffectsPending if it is in the
     audit log but its workflow may not know.
     """
 

@@ -204,7 +204,7 @@ class RequestEnricher:
         request.require_permission(decision, now)
         account = load_colleague_as_actor(self.database, request.actor, request.signer_id, now)
         signer = drafting.get_current_signer(account, decision.province_id, now)
-        find_assignment = self.database.register.assignment_for
+        find_assignment = self.database.cases.assignment_for
         drafting.check_signer_has_authority(signer, find_assignment(signer.account_id, decision.province_id, now))
         return replace(request, signer_name=signer.name, signer_role=signer.role)
 
@@ -224,7 +224,7 @@ class RequestEnricher:
         day = min(request.signed_on, now.astimezone(HANOI).date())
         signer = drafting.get_signer_on_date(account, decision.province_id, day)
         signed = replace(decision, signer_id=signer.account_id)
-        assignment = self.database.register.assignment_on(signed, request.signed_on)
+        assignment = self.database.cases.assignment_on(signed, request.signed_on)
         wages = list_base_wages(self.rulebooks, decision)
         request = replace(request, signer=signer, assignment=assignment, base_wages=wages)
         prints = self.database.paper_entries.list_prints(decision.id)

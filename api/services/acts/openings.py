@@ -17,7 +17,6 @@ from api.services.files import FileAccess
 from api.services.nominees import may_be_on_record_at
 from api.services.shared_rules import list_case_rules
 from api.services.temporal.sender import ActSender, SentAct
-from api.services.temporal.starts import WorkflowStart
 from api.services.typed_proposals import check_movement_and_year, match_achievement
 from api.services.visibility import load_colleague_as_actor
 from suyton.adapters.persistence.database import Database
@@ -197,7 +196,7 @@ class CaseOpener:
         sent_act = SentAct(candidature.nomination_id, request, key)
         try:
             receipt = await self._start_case_workflow(
-                sent_act, "NominationWorkflow", lambda: self._build_case_with_dossier(request, candidature)
+                sent_act, lambda: self._build_case_with_dossier(request, candidature)
             )
         except AlreadyProposed:
             if unsaid:  # it may be a namesake, who was taken for the first nominee only for lack of details on record
@@ -310,15 +309,13 @@ class CaseOpener:
         """Open a round, sitting or decision; raise the refusal of its first act, if any."""
         act_id = build_update_id(actor.account_id, key)
         if isinstance(opening, YearWithScores | YearWithPlan):
-            id_, workflow = bloc_round.build_round_id(opening.bloc_id, opening.year), "BlocRoundWorkflow"
-        elif isinstance(opening, Convening):
-            id_, workflow = derive_id_from_key(act_id, "s"), "CouncilSessionWorkflow"
+            id_ = bloc_round.build_round_id(opening.bloc_id, opening.year)
         else:
-            id_, workflow = derive_id_from_key(act_id, "d"), "DecisionWorkflow"
+            id_ = derive_id_from_key(act_id, "s" if isinstance(opening, Convening) else "d")
         sent_act = SentAct(id_, opening.to_first_request(actor), key)
         if isinstance(opening, Convening | Granting | Correction | Cancellation):
             await self._sender.wait_for_pending_updates(sent_act, opening.nomination_ids)
-        return await self._start_case_workflow(sent_act, workflow, partial(self._build_case, sent_act, opening))
+        return await self._start_case_workflow(sent_act, partial(self._build_case, sent_act, opening))
 
     def _build_case(self, sent_act: SentAct, opening: Opening) -> AnyCase:
         self._check_printable(opening)
@@ -453,7 +450,7 @@ class CaseOpener:
         now = state.stage_since
         signing = load_colleague_as_actor(self._database, sent_act.request.actor, state.signer_id, now)
         signer = decision.get_current_signer(signing, state.province_id, now)
-        find_assignment = self._database.register.assignment_for
+        find_assignment = self._database.cases.assignment_for
         decision.check_signer_has_authority(signer, find_assignment(signer.account_id, state.province_id, now))
         state = replace(state, signer_name=signer.name, signer_role=signer.role)
         decision.check_not_drafted_by_signer(state, sent_act.request.name_author(state, state.stage_since))
@@ -463,16 +460,14 @@ class CaseOpener:
 
     # --- shared helpers ---
 
-    async def _start_case_workflow(
-        self, sent_act: SentAct, workflow: str, build_case: Callable[[], AnyCase]
-    ) -> Receipt:
+    async def _start_case_workflow(self, sent_act: SentAct, build_case: Callable[[], AnyCase]) -> Receipt:
         result = await run_in_threadpool(self._try_building_case, sent_act, build_case)
         if isinstance(result, Receipt):
             return result
         async with self._sender.mask_temporary_refusal(sent_act):
             if isinstance(result, DomainError):
                 raise result
-            return await self._sender.send_opening_act(sent_act, WorkflowStart(workflow, result))
+            return await self._sender.send_opening_act(sent_act, result)
 
     def _try_building_case(
         self, sent_act: SentAct, build_case: Callable[[], AnyCase]

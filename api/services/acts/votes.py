@@ -24,5 +24,5 @@ class VoteActs:
         _, act_id, now = get_actor_key_and_time(actor, key)
         receipt = await run_in_threadpool(self.database.box.cast, ballot_id, actor, choices, act_id, now, rest)
         self.wake_turnout_relay()
-        await wait_for_effects(partial(self.database.registered.count_pending_effects_of_votes, ballot_id))
+        await wait_for_effects(partial(self.database.progress.count_pending_effects_of_votes, ballot_id))
         return receipt

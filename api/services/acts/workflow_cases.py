@@ -9,7 +9,7 @@ from api.services.acts.printable_text import check_printable
 from api.services.files import FileAccess
 from api.services.shared_rounds import limit_request_to_case
 from api.services.temporal.sender import ActSender, SentAct
-from api.services.temporal.starts import build_workflow_start
+from api.services.temporal.starts import build_workflow_input
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
@@ -66,5 +66,7 @@ class WorkflowActs:
         if receipt := await self.sender.find_receipt_async(act):
             return receipt
         act.request.require_permission(stored, datetime.now(UTC))
-        start = await run_in_threadpool(build_workflow_start, stored, self.database.records, self.rulebooks, woken=True)
-        return await self.sender.send_opening_act(act, start)
+        case = await run_in_threadpool(
+            build_workflow_input, stored, self.database.records, self.rulebooks, reopens=True
+        )
+        return await self.sender.send_opening_act(act, case)

@@ -25,13 +25,13 @@ from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.monitoring.metrics import TROUBLE
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job, ScheduledJobs
+from suyton.adapters.temporal.connection import TEMPORAL_UNAVAILABLE_ERRORS
+from suyton.adapters.temporal.worker_status import WorkerStatus, list_key_ids, list_worker_statuses, sample_keys_in_use
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import CertificateExpired, CertificateUntrusted, DomainError
 from suyton.ports.mail import is_relay_refusal
 from suyton.settings import Settings
-from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS
-from workflows.worker_status import WorkerStatus, list_key_ids, list_worker_statuses, sample_keys_in_use
 
 CACHE_SECONDS = 5
 METRICS_INTERVAL_SECONDS = 30

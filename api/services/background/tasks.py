@@ -21,19 +21,21 @@ from api.services.temporal.errors import send_signal
 from api.services.temporal.repairs import RestartWorkflow
 from api.services.visibility import redact_refusal
 from suyton.adapters.persistence.accounts.personal import UserDataStore
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.cases.ballot_box import TurnoutOutbox, TurnoutUpdate
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decisions.stalled_drafts import UnsignedDrafts
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
 from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.procedure import PROCEDURE as DECISIONS
 from suyton.domain.decision.signing import BatchAct, SigningBatch
-from suyton.domain.errors import DomainError, EngineAway, Unsettled
+from suyton.domain.errors import DomainError, TemporalUnavailable, Unsettled
 from workflows.base.ids import build_update_id
+from workflows.bloc_round import BlocRoundWorkflow
 from workflows.messages import VotersLeft, VotesCast
+from workflows.sitting import SittingWorkflow
 
 OUTBOX_BATCH_SIZE = 200
 
@@ -66,7 +68,10 @@ class TurnoutRelay(PeriodicTask):
     async def _signal_workflow(self, update: TurnoutUpdate) -> None:
         turnout = update.turnout
         cast = VotesCast(turnout.ballot_id, turnout.cast, turnout.roll)
-        if not await send_signal(self._client, update.workflow_id, "votes_cast", cast):
+        signal = (
+            SittingWorkflow.votes_cast if update.workflow_id.startswith("sitting:") else BlocRoundWorkflow.votes_cast
+        )
+        if not await send_signal(self._client, update.workflow_id, signal, cast):
             # Restart a lost workflow, which reads the turnout itself. A finished one needs no
             # signal.
             await self._bring_back(update.workflow_id)
@@ -82,7 +87,7 @@ class DepartureWatch(PeriodicTask):
     name = "departures"
     pause_seconds = 30.0
 
-    def __init__(self, records: RegisterQueries, client: Client) -> None:
+    def __init__(self, records: CaseQueries, client: Client) -> None:
         super().__init__()
         self._records = records
         self._client = client
@@ -96,7 +101,7 @@ class DepartureWatch(PeriodicTask):
         for sitting in {*found, *self._signalled}:
             departed = found.get(sitting, ())
             if departed != self._signalled.get(sitting, ()):
-                await send_signal(self._client, sitting, "voters_left", VotersLeft(departed))
+                await send_signal(self._client, sitting, SittingWorkflow.voters_left, VotersLeft(departed))
                 self._signalled[sitting] = departed
 
 
@@ -113,7 +118,7 @@ async def run_act_with_retries(act: Callable[[], Awaitable[object]]) -> None:
     for pause in RETRY_DELAYS:
         try:
             await act()
-        except (EngineAway, Unsettled):
+        except (TemporalUnavailable, Unsettled):
             await asyncio.sleep(pause)
         else:
             return

@@ -11,8 +11,8 @@ from api.services.queries.explanations import find_rulebook
 from api.services.shared_rules import load_decision_rulebook, load_decision_rulebooks
 from api.services.visibility import get_visible_decision, get_visible_nomination, may_read_unit_data
 from suyton.adapters.documents.rendering import Content
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.citing import sync_change_with_grant
@@ -213,7 +213,7 @@ def fill_in_names_and_prizes(sources: PaperSources, decision: Decision, rulebook
     return with_recipients(priced, sources.names_on(priced, at))
 
 
-def sync_draft_with_amended_award(records: RegisterQueries, decision: Decision) -> Decision:
+def sync_draft_with_amended_award(records: CaseQueries, decision: Decision) -> Decision:
     """Update a draft correction or cancellation to the current state of its award.
 
     A prepared PDF that no longer matches is dropped. Other decisions are returned unchanged.

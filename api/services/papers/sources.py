@@ -10,9 +10,9 @@ from suyton.adapters.documents.offices import IssuingOffices
 from suyton.adapters.documents.rendering import Content, TypstRenderer
 from suyton.adapters.persistence.accounts.accounts import Accounts
 from suyton.adapters.persistence.accounts.personal import UserDataStore
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.decisions.paper_entries import PaperEntries
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, Recipient
@@ -78,7 +78,7 @@ class Reader:
 class PaperSources:
     """The dependencies for rendering papers, built once at startup."""
 
-    records: RegisterQueries
+    records: CaseQueries
     subject_records: SubjectRecords
     rulebooks: Rulebooks
     renderer: TypstRenderer

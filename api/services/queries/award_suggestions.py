@@ -6,7 +6,7 @@ from datetime import date
 
 from api.services.acts.openings import choose_nomination_rulebook
 from api.services.queries.open_awards import AwardOpening
-from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.errors import UnitsAlone
 from suyton.domain.nomination.candidature import Candidature, route_begins_in_bloc
 from suyton.domain.nomination.procedure import NominationStage
@@ -26,7 +26,7 @@ class AwardSuggestion:
 
 
 def list_award_suggestions(
-    records: RegisterQueries,
+    records: CaseQueries,
     rulebooks: Rulebooks,
     openings: Iterable[AwardOpening],
     nominee: Candidature,

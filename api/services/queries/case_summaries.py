@@ -9,10 +9,10 @@ from functools import reduce
 from api.services.annulled_votes import mark_annulled_results
 from api.services.queries.explanations import find_rulebook
 from api.services.visibility import may_read_decision, may_read_round, may_read_unit_data
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.history.verification import COUNTED_TAG
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.audit import Entry
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.changes import correct_recipient
@@ -53,7 +53,7 @@ _APPRAISED_STAGES = frozenset(
 
 
 def load_case_summaries(
-    records: RegisterQueries, rulebooks: Rulebooks, visibility: Visibility, cases: Collection[Nomination]
+    records: CaseQueries, rulebooks: Rulebooks, visibility: Visibility, cases: Collection[Nomination]
 ) -> dict[str, CaseSummary]:
     """Map each case's id to its summary. The caller has checked that the reader may open these cases."""
     if not cases:
@@ -107,14 +107,14 @@ def load_summaries_for_today(
 
 
 def _list_readable_rounds(
-    records: RegisterQueries, visibility: Visibility, cases: Collection[Nomination]
+    records: CaseQueries, visibility: Visibility, cases: Collection[Nomination]
 ) -> list[BlocRound]:
     ids = {one.round_id for one in cases} - {""}
     return [one for one in records.find_rounds_by_id(ids).values() if may_read_round(visibility, one)] if ids else []
 
 
 def _list_counted_sittings(
-    records: RegisterQueries, visibility: Visibility, cases: Collection[Nomination]
+    records: CaseQueries, visibility: Visibility, cases: Collection[Nomination]
 ) -> list[Sitting]:
     ids = {one.sitting_id for one in cases if visibility.can_read_whole_province(one.province_id)} - {""}
     found = []
@@ -125,7 +125,7 @@ def _list_counted_sittings(
 
 
 def _map_readable_decisions(
-    records: RegisterQueries, visibility: Visibility, cases: Collection[Nomination]
+    records: CaseQueries, visibility: Visibility, cases: Collection[Nomination]
 ) -> dict[str, Decision]:
     ids = {one.decision_id for one in cases} - {""}
     found = records.find_decisions_by_id(ids) if ids else {}
@@ -180,7 +180,7 @@ def _summarise_change(change: Decision, recovered_vnd: int, *, is_partial: bool 
     return LaterDecision(change.kind, change.number, change.dated_on, change.signer_name, recovered_vnd, names)
 
 
-def summarise_decision(records: RegisterQueries, decision: Decision) -> AwardGrant:
+def summarise_decision(records: CaseQueries, decision: Decision) -> AwardGrant:
     """Sum up a whole decision as a case's summary does its part of it."""
     return AwardGrant(
         number=decision.number,

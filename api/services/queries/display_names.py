@@ -5,7 +5,7 @@ from datetime import date
 from functools import cached_property
 
 from suyton.adapters.persistence.accounts.accounts import Accounts
-from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import BLOC_ROLES, Role
 from suyton.domain.calendar import end_of_day
@@ -17,7 +17,7 @@ class DisplayNames:
     """Cached display names of units, blocs, bodies and people. Unknown ids are shown as is."""
 
     def __init__(
-        self, records: RegisterQueries, accounts: Accounts, today: date, name_role: Callable[[str], str] | None = None
+        self, records: CaseQueries, accounts: Accounts, today: date, name_role: Callable[[str], str] | None = None
     ) -> None:
         self._name_role = name_role
         self._records = records

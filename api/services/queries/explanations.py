@@ -6,8 +6,8 @@ from datetime import datetime
 
 from api.services.queries.finding_text import format_finding, format_what_would_change_finding
 from api.services.visibility import may_read_unit_data, redact_holds_in_subject_record
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.errors import RulesMissing
 from suyton.domain.nomination.appraisal import (
     Judgement,
@@ -33,7 +33,7 @@ IN_ROUND_STAGES = {NominationStage.IN_BLOC, NominationStage.IN_BALLOT, Nominatio
 
 
 def explain_nomination_status(
-    records: RegisterQueries, rulebooks: Rulebooks, nomination: Nomination, visibility: Visibility, now: datetime
+    records: CaseQueries, rulebooks: Rulebooks, nomination: Nomination, visibility: Visibility, now: datetime
 ) -> Explanation:
     """Explain a nomination's stage as far as the reader may know; raise RulesMissing if its rule pack is gone."""
     entries = (sealed.entry for sealed in records.list_chain_entries(nomination.chain))
@@ -47,7 +47,7 @@ def explain_nomination_status(
 
 
 def list_nomination_and_parent_tasks(
-    records: RegisterQueries, nomination: Nomination, visibility: Visibility
+    records: CaseQueries, nomination: Nomination, visibility: Visibility
 ) -> tuple[Task, ...]:
     """List the visible tasks of a nomination and of its round, sitting or decision."""
     found = records.list_case_tasks(nomination.chain)
@@ -62,7 +62,7 @@ def list_nomination_and_parent_tasks(
     return found
 
 
-def list_tasks_and_pending_votes(records: RegisterQueries, body: BlocRound | Sitting) -> tuple[Task, ...]:
+def list_tasks_and_pending_votes(records: CaseQueries, body: BlocRound | Sitting) -> tuple[Task, ...]:
     voters = records.list_case_tasks(f"ballot:{body.ballot_id}") if body.ballot_id else ()
     return (*records.list_case_tasks(body.chain), *voters)
 
@@ -70,7 +70,7 @@ def list_tasks_and_pending_votes(records: RegisterQueries, body: BlocRound | Sit
 class DeadlineSources:
     """Finds the legal clauses behind deadlines. Caches nominations for one request."""
 
-    def __init__(self, records: RegisterQueries, rulebooks: Rulebooks) -> None:
+    def __init__(self, records: CaseQueries, rulebooks: Rulebooks) -> None:
         self._records = records
         self._rulebooks = rulebooks
         self._cases: dict[str, Nomination] = {}

@@ -12,9 +12,9 @@ from api.services.queries.explanations import (
 )
 from api.services.shared_rounds import limit_actor_to_case
 from api.services.visibility import compute_visibility, get_visible_nomination, may_read_case
+from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
 from suyton.domain.decision.decision import Decision
@@ -56,7 +56,7 @@ class NextStep:
 
 
 def list_steps_of_caller(
-    records: RegisterQueries, visibility: Visibility, case: StoredCase, actor: Actor, at: datetime
+    records: CaseQueries, visibility: Visibility, case: StoredCase, actor: Actor, at: datetime
 ) -> list[NextStep]:
     """List the awaited steps that the actor may take, and then the other acts that are open to them."""
     actor = limit_actor_to_case(records, actor, case, at)
@@ -74,7 +74,7 @@ def list_steps_of_caller(
     return steps
 
 
-def _list_awaited_tasks(records: RegisterQueries, visibility: Visibility, case: StoredCase) -> tuple[Task, ...]:
+def _list_awaited_tasks(records: CaseQueries, visibility: Visibility, case: StoredCase) -> tuple[Task, ...]:
     if isinstance(case, Nomination):
         if case.stage not in {*IN_ROUND_STAGES, NominationStage.IN_COUNCIL, NominationStage.IN_SIGNING}:
             return list_open_tasks(case)  # on no list, so its state says it all, without a query
@@ -208,7 +208,7 @@ def _list_awaited_steps(database: Database, visibility: Visibility, chain: str) 
     return [NextStep.from_task(task) for task in _list_awaited_tasks(records, visibility, case)]
 
 
-def _list_steps_to_open_round(records: RegisterQueries, visibility: Visibility, round_id: str) -> list[NextStep]:
+def _list_steps_to_open_round(records: CaseQueries, visibility: Visibility, round_id: str) -> list[NextStep]:
     """List the step towards a round that does not exist yet; none if its bloc is not the reader's."""
     try:
         year, bloc_id = bloc_round.split_round_id(round_id)

@@ -5,8 +5,8 @@ from datetime import datetime
 from itertools import product
 
 from api.services.queries.display_names import DisplayNames
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import DomainError
@@ -38,7 +38,7 @@ def can_unit_still_propose(round_: BlocRound, unit_id: str) -> bool:
 
 
 def list_awards_proposable_today(
-    records: RegisterQueries,
+    records: CaseQueries,
     rulebooks: Rulebooks,
     names: DisplayNames,
     visibility: Visibility,

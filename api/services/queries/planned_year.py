@@ -2,11 +2,11 @@
 
 from collections.abc import Iterable, Sequence
 
-from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.round.bloc_round import build_round_id
 
 
-def find_year_to_plan(records: RegisterQueries, bloc_ids: Iterable[str], years: Sequence[int]) -> int:
+def find_year_to_plan(records: CaseQueries, bloc_ids: Iterable[str], years: Sequence[int]) -> int:
     """Return the first working year in which no bloc has a round, or else the last one."""
     ids = (build_round_id(bloc, year) for bloc in bloc_ids for year in years)
     begun = {one.year for one in records.find_rounds_by_id(ids).values()}

@@ -7,8 +7,9 @@ from contextlib import contextmanager, suppress
 from temporalio.client import Client, RPCError, WorkflowUpdateRPCTimeoutOrCancelledError
 from temporalio.service import RPCStatusCode
 
-from suyton.domain.errors import EngineAway
-from workflows.connection import RPC_LIMIT
+from suyton.adapters.temporal.connection import RPC_LIMIT
+from suyton.domain.errors import TemporalUnavailable
+from workflows.base.signals import A, Signal
 
 NON_RETRYABLE_STATUSES = frozenset(
     {
@@ -29,21 +30,21 @@ class NotRunning(Exception):
 
 @contextmanager
 def translate_temporal_errors() -> Iterator[None]:
-    """Translate Temporal outages into EngineAway, and a missing workflow into NotRunning."""
+    """Translate Temporal outages into TemporalUnavailable, and a missing workflow into NotRunning."""
     try:
         with translate_workflow_not_found(), propagate_cancellation():
             yield
     except WorkflowUpdateRPCTimeoutOrCancelledError as error:
-        raise EngineAway() from error
+        raise TemporalUnavailable() from error
     except RPCError as error:
         if error.status in NON_RETRYABLE_STATUSES:
             raise
-        raise EngineAway() from error
+        raise TemporalUnavailable() from error
     except RuntimeError as error:
         # A lazy client reports a failed connection only by this message.
         if "client connect" not in str(error):
             raise
-        raise EngineAway() from error
+        raise TemporalUnavailable() from error
 
 
 @contextmanager
@@ -68,9 +69,9 @@ def propagate_cancellation() -> Iterator[None]:
         raise
 
 
-async def send_signal(client: Client, chain: str, name: str, message: object) -> bool:
+async def send_signal(client: Client, chain: str, signal: Signal[A] | str, message: A) -> bool:
     """Signal a case's workflow, and return whether it is running."""
     with suppress(NotRunning), translate_workflow_not_found():
-        await client.get_workflow_handle(chain).signal(name, message, rpc_timeout=RPC_LIMIT)
+        await client.get_workflow_handle(chain).signal(signal, message, rpc_timeout=RPC_LIMIT)
         return True
     return False

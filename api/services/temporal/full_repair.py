@@ -24,7 +24,7 @@ class RepairReport:
 
 def list_owed(database: Database) -> tuple[CaseGap, ...]:
     """List the cases with undelivered messages, which `registered` counts, and the votes that await only their count."""
-    progress = database.registered
+    progress = database.progress
     return (
         *(CaseGap(one.sender, Gap.UNHEARD, one.count) for one in database.messages.list_backlogs()),
         *(CaseGap(chain, Gap.UNCOUNTED, 0) for chain in progress.list_voting_chains() if progress.is_count_due(chain)),
@@ -34,7 +34,7 @@ def list_owed(database: Database) -> tuple[CaseGap, ...]:
 async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_database: bool = False) -> RepairReport:
     """Repair what can be repaired without loss; with ``trust_database``, also give up acts that only Temporal has."""
     owed = await run_in_threadpool(list_owed, database)
-    voting = await run_in_threadpool(database.registered.list_voting_chains)
+    voting = await run_in_threadpool(database.progress.list_voting_chains)
     void = await repairs.list_ballots_without_key()
     for chain in voting:  # first of all, so that nobody votes in a ballot whose key is gone
         await repairs.resume(chain)

@@ -10,14 +10,15 @@ from temporalio.client import Client, WorkflowUpdateFailedError, WorkflowUpdateR
 from api.services.periodic_task import PeriodicTask
 from api.services.temporal.errors import NotRunning, propagate_cancellation, send_signal, translate_workflow_not_found
 from api.services.temporal.repairs import RestartWorkflow
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.history.queries import HistoryFilter
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.transactions import iterate_all_items
+from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import SYSTEM_ACTOR
 from workflows.base.ids import is_workflow_case_chain
-from workflows.connection import RPC_LIMIT
+from workflows.base.recovery import RecoverableWorkflow
 from workflows.messages import UnknownAct
 
 SETTLED_AFTER = timedelta(minutes=1)
@@ -34,7 +35,7 @@ class LostUpdateRecovery(PeriodicTask):
     name = "lost_updates"
     pause_seconds = 60.0
 
-    def __init__(self, records: RegisterQueries, client: Client, restart_workflow: RestartWorkflow) -> None:
+    def __init__(self, records: CaseQueries, client: Client, restart_workflow: RestartWorkflow) -> None:
         super().__init__()
         self._records = records
         self._client = client
@@ -79,7 +80,7 @@ class LostUpdateRecovery(PeriodicTask):
 
     async def _signal_lost_act_to_workflow(self, audit_entry: SealedEntry) -> bool:
         chain, unknown = audit_entry.entry.chain, UnknownAct(audit_entry.entry.key)
-        if not await send_signal(self._client, chain, "look_up", unknown):
+        if not await send_signal(self._client, chain, RecoverableWorkflow.catch_up, unknown):
             return await self._bring_back(chain)
         # Possibly needless: Temporal knows only the updates of a workflow's latest run.
         log.info("workflow.catch_up_requested", extra={"chain": chain})

@@ -11,6 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from enum import Enum, StrEnum, auto
+from typing import Any
 from uuid import uuid4
 
 from temporalio.client import (
@@ -29,21 +30,23 @@ from api.services.temporal.errors import (
     translate_temporal_errors,
     translate_workflow_not_found,
 )
-from api.services.temporal.starts import StartOptions, StartOptionsBuilder, WorkflowStart, build_workflow_start
+from api.services.temporal.starts import StartOptions, StartOptionsBuilder, build_workflow_input, find_run_method
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
 from suyton.adapters.persistence.audit.log import build_receipt
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
-from suyton.domain.errors import DomainError, EngineAway, Unavailable, Unknown
+from suyton.domain.errors import DomainError, TemporalUnavailable, Unavailable, Unknown
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.signals import Message
 from suyton.ports import Rulebooks
 from workflows.ballot_keys import BallotKeyCheckWorkflow
 from workflows.base.ids import TASK_QUEUE, decision_workflow_id, is_workflow_case_chain
 from workflows.base.options import RECEIPTS_KEPT
-from workflows.connection import RPC_LIMIT
-from workflows.messages import Unheard, WorkerProgress
+from workflows.base.recovery import RecoverableWorkflow
+from workflows.compatibility import RELEASED_NAMES
+from workflows.messages import AnyCase, ResumeRequest, WorkerProgress
 
 MAX_CONCURRENT_COMPARISONS = 16
 """Limited because a worker may have to replay each case's history."""
@@ -115,7 +118,7 @@ class WorkflowRepairer:
     def __init__(self, client: Client, database: Database, rulebooks: Rulebooks, task_queue: str = TASK_QUEUE) -> None:
         self._client = client
         self._records = database.records
-        self._registered = database.registered
+        self._progress = database.progress
         self._messages = database.messages
         self._rulebooks = rulebooks
         self._task_queue = task_queue
@@ -128,7 +131,7 @@ class WorkflowRepairer:
 
     async def list_live_chains(self) -> tuple[str, ...]:
         """List the cases that are open, or whose workflow runs."""
-        chains = dict.fromkeys(await run_in_threadpool(self._registered.list_open_case_chains))
+        chains = dict.fromkeys(await run_in_threadpool(self._progress.list_open_case_chains))
         async for run in self._client.list_workflows('ExecutionStatus = "Running"'):
             if is_workflow_case_chain(run.id):
                 chains.setdefault(run.id)
@@ -148,7 +151,7 @@ class WorkflowRepairer:
 
     async def list_ballots_without_key(self) -> tuple[str, ...]:
         """Ask a worker which uncounted ballots have lost their key; raise WorkflowFailureError if none answers."""
-        if not (voting := await run_in_threadpool(self._registered.list_voting_chains)):
+        if not (voting := await run_in_threadpool(self._progress.list_voting_chains)):
             return ()
         check, id_ = BallotKeyCheckWorkflow.run, f"ballot_keys:{uuid4().hex}"
         return await self._client.execute_workflow(
@@ -187,7 +190,7 @@ class WorkflowRepairer:
             is_running, run_id = run.status is WorkflowExecutionStatus.RUNNING, run.run_id
         except NotRunning:
             is_running, run_id, known = False, "", WorkerProgress(0, "", 0)
-        standing = await run_in_threadpool(self._registered.get_revision_and_closed_flag, chain)
+        standing = await run_in_threadpool(self._progress.get_revision_and_closed_flag, chain)
         gap: Gap | None
         if known is not None and known.revision > standing.revision:
             gap = Gap.AHEAD if standing.revision else Gap.CASE_LOST
@@ -207,11 +210,11 @@ class WorkflowRepairer:
     # --- why an act failed ---
 
     async def diagnose_failed_act_and_repair(self, chain: str, error: NotRunning | DomainError) -> Obstacle:
-        """Diagnose a failed act and restart its workflow if lost or stale; raise EngineAway if Temporal is down."""
+        """Diagnose a failed act and restart its workflow if lost or stale; raise TemporalUnavailable if Temporal is down."""
         with suppress(NotRunning), translate_temporal_errors():
             if isinstance(error, NotRunning):
                 return Obstacle.GONE if await self.restart_if_lost(chain) else Obstacle.LASTING
-            if not isinstance(error, EngineAway):
+            if not isinstance(error, TemporalUnavailable):
                 return await self._classify_refusal_permanence(chain, error)
             if isinstance(error.__cause__, WorkflowUpdateRPCTimeoutOrCancelledError):
                 await self.restart_lost_draft(chain)
@@ -246,7 +249,7 @@ class WorkflowRepairer:
         if found is not None:
             return found.gap in REPAIRABLE_GAPS
         is_awaiting_message = await run_in_threadpool(self._messages.count_awaited, chain)
-        return bool(is_awaiting_message) or await run_in_threadpool(self._registered.is_count_due, chain)
+        return bool(is_awaiting_message) or await run_in_threadpool(self._progress.is_count_due, chain)
 
     # --- repairs ---
 
@@ -265,7 +268,7 @@ class WorkflowRepairer:
                 await self.restart_if_lost(decision_workflow_id(nomination.decision_id))
 
     async def _is_case_closed(self, chain: str) -> bool:
-        standing = await run_in_threadpool(self._registered.get_revision_and_closed_flag, chain)
+        standing = await run_in_threadpool(self._progress.get_revision_and_closed_flag, chain)
         return standing.is_closed
 
     async def _find_and_repair_gap(self, chain: str) -> CaseGap | None:
@@ -289,7 +292,7 @@ class WorkflowRepairer:
 
     async def resume(self, chain: str) -> None:
         """Make a running workflow read its state, ballot and messages from the database again."""
-        await send_signal(self._client, chain, "say_again", Unheard(chain))
+        await send_signal(self._client, chain, RecoverableWorkflow.resume, ResumeRequest(chain))
 
     async def _terminate_inspected_run(self, case_gap: CaseGap) -> None:
         handle = self._client.get_workflow_handle(case_gap.chain, run_id=case_gap.run_id)
@@ -297,36 +300,35 @@ class WorkflowRepairer:
             await handle.terminate("restarted from the database", rpc_timeout=RPC_LIMIT)
 
     async def _start_from_database(self, chain: str) -> None:
-        start = await run_in_threadpool(self._rebuild_workflow_input, chain)
+        case = await run_in_threadpool(self._rebuild_workflow_input, chain)
 
         async def start_with_signal(options: StartOptions) -> None:
             await self._client.start_workflow(
-                start.workflow,
-                start.case,
+                find_run_method(case),
+                case,
                 **options,
-                start_signal="say_again",
-                start_signal_args=[Unheard(chain)],
+                start_signal=RELEASED_NAMES["resume"],
+                start_signal_args=[ResumeRequest(chain)],
                 rpc_timeout=RPC_LIMIT,
             )
 
-        await self._starts.start_with_options(chain, start.case, start_with_signal)
+        await self._starts.start_with_options(chain, case, start_with_signal)
 
-    def _rebuild_workflow_input(self, chain: str) -> WorkflowStart:
+    def _rebuild_workflow_input(self, chain: str) -> AnyCase:
         """Rebuild the input that the workflow would have passed to continue-as-new."""
         stored = self._records.get_case(chain)
-        start = build_workflow_start(stored, self._records, self._rulebooks, woken=stored.is_closed)
+        case = build_workflow_input(stored, self._records, self._rulebooks, reopens=stored.is_closed)
         latest = self._records.list_chain_entries(chain)[-RECEIPTS_KEPT:]
-        return replace(start, case=replace(start.case, receipts={one.entry.key: build_receipt(one) for one in latest}))
+        return replace(case, receipts={one.entry.key: build_receipt(one) for one in latest})
 
 
-async def _query_workflow_progress(handle: WorkflowHandle[object, object]) -> WorkerProgress | None:
+async def _query_workflow_progress(handle: WorkflowHandle[Any, Any]) -> WorkerProgress | None:
     """Query the workflow's progress; return None if it does not answer."""
     try:
-        known: WorkerProgress = await handle.query("known", result_type=WorkerProgress, rpc_timeout=RPC_LIMIT)
+        return await handle.query(RecoverableWorkflow.progress, rpc_timeout=RPC_LIMIT)
     except WorkflowQueryFailedError:
         return None
     except RPCError as error:
         if error.status in {RPCStatusCode.NOT_FOUND, RPCStatusCode.UNAVAILABLE}:
             raise
         return None
-    return known

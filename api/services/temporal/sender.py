@@ -14,15 +14,23 @@ from activities.failures import find_refusal_in_causes
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
 from api.services.temporal.placing import wait_for_effects, wait_for_nomination_updates
 from api.services.temporal.repairs import Obstacle, WorkflowRepairer
-from api.services.temporal.starts import StartOptions, StartOptionsBuilder, WorkflowStart
+from api.services.temporal.starts import StartOptions, StartOptionsBuilder, find_run_method
 from suyton.adapters.monitoring.metrics import ACTS_WAITING
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
-from suyton.domain.errors import DomainError, EngineAway, EnteredUntold, IdempotencyKeyReused, Unavailable, Unsettled
+from suyton.domain.errors import (
+    DomainError,
+    EffectsPending,
+    IdempotencyKeyReused,
+    TemporalUnavailable,
+    Unavailable,
+    Unsettled,
+)
 from suyton.domain.request import Request, get_request_name
 from workflows.base.ids import build_retry_update_id, build_update_id
-from workflows.connection import RPC_LIMIT
+from workflows.messages import AnyCase
 
 UNHANDLED_UPDATE_FAILURES = frozenset({"AcceptedUpdateCompletedWorkflow", "UnprocessedUpdate"})
 """The update was never handled: its workflow ended, or a worker's cache is ahead of a restored Temporal."""
@@ -72,7 +80,7 @@ class ActSender:
         self._client = client
         self._records = database.records
         self._accounts = database.accounts
-        self._progress = database.registered
+        self._progress = database.progress
         self._messages = database.messages
         self._repairs = repairs
         self._starts = StartOptionsBuilder(client)
@@ -109,18 +117,18 @@ class ActSender:
 
         An act that others have followed is answered from the audit log. The latest act is sent even
         if logged: a lost workflow task may have left it only there, and resending repairs that. If
-        it is logged but the workflow does not answer, EnteredUntold is raised.
+        it is logged but the workflow does not answer, EffectsPending is raised.
         """
         if sent_act.is_on_list:
             await self.wait_for_pending_updates(sent_act)
         try:
             followed = None if is_new else await self._find_confirmed_receipt(sent_act)
             receipt = followed or await self._send_workflow_update(sent_act, may_repeat=True)
-        except EngineAway as unavailable:
+        except TemporalUnavailable as unavailable:
             if done := await self._find_confirmed_receipt(sent_act):
                 return done
             if await self.find_receipt_async(sent_act):
-                raise EnteredUntold() from unavailable
+                raise EffectsPending() from unavailable
             raise
         await self._wait_for_effects(sent_act)
         return receipt
@@ -149,7 +157,7 @@ class ActSender:
         if done := await self.find_receipt_async(sent_act):
             return done
         sent_act.request.require_permission(await run_in_threadpool(self.load_case, sent_act), datetime.now(UTC))
-        raise EngineAway()
+        raise TemporalUnavailable()
 
     async def _find_confirmed_receipt(self, sent_act: SentAct) -> Receipt | None:
         """Return the act's receipt if later entries exist, which proves its workflow knows it."""
@@ -159,12 +167,12 @@ class ActSender:
         chain = await run_in_threadpool(self._records.list_chain_entries, done.chain)
         return done if chain[-1].sequence > done.sequence else None
 
-    async def send_opening_act(self, sent_act: SentAct, opening: WorkflowStart) -> Receipt:
+    async def send_opening_act(self, sent_act: SentAct, case: AnyCase) -> Receipt:
         """Start the workflow and send its first act in one call (update-with-start)."""
 
         async def send_update_with_start(options: StartOptions) -> Any:
             start: WithStartWorkflowOperation[Any, Any] = WithStartWorkflowOperation(
-                opening.workflow, opening.case, **options
+                find_run_method(case), case, **options
             )
             return await self._client.execute_update_with_start_workflow(
                 sent_act.update_name,
@@ -174,13 +182,13 @@ class ActSender:
             )
 
         try:
-            sending = self._starts.start_with_options(sent_act.chain, opening.case, send_update_with_start)
+            sending = self._starts.start_with_options(sent_act.chain, case, send_update_with_start)
             receipt = await self._await_receipt(sent_act, sending)
-        except (NotRunning, EngineAway) as error:
+        except (NotRunning, TemporalUnavailable) as error:
             # A workflow that has just started checks the database before it gives up.
             if done := await self.find_receipt_async(sent_act):
                 return done
-            raise EngineAway() from error
+            raise TemporalUnavailable() from error
         await self._wait_for_effects(sent_act)
         return receipt
 
@@ -197,7 +205,7 @@ class ActSender:
             )
 
     async def _await_receipt(self, sent_act: SentAct, pending: Awaitable[Any]) -> Receipt:
-        """Await the update's receipt; raise its refusal, NotRunning or EngineAway."""
+        """Await the update's receipt; raise its refusal, NotRunning or TemporalUnavailable."""
         try:
             with translate_temporal_errors(), ACTS_WAITING.track_inprogress():
                 return _check_receipt_matches_act(await pending, sent_act)

@@ -3,16 +3,16 @@
 import asyncio
 import logging
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
 from time import monotonic
-from typing import TypedDict, TypeVar
+from typing import Any, TypedDict, TypeVar
 
 from temporalio.client import Client, RPCError
 from temporalio.common import TypedSearchAttributes, WorkflowIDConflictPolicy, WorkflowIDReusePolicy
 from temporalio.service import RPCStatusCode
 
 from api.services.shared_rules import load_decision_rulebook, load_sitting_rulebook
-from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
+from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
+from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.domain.decision.decision import Decision
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
@@ -22,8 +22,11 @@ from suyton.ports import Rulebooks
 from workflows.base.ids import TASK_QUEUE
 from workflows.base.search_attributes import ALL as SEARCH_ATTRIBUTES
 from workflows.base.search_attributes import build_search_attributes
-from workflows.connection import RPC_LIMIT
+from workflows.bloc_round import BlocRoundWorkflow
+from workflows.decision import DecisionWorkflow
 from workflows.messages import AnyCase, DecisionCase, NominationCase, RoundCase, SittingCase, build_workflow_title
+from workflows.nomination import NominationWorkflow
+from workflows.sitting import SittingWorkflow
 
 ATTRIBUTE_MISSING_STATUSES = {RPCStatusCode.INVALID_ARGUMENT, RPCStatusCode.UNIMPLEMENTED}
 """The namespace lacks the search attribute, or a test server has no search at all."""
@@ -35,31 +38,37 @@ T = TypeVar("T")
 log = logging.getLogger("suyton.starts")
 
 
-@dataclass(frozen=True)
-class WorkflowStart:
-    workflow: str
-    case: AnyCase
+CaseRun = Callable[[Any, Any], Awaitable[Any]]
 
 
-def build_workflow_start(
-    stored: StoredCase, records: RegisterQueries, rulebooks: Rulebooks, *, woken: bool = False
-) -> WorkflowStart:
+def find_run_method(case: AnyCase) -> CaseRun:
+    match case:
+        case NominationCase():
+            return NominationWorkflow.run
+        case RoundCase():
+            return BlocRoundWorkflow.run
+        case SittingCase():
+            return SittingWorkflow.run
+        case DecisionCase():
+            return DecisionWorkflow.run
+
+
+def build_workflow_input(stored: StoredCase, records: CaseQueries, rulebooks: Rulebooks, *, reopens: bool) -> AnyCase:
+    case: NominationCase | RoundCase | DecisionCase
     match stored:
         case Nomination():
-            rulebook = rulebooks.of(stored).only([stored.award_id])
-            return WorkflowStart("NominationWorkflow", NominationCase(stored, rulebook, woken=woken))
+            case = NominationCase(stored, rulebooks.of(stored).only([stored.award_id]))
         case BlocRound():
-            rulebook = narrow_rulebook_for_round(rulebooks.of(stored))
-            return WorkflowStart("BlocRoundWorkflow", RoundCase(stored, rulebook, woken=woken))
+            case = RoundCase(stored, narrow_rulebook_for_round(rulebooks.of(stored)))
         case Sitting():
-            rulebook = load_sitting_rulebook(records, rulebooks, stored)
-            return WorkflowStart("CouncilSessionWorkflow", SittingCase(stored, rulebook))
+            return SittingCase(stored, load_sitting_rulebook(records, rulebooks, stored))
         case Decision():
             rulebook = load_decision_rulebook(records, rulebooks, stored)
             # An annulment reopens nominations with this rulebook, and they may be appraised again.
-            if not (stored.is_on_paper or stored.annulled_entries):
-                rulebook = rulebook.to_vote_on()
-            return WorkflowStart("DecisionWorkflow", DecisionCase(stored, rulebook, woken=woken))
+            case = DecisionCase(
+                stored, rulebook if stored.is_on_paper or stored.annulled_entries else rulebook.to_vote_on()
+            )
+    return case.as_reopened() if reopens else case
 
 
 class StartOptions(TypedDict):

@@ -19,10 +19,10 @@ from api.services.temporal.repairs import CaseGap, Gap, WorkflowRepairer
 from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.pending_upgrades import RESTART_OLD_RUNS
+from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
 from suyton.ports import Rulebooks
 from suyton.version import VERSION
-from workflows.connection import RPC_LIMIT
 
 PROGRESS_EVERY_CASES = 500
 
@@ -39,7 +39,7 @@ class RunningCaseUpgrade:
     async def run(self, workflows: Sequence[type], must_stop: Callable[[], bool]) -> None:
         """Store the messages that were not delivered, and restart from the database each run that cannot replay."""
         await run_in_threadpool(self._database.upgrades.store_unsent_messages_once)
-        if await run_in_threadpool(self._database.registered.list_open_case_chains):
+        if await run_in_threadpool(self._database.progress.list_open_case_chains):
             await self._restart_old_runs(workflows, must_stop)
         if not must_stop():
             await run_in_threadpool(self._database.upgrades.mark_done, RESTART_OLD_RUNS)
@@ -98,7 +98,7 @@ class RunningCaseUpgrade:
         return False
 
     async def _restart(self, chain: str, run_id: str) -> None:
-        stored = await run_in_threadpool(self._database.registered.get_revision_and_closed_flag, chain)
+        stored = await run_in_threadpool(self._database.progress.get_revision_and_closed_flag, chain)
         if stored.revision and (run_id or not stored.is_closed):
             gap = CaseGap(chain, Gap.SILENT if run_id else Gap.GONE, stored.revision, run_id=run_id)
             await self._repairs.restart_workflows([gap])

@@ -14,7 +14,7 @@ from s3transfer.exceptions import RetriesExceededError
 
 from suyton.adapters.documents.store import copy_and_hash, hash_stream, is_sha256
 from suyton.domain.documents import DocumentReference, sanitize_file_name
-from suyton.domain.errors import DocumentDamaged, DocumentMissing, StoreAway
+from suyton.domain.errors import DocumentDamaged, DocumentMissing, StoreUnavailable
 
 IN_MEMORY_BYTES = 1024 * 1024
 """Larger files are spooled to disk while they are hashed."""
@@ -47,7 +47,7 @@ class S3Store:
         )
 
     def put(self, content: BinaryIO, media_type: str, name: str, kind: str) -> DocumentReference:
-        """Store a stream by hash, repairing a damaged copy. Raises FileTooLarge, or StoreAway (safe to retry)."""
+        """Store a stream by hash, repairing a damaged copy. Raises FileTooLarge, or StoreUnavailable (safe to retry)."""
         with tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES) as spooled:
             sha256, size = copy_and_hash(content, spooled, self._limit_mb)
             spooled.seek(0)
@@ -56,11 +56,11 @@ class S3Store:
                     spooled, self._bucket, self._build_object_key(sha256), ExtraArgs={"ContentType": media_type}
                 )
             except (*UNAVAILABLE_ERRORS, ClientError) as error:
-                raise StoreAway() from error
+                raise StoreUnavailable() from error
         return DocumentReference(sha256, size, media_type, sanitize_file_name(name), kind)
 
     def open(self, sha256: str) -> BinaryIO:
-        """Download a document and verify its hash. Raises DocumentMissing, DocumentDamaged, StoreAway."""
+        """Download a document and verify its hash. Raises DocumentMissing, DocumentDamaged, StoreUnavailable."""
         spooled: IO[bytes] = tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES)  # noqa: SIM115 (it is given on)
         try:
             with _convert_s3_errors(sha256):
@@ -74,7 +74,7 @@ class S3Store:
         return cast(BinaryIO, spooled)
 
     def has(self, sha256: str) -> bool:
-        """Return whether a document is stored. Raises StoreAway."""
+        """Return whether a document is stored. Raises StoreUnavailable."""
         try:
             with _convert_s3_errors(sha256):
                 self._client.head_object(Bucket=self._bucket, Key=self._build_object_key(sha256))
@@ -83,11 +83,11 @@ class S3Store:
         return True
 
     def remove(self, sha256: str) -> None:
-        """Delete a document if it exists. Raises StoreAway."""
+        """Delete a document if it exists. Raises StoreUnavailable."""
         try:
             self._client.delete_object(Bucket=self._bucket, Key=self._build_object_key(sha256))
         except (ClientError, *UNAVAILABLE_ERRORS) as error:
-            raise StoreAway() from error
+            raise StoreUnavailable() from error
 
     def _build_object_key(self, sha256: str) -> str:
         relative_key = f"{sha256[:2]}/{sha256}"
@@ -96,7 +96,7 @@ class S3Store:
 
 @contextmanager
 def _convert_s3_errors(sha256: str) -> Iterator[None]:
-    """Convert an invalid hash or a boto3 error to DocumentMissing or StoreAway."""
+    """Convert an invalid hash or a boto3 error to DocumentMissing or StoreUnavailable."""
     if not is_sha256(sha256):
         raise DocumentMissing(sha256=sha256)
     try:
@@ -104,6 +104,6 @@ def _convert_s3_errors(sha256: str) -> Iterator[None]:
     except ClientError as error:
         if error.response.get("Error", {}).get("Code") in NOT_FOUND_CODES:
             raise DocumentMissing(sha256=sha256) from None
-        raise StoreAway() from error
+        raise StoreUnavailable() from error
     except UNAVAILABLE_ERRORS as error:
-        raise StoreAway() from error
+        raise StoreUnavailable() from error

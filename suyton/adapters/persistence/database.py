@@ -8,6 +8,7 @@ from typing import Self
 from argon2 import PasswordHasher
 from sqlalchemy import Engine, QueuePool, inspect
 
+from suyton import compatibility
 from suyton.adapters.ballot_encryption.no_keys import NoKeys
 from suyton.adapters.features.email.store import EmailStore
 from suyton.adapters.features.exemplars.store import (
@@ -30,6 +31,7 @@ from suyton.adapters.persistence.accounts.passwords import Passwords
 from suyton.adapters.persistence.accounts.people import People
 from suyton.adapters.persistence.accounts.personal import UserDataStore
 from suyton.adapters.persistence.audit.marks import AuditMarks
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.cases.allowances import AllowanceQueries
 from suyton.adapters.persistence.cases.ballot_box import SqlBallotBox, TurnoutOutbox
 from suyton.adapters.persistence.cases.casework import Casework
@@ -58,10 +60,9 @@ from suyton.adapters.persistence.queries.change_queries import ChangeQueries
 from suyton.adapters.persistence.queries.copies import Copies
 from suyton.adapters.persistence.queries.derived_columns import backfill_stale_columns
 from suyton.adapters.persistence.records.subject_records import SqlSubjectRecords
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.tables.audit_log import BackupRow
 from suyton.adapters.persistence.transactions import DEFAULT_POOL_SIZE, POOL_TIMEOUT_SECONDS, Transactions, make_engine
-from suyton.ports import BallotBox, BallotKeys, CaseRegister, Certificates, RulebookArchive
+from suyton.ports import BallotBox, BallotKeys, CaseRepository, Certificates, RulebookArchive
 from suyton.ports.documents import RevocationStore
 from suyton.transparency.witnesses import LogKeys
 
@@ -83,20 +84,20 @@ class Database:
         self.read_snapshot = transactions.share_read_snapshot
         self.outside_moment = transactions.bypass_unstarted_snapshot
         self.ballot_keys: BallotKeys = ballot_keys or NoKeys()
-        self.register: CaseRegister = SqlCaseRepository(
+        self.cases: CaseRepository = SqlCaseRepository(
             transactions, sync_exemplar_with_nomination, sync_exemplars_with_decision
         )
         self.box: BallotBox = SqlBallotBox(transactions, self.ballot_keys)
         self.outbox = TurnoutOutbox(transactions)
-        self.records = RegisterQueries(transactions)
+        self.records = CaseQueries(transactions)
         self.exceptions = ExceptionQueries(transactions)
         self.marks = AuditMarks(transactions)
         self.order = AuditLogOrder(transactions)
         self.log = TransparencyLog(transactions, self.order, log_keys)
         self.consistency = ConsistencyChecks(transactions, find_import_violations)
         self.verifications = SqlVerifications(transactions, self.records, self.marks, self.log, self.consistency)
-        self.data_repairs = DataRepairs(transactions, self.register)
-        self.registered = ProgressQueries(transactions)
+        self.data_repairs = DataRepairs(transactions, self.cases)
+        self.progress = ProgressQueries(transactions)
         self.subject_records = SqlSubjectRecords(transactions)
         self.final_checks = FinalChecks(transactions)
         passwords = Passwords(hasher)
@@ -194,3 +195,6 @@ class Database:
         self, kind: type[BaseException] | None, fault: BaseException | None, trace: TracebackType | None
     ) -> None:
         self.close()
+
+
+compatibility.add_released_names(globals())

@@ -21,7 +21,7 @@ from suyton.domain.decision.prints import (
 )
 from suyton.domain.decision.procedure import ISSUED_ON_PAPER, DecisionStage
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.nomination.bodies import BodyAct
+from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.rules.terms import BaseWage
@@ -165,7 +165,7 @@ def verify_cases_match_decision(
                 yield from _verify_awarded_case(case, decision, current[case.id])
 
 
-def list_number_repair_acts(case: Nomination, decisions: Collection[Decision]) -> Iterator[BodyAct]:
+def list_number_repair_acts(case: Nomination, decisions: Collection[Decision]) -> Iterator[ListAct]:
     """List the acts that repair a case's outdated grant or cancellation number.
 
     ``decisions`` are the case's decision and those that change it.

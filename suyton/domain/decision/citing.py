@@ -7,14 +7,16 @@ that no longer agrees with the grant is not signed, numbered or issued.
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from datetime import datetime
 
 from suyton.domain import errors
 from suyton.domain.calendar import HANOI, format_official_date
 from suyton.domain.decision.changes import apply_later_decisions, correct_recipient
 from suyton.domain.decision.decision import NO_CORRECTIONS, Decision, DecisionKind, Recipient
-from suyton.domain.decision.issue import get_decision_date, with_recipients
+from suyton.domain.decision.issue import get_decision_date, with_calculated_prizes, with_recipients
 from suyton.domain.decision.namesakes import with_namesake_positions
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.rules.rulebook import Rulebook
 
 _DAY_IN_WORDS = r" ngày \d+ tháng \d+ năm \d+"
 
@@ -114,3 +116,8 @@ def check_undo_keeps_current_number(restored: Nomination, decisions: Iterable[De
             raise errors.ActedOnSince()
         if recovery and one.id == recovery.decision_id and recovery.cancelled_by != one.number:
             raise errors.ActedOnSince()
+
+
+def build_draft_to_sign(draft: Decision, grant: Decision | None, rulebook: Rulebook, at: datetime) -> Decision:
+    """Return the draft with the prizes of that day, citing the grant that it changes, if any."""
+    return with_calculated_prizes(cite_current_grant_number_and_date(draft, grant) if grant else draft, rulebook, at)

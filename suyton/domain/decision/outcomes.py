@@ -7,8 +7,8 @@ from suyton.domain.decision.changes import correct_recipient
 from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
-from suyton.domain.nomination.bodies import AddressedAct, BodyAct
 from suyton.domain.nomination.incidents import DRAFT_TAKEN_BACK, LEFT_DRAFT, Outcome
+from suyton.domain.nomination.list_acts import AddressedAct, ListAct
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.signals import ListChange, Signals
 
@@ -44,12 +44,12 @@ def derive_signals(change: ListChange[Decision]) -> Iterator[Signals]:
             yield Signals(list_acts_on_annulment(decision), reopens=True)
 
 
-def build_release_act(decision: Decision, key: str) -> BodyAct:
+def build_release_act(decision: Decision, key: str) -> ListAct:
     """Build the act that frees a nomination that the draft has struck out at its own request.
 
     The withdrawal or hold that asked for it normally takes its place. It applies only if that act was lost.
     """
-    return BodyAct(NominationAct.SEND_BACK, decision.chain, key, LEFT_DRAFT, outcome=Outcome.LEFT_DRAFT.value)
+    return ListAct(NominationAct.SEND_BACK, decision.chain, key, LEFT_DRAFT, outcome=Outcome.LEFT_DRAFT.value)
 
 
 def list_acts_on_drafting(decision: Decision) -> Iterator[AddressedAct]:
@@ -119,12 +119,12 @@ def list_acts_on_strike(decision: Decision) -> Iterator[AddressedAct]:
             yield one.nomination_id, _build_strike_act(decision, one)
 
 
-def _build_strike_act(decision: Decision, recipient: Recipient) -> BodyAct:
+def _build_strike_act(decision: Decision, recipient: Recipient) -> ListAct:
     key, outcome = f"{decision.chain}:struck", Outcome.STRUCK_BY_SIGNER.value
-    return BodyAct(NominationAct.SEND_BACK, decision.chain, key, recipient.struck, outcome=outcome)
+    return ListAct(NominationAct.SEND_BACK, decision.chain, key, recipient.struck, outcome=outcome)
 
 
-def _address_to_all_recipients(decision: Decision, act: BodyAct) -> Iterator[AddressedAct]:
+def _address_to_all_recipients(decision: Decision, act: ListAct) -> Iterator[AddressedAct]:
     if decision.kind.takes_from_lists:
         for one in decision.standing:
             yield one.nomination_id, act
@@ -132,7 +132,7 @@ def _address_to_all_recipients(decision: Decision, act: BodyAct) -> Iterator[Add
 
 def _build_act_keyed_by_annulments(
     decision: Decision, act: NominationAct, reason: str, facts: Mapping[str, str]
-) -> BodyAct:
+) -> ListAct:
     """Build an act that can recur after an annulment, with a new idempotency key each time."""
     made, annulments = _build_nomination_act(decision, act, reason, facts), len(decision.annulled_entries)
     return replace(made, key=f"{made.key}:annulled-{annulments}") if annulments else made
@@ -140,6 +140,6 @@ def _build_act_keyed_by_annulments(
 
 def _build_nomination_act(
     decision: Decision, act: NominationAct, reason: str = "", facts: Mapping[str, str] | None = None
-) -> BodyAct:
+) -> ListAct:
     key, number = f"{decision.chain}:{act.value}", decision.number
-    return BodyAct(act, decision.chain, key, reason, facts=facts or {}, decision_number=number)
+    return ListAct(act, decision.chain, key, reason, facts=facts or {}, decision_number=number)

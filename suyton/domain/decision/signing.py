@@ -29,7 +29,7 @@ BATCH_FATAL_ERRORS = (
     errors.PictureDamaged,
     errors.PictureTooLarge,
     errors.TimeStampAbsent,
-    errors.EngineAway,
+    errors.TemporalUnavailable,
 )
 """Errors that would recur for every decision, so they end the batch. Retrying a wrong PIN locks a token."""
 

@@ -1,6 +1,75 @@
-"""The template variables of notifications about a nomination."""
+"""Who is notified of what about a nomination."""
 
-from suyton.domain.nomination.nomination import Nomination
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+from suyton.domain.authority import Role
+from suyton.domain.nomination.list_acts import ListAct
+from suyton.domain.nomination.nomination import Nomination, build_role_scopes, has_unannounced_outcome
+from suyton.domain.nomination.procedure import PROCEDURE, NominationAct
+from suyton.domain.nomination.requests import TakeBack, find_role_notified_of_last_act
+from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.notices import NO_FACTS, Cause, Notice, Notices
+from suyton.domain.procedure import drop_empty_values
+
+
+@dataclass(frozen=True)
+class NominationNotices(Notices[Nomination]):
+    escalation_role: Role
+    announced: Nomination | None = None
+    """The last closed state whose outcome the unit is known to have been told."""
+
+    def list_outcome(self) -> Iterator[Notice]:
+        """Tell the unit the outcome, unless it was announced before."""
+        if has_unannounced_outcome(self.announced, self.case):
+            yield self._build_for_unit(f"nomination_{self.case.stage.value}")
+
+    def list_reminders(self, code: str = "nomination_reminder") -> Iterator[Notice]:
+        """Remind whoever must act."""
+        for task in list_open_tasks(self.case):
+            yield self._build(code, task.role, task.scope_id)
+
+    def list_overdue(self) -> tuple[Notice, ...]:
+        """Tell whoever must act, the unit and the escalation role that the deadline has passed."""
+        code = "nomination_overdue"
+        return (*self.list_reminders(code), self._build_for_unit(code), self._build_escalation(code))
+
+    def list_agency_silent(self) -> tuple[Notice, ...]:
+        """Tell the standing body and the escalation role that an agency missed its deadline."""
+        office = self._build("agency_silent", Role.STANDING_OFFICER, self.case.standing_body_id)
+        return office, self._build_escalation("agency_silent")
+
+    def list_since(self, before: Nomination, cause: Cause) -> Iterator[Notice]:
+        match cause:
+            case ListAct():
+                yield from self._build_for_list_act(cause)
+            case TakeBack() if before.last_act and (role := find_role_notified_of_last_act(before)) is not None:
+                agency = [one.agency_id for one in before.consultations][-1:]
+                scope_id = build_role_scopes(before, *agency)[role]
+                yield self._build("act_taken_back", role, scope_id, {"act": before.last_act.act})
+        yield from super().list_since(before, cause)
+        yield from self.list_outcome()
+
+    def _build_for_list_act(self, act: ListAct) -> Iterator[Notice]:
+        """Build the notice that the act's row names, keyed so that a repeated signal adds none."""
+        code = next(row.notice for row in PROCEDURE.transitions if row.act is act.act)
+        number = act.decision_number if act.act is NominationAct.NOTE_NUMBER else act.facts.get("number", "")
+        if code:
+            yield self._build_for_unit(code, drop_empty_values({"number": number, "reason": act.reason}), act.key)
+
+    def _build_for_unit(self, code: str, facts: Mapping[str, str] = NO_FACTS, occasion: str = "") -> Notice:
+        return self._build(code, Role.UNIT_OFFICER, self.case.unit_id, facts, occasion=occasion)
+
+    def _build_escalation(self, code: str) -> Notice:
+        return self._build(code, self.escalation_role, build_role_scopes(self.case)[self.escalation_role])
+
+    @property
+    def _deduplication_key(self) -> str:
+        return str(self.case.revision)
+
+    @property
+    def _common_facts(self) -> Mapping[str, str]:
+        return build_notification_facts(self.case)
 
 
 def build_notification_facts(case: Nomination) -> dict[str, str]:

@@ -7,8 +7,8 @@ from datetime import date, datetime, time
 from suyton.domain import errors
 from suyton.domain.audit import Entry
 from suyton.domain.calendar import HANOI
-from suyton.domain.nomination.bodies import build_appraisal_publication, find_dossier_lateness
 from suyton.domain.nomination.incidents import Outcome
+from suyton.domain.nomination.list_acts import build_appraisal_publication, find_dossier_lateness
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.rules.rulebook import Rulebook

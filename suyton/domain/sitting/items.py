@@ -45,7 +45,7 @@ def can_add_items(sitting: Sitting) -> bool:
     """Return whether the agenda is still open: no ballot on the whole list, and no written opinion yet."""
     if sitting.stage is SittingStage.CONVENED:
         return True
-    by_item = sitting.vote_by is VoteBy.ITEM_BY_ITEM and sitting.second is None
+    by_item = is_item_by_item(sitting)
     return by_item and not sitting.opinions
 
 
@@ -79,9 +79,13 @@ def find_open_item_vote(sitting: Sitting) -> ItemVote | None:
     return next((vote for vote in sitting.item_votes if not vote.is_closed), None)
 
 
+def is_item_by_item(sitting: Sitting) -> bool:
+    """Return whether each item has its own vote. A second ballot is always one vote."""
+    return sitting.vote_by is VoteBy.ITEM_BY_ITEM and sitting.second is None
+
+
 def is_between_item_votes(sitting: Sitting) -> bool:
-    by_item = sitting.vote_by is VoteBy.ITEM_BY_ITEM and sitting.second is None
-    return by_item and find_open_item_vote(sitting) is None
+    return is_item_by_item(sitting) and find_open_item_vote(sitting) is None
 
 
 def list_items_not_put_to_vote(sitting: Sitting) -> tuple[Candidate, ...]:

@@ -15,7 +15,7 @@ from moto.server import ThreadedMotoServer
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.s3_store import S3Store
 from suyton.adapters.documents.store import FolderStore
-from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreAway
+from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreUnavailable
 from suyton.ports import DocumentStore
 from suyton.settings import Settings
 from tests.support.servers.small_servers import answering
@@ -131,7 +131,7 @@ class BreaksOff(BaseHTTPRequestHandler):
 
 
 def test_a_bucket_that_breaks_off_in_the_middle_is_unavailable():
-    with bucket_behind(BreaksOff) as broken, pytest.raises(StoreAway):
+    with bucket_behind(BreaksOff) as broken, pytest.raises(StoreUnavailable):
         broken.open(SHA256)
 
 
@@ -157,9 +157,9 @@ def test_an_unavailable_bucket_is_reported():
         port = taken.getsockname()[1]
         unavailable = S3Store(f"s3://{BUCKET}", 1, endpoint=f"http://127.0.0.1:{port}", region="x")
         for act in (lambda: unavailable.has(SHA256), lambda: unavailable.open(SHA256)):
-            with pytest.raises(StoreAway):
+            with pytest.raises(StoreUnavailable):
                 act()
-        with pytest.raises(StoreAway):
+        with pytest.raises(StoreUnavailable):
             unavailable.put(io.BytesIO(CONTENT), "application/pdf", "a.pdf", "other")
 
 

@@ -17,11 +17,11 @@ from temporalio.worker import UnsandboxedWorkflowRunner, Worker
 from suyton.adapters.monitoring.monitor import monitor_process
 from suyton.adapters.monitoring.traces import Traces
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import connect
 from suyton.process import find_free_port
 from tests.api.callers import in_days, sign_in_client
 from tests.fixtures.service import running, settings_for
 from tests.fixtures.temporal import running_dev_server
-from workflows.connection import connect
 
 REASON = "Chờ ông Nguyễn Văn An"
 SOUGHT = "Nguyễn"

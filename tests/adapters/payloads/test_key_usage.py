@@ -11,6 +11,7 @@ from suyton.__main__ import run
 from suyton.adapters.features.webhooks.sender import add_new_webhook_key_pair
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.payloads.keys import PayloadKeys, append_new_key_to_file, create_key_file, promote_newest_key
+from suyton.adapters.temporal.connection import connect
 from suyton.domain.authority import Role
 from suyton.domain.features.webhooks.model import Subscribe
 from tests.adapters.persistence import samples
@@ -19,7 +20,6 @@ from tests.fixtures.province import rule_packs
 from tests.fixtures.service import NO_SERVER
 from tests.fixtures.temporal import running_dev_server
 from tests.support.waiting import until
-from workflows.connection import connect
 
 
 def environment(folder, database_url, address):

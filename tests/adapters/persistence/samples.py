@@ -96,7 +96,7 @@ def store(database: Database, stage: NominationStage, unit_id: str = "ban-dan-to
     """Store a case at this stage, with ``changes`` applied."""
     step = at_stage(stage, unit_id)
     state = replace(step.state, **changes)
-    database.register.record_nomination(Step(state, replace(step.entry, chain=state.chain)))
+    database.cases.record_nomination(Step(state, replace(step.entry, chain=state.chain)))
     return state
 
 
@@ -108,7 +108,7 @@ def propose(database: Database, unit_id: str = "ban-dan-toc") -> Nomination:
 def move(database: Database, case: Nomination, what: NominationAct, by: Act, clock: Clock = Clock()) -> Nomination:
     """Apply one more act to a case, and store it."""
     step = nomination.apply_nomination_act(case, what, by, clock=clock)
-    database.register.record_nomination(step)
+    database.cases.record_nomination(step)
     return step.state
 
 

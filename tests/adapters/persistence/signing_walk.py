@@ -11,12 +11,12 @@ from tests.adapters.persistence.samples import NOW
 
 def to_be_signed(database: Database, draft: Step[Decision], at: datetime = NOW) -> Step[Decision]:
     """Submit and prepare the draft, and return the step that signs it."""
-    submitted = database.register.record_decision(draft).decision
-    ready = database.register.record_decision(samples.prepared(submitted, at)).decision
+    submitted = database.cases.record_decision(draft).decision
+    ready = database.cases.record_decision(samples.prepared(submitted, at)).decision
     return samples.signed(ready, at)
 
 
 def to_be_numbered(database: Database, draft: Step[Decision], at: datetime = NOW) -> Step[Decision]:
     """Signed too; the step that gives it its number."""
-    signed = database.register.record_decision(to_be_signed(database, draft, at)).decision
+    signed = database.cases.record_decision(to_be_signed(database, draft, at)).decision
     return samples.numbered(signed, at)

@@ -26,7 +26,7 @@ def filled(database: Database) -> Database:
         year = 2023 if number < 7 else 2024
         bloc_id = "vhxh" if number % 2 == 0 else "kinh-te"
         step = samples.altered(samples.proposed(f"u{number}", year), bloc_id=bloc_id)
-        database.register.record_nomination(step)
+        database.cases.record_nomination(step)
         if number == 3:
             out = act("out", officer("u3"), later(hours=1), "Xin rút")
             samples.move(database, step.state, NominationAct.WITHDRAW, out)
@@ -53,8 +53,8 @@ def test_the_latest_year_comes_first(filled):
 
 @pytest.mark.parametrize("typed", ["Dân tộc", "dân TỘC", "dan toc", "ban dan", "tộc ban", "Ban Dân tộc"])
 def test_a_name_is_found_however_it_is_typed(database, typed):
-    database.register.record_nomination(samples.proposed("ban-dan-toc"))
-    database.register.record_nomination(samples.proposed("so-y-te"))
+    database.cases.record_nomination(samples.proposed("ban-dan-toc"))
+    database.cases.record_nomination(samples.proposed("so-y-te"))
     assert _units(database, text=typed) == ["ban-dan-toc"]
 
 
@@ -119,7 +119,7 @@ def test_the_history_shows_who_acted_for_whom_on_a_units_cases(database):
     for unit in ("u1", "u2"):
         listed = samples.store(database, NominationStage.AWAITING_DECISION, unit, decision_id=f"d-{unit}")
         draft = samples.drafted((listed,), f"d-{unit}")
-        database.register.record_decision(to_be_signed(database, draft))
+        database.cases.record_decision(to_be_signed(database, draft))
     signed = _keys(database, for_another=True, cases_of=("u1", 2023))
     assert signed == [(samples.SIGNER.account_id, "d-u1:sign")]
     assert len(_keys(database, for_another=True)) == 2
@@ -151,7 +151,7 @@ def test_paging_shows_every_entry_once(filled, chain):
 
 def test_a_page_is_not_disturbed_by_what_is_added_meanwhile(filled):
     first = filled.records.list_audit_entries(HistoryFilter(), limit=6)
-    filled.register.record_nomination(samples.proposed("late"))
+    filled.cases.record_nomination(samples.proposed("late"))
     second = filled.records.list_audit_entries(HistoryFilter(), first.next_cursor, 6)
     keys = [(hashed.entry.account_id, hashed.entry.key) for hashed in (*first.items, *second.items)]
     assert len(keys) == len(set(keys)) == 11
@@ -159,7 +159,7 @@ def test_a_page_is_not_disturbed_by_what_is_added_meanwhile(filled):
 
 def test_rounds_are_filtered_and_paged(database):
     for year in (2022, 2023, 2024):
-        database.register.record_round(samples.opened_round(year))
+        database.cases.record_round(samples.opened_round(year))
     first = database.records.list_rounds(limit=2)
     assert [found.year for found in first.items] == [2024, 2023]
     rest = database.records.list_rounds(cursor=first.next_cursor, limit=2)
@@ -178,9 +178,9 @@ def test_sittings_and_decisions_are_paged_from_the_latest(database):
         council = samples.store(database, NominationStage.AWAITING_COUNCIL, f"c{number}")
         signing = samples.store(database, NominationStage.AWAITING_DECISION, f"d{number}")
         sitting = samples.convened((council,), f"s-{number}")
-        database.register.record_sitting(samples.dated(sitting, later(minutes=number)))
+        database.cases.record_sitting(samples.dated(sitting, later(minutes=number)))
         draft = samples.drafted((signing,), f"d-{number}")
-        database.register.record_decision(samples.dated(draft, later(minutes=number)))
+        database.cases.record_decision(samples.dated(draft, later(minutes=number)))
     sittings = database.records.list_sittings(limit=2)
     assert _ids(sittings) == ["s-2", "s-1"]
     assert _ids(database.records.list_sittings(sittings.next_cursor, 2)) == ["s-0"]
@@ -213,7 +213,7 @@ def test_a_decision_is_listed_under_the_award_year_of_its_nominations(database):
         case = samples.store(
             database, NominationStage.AWAITING_DECISION, decision_id, year=year - 1, decision_id=pointer
         )
-        database.register.record_decision(samples.altered(samples.drafted((case,), decision_id), refers_to=refers_to))
+        database.cases.record_decision(samples.altered(samples.drafted((case,), decision_id), refers_to=refers_to))
     listed = {
         one: set(_ids(database.records.list_decisions(filters=DecisionFilter(year=one)))) for one in (year - 1, year)
     }

@@ -44,7 +44,7 @@ def test_the_role_still_works_in_a_restored_database(service, postgres_url, tmp_
     stores = Stores({"register": postgres_url}, None, service=service_role_url(postgres_url))
     assert create_backup(stores, tmp_path) == 0
     assert restore_backup(stores, next(tmp_path.glob("2*"))) == 0
-    service.register.record_round(samples.opened_round(2024))
+    service.cases.record_round(samples.opened_round(2024))
     assert found(service) == []
 
 

@@ -34,7 +34,7 @@ def count_notices(database, unit):
 
 
 def test_a_step_of_a_nomination_locks_reads_and_writes_state_entry_and_head(database):
-    record = database.register.record_nomination
+    record = database.cases.record_nomination
     database.rulebooks.save_rulebooks([replace(rule_packs().select_rulebook_for_year(2023), **SAMPLE_PACK)], NOW)
     samples.store(database, NominationStage.IN_BLOC, "first")  # a process reads a pack's allowances once
     proposed = samples.proposed()
@@ -56,7 +56,7 @@ def test_a_step_updates_only_the_columns_that_change(database):
 
 
 def test_a_step_of_a_round_takes_one_statement_for_all_its_notices(database):
-    record = database.register.record_round
+    record = database.cases.record_round
     opened = samples.opened_round()
     record(opened)
     first = samples.done(opened.state, SubmitSelfScore(officer("u0"), "u0", Decimal(90)), "first")
@@ -71,19 +71,19 @@ def test_a_step_of_a_round_takes_one_statement_for_all_its_notices(database):
 def test_convening_reserves_all_its_nominations_at_once(database, names):
     stage = NominationStage.AWAITING_COUNCIL
     items = tuple(samples.store(database, stage, f"u{number}") for number in range(names))
-    assert count(database, database.register.record_sitting, samples.convened(items)) == 13
+    assert count(database, database.cases.record_sitting, samples.convened(items)) == 13
 
 
 def test_an_act_and_its_notices_are_written_together_or_not_at_all(database):
     step, (notice,) = samples.proposed(), notices_to("u0")
     without_zone = replace(notice, at=NOW.replace(tzinfo=None))
     with pytest.raises(Unrecordable):
-        database.register.record_nomination(step, [without_zone])
-    assert database.register.nomination(step.state.id) is None
+        database.cases.record_nomination(step, [without_zone])
+    assert database.cases.nomination(step.state.id) is None
     broken = samples.dated(step, NOW.replace(tzinfo=None))
     with pytest.raises(ValueError, match="has no zone"):
-        database.register.record_nomination(broken, [notice])
+        database.cases.record_nomination(broken, [notice])
     assert count_notices(database, "u0") == 0
     for _ in range(2):
-        database.register.record_nomination(step, [notice])
+        database.cases.record_nomination(step, [notice])
     assert count_notices(database, "u0") == 1

@@ -19,8 +19,8 @@ from suyton.domain.decision.decision import Decision, DecisionKind, build_change
 from suyton.domain.decision.issue import with_calculated_prizes
 from suyton.domain.decision.requests import Draft, IssueOnPaper
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.bodies import AddressedAct, record_act_from_other_case
 from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.list_acts import AddressedAct, record_act_from_other_case
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import build_notification_facts
 from suyton.domain.nomination.procedure import NominationStage
@@ -100,13 +100,13 @@ class Awards:
     def _record(self, decision: Decision, request: Draft | IssueOnPaper) -> Decision:
         at = samples.later(minutes=int(decision.id.partition("-")[2]))
         step = request.validate_and_apply(decision, Act(uuid4().hex, request.actor, at), self.rulebook)
-        return self.database.register.record_decision(step).decision
+        return self.database.cases.record_decision(step).decision
 
     def signal(self, acts: Iterable[AddressedAct]) -> None:
         for case_id, body in acts:
             act = Act(body.key, SYSTEM_ACTOR, samples.later(hours=1), body.reason)
             step = record_act_from_other_case(self.case(case_id), body, act, self.rulebook)
-            self.database.register.record_nomination(step)
+            self.database.cases.record_nomination(step)
             if step.state.is_closed:
                 self.announce(step.state)
 
@@ -114,7 +114,7 @@ class Awards:
         to, code = (Role.UNIT_OFFICER, case.unit_id), f"nomination_{case.stage}"
         facts = build_notification_facts(case)
         notice = Notice(uuid4().hex, *to, case.chain, code, case.stage_since, facts=facts)
-        self.database.register.tell(notice)
+        self.database.cases.notify(notice)
 
     def write(
         self,

@@ -60,7 +60,7 @@ async def visitor(without_temporal: httpx.AsyncClient, sqlite_database: Database
         held = Appointment(role, scope, samples.LONG_AGO)
         sqlite_database.accounts.add_appointment(KEEPER["login"], held)
     item = samples.store(sqlite_database, NominationStage.AWAITING_DECISION)
-    sqlite_database.register.record_decision(samples.drafted((item,)))
+    sqlite_database.cases.record_decision(samples.drafted((item,)))
     opened = await without_temporal.post(f"{API}/session", json=KEEPER)
     now = datetime.now(UTC)
     with sqlite_database.engine.begin() as connection:

@@ -15,6 +15,7 @@ from api.services.background.service_health import AdministratorNotifier, Servic
 from suyton.__main__ import run
 from suyton.adapters.features.email.sender import SmtpMailer
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
+from suyton.adapters.temporal.connection import connect
 from suyton.domain.email_preferences import EmailPreferences
 from tests.adapters.persistence import samples
 from tests.factories.databases import settle
@@ -22,7 +23,6 @@ from tests.fixtures.province import actor
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import visit
-from workflows.connection import connect
 
 MONDAY = date(2026, 3, 2)
 
@@ -96,7 +96,7 @@ async def test_a_nightly_check_that_breaks_off_or_finds_damage_is_noticed(notice
         with sqlite_database.engine.begin() as connection:
             connection.execute(text("UPDATE audit_chains SET length = length + :by"), {"by": by})
 
-    sqlite_database.register.record_nomination(samples.proposed())
+    sqlite_database.cases.record_nomination(samples.proposed())
     with monkeypatch.context() as patch:
         patch.setattr(sqlite_database.records, "find_broken_audit_links", Mock(side_effect=OSError("no disk")))
         with pytest.raises(OSError, match="no disk"):

@@ -14,6 +14,8 @@ from sqlalchemy import event, text
 from api.services.background import service_health
 from suyton.adapters.features.portal.store import PortalBacklogItem
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import connect
+from suyton.adapters.temporal.worker_status import WorkerStatus
 from suyton.cli.workers import check_local_workers
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.settings import Settings
@@ -26,8 +28,6 @@ from tests.fixtures.temporal import running_dev_server
 from tests.support.in_process import visit
 from tests.support.papers.pki import Authority, write_trust
 from tests.support.waiting import until
-from workflows.connection import connect
-from workflows.worker_status import WorkerStatus
 
 NOW = datetime.now(UTC)
 SIGNER = "Chứng thư của văn phòng"
@@ -178,7 +178,7 @@ async def test_an_older_worker_is_named_unless_an_upgrade_has_just_stopped_it(sq
 
 
 async def test_a_stale_list_column_is_no_broken_audit_log(sqlite_database, tmp_path):
-    sqlite_database.register.record_nomination(samples.proposed())
+    sqlite_database.cases.record_nomination(samples.proposed())
     with sqlite_database.engine.begin() as connection:
         connection.execute(text("UPDATE nominations SET sort_name = 'other', derived_by = ''"))
     sqlite_database.verifications.verify("tonight")

@@ -34,7 +34,7 @@ def sent_to_the_state(database: Database, unit_id: str) -> Nomination:
         pack_id=rules.pack_id,
         pack_sha256=rules.pack_sha256,
     )
-    database.register.record_nomination(replace(step, state=state))
+    database.cases.record_nomination(replace(step, state=state))
     return state
 
 

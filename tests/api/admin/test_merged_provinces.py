@@ -91,7 +91,7 @@ def test_a_province_is_merged_once_nothing_is_left_to_sign(provinces, tmp_path):
         merge(provinces, tmp_path, into="thai-nguyen")
     with pytest.raises(DataFileFault, match="lies ahead"):
         merge(provinces, tmp_path, on=date(2999, 1, 1))
-    provinces.register.record_decision(samples.drafted((appraised(provinces, "a", "bac-kan"),)))
+    provinces.cases.record_decision(samples.drafted((appraised(provinces, "a", "bac-kan"),)))
     with pytest.raises(DataFileFault, match="decision:d-1"):
         merge(provinces, tmp_path)
     assert provinces.records.get_province("bac-kan").id == "bac-kan"

@@ -15,7 +15,7 @@ from api.services.background.tasks import BatchSigner
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.signing import BatchAct, ItemStanding, SigningBatch, SigningBatchStatus
-from suyton.domain.errors import EngineAway, WrongSecret, WrongStage
+from suyton.domain.errors import TemporalUnavailable, WrongSecret, WrongStage
 from tests.factories.databases import settle
 from tests.support.dumps import rows
 from tests.support.in_process import build_app
@@ -162,7 +162,7 @@ async def test_a_closing_service_finishes_the_one_in_hand_and_no_other(signer, s
 async def test_while_temporal_is_unavailable_the_same_act_is_sent_again(signer, signing_acts, sqlite_database):
     async def away_twice(_: str) -> None:
         if len(signing_acts.calls) < 3:
-            raise EngineAway()
+            raise TemporalUnavailable()
 
     signing_acts.doing = away_twice
     batch = await ended(sqlite_database, await begun(signer))
@@ -173,7 +173,7 @@ async def test_while_temporal_is_unavailable_the_same_act_is_sent_again(signer, 
 
 async def test_the_batch_ends_if_temporal_stays_unavailable(signer, signing_acts, sqlite_database):
     async def away(_: str) -> None:
-        raise EngineAway()
+        raise TemporalUnavailable()
 
     signing_acts.doing = away
     batch = await ended(sqlite_database, await begun(signer))

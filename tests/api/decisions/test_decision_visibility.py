@@ -32,7 +32,7 @@ OUTSIDER = samples.officer("ban-dan-toc")
 def database(without_temporal, sqlite_database):
     """Two names are struck. The paper is entered on the first day, annulled and entered again on
     the second, and gets another scan on the third. A second annulment is pending."""
-    repository = sqlite_database.register
+    repository = sqlite_database.cases
     sqlite_database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     rules = rule_packs().select_rulebook_for_year(2023)
     pack = {"pack_id": rules.pack_id, "pack_sha256": rules.pack_sha256}

@@ -86,7 +86,7 @@ async def test_a_unit_aims_at_what_its_kind_is_given(unit, sqlite_database):
     rules, line = rule_packs().select_rulebook_for_year(2023), replace(step.state.scores[0], unit_id="ban-dan-toc")
     pack_fields = {"pack_id": rules.pack_id, "pack_sha256": rules.pack_sha256}
     launched = replace(step.state, stage=RoundStage.LAUNCHED, scores=(line,), **pack_fields)
-    sqlite_database.register.record_round(replace(step, state=launched))
+    sqlite_database.cases.record_round(replace(step, state=launched))
     aims = {"unit_id": "ban-dan-toc", "award_ids": ["exemplary_commune"], "targets": "Dẫn đầu"}
     where = f"/rounds/{launched.id}/registrations"
     refused = await unit.act(where, aims)

@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.nomination.bodies import find_dossier_lateness
+from suyton.domain.nomination.list_acts import find_dossier_lateness
 from suyton.domain.round.scores import TotalScale, get_total_only_scale
 from suyton.domain.rules.terms import CommendationKind, UnitKind
 from suyton.papers.merits import format_merit_citation

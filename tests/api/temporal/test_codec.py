@@ -15,6 +15,7 @@ from temporalio.api.common.v1 import Payload, Payloads
 from suyton.adapters.payloads.codec import AesGcmCodec
 from suyton.adapters.payloads.keys import PayloadKeys, create_key_file
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import connect
 from suyton.domain.ballot.ballot import REVEALS_VOTE, Choice
 from suyton.domain.documents import DocumentReference
 from suyton.domain.sitting.requests import REQUESTS, GiveOpinion, RecordOpinion
@@ -26,7 +27,6 @@ from tests.factories.databases import settle
 from tests.fixtures.province import PASSWORD
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.support.in_process import visit
-from workflows.connection import connect
 
 UI = "http://temporal.test"
 SECRET = "Thiếu chữ ký"

@@ -14,8 +14,8 @@ from temporalio.worker import Worker
 
 from api.services.temporal.errors import translate_temporal_errors
 from api.services.temporal.lost_updates import INITIAL_LOOKBACK, SETTLED_AFTER, LostUpdateRecovery
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.history.queries import HistoryFilter
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.transactions import Page
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import SYSTEM_ACTOR
@@ -76,7 +76,7 @@ class FakeTemporal:
 
 
 def watch(audit_log: FakeAuditLog, temporal: FakeTemporal) -> LostUpdateRecovery:
-    return LostUpdateRecovery(cast(RegisterQueries, audit_log), cast(Client, temporal), temporal.restart_if_lost)
+    return LostUpdateRecovery(cast(CaseQueries, audit_log), cast(Client, temporal), temporal.restart_if_lost)
 
 
 async def test_only_a_persons_latest_act_that_its_running_case_does_not_know_is_reported():

@@ -4,17 +4,17 @@ import pytest
 from temporalio.service import RPCError, RPCStatusCode
 
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
-from suyton.domain.errors import EngineAway
+from suyton.domain.errors import TemporalUnavailable
 
 
 @pytest.mark.parametrize(
     ("status", "told"),
     [
-        (RPCStatusCode.UNAVAILABLE, EngineAway),
-        (RPCStatusCode.RESOURCE_EXHAUSTED, EngineAway),
-        (RPCStatusCode.UNKNOWN, EngineAway),
-        (RPCStatusCode.INTERNAL, EngineAway),
-        (RPCStatusCode.FAILED_PRECONDITION, EngineAway),
+        (RPCStatusCode.UNAVAILABLE, TemporalUnavailable),
+        (RPCStatusCode.RESOURCE_EXHAUSTED, TemporalUnavailable),
+        (RPCStatusCode.UNKNOWN, TemporalUnavailable),
+        (RPCStatusCode.INTERNAL, TemporalUnavailable),
+        (RPCStatusCode.FAILED_PRECONDITION, TemporalUnavailable),
         (RPCStatusCode.NOT_FOUND, NotRunning),
         (RPCStatusCode.INVALID_ARGUMENT, RPCError),
         (RPCStatusCode.PERMISSION_DENIED, RPCError),

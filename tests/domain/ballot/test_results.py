@@ -4,8 +4,8 @@ import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.nomination import requests as of_nomination
-from suyton.domain.nomination.bodies import record_agency_silence
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.list_acts import record_agency_silence
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from tests.domain.cases import AGENCY, act, done, nomination, rulebook, someone

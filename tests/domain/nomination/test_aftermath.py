@@ -7,9 +7,9 @@ import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import DayAhead, NotCalledFor, ReasonMissing, WrongStage
-from suyton.domain.nomination.bodies import BodyAct, record_act_from_other_case
 from suyton.domain.nomination.incidents import CancellationGround, Outcome, RefusalGround
 from suyton.domain.nomination.limits import artefact_exchange_deadline, complaint_answer_deadline
+from suyton.domain.nomination.list_acts import ListAct, record_act_from_other_case
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, RecordRecovery, RecordUnitDecision, Refuse
@@ -31,8 +31,8 @@ def awarded() -> Nomination:
 
 def changed(case: Nomination, what: NominationAct, number: str, facts: dict[str, str]) -> Step[Nomination]:
     """A later decision corrects or cancels the award."""
-    body_act = BodyAct(what, "decision:d-2", "k1", facts=facts, decision_number=number)
-    return record_act_from_other_case(case, body_act, act(SYSTEM_ACTOR, "found out"), RULES)
+    list_act = ListAct(what, "decision:d-2", "k1", facts=facts, decision_number=number)
+    return record_act_from_other_case(case, list_act, act(SYSTEM_ACTOR, "found out"), RULES)
 
 
 def corrected(case: Nomination, name: str) -> Step[Nomination]:
@@ -138,8 +138,8 @@ def test_each_turn_of_a_complaint_has_its_code_in_the_history():
 def entry_corrected(case, decision_id, number, before, **facts):
     facts |= {"numbers_before": before, "decided_on": "2023-11-01"}
     source = f"decision:{decision_id}"
-    body_act = BodyAct(NominationAct.NOTE_NUMBER, source, "k2", facts=facts, decision_number=number)
-    return record_act_from_other_case(case, body_act, act(SYSTEM_ACTOR), RULES).state
+    list_act = ListAct(NominationAct.NOTE_NUMBER, source, "k2", facts=facts, decision_number=number)
+    return record_act_from_other_case(case, list_act, act(SYSTEM_ACTOR), RULES).state
 
 
 def in_recovery(money):

@@ -7,8 +7,8 @@ import pytest
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import NotAuthorised, WrongStage
 from suyton.domain.nomination import requests as of_nomination
-from suyton.domain.nomination.bodies import BodyAct, record_act_from_other_case
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
+from suyton.domain.nomination.list_acts import ListAct, record_act_from_other_case
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.tasks import list_open_tasks
@@ -74,8 +74,8 @@ def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it():
     made = done(ended(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
     upheld = done(made, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
     facts = {"name": "Ban Dân tộc tỉnh"}
-    body_act = BodyAct(NominationAct.CORRECT, "decision:d-2", "k1", facts=facts, decision_number="2")
-    corrected = record_act_from_other_case(upheld, body_act, act(SYSTEM_ACTOR, "a slip"), rulebook()).state
+    list_act = ListAct(NominationAct.CORRECT, "decision:d-2", "k1", facts=facts, decision_number="2")
+    corrected = record_act_from_other_case(upheld, list_act, act(SYSTEM_ACTOR, "a slip"), rulebook()).state
     assert list_open_tasks(corrected) == ()
 
 
@@ -105,6 +105,6 @@ def test_a_correction_stays_owed_through_another_complaint_and_an_annulled_entry
         case = done(case, of_nomination.Complain(UNIT, "the name is wrong")).state
         case = done(case, of_nomination.AnswerComplaint(CHAIRMAN, upheld, "seen")).state
     for what, owed in ((NominationAct.CORRECT, []), (NominationAct.UNDO_CORRECTION, ["correct"])):
-        body_act = BodyAct(what, "decision:d-2", what, facts={"name": "", "number": "2"})
-        case = record_act_from_other_case(case, body_act, act(SYSTEM_ACTOR, "a slip"), rulebook()).state
+        list_act = ListAct(what, "decision:d-2", what, facts={"name": "", "number": "2"})
+        case = record_act_from_other_case(case, list_act, act(SYSTEM_ACTOR, "a slip"), rulebook()).state
         assert [one.act for one in list_open_tasks(case)] == owed

@@ -4,8 +4,8 @@ from dataclasses import replace
 from datetime import timedelta
 
 from suyton.domain.authority import Role
-from suyton.domain.nomination.bodies import record_dossier_arrival
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.list_acts import record_dossier_arrival
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.receipt import Beginning, read_beginning
 from suyton.domain.nomination.requests import CloseHold, OpenHold, SetDayOfReceipt

@@ -7,8 +7,8 @@ import pytest
 
 from suyton.domain.authority import Role
 from suyton.domain.errors import NotCalledFor, ObjectionOpen, PublicationNeeded, PublicationRuns, StepMissing
-from suyton.domain.nomination.bodies import record_dossier_arrival
 from suyton.domain.nomination.incidents import Publication
+from suyton.domain.nomination.list_acts import record_dossier_arrival
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.redaction import redact_for_own_unit
 from suyton.domain.nomination.requests import AnswerObjection, InviteObjections, PassAppraisal, RecordObjection

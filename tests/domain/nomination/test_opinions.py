@@ -8,8 +8,8 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.nomination import requests
-from suyton.domain.nomination.bodies import BodyAct, record_act_from_other_case, record_agency_silence
 from suyton.domain.nomination.incidents import HoldConclusion
+from suyton.domain.nomination.list_acts import ListAct, record_act_from_other_case, record_agency_silence
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.rules.terms import Silence
@@ -24,8 +24,8 @@ LATER = NOW + timedelta(days=30)
 def recommend(case):
     route = RULES.award(case.award_id).route(case.kind)
     case = replace(case, stage=NominationStage.IN_COUNCIL, route=route, sitting_id="s")
-    body_act = BodyAct(NominationAct.RECOMMEND, "sitting:s", "k")
-    return record_act_from_other_case(case, body_act, act(SYSTEM_ACTOR), RULES).state
+    list_act = ListAct(NominationAct.RECOMMEND, "sitting:s", "k")
+    return record_act_from_other_case(case, list_act, act(SYSTEM_ACTOR), RULES).state
 
 
 def do(case, kind, *fields, at=NOW):

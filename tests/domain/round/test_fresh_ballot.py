@@ -8,8 +8,8 @@ import pytest
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import Candidate, Choice, tally_ballot
 from suyton.domain.errors import WrongStage
-from suyton.domain.nomination.bodies import AddressedAct, BodyAct, record_act_from_other_case
 from suyton.domain.nomination.incidents import HoldCause
+from suyton.domain.nomination.list_acts import AddressedAct, ListAct, record_act_from_other_case
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, OpenHold
@@ -67,7 +67,7 @@ def apply_signals(case: Nomination, signals: Iterable[AddressedAct]) -> Nominati
     return case
 
 
-def _heed(case: Nomination, body: BodyAct) -> Nomination:
+def _heed(case: Nomination, body: ListAct) -> Nomination:
     try:
         return record_act_from_other_case(case, body, act(SYSTEM_ACTOR, body.reason), BOOK).state
     except WrongStage:

@@ -16,7 +16,7 @@ from suyton.domain.consistency import remedies
 from suyton.domain.decision.decision import build_recipients
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DayTooEarly, MovementNotEntered
-from suyton.domain.nomination.bodies import BodyAct
+from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import AnswerConsultation, SetDayOfReceipt, TakeBack
 from suyton.domain.rules.terms import CommendationKind
@@ -69,7 +69,7 @@ class Site:
         return self.database.records.get_nomination(case_id)
 
     def store(self, case, request, key, rulebook=None):
-        act, register = request.to_act(key, datetime.now(UTC)), self.database.register
+        act, register = request.to_act(key, datetime.now(UTC)), self.database.cases
         if isinstance(request, TakeBack):
             request = replace(request, before=register.nomination_before(case))
         step = request.validate_and_apply(case, act, rulebook or self.rulebooks.of(case))
@@ -276,7 +276,7 @@ def convene_after_bloc_vote(site, unit_id, bloc_voted_at):
 
 
 def build_paper_result(act, source, held_at):
-    return BodyAct(act, source, f"{source}:result", facts={"paper_count": held_at.isoformat()})
+    return ListAct(act, source, f"{source}:result", facts={"paper_count": held_at.isoformat()})
 
 
 async def test_the_council_does_not_vote_before_the_bloc_on_entry_or_confirmation(site, app):

@@ -44,7 +44,7 @@ def store_draft(there, decision_id, people):
         for nth, (name, post, _) in enumerate(people, 1)
     ]
     for case in cases:
-        there.database.register.record_nomination(Step(case, replace(entry, chain=case.chain)))
+        there.database.cases.record_nomination(Step(case, replace(entry, chain=case.chain)))
     recipients = tuple(
         replace(one, merit=merit) for one, (*_, merit) in zip(build_recipients(cases), people, strict=True)
     )

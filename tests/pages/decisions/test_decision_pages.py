@@ -16,7 +16,7 @@ UNITS = ("so-giao-duc", "ban-dan-toc")
 
 async def test_the_signer_leaves_out_one_of_several_names(clerk, recorded, populated):
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
-    populated.correcting("d-9", "d-0", populated.database.register.nominations_named(names))
+    populated.correcting("d-9", "d-0", populated.database.cases.load_nominations(names))
     page = await open_as(clerk, "pho-chu-tich", "/decisions/d-9")
     struck = {"nomination_id": names[1], "reason": "Chờ xác minh"}
     answer = await send(clerk, page.form("strike_recipient"), struck)
@@ -51,7 +51,7 @@ async def test_only_who_may_sign_today_is_offered_as_signer(clerk, populated):
 
 async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_submitted_again(clerk, populated):
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
-    populated.correcting("d-10", "d-0", populated.database.register.nominations_named(names))
+    populated.correcting("d-10", "d-0", populated.database.cases.load_nominations(names))
     draft = populated.database.records.get_decision("d-10")
     granting = replace(draft, kind=DecisionKind.GRANT, title="Tặng Bằng khen", proposal="Tờ trình 9")
     populated.done(granting, SendBack(populated.actor("pho-chu-tich"), "Sai tên đơn vị"))

@@ -42,7 +42,7 @@ async def test_the_paper_is_on_the_signing_page_with_whom_how_much_and_on_whose_
 
 async def test_only_what_its_reader_says_is_read(clerk, populated):
     names = ["2023.vhxh.ban-dan-toc.provincial_emulation_flag"]
-    populated.correcting("d-7", "d-0", populated.database.register.nominations_named(names))
+    populated.correcting("d-7", "d-0", populated.database.cases.load_nominations(names))
     await sign_in(clerk, "pho-chu-tich")
     for _ in range(3):
         await open_page(clerk, "/signing")

@@ -23,7 +23,7 @@ def store_proposals_without_temporal(monkeypatch, populated):
     async def record(_self, sent_act, _workflow, build_case):
         case, request = build_case(), sent_act.request
         act = request.to_act(sent_act.id, populated.now)
-        return populated.database.register.record_nomination(
+        return populated.database.cases.record_nomination(
             request.validate_and_apply(case.nomination, act, case.rulebook)
         )
 

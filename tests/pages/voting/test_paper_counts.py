@@ -15,7 +15,7 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.paper_count import PaperVotes, tally_paper_count
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import DayTooEarly
-from suyton.domain.nomination.bodies import record_act_from_other_case
+from suyton.domain.nomination.list_acts import record_act_from_other_case
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnnulPaperVote, TakeBack
 from suyton.domain.procedure import Step
@@ -105,10 +105,10 @@ def store_appraised(there, case_id, unit_name):
 
 
 def pass_on_results(there, acts):
-    for nomination_id, body_act in acts:
-        case, act = there.database.records.get_nomination(nomination_id), there.act(SYSTEM_ACTOR, body_act.reason)
+    for nomination_id, list_act in acts:
+        case, act = there.database.records.get_nomination(nomination_id), there.act(SYSTEM_ACTOR, list_act.reason)
         there.record_and_reload(
-            record_act_from_other_case(case, body_act, replace(act, key=body_act.key), there.rulebook)
+            record_act_from_other_case(case, list_act, replace(act, key=list_act.key), there.rulebook)
         )
 
 

@@ -33,7 +33,7 @@ async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populat
     case = replace(proposed.state, round_id=ROUND, bloc_id="noi-chinh")
     rules = populated.database.records.get_round(ROUND)
     case = replace(case, pack_id=rules.pack_id, pack_sha256=rules.pack_sha256)
-    populated.database.register.record_nomination(replace(proposed, state=case))
+    populated.database.cases.record_nomination(replace(proposed, state=case))
     text = (await open_as(visitor, CHECKED, f"/nominations/{case.id}/scores")).text
     assert "Một chỉ tiêu chậm 60 58 57,5" in " ".join(text.split())
 

@@ -42,7 +42,7 @@ def paper_sources(database: Database, rulebooks: Rulebooks | None = None) -> Pap
         IssuingOffices(None, database.centres.find_province_and_settings),
         HeldFiles(),
         Wording.load(),
-        database.register.recipients_on,
+        database.cases.recipients_on,
         database.accounts,
         PUBLIC_URL,
     )

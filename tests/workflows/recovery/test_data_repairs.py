@@ -46,7 +46,7 @@ async def test_a_cancellation_that_its_case_never_received_is_sent_again(office)
     nomination, grant = await granted(office)
     draft = office.decision(await office.draft_change(grant, **CANCELLING))
     await office.client.get_workflow_handle(draft.chain).terminate("lost")
-    now, repository = await office.now(), office.database.register
+    now, repository = await office.now(), office.database.cases
     today = now.astimezone(HANOI).date()
     scan, authority = office.keep(b"%PDF-1.7 scanned"), repository.assignment_on(draft, today)
     entry = IssueOnPaper(office.clerk, 9, today, scan=scan, assignment=authority)

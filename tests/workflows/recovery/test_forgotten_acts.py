@@ -10,7 +10,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.errors import AlreadySigned, WrongStage
-from suyton.domain.nomination.bodies import BodyAct
+from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import PassAppraisal, Propose, ReturnForSupplement, Withdraw
 from suyton.domain.round.requests import OpenBallot, TakeBackRoundAct
@@ -73,7 +73,7 @@ async def test_a_forgotten_proposal_goes_its_way_once_the_unit_asks_again(office
 async def test_a_forgotten_opening_of_the_ballot_is_made_good_by_the_next_act(office):
     name = await office.bring_one("in_bloc")
     request = OpenBallot(office.leader, await office.soon(days=9))
-    proposed = office.database.register.nominations_named([name])
+    proposed = office.database.cases.load_nominations([name])
     opening = replace(request, nominations=proposed)
     await office.forget(office.round, opening)
     with pytest.raises(WrongStage):
@@ -144,7 +144,7 @@ async def test_a_forgotten_postponement_reaches_the_items_with_its_reason(office
 async def test_a_candidate_that_withdrew_from_a_forgotten_ballot_takes_nobodys_place(office):
     office.change_ballot("bloc_ballot", quota=1)
     gone, other = names = await office.bring(2, "in_bloc")
-    nominations = office.database.register.nominations_named(names)
+    nominations = office.database.cases.load_nominations(names)
     await office.forget(office.round, OpenBallot(office.leader, await office.soon(days=2), nominations=nominations))
     await office.withdraw(gone)
     await office.ends(gone)
@@ -184,7 +184,7 @@ async def test_a_case_that_was_queried_while_no_worker_was_there_still_looks_in_
     case = office.client.get_workflow_handle(known.chain)
     questions = [asyncio.create_task(case.query("known")) for _ in range(9)]
     await asyncio.sleep(0.5)
-    await case.signal("hear", BodyAct(NominationAct.PLACE_ON_AGENDA, "sitting:s-1", "sitting:s-1:placed"))
+    await case.signal("hear", ListAct(NominationAct.PLACE_ON_AGENDA, "sitting:s-1", "sitting:s-1:placed"))
     async with at_work(office):
         await asyncio.gather(*questions)
         await office.reaches(name, "in_council")

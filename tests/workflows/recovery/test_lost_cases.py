@@ -54,7 +54,7 @@ async def test_a_silent_workflow_is_reported_by_its_cause(
 ):
     client = mock_client_of_silent_workflow(sqlite_database, await encode_input(sqlite_database, lose_rules=lose_rules))
     progress = Mock(return_value=Mock(revision=revision, is_closed=False))
-    monkeypatch.setattr(sqlite_database.registered, "get_revision_and_closed_flag", progress)
+    monkeypatch.setattr(sqlite_database.progress, "get_revision_and_closed_flag", progress)
     repairs = WorkflowRepairer(client, sqlite_database, Mock())
     (found,) = await repairs.list_out_of_sync_cases()
     _, advice, line = format_repair_report(RepairReport((found,), (found,)), dry_run=False)

@@ -25,6 +25,7 @@ from api.services.temporal.repairs import CaseGap, Gap
 from api.services.temporal.sender import ActSender, SentAct
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.adapters.temporal.connection import connect
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.decision.requests import Prepare
@@ -40,7 +41,6 @@ from tests.support.office import Office
 from tests.support.servers.processes import copy_in_use, processes, put_back, temporal_server
 from tests.workflows.test_lists_and_withdrawal import withdraw
 from tests.workflows.test_time import count_notices
-from workflows.connection import connect
 
 
 @pytest.fixture(scope="module")
@@ -52,14 +52,14 @@ async def dev_server() -> AsyncIterator[WorkflowEnvironment]:
 
 async def lose(office: Office, *chains: str) -> None:
     """End these workflows, or all that this office's cases still have."""
-    for chain in chains or office.database.registered.list_open_case_chains():
+    for chain in chains or office.database.progress.list_open_case_chains():
         await office.client.get_workflow_handle(chain).terminate("lost")
         office.started[chain] = chain
 
 
 async def differing(office: Office) -> list[CaseGap]:
     """Return where database and Temporal differ on this office's cases; Temporal is shared."""
-    ours = {*office.database.registered.list_open_case_chains(), *office.started.values()}
+    ours = {*office.database.progress.list_open_case_chains(), *office.started.values()}
     return [one for one in await office.repairs.list_out_of_sync_cases() if one.chain in ours]
 
 
@@ -67,7 +67,7 @@ async def lose_and_restart(office: Office) -> None:
     """Lose every running workflow, and repair it."""
     await lose(office)
     found = await differing(office)
-    assert {one.chain for one in found} == set(office.database.registered.list_open_case_chains())
+    assert {one.chain for one in found} == set(office.database.progress.list_open_case_chains())
     assert {one.gap for one in found} == {Gap.GONE}
     await office.repairs.restart_workflows(found)
     assert await differing(office) == []
@@ -137,7 +137,7 @@ async def test_a_winner_that_an_earlier_version_ended_is_reported(office):
 async def test_a_case_that_knows_less_than_the_database_restarts_and_signals_what_follows(office):
     name = await office.bring_one("in_bloc")
     request = OpenBallot(office.leader, await office.soon(days=9))
-    opening = replace(request, nominations=office.database.register.nominations_named([name]))
+    opening = replace(request, nominations=office.database.cases.load_nominations([name]))
     await office.forget(office.round, opening)
     (found,) = await differing(office)
     assert (found.chain, found.gap) == (office.round_chain, Gap.BEHIND)
@@ -202,7 +202,7 @@ async def test_a_worker_that_remembers_more_than_temporal_hides_no_loss(sqlite_d
 async def test_an_act_on_a_case_that_a_worker_remembers_too_well_is_done(sqlite_database, tmp_path):
     async with restored_under_workers(sqlite_database, tmp_path) as office:
         sender = ActSender(office.client, sqlite_database, office.repairs)
-        named = sqlite_database.register.nominations_named([office.of(UNITS[0])])
+        named = sqlite_database.cases.load_nominations([office.of(UNITS[0])])
         opening = OpenBallot(office.leader, await office.soon(days=9), nominations=named)
         await run_act_with_retries(partial(sender.send_act, SentAct(office.round_id, opening, "open")))
         await office.reaches(office.of(UNITS[0]), "in_ballot")

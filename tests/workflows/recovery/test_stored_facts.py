@@ -99,7 +99,7 @@ async def test_a_withdrawal_during_a_tie_is_known_after_a_restart(office):
 async def test_a_name_that_was_struck_out_for_a_lost_withdrawal_awaits_another_draft(office):
     name, _, draft = await office.bring_to_signer()
     act = Act(build_strike_key("lost"), SYSTEM_ACTOR, await office.now(), "Rút")
-    office.database.register.record_decision(strike_nomination(office.decision(draft), name, act))
+    office.database.cases.record_decision(strike_nomination(office.decision(draft), name, act))
     await office.relay()
     await office.becomes(name, "left_draft")
     await office.award(name)
@@ -157,7 +157,7 @@ async def test_repair_leaves_a_sound_ballot_open_and_counts_one_whose_votes_were
 async def test_repair_fails_while_a_message_is_not_taken(office, monkeypatch):
     name = await office.bring_one("awaiting_council")
     monkeypatch.setattr(full_repair, "STALLED_SECONDS", 1)
-    monkeypatch.setattr(NominationWorkflow, "take_message", lambda *_: asyncio.sleep(0))
+    monkeypatch.setattr(NominationWorkflow, "_take_message", lambda *_: asyncio.sleep(0))
     sitting = await office.convene([name])
     report = await repair_all(office.database, office.repairs)
     assert report.remaining == (CaseGap(f"sitting:{sitting}", Gap.UNHEARD, 1),)

@@ -18,7 +18,7 @@ from suyton.domain.errors import BallotKeyMissing, DocumentDamaged, StoreFull
 from tests.fixtures.offices import office_on
 from tests.support.waiting import until
 from tests.workflows.test_real_papers import signing_office  # noqa: F401
-from workflows.messages import Unheard
+from workflows.messages import ResumeRequest
 
 
 def full(*_: object) -> object:
@@ -49,7 +49,7 @@ async def test_a_number_is_filled_in_by_itself_once_there_is_room(signing_office
     with monkeypatch.context() as meanwhile:
         meanwhile.setattr(FolderStore, "put", full)
         await signing_office.office.number(signing_office.decision_id)
-        await running.signal("say_again", Unheard(signing_office.now.chain))
+        await running.signal("say_again", ResumeRequest(signing_office.now.chain))
         await asyncio.sleep(1)
         assert (await running.describe()).status is WorkflowExecutionStatus.RUNNING
         assert signing_office.now.numbered_paper is None

@@ -8,9 +8,9 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.adapters.temporal.connection import connect_from_settings
 from tests.fixtures.service import settings_for
 from tests.support.papers.pki import Authority
-from workflows.connection import connect_from_settings
 
 
 async def test_a_key_never_goes_out_in_the_clear(tmp_path):

@@ -11,6 +11,7 @@ from temporalio.testing import WorkflowEnvironment
 from temporalio.worker import Worker
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import list_temporal_workers
 from suyton.version import VERSION
 from tests.fixtures.offices import office_of
 from tests.fixtures.temporal import running_dev_server
@@ -18,7 +19,6 @@ from tests.support.papers.plain_papers import plain_paperwork
 from tests.support.waiting import until
 from worker import build_worker
 from workflows.base.ids import DEPLOYMENT, TASK_QUEUE
-from workflows.connection import list_temporal_workers
 
 
 async def worker_of(server: WorkflowEnvironment, database: Database, version: str) -> Worker:

@@ -46,8 +46,8 @@ class Uploads:
         Raises:
             FileKindRefused: the file type is not allowed.
             FileMisnamed: the extension does not match the content.
-            FileInfected, ScannerAway: the virus scan found something, or did not complete.
-            FileTooLarge, StoreFull, StoreAway, and the errors of :meth:`SandboxedProcess.run_module`.
+            FileInfected, ScannerUnavailable: the virus scan found something, or did not complete.
+            FileTooLarge, StoreFull, StoreUnavailable, and the errors of :meth:`SandboxedProcess.run_module`.
         """
         if (
             is_importable_table_kind(kind)

@@ -6,7 +6,7 @@ import struct
 from contextlib import suppress
 from typing import BinaryIO, Protocol
 
-from suyton.domain.errors import FileInfected, ScannerAway
+from suyton.domain.errors import FileInfected, ScannerUnavailable
 
 CHUNK_BYTES = 256 * 1024
 TIMEOUT_SECONDS = 60
@@ -23,7 +23,7 @@ log = logging.getLogger("suyton.uploads")
 
 class VirusScanner(Protocol):
     def check_virus_free(self, content: BinaryIO, name: str) -> None:
-        """Raise FileInfected if a virus is found, or ScannerAway if the scan fails."""
+        """Raise FileInfected if a virus is found, or ScannerUnavailable if the scan fails."""
         ...
 
 
@@ -41,7 +41,7 @@ class ClamdScanner:
                 answer = _stream_to_scanner(connection, content)
         except OSError as error:
             log.warning("scanner.unavailable %s", type(error).__name__)
-            raise ScannerAway() from error
+            raise ScannerUnavailable() from error
         status = answer.rpartition(" ")[2]
         if status == _FOUND and not answer.startswith(_NOT_FULLY_SCANNED):
             found = answer.removeprefix("stream: ").removesuffix(f" {_FOUND}")
@@ -50,7 +50,7 @@ class ClamdScanner:
         if answer != f"stream: {_CLEAN}":
             # Such as a file longer than the daemon's settings allow.
             log.warning("scanner.unsure %s", answer)
-            raise ScannerAway()
+            raise ScannerUnavailable()
 
     def _connect(self) -> socket.socket:
         if self._address.startswith("unix:"):

@@ -29,7 +29,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.calendar import is_working_day
 from suyton.domain.email_preferences import EMAIL_ADDRESS_PATTERN, EmailFrequency, EmailPreferences, EmailTopic
 from suyton.domain.task import Task
-from suyton.ports import PostAway
+from suyton.ports import MailUnavailable
 from suyton.settings import Settings
 from suyton.wording import Wording
 
@@ -125,11 +125,11 @@ class SmtpMailer:
         return cls(database, settings.public_url, smtp_server, settings.province_overlay)
 
     def deliver(self, day: date) -> int:
-        """Send this day's morning e-mails and return how many were accepted; raises PostAway."""
+        """Send this day's morning e-mails and return how many were accepted; raises MailUnavailable."""
         return self._send_emails_for_frequency(EmailFrequency.MORNING, day)
 
     def hurry(self, day: date) -> int:
-        """Retry deferred e-mails, send the immediate ones, and return how many were accepted; raises PostAway."""
+        """Retry deferred e-mails, send the immediate ones, and return how many were accepted; raises MailUnavailable."""
         self._recheck_outage()
         sent = 0
         for email, preferences in self._database.letters.list_deferred_emails(day):
@@ -236,7 +236,9 @@ class SmtpMailer:
             since = max(preferences.chosen_at, now - EMAIL_RETENTION)
             notices = iterate_all_items(partial(records.list_notices, person, now, since=since))
             news = {
-                _short_hash(one.key): say(f"notice.{one.code}", **self._redact_free_text(preferences, one.told))
+                _short_hash(one.key): say(
+                    f"notice.{one.code}", **self._redact_free_text(preferences, one.message_facts)
+                )
                 for one in notices
             }
             yield EmailTopic.NEWS, news
@@ -283,7 +285,7 @@ class SmtpMailer:
             code, reply = refused.smtp_code, cast(bytes, refused.smtp_error)
         except (smtplib.SMTPException, OSError) as error:
             self._database.letters.record_outage(f"{type(error).__name__}: {error}")
-            raise PostAway(type(error).__name__) from error
+            raise MailUnavailable(type(error).__name__) from error
         else:
             self._database.letters.end_outage()
             return replace(email, refusal="")

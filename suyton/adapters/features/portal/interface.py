@@ -23,7 +23,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.person import start_of_day
 from suyton.domain.rules.terms import SubjectKind
-from suyton.ports import PortalAway
+from suyton.ports import PortalUnavailable
 from suyton.settings import Settings
 from suyton.wording import Wording
 
@@ -148,7 +148,7 @@ class FiledDossier(BaseModel):
 
 
 class PortalSession:
-    """A signed-in HTTP session with the National Public Service Portal; any failure raises PortalAway."""
+    """A signed-in HTTP session with the National Public Service Portal; any failure raises PortalUnavailable."""
 
     def __init__(self, access: PortalConfig) -> None:
         self.access = access
@@ -158,7 +158,7 @@ class PortalSession:
         signing_in = {"username": access.user, "password": access.password}
         try:
             self._session = self._post_json(access.sign_in, signing_in).get("session")
-        except PortalAway:
+        except PortalUnavailable:
             self.close()
             raise
 
@@ -215,7 +215,7 @@ class PortalSession:
     def list_filed_dossiers(self, procedure: str) -> Mapping[str, Json]:
         found = self._call_service(LIST_FILED, MaTTHC=procedure, TrangThaiHoSo=NEW).get("result") or []
         if not isinstance(found, list) or not all(isinstance(one, dict) for one in found):
-            raise PortalAway(f"{LIST_FILED}: no list")
+            raise PortalUnavailable(f"{LIST_FILED}: no list")
         return {str(one.get("MaHoSo")): one for one in found}
 
     def download_dossier_files(self, filed: FiledDossier) -> Iterator[tuple[str, str, bytes]]:
@@ -225,7 +225,7 @@ class PortalSession:
                 given = self._call_service(FETCH_PAPER, DuongDan=one.path)["result"]
                 content = b64decode(given, validate=True)
             except (KeyError, TypeError, ValueError) as error:
-                raise PortalAway(f"{FETCH_PAPER}: {one.name}: {type(error).__name__}") from error
+                raise PortalUnavailable(f"{FETCH_PAPER}: {one.name}: {type(error).__name__}") from error
             yield one.name, self.access.papers.get(one.part, one.part or "other"), content
 
     def _send_progress(
@@ -252,11 +252,11 @@ class PortalSession:
             answer: Json = self._http.post(path, json=body).raise_for_status().json()
             error_code = int(answer.get("error_code") or 0)
         except httpx.HTTPStatusError as error:
-            raise PortalAway(f"{service}: HTTP {error.response.status_code}") from error
+            raise PortalUnavailable(f"{service}: HTTP {error.response.status_code}") from error
         except (httpx.HTTPError, ValueError, TypeError, AttributeError) as error:
-            raise PortalAway(f"{service}: {type(error).__name__}") from error
+            raise PortalUnavailable(f"{service}: {type(error).__name__}") from error
         if error_code:
-            raise PortalAway(f"{service}: error_code {error_code}")
+            raise PortalUnavailable(f"{service}: error_code {error_code}")
         return answer
 
 

@@ -12,7 +12,7 @@ from suyton.adapters.features.portal.store import PortalBacklogItem
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import PositionedEntry, SealedEntry
 from suyton.domain.nomination.past import PROPOSAL_TAGS
-from suyton.ports import PortalAway
+from suyton.ports import PortalUnavailable
 from suyton.settings import Settings
 
 AT_ONCE, MOST_OF_ONE = 100, 5_000
@@ -67,7 +67,7 @@ class PublicServicePortal:
         for placed in filter(_is_nomination_stage_change, entries):
             try:
                 self._report_stage_change(session, placed.sealed)
-            except PortalAway as error:
+            except PortalUnavailable as error:
                 chain, retry_at = placed.sealed.entry.chain, datetime.now(UTC) + RETRY_DELAY
                 log.warning("portal.refuses", extra={"chain": chain, "reason": str(error)})
                 self._untold.save_item(PortalBacklogItem(chain, position, str(error), retry_at))

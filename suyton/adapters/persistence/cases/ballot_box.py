@@ -46,6 +46,7 @@ from suyton.domain.ballot.ballot import (
     list_recused_nominations,
     validate_ballot_paper,
 )
+from suyton.domain.ballot.box import BoxStatus, OwnerState
 from suyton.domain.ballot.published import (
     CAST_TAG,
     PAPER_FACT,
@@ -67,7 +68,7 @@ from suyton.domain.errors import (
     WrongStage,
 )
 from suyton.domain.task import Task
-from suyton.ports import BallotKeys, BoxStatus, OpenedBox, OwnerState
+from suyton.ports import BallotKeys, OpenedBox
 
 
 @dataclass(frozen=True)

@@ -13,7 +13,7 @@ from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.messages import MessageRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.errors import ActedOnSince, StaleRevision
-from suyton.domain.nomination.bodies import PLACING_ACTS
+from suyton.domain.nomination.list_acts import PLACING_ACTS
 from suyton.domain.signals import Message, Signals, address_to_nominations, build_strike_key
 
 MESSAGES_AT_ONCE = 100

@@ -80,7 +80,7 @@ from suyton.domain.nomination import appraisal
 from suyton.domain.nomination import procedure as nomination_procedure
 from suyton.domain.nomination import tasks as nomination_tasks
 from suyton.domain.nomination.appraisal import Reservation
-from suyton.domain.nomination.bodies import (
+from suyton.domain.nomination.list_acts import (
     LISTING_STAGES,
     check_may_join_sitting_or_decision,
     is_freed_from_sitting_or_draft,
@@ -228,7 +228,7 @@ class SqlCaseRepository(Queries):
             receipt = append_audit_entry(session, head, step.entry, AuditFilterKeys(award_id=after.award_id))
             return RecordedDecision(receipt, after)
 
-    def tell(self, *notices: Notice) -> None:
+    def notify(self, *notices: Notice) -> None:
         with self._transactions.open_write_session() as session:
             insert_notices(session, notices)
 
@@ -258,7 +258,7 @@ class SqlCaseRepository(Queries):
         cases = select(NominationRow.state).where(NominationRow.round_id == round_id)
         return self._list_values(cases.order_by(NominationRow.id))
 
-    def list_nominated(self, round_id: str) -> tuple[str, ...]:
+    def list_nomination_ids(self, round_id: str) -> tuple[str, ...]:
         ids = select(NominationRow.id).where(NominationRow.round_id == round_id)
         return self._list_values(ids.order_by(NominationRow.id))
 
@@ -267,7 +267,7 @@ class SqlCaseRepository(Queries):
             progress = get_nomination_update_progress(session, f"decision:{decision_id}")
         return Placing(progress.placed, progress.total - progress.placed, ended=())
 
-    def nominations_named(self, nomination_ids: Sequence[str]) -> tuple[Nomination, ...]:
+    def load_nominations(self, nomination_ids: Sequence[str]) -> tuple[Nomination, ...]:
         query = select(NominationRow.state).where(NominationRow.id.in_(nomination_ids))
         found = {one.id: one for one in self._list_values(query)}
         if missing := [one for one in nomination_ids if one not in found]:
@@ -275,7 +275,7 @@ class SqlCaseRepository(Queries):
         return tuple(found[one] for one in nomination_ids)
 
     def rules_of_nomination(self, nomination_id: str) -> Rulebook:
-        (case,) = self.nominations_named([nomination_id])
+        (case,) = self.load_nominations([nomination_id])
         with self._transactions.open_read_session() as session:
             return read_case_rulebook(session, case).only([case.award_id])
 

@@ -91,7 +91,7 @@ def find_broken_links(
 
     Chains are found by their heads, entries, marks and subjects, so all four would have to be
     deleted to hide one. The callback receives the number of chains verified after each batch.
-    Raises StoreAway.
+    Raises StoreUnavailable.
     """
     known = (select(row.chain) for row in (ChainRow, EntryRow, MarkRow))
     names = session.scalars(

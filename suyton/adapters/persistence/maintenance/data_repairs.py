@@ -49,14 +49,14 @@ from suyton.domain.errors import Unknown
 from suyton.domain.invariants import DECISION_REPAIRED, RECORD_REPAIRED, VIOLATION_ACCEPTED, Invariant, Violation
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination import tasks as nomination_tasks
-from suyton.domain.nomination.bodies import record_act_from_other_case
+from suyton.domain.nomination.list_acts import record_act_from_other_case
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import build_notification_facts
 from suyton.domain.procedure import Act, Step
 from suyton.domain.round import bloc_round
 from suyton.domain.sitting import sitting
 from suyton.domain.task import Task
-from suyton.ports import CaseRegister, Notice
+from suyton.ports import CaseRepository, Notice
 
 
 class BrokenChain(Exception):
@@ -66,7 +66,7 @@ class BrokenChain(Exception):
 class DataRepairs(Queries):
     """Repairs violations whose remedy is ``remedies.REPAIR_DATA``, and records accepted ones."""
 
-    def __init__(self, transactions: Transactions, register: CaseRegister) -> None:
+    def __init__(self, transactions: Transactions, register: CaseRepository) -> None:
         super().__init__(transactions)
         self._register = register
 

@@ -10,17 +10,17 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.audit.marks import AuditMarks
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.cases.erasure import FILES_TO_DESTROY
 from suyton.adapters.persistence.history.transparency_log import TransparencyLog
 from suyton.adapters.persistence.maintenance.consistency import ConsistencyChecks
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job, ScheduledJobs
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row
 from suyton.adapters.persistence.queries.derived_columns import find_stale_columns
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.tables.audit_log import VerificationRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import BrokenLink, Verification
-from suyton.domain.errors import StoreAway
+from suyton.domain.errors import StoreUnavailable
 from suyton.ports import DocumentStore
 from suyton.transparency.notes import Checkpoint
 
@@ -36,7 +36,7 @@ class SqlVerifications(Queries):
     def __init__(
         self,
         transactions: Transactions,
-        records: RegisterQueries,
+        records: CaseQueries,
         marks: AuditMarks,
         log: TransparencyLog,
         consistency: ConsistencyChecks,
@@ -131,5 +131,5 @@ class SqlVerifications(Queries):
             if documents and documents.has(sha256):
                 try:
                     documents.remove(sha256)
-                except (OSError, StoreAway):
+                except (OSError, StoreUnavailable):
                     yield f"{chain}: {sha256}"

@@ -6,8 +6,8 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.cases.messages import list_awaited_receivers
 from suyton.adapters.persistence.tables import STATE_ROWS
 from suyton.domain.decision.decision import Decision
-from suyton.domain.placing import PlacingProgress
 from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.signals import PlacingProgress
 from suyton.domain.sitting.state import Sitting
 
 ListCase = BlocRound | Sitting | Decision

@@ -6,7 +6,7 @@ from sqlalchemy import Index
 from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.adapters.persistence.tables.base import BIG_ID, Base, Structured, partial_index_where
-from suyton.domain.nomination.bodies import BodyAct
+from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.signals import NominationWithdrawn
 
 
@@ -24,8 +24,8 @@ class MessageRow(Base):
     receiver: Mapped[str]
     key: Mapped[str]
     sent_at: Mapped[datetime]
-    content: Mapped[BodyAct | NominationWithdrawn] = mapped_column(
-        Structured(BodyAct | NominationWithdrawn), nullable=True
+    content: Mapped[ListAct | NominationWithdrawn] = mapped_column(
+        Structured(ListAct | NominationWithdrawn), nullable=True
     )
     """Erased when the message is refused, because its reason may name a person."""
     refusal: Mapped[str | None]

@@ -10,7 +10,6 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, deadline_in_working_days, end_of_day
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.nomination import opinions, receipt
-from suyton.domain.nomination.bodies import record_consultation_answer
 from suyton.domain.nomination.incidents import (
     AgencyAnswer,
     AllowanceReason,
@@ -26,6 +25,7 @@ from suyton.domain.nomination.limits import (
     recompute_clock,
     resume_clock,
 )
+from suyton.domain.nomination.list_acts import record_consultation_answer
 from suyton.domain.nomination.nomination import (
     Nomination,
     build_role_scopes,

@@ -8,9 +8,9 @@ from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.endpoint import Endpoint, example_file
-from suyton.domain.nomination.bodies import record_dossier_arrival
 from suyton.domain.nomination.incidents import Complaint, HoldConclusion, Recovery
 from suyton.domain.nomination.limits import complaint_answer_deadline, pause_clock, start_stage_clock
+from suyton.domain.nomination.list_acts import record_dossier_arrival
 from suyton.domain.nomination.nomination import (
     Nomination,
     build_role_scopes,

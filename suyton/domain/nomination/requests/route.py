@@ -11,8 +11,8 @@ from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
 from suyton.domain.merit import check_merit_length, normalize_merit
 from suyton.domain.nomination import appraisal, opinions
 from suyton.domain.nomination.appraisal import Judgement
-from suyton.domain.nomination.bodies import record_dossier_arrival
 from suyton.domain.nomination.incidents import AllowanceReason
+from suyton.domain.nomination.list_acts import record_dossier_arrival
 from suyton.domain.nomination.nomination import (
     Nomination,
     check_dossier_complete,

@@ -16,7 +16,7 @@ from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.documents.uploads.virus_scan import ClamdScanner
 from suyton.domain.documents import UploadRule
-from suyton.domain.errors import FileInfected, ScannerAway
+from suyton.domain.errors import FileInfected, ScannerUnavailable
 from tests.support.servers.small_servers import answering
 
 EICAR = rb"X5O!P%@AP[4\PZX54(P^)7CC)7}$" + rb"EICAR-STANDARD-ANTIVIRUS-TEST-FILE!$H+H*"
@@ -93,13 +93,13 @@ def test_an_infected_file_is_refused_by_the_name_of_what_it_has(tmp_path, before
 
 @pytest.mark.parametrize("kind", [_Silent, _Torn, _Limited])
 def test_a_scanner_that_gives_no_whole_answer_lets_nothing_in(tmp_path, kind):
-    with clamd(kind) as address, pytest.raises(ScannerAway):
+    with clamd(kind) as address, pytest.raises(ScannerUnavailable):
         upload(tmp_path / "kept", address, b"clean")
     assert not (tmp_path / "kept").exists()
 
 
 def test_a_file_longer_than_the_scanner_takes_is_not_let_in_unseen(tmp_path):
-    with clamd() as address, pytest.raises(ScannerAway):
+    with clamd() as address, pytest.raises(ScannerUnavailable):
         upload(tmp_path / "kept", address, b"a" * (4 * STREAM_MAX_BYTES))
     assert not (tmp_path / "kept").exists()
 
@@ -108,7 +108,7 @@ def test_an_unavailable_scanner_lets_nothing_in(tmp_path):
     with clamd() as address:
         pass
     for nobody in (address, f"unix:{tmp_path / 'nobody'}"):
-        with pytest.raises(ScannerAway):
+        with pytest.raises(ScannerUnavailable):
             upload(tmp_path / "kept", nobody, b"clean")
     assert not (tmp_path / "kept").exists()
 

@@ -35,10 +35,10 @@ def case_file(sqlite_url: str, tmp_path: Path) -> Iterator[Path]:
     with Database.connect(sqlite_url, hasher=QUICK_HASHER, log_keys=LogKeys(KEY)) as database:
         proposing = Act("k", officer("a"), NOW, attachments=(PAPER,))
         proposed = nomination.apply_nomination_act(samples.new_nomination("a"), NominationAct.PROPOSE, proposing)
-        database.register.record_nomination(proposed)
-        database.register.record_nomination(samples.proposed("b"))
+        database.cases.record_nomination(proposed)
+        database.cases.record_nomination(samples.proposed("b"))
         back = act("back", LEADER, reason="Thiếu\nchữ ký\x1b[2J")
-        database.register.record_nomination(nomination.apply_nomination_act(proposed.state, NominationAct.RETURN, back))
+        database.cases.record_nomination(nomination.apply_nomination_act(proposed.state, NominationAct.RETURN, back))
         proofs = database.log.build_inclusion_proofs([proposed.state.chain])
         file = tmp_path / "case.zip"
         with build_case_file_zip(proofs, KEY.public_key, [("letter.txt", BytesIO(LETTER))], b"%PDF") as packed:

@@ -12,8 +12,8 @@ from tests.adapters.persistence.samples import NOW, act, later
 def test_honours_are_counted_by_sort_and_year(database):
     for unit, year in (("u1", 2023), ("u2", 2023), ("u1", 2022)):
         awarded = samples.altered(samples.proposed(unit, year), stage=NominationStage.AWARDED)
-        database.register.record_nomination(awarded)
-    database.register.record_nomination(samples.proposed("u3"))
+        database.cases.record_nomination(awarded)
+    database.cases.record_nomination(samples.proposed("u3"))
     samples.store(database, NominationStage.FORWARDED, "u4")
     figures = database.records.compute_statistics(NominationFilter(year=2023), NOW)
     assert [(one.unit_id, one.bloc_id, one.cases) for one in figures.honoured] == [("u1", "vhxh", 1), ("u2", "vhxh", 1)]
@@ -39,7 +39,7 @@ def test_the_days_at_each_stage_come_from_the_audit_log(database):
     returned = samples.send_back(database, samples.propose(database), later(days=4))
     last = act("again", samples.officer("ban-dan-toc"), later(days=5))
     again = nomination.apply_nomination_act(returned, NominationAct.RESUBMIT, last)
-    database.register.record_nomination(samples.altered(again, stage=NominationStage.AWARDED))
+    database.cases.record_nomination(samples.altered(again, stage=NominationStage.AWARDED))
     pace = database.records.compute_statistics(NominationFilter(), datetime.now(UTC)).pace
     assert pace.cases == 1
     assert pace.days == {NominationStage.IN_BLOC: 4, NominationStage.RETURNED: 1}
@@ -48,11 +48,11 @@ def test_the_days_at_each_stage_come_from_the_audit_log(database):
 def test_what_a_province_has_on_hand_is_counted(database):
     samples.send_back(database, samples.propose(database), due_at=later(days=5))
     for recorded in (samples.proposed("u2"), samples.proposed("u3", 2022)):
-        database.register.record_nomination(recorded)
+        database.cases.record_nomination(recorded)
     samples.store(database, NominationStage.AWARDED, "u4")
-    database.register.record_round(samples.opened_round())
+    database.cases.record_round(samples.opened_round())
     awaiting_council = samples.store(database, NominationStage.AWAITING_COUNCIL, "u5")
-    database.register.record_sitting(samples.convened((awaiting_council,)))
+    database.cases.record_sitting(samples.convened((awaiting_council,)))
     found = database.records.collect_metrics(later(days=6))
     assert found.cases == {
         ("nomination", "in_bloc"): 2,

@@ -93,7 +93,7 @@ def test_a_revocation_ends_the_signers_overlapping_assignments(database):
     receipts = {database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, now)).hash for _ in "12"}
     ends = {one.id: one.valid_to for one in database.accounts.list_signing_assignments("bac-kan")}
     assert ends == {"a1": now, "live": now, "inside": now, "after": later(days=20)}
-    assert database.register.assignment_for(SIGNER.account_id, "bac-kan", now) is None
+    assert database.cases.assignment_for(SIGNER.account_id, "bac-kan", now) is None
     assert (len(receipts), len(database.records.list_chain_entries("assignment:live"))) == (1, 2)
     assert list(database.records.find_broken_audit_links()) == []
 
@@ -103,4 +103,4 @@ def test_revoking_a_coming_assignment_leaves_the_live_one(database):
     coming = replace(ASSIGNMENT, id="a2", valid_from=later(days=1))
     database.accounts.record_signing_assignment(coming, CHAIRMAN, "give", NOW)
     database.accounts.revoke_assignment("a2", _end("end", CHAIRMAN, NOW))
-    assert database.register.assignment_for(SIGNER.account_id, "bac-kan", NOW) == ASSIGNMENT
+    assert database.cases.assignment_for(SIGNER.account_id, "bac-kan", NOW) == ASSIGNMENT

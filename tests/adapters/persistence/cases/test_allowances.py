@@ -60,7 +60,7 @@ class Office(Registrar):
         draft = blank_nomination(
             f"{YEAR}.", unit_id, award_id, self.now, **person | known | pack_of(self.rulebook) | fields
         )
-        draft = self.database.register.nomination(draft.id) or draft
+        draft = self.database.cases.nomination(draft.id) or draft
         dossier = tuple(replace(PAPER, kind=one) for one in rule.papers(kind, draft.ground_id))
         request = Propose(self.actor(unit_id), "Thành tích", dossier, allowance_reason=reason)
         return request.validate_and_apply(draft, self.act(request.actor), self.rulebook)
@@ -75,13 +75,13 @@ class Office(Registrar):
         return self.done(case, request_class(self.actor(case.unit_id), *args))
 
     def undo(self, case):
-        return self.by_office(case, TakeBack, "", self.database.register.nomination_before(case))
+        return self.by_office(case, TakeBack, "", self.database.cases.nomination_before(case))
 
     def recommend(self, case, sitting_id):
         return self.process(self.appraise(case), A.PLACE_ON_AGENDA, A.RECOMMEND, sitting_id=sitting_id)
 
     def issue_on_paper(self, draft, number):
-        assignment = self.database.register.assignment_for(draft.signer_id, "bac-kan", self.now)
+        assignment = self.database.cases.assignment_for(draft.signer_id, "bac-kan", self.now)
         today, scan = self.act(self.actor("van-thu")).at.astimezone(HANOI).date(), replace(FILE, sha256=f"{number:064}")
         return self.done(draft, IssueOnPaper(self.actor("van-thu"), number, today, "", scan, None, assignment))
 
@@ -134,7 +134,7 @@ def test_of_two_proposals_at_once_only_one_takes_the_last_place(database):
     def record(step):
         start.wait()
         try:
-            return bool(database.register.record_nomination(step))
+            return bool(database.cases.record_nomination(step))
         except AllowanceUsedUp:
             return False
 

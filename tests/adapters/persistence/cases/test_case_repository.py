@@ -28,8 +28,8 @@ def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database
         decision_number="7/QĐ-UBND",
         dossier=(samples.PAPER, replace(samples.PAPER, kind="achievement_report", name="b")),
     )
-    receipt = database.register.record_nomination(full)
-    assert database.register.nomination(full.state.id) == full.state
+    receipt = database.cases.record_nomination(full)
+    assert database.cases.nomination(full.state.id) == full.state
     (hashed,) = database.records.list_chain_entries(full.state.chain)
     stored_fields = {name: getattr(hashed.entry, name) for name in ("state_sum", "salt", "told_sum")}
     assert hashed.entry == replace(full.entry, **stored_fields)
@@ -38,8 +38,8 @@ def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database
 
 def test_a_nomination_delivered_twice_is_recorded_once(database):
     step = samples.proposed()
-    first = database.register.record_nomination(step)
-    assert database.register.record_nomination(step) == first
+    first = database.cases.record_nomination(step)
+    assert database.cases.record_nomination(step) == first
     assert len(database.records.list_chain_entries(step.state.chain)) == 1
     assert database.records.find_act_receipt(step.state.chain, "k1") == first
 
@@ -54,7 +54,7 @@ def test_a_key_used_for_another_act_is_refused(database):
 def test_a_step_that_does_not_follow_the_stored_state_is_refused(database):
     case = samples.propose(database)
     with pytest.raises(StaleRevision):
-        database.register.record_nomination(samples.proposed(key="k2"))
+        database.cases.record_nomination(samples.proposed(key="k2"))
     assert len(database.records.list_chain_entries(case.chain)) == 1
 
 
@@ -63,14 +63,14 @@ def test_papers_that_leave_a_dossier_leave_the_table(database):
     back = nomination.apply_nomination_act(case, NominationAct.RETURN, act("k2", LEADER, reason="Thiếu"))
     other_paper = replace(samples.PAPER, sha256="ef" * 32)
     after = samples.altered(back, dossier=(other_paper,))
-    database.register.record_nomination(after)
-    stored = database.register.nomination(case.id)
+    database.cases.record_nomination(after)
+    stored = database.cases.nomination(case.id)
     assert stored == after.state
 
 
 def test_a_round_is_stored_with_scores_slate_and_tally(database):
     step = samples.opened_round()
-    database.register.record_round(step)
+    database.cases.record_round(step)
     next_step = samples.scored(step.state, "u1", "98.50", "score")
     full = samples.altered(
         next_step,
@@ -83,56 +83,56 @@ def test_a_round_is_stored_with_scores_slate_and_tally(database):
         second=samples.second_ballot(),
         meeting=Meeting("Phòng họp số 1", ("Nguyễn Văn Đếm",)),
     )
-    receipt = database.register.record_round(full)
-    assert database.register.record_round(full) == receipt
-    assert database.register.round(full.state.id) == full.state
+    receipt = database.cases.record_round(full)
+    assert database.cases.record_round(full) == receipt
+    assert database.cases.round(full.state.id) == full.state
     assert database.records.get_round(full.state.id) == full.state
 
 
 def test_a_second_ballot_replaces_the_slate_of_the_first(database):
     step = samples.opened_round()
-    database.register.record_round(step)
+    database.cases.record_round(step)
     both = samples.unit_ballot().slate
     first = samples.scored(step.state, "u1", "90", "one")
     first = samples.altered(first, slate=both)
-    database.register.record_round(first)
+    database.cases.record_round(first)
     again = done(first.state, ExtendScoring(LEADER, later(days=40), "Bầu lại"), "two")
     again = samples.altered(again, slate=both[1:], tally=None)
-    database.register.record_round(again)
+    database.cases.record_round(again)
     assert database.records.get_round(step.state.id).slate == both[1:]
 
 
 def test_a_score_is_found_in_the_history_of_its_unit(database):
     opened = samples.opened_round()
-    database.register.record_round(opened)
+    database.cases.record_round(opened)
     scored = samples.scored(opened.state, "u1", "98.5", "score")
     named = replace(scored, entry=replace(scored.entry, facts={"unit": "u1", "score": "98.5"}))
-    database.register.record_round(named)
+    database.cases.record_round(named)
     found = database.records.list_audit_entries(HistoryFilter(unit_id="u1")).items
     assert [hashed.entry.key for hashed in found] == ["score"]
 
 
 def test_questions_about_what_is_not_there(database):
-    assert database.register.nomination("2023.x") is None
-    assert database.register.round("2023.x") is None
+    assert database.cases.nomination("2023.x") is None
+    assert database.cases.round("2023.x") is None
     with pytest.raises(Unknown):
-        database.register.nominations_named(["2023.x"])
+        database.cases.load_nominations(["2023.x"])
 
 
 def test_nominations_are_returned_in_the_order_requested(database):
     steps = [samples.proposed(unit_id) for unit_id in ("a", "b", "c")]
     for step in steps:
-        database.register.record_nomination(step)
+        database.cases.record_nomination(step)
     ids = [step.state.id for step in steps]
     requested = [ids[2], ids[0]]
-    assert [found.id for found in database.register.nominations_named(requested)] == requested
-    assert [found.id for found in database.register.nominations_of_round("2023.vhxh")] == ids
-    assert database.register.nominations_of_round("2024.vhxh") == ()
+    assert [found.id for found in database.cases.load_nominations(requested)] == requested
+    assert [found.id for found in database.cases.nominations_of_round("2023.vhxh")] == ids
+    assert database.cases.nominations_of_round("2024.vhxh") == ()
 
 
 def test_the_workflow_records_acts_as_people_do(database):
     case = samples.propose(database)
     slated = nomination.apply_nomination_act(case, NominationAct.PLACE_ON_SLATE, Act("w1", SYSTEM_ACTOR, NOW))
-    receipt = database.register.record_nomination(slated)
+    receipt = database.cases.record_nomination(slated)
     assert (receipt.sequence, receipt.stage) == (2, "in_ballot")
     assert database.records.list_chain_entries(case.chain)[1].entry.role == Role.PROCESS

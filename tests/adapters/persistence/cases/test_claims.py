@@ -37,68 +37,68 @@ def _apply_signal(database: Database, before: Nomination, what: NominationAct) -
 def test_an_agenda_lists_only_nominations_that_await_the_council(database):
     early = samples.store(database, NominationStage.IN_APPRAISAL)
     with pytest.raises(NominationNotReady):
-        database.register.record_sitting(samples.convened((early,)))
+        database.cases.record_sitting(samples.convened((early,)))
     with pytest.raises(Unknown):
-        database.register.record_sitting(samples.convened((samples.new_nomination("x"),)))
+        database.cases.record_sitting(samples.convened((samples.new_nomination("x"),)))
     assert database.records.list_chain_entries("sitting:s-1") == ()
 
 
 def test_a_second_agenda_cannot_list_what_the_first_has(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
-    receipt = database.register.record_sitting(samples.convened((item,)))
+    receipt = database.cases.record_sitting(samples.convened((item,)))
     with pytest.raises(NominationNotReady):
-        database.register.record_sitting(samples.convened((item,), "s-2"))
-    assert database.register.record_sitting(samples.convened((item,))) == receipt
+        database.cases.record_sitting(samples.convened((item,), "s-2"))
+    assert database.cases.record_sitting(samples.convened((item,))) == receipt
 
 
 def test_a_cancelled_sitting_frees_a_nomination_once_it_is_signalled(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     step = samples.convened((item,))
-    database.register.record_sitting(step)
+    database.cases.record_sitting(step)
     called_off = done(step.state, Cancel(STANDING, "Bận"), "cancel")
-    database.register.record_sitting(called_off)
+    database.cases.record_sitting(called_off)
     with pytest.raises(NominationNotReady):
-        database.register.record_sitting(samples.convened((item,), "s-2"))
+        database.cases.record_sitting(samples.convened((item,), "s-2"))
     listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
     free = _apply_signal(database, listed, NominationAct.TAKE_OFF_AGENDA)
-    database.register.record_sitting(samples.convened((free,), "s-3"))
+    database.cases.record_sitting(samples.convened((free,), "s-3"))
 
 
 def test_a_sitting_that_ends_releases_the_nominations_that_got_its_signal(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     step = samples.convened((item,))
-    database.register.record_sitting(step)
+    database.cases.record_sitting(step)
     listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
     called_off = done(step.state, Cancel(STANDING, "Bận"), "cancel")
-    database.register.record_sitting(called_off)
+    database.cases.record_sitting(called_off)
     with pytest.raises(NominationNotReady, match="in_council"):
-        database.register.record_sitting(samples.convened((listed,), "s-2"))
+        database.cases.record_sitting(samples.convened((listed,), "s-2"))
     free = _apply_signal(database, listed, NominationAct.TAKE_OFF_AGENDA)
-    database.register.record_sitting(samples.convened((free,), "s-3"))
+    database.cases.record_sitting(samples.convened((free,), "s-3"))
 
 
 def test_a_draft_sent_back_frees_its_nominations(database):
     item = samples.store(database, NominationStage.AWAITING_DECISION)
     step = samples.drafted((item,))
-    database.register.record_decision(step)
+    database.cases.record_decision(step)
     with pytest.raises(NominationNotReady):
-        database.register.record_decision(samples.drafted((item,), "d-2"))
+        database.cases.record_decision(samples.drafted((item,), "d-2"))
     listed = _apply_signal(database, item, NominationAct.PLACE_ON_DECISION)
     returned = done(step.state, SendBack(SIGNER, "Sai tên"), "back")
-    database.register.record_decision(returned)
+    database.cases.record_decision(returned)
     free = _apply_signal(database, listed, NominationAct.SEND_BACK)
-    database.register.record_decision(samples.drafted((free,), "d-2"))
+    database.cases.record_decision(samples.drafted((free,), "d-2"))
 
 
 def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
-    database.register.record_sitting(samples.convened((item,)))
+    database.cases.record_sitting(samples.convened((item,)))
     unit, listed = samples.officer(item.unit_id), _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
     gone = samples.move(database, listed, NominationAct.WITHDRAW, act("out", unit, reason="Xin rút"))
     back = nomination.apply_nomination_act(gone, NominationAct.PROPOSE, act("in", unit))
     ready = samples.altered(back, stage=NominationStage.AWAITING_COUNCIL)
-    database.register.record_nomination(ready)
-    database.register.record_sitting(samples.convened((ready.state,), "s-2"))
+    database.cases.record_nomination(ready)
+    database.cases.record_sitting(samples.convened((ready.state,), "s-2"))
 
 
 NO_FAULT = CloseHold(STANDING, "h1", HoldConclusion.NO_FAULT, "Không có vi phạm")
@@ -108,7 +108,7 @@ def _after(database: Database, case: Nomination, *requests: OnNomination) -> Nom
     """The nomination once people have done this to it."""
     for request in requests:
         step = done(case, request, f"{case.revision + 1}")
-        database.register.record_nomination(step)
+        database.cases.record_nomination(step)
         case = step.state
     return case
 
@@ -117,37 +117,37 @@ def test_what_is_held_is_listed_only_once_its_matter_is_concluded(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     held = _after(database, item, OpenHold(STANDING, HoldCause.PRESS, "Báo nêu"))
     with pytest.raises(CaseHeld):
-        database.register.record_sitting(samples.convened((held,)))
-    database.register.record_sitting(samples.convened((_after(database, held, NO_FAULT),)))
+        database.cases.record_sitting(samples.convened((held,)))
+    database.cases.record_sitting(samples.convened((_after(database, held, NO_FAULT),)))
 
 
 def test_a_case_held_before_a_drafts_signal_arrives_is_free_for_another(database):
     """It declines the first draft, so no signal from that draft will free it."""
     item = samples.store(database, NominationStage.AWAITING_DECISION)
-    database.register.record_decision(samples.drafted((item,)))
+    database.cases.record_decision(samples.drafted((item,)))
     drop_messages(database)
     free = _after(database, item, OpenHold(STANDING, HoldCause.PRESS, "Báo nêu"), NO_FAULT)
-    database.register.record_decision(samples.drafted((free,), "d-2"))
+    database.cases.record_decision(samples.drafted((free,), "d-2"))
 
 
 def test_a_case_returned_before_an_agendas_signal_arrives_is_free_for_another(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
-    database.register.record_sitting(samples.convened((item,)))
+    database.cases.record_sitting(samples.convened((item,)))
     drop_messages(database)
     unit = samples.officer(item.unit_id)
     again = ReturnForSupplement(STANDING, "Thiếu báo cáo"), Resubmit(unit), PassAppraisal(STANDING)
     ready = _after(database, item, *again)
-    database.register.record_sitting(samples.convened((ready,), "s-2"))
+    database.cases.record_sitting(samples.convened((ready,), "s-2"))
 
 
 def test_an_appraisal_cannot_be_undone_once_a_list_has_taken_the_nomination(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
-    database.register.record_sitting(samples.convened((item,)))
+    database.cases.record_sitting(samples.convened((item,)))
     passed = LastAct("pass_appraisal", Role.STANDING_OFFICER, item.standing_body_id)
     before = replace(item, stage=NominationStage.IN_APPRAISAL, revision=item.revision - 1)
     undo = done(replace(item, last_act=passed), TakeBack(STANDING, before=before), "undo")
     with pytest.raises(StaleRevision):
-        database.register.record_nomination(undo)
+        database.cases.record_nomination(undo)
     drop_messages(database)
     with pytest.raises(ActedOnSince):
-        database.register.record_nomination(undo)
+        database.cases.record_nomination(undo)

@@ -36,10 +36,10 @@ NAME = "Hoàng Thị Xuyến"
 
 def test_a_dossier_whose_time_is_over_is_destroyed(database):
     first = samples.at_stage(NominationStage.REFUSED)
-    database.register.record_nomination(first)
+    database.cases.record_nomination(first)
     destroying = done(first.state, DestroyDossier(CLERK, WHY, date.min), "destroy")
-    receipt = database.register.record_nomination(destroying)
-    assert database.register.record_nomination(destroying) == receipt
+    receipt = database.cases.record_nomination(destroying)
+    assert database.cases.record_nomination(destroying) == receipt
     earlier, act = database.records.list_chain_entries(first.state.chain)
     assert (earlier.entry.account_name, earlier.entry.reason, earlier.entry.attachments) == ("", "", ())
     assert (earlier.entry.tag, earlier.entry.account_id) == (first.entry.tag, first.entry.account_id)
@@ -89,14 +89,14 @@ def test_a_mistyped_date_of_a_decision_does_not_shorten_retention():
 
 @pytest.mark.parametrize("change", ["reason = ''", "salt = ''", "reason = 'khác', salt = ''"])
 def test_nothing_less_and_nothing_else_can_be_taken_out(database, change):
-    database.register.record_nomination(samples.proposed())
+    database.cases.record_nomination(samples.proposed())
     with pytest.raises(DatabaseError, match="append-only"):
         run_sql(database, f"UPDATE audit_entries SET {change}")
 
 
 def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     """A vote would leave a record, which belongs to the dossiers of everyone it names."""
-    repository, records = sqlite_database.register, sqlite_database.subject_records
+    repository, records = sqlite_database.cases, sqlite_database.subject_records
     officer, paper = samples.officer("ban-dan-toc"), replace(samples.PAPER, name=f"{NAME}.pdf")
     case = replace(samples.new_nomination(), subject_id="1f2e3d", subject_name=NAME, summary=NAME)
     sqlite_database.handed_in.record_upload(paper, officer.account_id, paper.name, NOW)
@@ -120,7 +120,7 @@ def store_refused(database, subject_id, unit_id="ban-dan-toc", year=2023):
 
 
 def destroy(database, case):
-    database.register.record_nomination(done(case, DestroyDossier(CLERK, WHY, date.min), "destroy"))
+    database.cases.record_nomination(done(case, DestroyDossier(CLERK, WHY, date.min), "destroy"))
 
 
 def add_fact(database, subject_id, kind, standing, year=2020, source=""):

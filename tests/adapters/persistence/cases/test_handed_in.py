@@ -24,14 +24,14 @@ def test_a_file_counts_for_its_sender_until_a_case_names_it(database):
         handed_in.record_upload(file, "so-y-te", "Tờ trình.pdf", NOW)
     assert handed_in.count_unused_bytes("so-y-te", NOW) == PAPER.size + 5
     assert handed_in.count_unused_bytes("so-y-te", later(hours=1)) == handed_in.count_unused_bytes("chu-tich", NOW) == 0
-    database.register.record_nomination(proposed())
+    database.cases.record_nomination(proposed())
     assert handed_in.count_unused_bytes("so-y-te", NOW) == 5
 
 
 def test_a_case_that_names_a_file_is_found_by_it(database):
     one, other = proposed(), proposed("so-y-te")
     for step in (one, other, one):
-        database.register.record_nomination(step)
+        database.cases.record_nomination(step)
     chains = (one.state.chain, other.state.chain)
     assert database.handed_in.list_referring_chains(PAPER.sha256) == chains
     assert database.handed_in.list_referring_chains("0" * 64) == ()
@@ -40,5 +40,5 @@ def test_a_case_that_names_a_file_is_found_by_it(database):
 def test_a_score_sheet_names_its_evidence_for_the_round(database):
     round_ = with_table(database)
     filled = self_scored(round_)
-    database.register.record_round(filled, filled.sheets)
+    database.cases.record_round(filled, filled.sheets)
     assert database.handed_in.list_referring_chains(PROOF.sha256) == (round_.chain,)

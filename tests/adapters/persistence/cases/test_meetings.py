@@ -34,8 +34,8 @@ def _ready(database: Database, stage: NominationStage, *unit_ids: str) -> tuple[
 def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database):
     items = _ready(database, NominationStage.AWAITING_COUNCIL, "a", "b")
     step = samples.convened(items)
-    first = database.register.record_sitting(step)
-    assert database.register.record_sitting(step) == first
+    first = database.cases.record_sitting(step)
+    assert database.cases.record_sitting(step) == first
     moved = done(step.state, Postpone(STANDING, later(days=9), "Bão"), "move")
     opinion = Opinion("uv-4", "Ủy viên 4", {items[0].id: Choice.YES}, later(hours=1), "Đồng ý")
     full = samples.altered(
@@ -49,7 +49,7 @@ def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database):
         second=samples.second_ballot(),
         first_opinions=(replace(opinion, remark="Lần đầu"),),
     )
-    database.register.record_sitting(full)
+    database.cases.record_sitting(full)
     assert database.records.get_sitting("s-1") == full.state
 
 
@@ -74,20 +74,20 @@ def test_all_that_a_sitting_holds_besides_its_members_is_stored(database):
         tie_break=TieBreak("uv-0", "Ủy viên 0", "chair", "Nổi trội", NOW),
         meeting=Meeting("Phòng họp số 1", ("Nguyễn Văn Đếm", "Trần Thị Ghi")),
     )
-    database.register.record_sitting(replace(step, state=full))
+    database.cases.record_sitting(replace(step, state=full))
     assert database.records.get_sitting("s-1") == full
-    assert database.register.sitting("s-1") == full
+    assert database.cases.sitting("s-1") == full
 
 
 def test_a_decision_is_stored_with_its_recipients(database):
     items = _ready(database, NominationStage.AWAITING_DECISION, "a", "b")
     step = samples.drafted(items)
-    recorded = database.register.record_decision(step)
-    assert database.register.record_decision(step) == recorded
+    recorded = database.cases.record_decision(step)
+    assert database.cases.record_decision(step) == recorded
     assert recorded.decision == step.state
     assert database.records.get_decision("d-1") == step.state
     back = done(step.state, SendBack(SIGNER, "Sai tên"), "back")
-    database.register.record_decision(back)
+    database.cases.record_decision(back)
     assert database.records.get_decision("d-1") == back.state
 
 
@@ -98,19 +98,19 @@ def _signing(database: Database, number: int, at: datetime = NOW) -> Step[Decisi
 
 
 def _numbering(database: Database, number: int, at: datetime = NOW) -> Step[Decision]:
-    signed = database.register.record_decision(_signing(database, number, at)).decision
+    signed = database.cases.record_decision(_signing(database, number, at)).decision
     return samples.numbered(signed, at)
 
 
 def test_the_clerk_gives_the_number_in_the_decision_and_in_the_book(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     step = _numbering(database, 1)
-    recorded = database.register.record_decision(step)
+    recorded = database.cases.record_decision(step)
     assert recorded.decision.number == "01/QĐ-UBND"
     assert database.records.get_decision("d-1") == recorded.decision
     assert database.records.list_chain_entries("decision:d-1")[-1].entry.facts["number"] == "01/QĐ-UBND"
-    assert database.register.record_decision(step) == recorded
-    second = database.register.record_decision(_numbering(database, 2))
+    assert database.cases.record_decision(step) == recorded
+    second = database.cases.record_decision(_numbering(database, 2))
     assert second.decision.number == "02/QĐ-UBND"
 
 
@@ -118,9 +118,9 @@ def test_the_clerk_takes_numbers_from_the_offices_own_register(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
 
     def give(place: int, number: int | None = None, golden: int | None = None) -> Decision:
-        signed = database.register.record_decision(_signing(database, place)).decision
+        signed = database.cases.record_decision(_signing(database, place)).decision
         step = done(signed, Number(samples.CLERK, number, golden), f"{signed.id}:number")
-        return database.register.record_decision(step).decision
+        return database.cases.record_decision(step).decision
 
     first = give(1, 2051, 340)
     facts = database.records.list_chain_entries("decision:d-1")[-1].entry.facts
@@ -141,7 +141,7 @@ def test_the_clerk_takes_numbers_from_the_offices_own_register(database):
 
 def test_a_mistyped_number_is_put_right_and_free_again(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
-    record = database.register.record_decision
+    record = database.cases.record_decision
     first = record(_numbering(database, 1)).decision
 
     def put_right(number: int) -> Step[Decision]:
@@ -164,11 +164,11 @@ def test_no_number_is_taken_by_itself_where_other_papers_share_the_register(data
     with Session(database.engine) as session, session.begin():
         shared = OwnPapers(is_register_shared=True)
         session.add(OwnPapersRow(province_id="bac-kan", said=shared))
-    signed = database.register.record_decision(_signing(database, 1, NOW)).decision
+    signed = database.cases.record_decision(_signing(database, 1, NOW)).decision
     with pytest.raises(NumberMissing):
-        database.register.record_decision(samples.numbered(signed))
+        database.cases.record_decision(samples.numbered(signed))
     typed = samples.done(signed, Number(samples.CLERK, 3128), "d-1:number", NOW)
-    assert database.register.record_decision(typed).decision.number == "3128/QĐ-UBND"
+    assert database.cases.record_decision(typed).decision.number == "3128/QĐ-UBND"
 
 
 def test_numbers_begin_again_with_the_calendar_year_of_the_province(database):
@@ -177,7 +177,7 @@ def test_numbers_begin_again_with_the_calendar_year_of_the_province(database):
     new_year = datetime(2023, 12, 31, 18, 0, tzinfo=UTC)
     moments = (NOW, new_year.replace(hour=16), new_year)
     numbers = [
-        database.register.record_decision(_numbering(database, place, at)).decision.number
+        database.cases.record_decision(_numbering(database, place, at)).decision.number
         for place, at in enumerate(moments)
     ]
     assert numbers == ["01/QĐ-UBND", "02/QĐ-UBND", "01/QĐ-UBND"]
@@ -188,24 +188,24 @@ def test_a_signature_under_a_revoked_assignment_is_not_recorded(database):
     step = _signing(database, 1)
     database.accounts.revoke_assignment(ASSIGNMENT.id, Act("revoke", CHAIRMAN, later(hours=-1), "Đi học"))
     with pytest.raises(NoLiveAssignment):
-        database.register.record_decision(step)
+        database.cases.record_decision(step)
     assert database.records.get_decision("d-1").stage is DecisionStage.IN_SIGNING
     database.accounts.record_signing_assignment(replace(ASSIGNMENT, id="a2"), CHAIRMAN, "again", NOW)
     signed = samples.altered(step, assignment_id="a2")
-    assert database.register.record_decision(signed).decision.stage is DecisionStage.SIGNED
+    assert database.cases.record_decision(signed).decision.stage is DecisionStage.SIGNED
 
 
 def test_an_assignment_to_somebody_else_does_not_cover_the_signer(database):
     other = replace(ASSIGNMENT, signer_id="pho-chu-tich-2")
     database.accounts.record_signing_assignment(other, CHAIRMAN, "assign", LONG_AGO)
     with pytest.raises(NoLiveAssignment):
-        database.register.record_decision(_signing(database, 1))
+        database.cases.record_decision(_signing(database, 1))
 
 
 def test_the_live_assignment_of_a_signer_is_found(database):
     ended = replace(ASSIGNMENT, id="a0", valid_to=later(days=-1))
     database.accounts.record_signing_assignment(ended, CHAIRMAN, "one", LONG_AGO)
-    assert database.register.assignment_for(SIGNER.account_id, "bac-kan", NOW) is None
+    assert database.cases.assignment_for(SIGNER.account_id, "bac-kan", NOW) is None
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "two", LONG_AGO)
-    assert database.register.assignment_for(SIGNER.account_id, "bac-kan", NOW) == ASSIGNMENT
-    assert database.register.assignment_for(SIGNER.account_id, "cao-bang", NOW) is None
+    assert database.cases.assignment_for(SIGNER.account_id, "bac-kan", NOW) == ASSIGNMENT
+    assert database.cases.assignment_for(SIGNER.account_id, "cao-bang", NOW) is None

@@ -22,7 +22,7 @@ YES: Choices = {candidate.nomination_id: Choice.YES for candidate in BALLOT.slat
 
 def test_of_two_writers_at_one_revision_one_wins(database):
     steps = [samples.proposed(key=f"k{n}") for n in range(2)]
-    done, errors = race([partial(database.register.record_nomination, step) for step in steps])
+    done, errors = race([partial(database.cases.record_nomination, step) for step in steps])
     assert len(done) == 1
     assert [type(error) for error in errors] == [StaleRevision]
     assert list(database.records.find_broken_audit_links()) == []
@@ -32,7 +32,7 @@ def test_of_two_writers_at_a_later_revision_one_wins(database):
     case = samples.propose(database)
     acts = (act(f"back-{n}", samples.LEADER, reason="Thiếu") for n in range(6))
     returns = [nomination.apply_nomination_act(case, NominationAct.RETURN, one) for one in acts]
-    done, errors = race([partial(database.register.record_nomination, one) for one in returns])
+    done, errors = race([partial(database.cases.record_nomination, one) for one in returns])
     assert len(done) == 1
     assert [type(error) for error in errors] == [StaleRevision] * 5
     assert len(database.records.list_chain_entries(case.chain)) == 2
@@ -54,7 +54,7 @@ def test_two_services_on_one_database_write_in_turn(database, database_url):
 
 def test_one_act_delivered_many_times_at_once_gives_one_receipt(database):
     step = samples.proposed()
-    done, errors = race([partial(database.register.record_nomination, step)] * 8)
+    done, errors = race([partial(database.cases.record_nomination, step)] * 8)
     assert errors == []
     assert len(set(done)) == 1
     assert len(database.records.list_chain_entries(step.state.chain)) == 1
@@ -92,7 +92,7 @@ def test_the_last_update_in_the_outbox_has_the_whole_turnout(database):
 
 @pytest.mark.parametrize("noun", ["sitting", "decision"])
 def test_of_two_lists_that_take_up_one_nomination_one_wins(database, noun):
-    repository = database.register
+    repository = database.cases
     request, listing, record = {
         "sitting": (NominationStage.AWAITING_COUNCIL, samples.convened, repository.record_sitting),
         "decision": (NominationStage.AWAITING_DECISION, samples.drafted, repository.record_decision),
@@ -122,7 +122,7 @@ def test_numbers_are_given_without_a_gap_whoever_numbers_at_once(database):
         numbers = []
         for step in numberings[thread::8]:
             try:
-                numbers.append(database.register.record_decision(step).decision.number)
+                numbers.append(database.cases.record_decision(step).decision.number)
             except StaleRevision:
                 continue
         return numbers

@@ -24,13 +24,13 @@ OFFICER = person("u0", (Role.UNIT_OFFICER, "u0"))
 
 def adopted(database: Database, before: BlocRound, table: ScoreTable, key: str) -> BlocRound:
     step = done(before, adopting(LEADER, table, "Sửa"), key)
-    database.register.record_round(step)
+    database.cases.record_round(step)
     return step.state
 
 
 def with_table(database: Database) -> BlocRound:
     opened = samples.opened_round()
-    database.register.record_round(opened)
+    database.cases.record_round(opened)
     return adopted(database, opened.state, TABLE, "table")
 
 
@@ -43,8 +43,8 @@ def self_scored(round_: BlocRound, place: int = 0, key: str = "self") -> ScoredS
 def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database):
     round_ = with_table(database)
     filled = self_scored(round_)
-    first = database.register.record_round(filled, filled.sheets)
-    assert database.register.record_round(filled, filled.sheets) == first
+    first = database.cases.record_round(filled, filled.sheets)
+    assert database.cases.record_round(filled, filled.sheets) == first
     assert database.records.get_round(round_.id) == filled.state
     (sheet,) = filled.sheets
     assert database.records.get_score_sheets_by_hash(filled.state) == {sheet.sha256: sheet}
@@ -57,7 +57,7 @@ def test_a_sheet_that_was_replaced_stays_and_no_longer_stands(database):
     round_ = with_table(database)
     for place in (0, 1):
         step = self_scored(round_, place, f"self{place}")
-        database.register.record_round(step, step.sheets)
+        database.cases.record_round(step, step.sheets)
         round_ = step.state
     with database.engine.connect() as connection:
         stored = connection.execute(select(ScoreSheetRow.sha256)).all()
@@ -78,10 +78,10 @@ def test_every_version_of_the_table_is_stored(database):
 def test_sheets_adopted_by_the_conference_are_stored_for_every_unit(database):
     round_ = with_table(database)
     step = self_scored(round_)
-    database.register.record_round(step, step.sheets)
+    database.cases.record_round(step, step.sheets)
     final = AdoptSheets(LEADER, 1, (FinalSheet("u0"),))
     step = final.validate_and_apply(step.state, act_of(final, samples.later(days=11), "adopt"), rulebook())
-    database.register.record_round(step, step.sheets)
+    database.cases.record_round(step, step.sheets)
     stored = database.records.get_round(round_.id)
     assert stored == step.state
     assert len(database.records.get_score_sheets_by_hash(stored)) == 2
@@ -91,7 +91,7 @@ def test_sheets_adopted_by_the_conference_are_stored_for_every_unit(database):
 def test_a_sheet_altered_or_removed_in_the_database_breaks_the_chain_that_names_it(database, spoil):
     round_ = with_table(database)
     step = self_scored(round_)
-    database.register.record_round(step, step.sheets)
+    database.cases.record_round(step, step.sheets)
     assert list(database.records.find_broken_audit_links()) == []
     raised = (replace(step.sheets[0].lines[0], points=Decimal(60)), *step.sheets[0].lines[1:])
     change = update(ScoreSheetRow).values(lines=raised) if spoil == "altered" else delete(ScoreSheetRow)

@@ -33,7 +33,7 @@ def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database):
     numberings = [_signed(database, place, kinds[place % 3]) for place in range(24)]
 
     def number_some(thread: int) -> list[str]:
-        return [database.register.record_decision(step).decision.number for step in numberings[thread::4]]
+        return [database.cases.record_decision(step).decision.number for step in numberings[thread::4]]
 
     done, errors = race([partial(number_some, thread) for thread in range(4)])
     assert errors == []
@@ -58,13 +58,13 @@ def _cancelling(database: Database, name: str, kind: DecisionKind, grant_id: str
 
 def test_an_award_is_cancelled_once_whoever_numbers_at_once(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
-    database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    database.cases.record_nomination(samples.at_stage(NominationStage.AWARDED))
     numberings = [_cancelling(database, f"c-{place}", DecisionKind.CANCEL) for place in range(4)]
     late = _cancelling(database, "e-1", DecisionKind.CORRECT)
 
     def number(step: Step[Decision]) -> str:
         try:
-            return database.register.record_decision(step).decision.number
+            return database.cases.record_decision(step).decision.number
         except AlreadyCancelled:
             return ""
 
@@ -72,28 +72,28 @@ def test_an_award_is_cancelled_once_whoever_numbers_at_once(database):
     assert errors == []
     assert sorted(done) == ["", "", "", "01/QĐ-UBND"], "one is numbered, and no number is lost"
     with pytest.raises(AlreadyCancelled):
-        database.register.record_decision(late)
+        database.cases.record_decision(late)
 
 
 def test_an_award_stays_cancelled_once_its_cancellation_is_issued(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
-    database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    database.cases.record_nomination(samples.at_stage(NominationStage.AWARDED))
     late = _cancelling(database, "c-2", DecisionKind.CANCEL)
-    state = database.register.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL)).decision
+    state = database.cases.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL)).decision
     for step in (samples.filled, samples.issued):
-        state = database.register.record_decision(step(state)).decision
+        state = database.cases.record_decision(step(state)).decision
     assert (state.stage, state.number) == (DecisionStage.ISSUED, "01/QĐ-UBND")
     with pytest.raises(AlreadyCancelled):
-        database.register.record_decision(late)
+        database.cases.record_decision(late)
     assert database.records.get_decision("c-2").number == ""
 
 
 def test_a_signed_change_that_another_has_overtaken_awaits_its_signer_and_not_the_clerk(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
-    database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    database.cases.record_nomination(samples.at_stage(NominationStage.AWARDED))
     late = _cancelling(database, "c-2", DecisionKind.CANCEL).state
     assert [task.act for task in database.records.list_case_tasks(late.chain)] == ["issue"]
-    database.register.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL))
+    database.cases.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL))
     (task,) = database.records.list_case_tasks(late.chain)
     assert (task.act, task.account_id) == ("send_back", late.signer_id)
     assert [task.act for task in database.records.list_case_tasks("decision:c-1")] == ["issue"]
@@ -101,8 +101,8 @@ def test_a_signed_change_that_another_has_overtaken_awaits_its_signer_and_not_th
 
 def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_number(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
-    database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
-    record = database.register.record_decision
+    database.cases.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    record = database.cases.record_decision
     numbering = _cancelling(database, "c-1", DecisionKind.CANCEL)
     blank = replace(numbering.state, id="c-2", stage=DecisionStage.NEW, revision=0, number="")
     late = record(done(replace(blank, code="", paper=None), Draft(STANDING), "late")).decision
@@ -129,14 +129,14 @@ def test_what_a_decision_says_and_who_refers_to_it_is_read_back(database):
 
 def test_an_award_granted_again_is_cancelled_by_its_new_grant_only(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
-    database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
-    database.register.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL))
+    database.cases.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    database.cases.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL))
     with pytest.raises(AlreadyCancelled):
         _cancelling(database, "c-2", DecisionKind.CANCEL)
     with pytest.raises(Unknown):
         database.records.get_decision("c-2")
     of_new_grant = _cancelling(database, "c-3", DecisionKind.CANCEL, "d-new")
-    assert database.register.record_decision(of_new_grant).decision.number == "02/QĐ-UBND"
+    assert database.cases.record_decision(of_new_grant).decision.number == "02/QĐ-UBND"
 
 
 def test_no_change_is_drafted_that_a_destroyed_dossier_could_not_record(database):

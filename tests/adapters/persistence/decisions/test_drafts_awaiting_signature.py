@@ -24,7 +24,7 @@ def lay_draft(database: Database) -> None:
     database.accounts.add_appointment(SIGNER.account_id, office)
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
     listed = samples.store(database, NominationStage.AWAITING_DECISION, "u1")
-    database.register.record_decision(samples.drafted((listed,)))
+    database.cases.record_decision(samples.drafted((listed,)))
 
 
 def test_a_draft_goes_back_while_its_signer_cannot_sign(database):

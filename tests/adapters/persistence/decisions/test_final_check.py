@@ -191,7 +191,7 @@ def test_titles_of_one_day_pay_a_person_once_whenever_the_records_are_joined(off
     third = draft_title(office, "c")
     office.join("a", "b")
     office.join("c", "a")
-    assert [one.prize_vnd for one in office.database.register.recipients_on(third, first.signed_at)] == [0]
+    assert [one.prize_vnd for one in office.database.cases.recipients_on(third, first.signed_at)] == [0]
     office.record_and_reload(office.build_issue(first))
     with pytest.raises(PrizeAlreadyPaid):
         office.record_and_reload(office.build_issue(second))
@@ -214,7 +214,7 @@ def test_two_titles_are_not_each_reduced_for_the_other(office):
     office.join("a", "b")
     lower = office.signed(lower)
     higher = office.signed(deduct_other_title_prizes(higher, {higher.recipients[0].nomination_id: 5}))
-    assert [one.prize_vnd for one in office.database.register.recipients_on(lower, higher.signed_at)] == [5]
+    assert [one.prize_vnd for one in office.database.cases.recipients_on(lower, higher.signed_at)] == [5]
 
 
 def test_a_signed_title_shows_that_its_prize_is_no_longer_right(office):
@@ -340,7 +340,7 @@ def postgres_office(postgres_url):
 
 
 def race_to_issue(office, numbered):
-    record = office.database.register.record_decision
+    record = office.database.cases.record_decision
     issued, refusals = race([partial(record, office.build_issue(one)) for one in numbered])
     return len(issued), [type(one) for one in refusals]
 

@@ -42,7 +42,7 @@ def numbering(database, name, names, typed=None):
 
 
 def record(database, step):
-    return database.register.record_decision(step).decision
+    return database.cases.record_decision(step).decision
 
 
 def next_step(database, decision, **changes):

@@ -21,13 +21,13 @@ SCAN = replace(PAPER, sha256="ef" * 32)
 def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     listed = samples.store(database, NominationStage.AWAITING_DECISION)
-    draft = database.register.record_decision(samples.drafted((listed,))).decision
+    draft = database.cases.record_decision(samples.drafted((listed,))).decision
     drafter = samples.someone(STANDING.account_id, (Role.RECORDS_CLERK, "bac-kan"))
     entry = IssueOnPaper(drafter, 7, NOW.astimezone(HANOI).date(), "", PAPER, None, ASSIGNMENT)
 
     def refusal() -> str:
         with pytest.raises(DrafterCannotIssue) as refused:
-            database.register.record_decision(samples.done(draft, entry, "enter"))
+            database.cases.record_decision(samples.done(draft, entry, "enter"))
         return Wording.load().format_message("en", "error.drafter_cannot_issue", **refused.value.facts)
 
     for one, name in ((drafter, "Soạn Thảo"), (CLERK, "Triệu Thị Nga")):
@@ -38,12 +38,12 @@ def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
     assert refusal().endswith("enter it: Triệu Thị Nga.")
 
     by_clerk = samples.done(draft, replace(entry, actor=CLERK), "enter")
-    assert database.register.record_decision(by_clerk).decision.stage == "issued"
+    assert database.cases.record_decision(by_clerk).decision.stage == "issued"
 
 
 def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
-    record = database.register.record_decision
+    record = database.cases.record_decision
     both = samples.someone(SIGNER.account_id, (Role.STANDING_OFFICER, "so-noi-vu"))
     listed = samples.store(database, NominationStage.AWAITING_DECISION)
     submitted = record(samples.done(samples.new_decision((listed,)), Draft(both), "draft")).decision
@@ -67,7 +67,7 @@ def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(databa
 
 def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
-    record, later = database.register.record_decision, NOW + timedelta(days=1)
+    record, later = database.cases.record_decision, NOW + timedelta(days=1)
     listed = samples.store(database, NominationStage.AWAITING_DECISION)
     draft = record(samples.drafted((listed,))).decision
 
@@ -94,8 +94,8 @@ def test_a_draft_by_a_substitute_is_also_the_absent_persons(database, absent, re
     listed = samples.store(database, NominationStage.AWAITING_DECISION)
     held = tuple(replace(one, in_place_of=absent.account_id) for one in STANDING.appointments)
     drafting = samples.done(samples.new_decision((listed,)), Draft(replace(STANDING, appointments=held)), "draft")
-    draft = database.register.record_decision(drafting).decision
+    draft = database.cases.record_decision(drafting).decision
     entry = IssueOnPaper(CLERK, 7, NOW.astimezone(HANOI).date(), "", PAPER, None, ASSIGNMENT)
     with pytest.raises(DomainError) as refused:
-        database.register.record_decision(samples.done(draft, entry, "enter"))
+        database.cases.record_decision(samples.done(draft, entry, "enter"))
     assert refused.value.code == refusal

@@ -23,9 +23,9 @@ OTHER = {"signer": "Trần Văn Sơn", "capacity": "chairman"}
 def write(database):
     """Append entries by the clerk to the chain of a decision whose signer is the vice-chairman."""
     case = samples.at_stage(NominationStage.AWAITING_DECISION)
-    database.register.record_nomination(case)
+    database.cases.record_nomination(case)
     drafted = samples.drafted((case.state,))
-    database.register.record_decision(drafted)
+    database.cases.record_decision(drafted)
     draft = drafted.state
 
     def append(*entries):

@@ -41,12 +41,12 @@ def fill(database: Database) -> None:
     name = UnitName("Sở Dân tộc", date(2023, 12, 1), "12/NQ")
     database.units.rename_unit(UNIT, name, STANDING, "name", NOW)
     database.units.merge_or_dissolve("x", UnitEnding(date(2023, 12, 1), "7/NQ", UNIT), STANDING, "end", NOW)
-    database.register.record_nomination(samples.proposed())
+    database.cases.record_nomination(samples.proposed())
     round_ = samples.opened_round()
-    database.register.record_round(round_)
-    database.register.record_round(samples.scored(round_.state, "u1", "95.5", "score"))
+    database.cases.record_round(round_)
+    database.cases.record_round(samples.scored(round_.state, "u1", "95.5", "score"))
     reviewed = samples.store(database, NominationStage.AWAITING_DECISION, "so-y-te")
-    database.register.record_decision(samples.drafted((reviewed,)))
+    database.cases.record_decision(samples.drafted((reviewed,)))
     database.box.open(BALLOT, "open", NOW)
     yes = {one.nomination_id: Choice.YES for one in BALLOT.slate}
     database.box.cast(BALLOT.id, officer("u1"), yes, "cast", NOW)
@@ -191,7 +191,7 @@ def test_a_document_that_is_gone_or_altered_is_found(database, tmp_path, monkeyp
     other = store.put(BytesIO(b"%PDF-2"), "application/pdf", "bao-cao.pdf", "achievement_report")
     proposing = Act("k1", officer(UNIT), NOW, attachments=(paper, other))
     new = samples.new_nomination()
-    database.register.record_nomination(nomination.apply_nomination_act(new, NominationAct.PROPOSE, proposing))
+    database.cases.record_nomination(nomination.apply_nomination_act(new, NominationAct.PROPOSE, proposing))
     file = tmp_path / paper.sha256[:2] / paper.sha256
 
     def faults() -> list[str]:

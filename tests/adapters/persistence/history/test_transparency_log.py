@@ -25,7 +25,7 @@ def logged(database: Database) -> Database:
     """Return a database with a signed decision."""
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     named = samples.store(database, NominationStage.AWAITING_DECISION)
-    database.register.record_decision(to_be_signed(database, samples.drafted((named,))))
+    database.cases.record_decision(to_be_signed(database, samples.drafted((named,))))
     return database
 
 
@@ -37,7 +37,7 @@ def signed(database: Database) -> Checkpoint:
 
 def propose(database: Database, *units: str) -> None:
     for unit in units:
-        database.register.record_nomination(samples.proposed(unit))
+        database.cases.record_nomination(samples.proposed(unit))
 
 
 def test_an_entry_is_proved_by_the_logs_public_key_alone(logged):

@@ -325,7 +325,7 @@ def test_a_role_given_to_oneself_is_listed(awards):
 
 def convene(awards):
     step = samples.convened((awards.propose(stage=NominationStage.AWAITING_COUNCIL),))
-    awards.database.register.record_sitting(step)
+    awards.database.cases.record_sitting(step)
     return step.state
 
 
@@ -335,7 +335,7 @@ def test_a_count_above_the_electorate_is_listed(awards, yes, is_listed):
     tally = replace(tally, lines=(replace(tally.lines[0], yes=yes, no=1),))
     awards.rewrite(sitting.chain, tally=tally)
     round_ = samples.altered(samples.opened_round(), scores=samples.new_round(5).scores, tally=tally)
-    awards.database.register.record_round(round_)
+    awards.database.cases.record_round(round_)
     listed = [(Invariant.ONE_VOICE, one, remedies.REVIEW) for one in (round_.state.chain, sitting.chain)]
     assert found(awards) == (listed if is_listed else [])
 
@@ -368,8 +368,8 @@ def test_a_case_that_waits_for_a_sitting_which_dropped_it_is_listed(awards):
 
 def test_lost_tasks_are_written_again(awards):
     convene(awards)
-    awards.database.register.record_round(samples.opened_round())
-    awards.database.register.record_decision(samples.drafted((awards.propose("n2"),)))
+    awards.database.cases.record_round(samples.opened_round())
+    awards.database.cases.record_decision(samples.drafted((awards.propose("n2"),)))
     run(awards, delete(TaskRow))
     case_types = [subject.partition(":")[0] for _, subject, _ in found(awards)]
     assert case_types == ["round", "sitting", "decision", "nomination", "nomination"]

@@ -120,7 +120,7 @@ def test_the_columns_of_cases_written_by_the_version_before_are_derived(blank_ur
 def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blank_url):
     with Database.connect(blank_url) as database:
         database.migrate()
-        database.register.record_nomination(samples.proposed("u1"))
+        database.cases.record_nomination(samples.proposed("u1"))
         with database.engine.begin() as connection:
             on = "" if connection.dialect.name == "sqlite" else " ON audit_entries"
             connection.execute(text(f"DROP TRIGGER nominations_stand{on}"))
@@ -129,7 +129,7 @@ def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blan
             with Operations.context(MigrationContext.configure(connection)):
                 add_nomination_list_column("decision_number", "?")
         database.migrate()
-        database.register.record_nomination(samples.proposed("u2"))
+        database.cases.record_nomination(samples.proposed("u2"))
 
         def list_numbers(wanted: NominationFilter) -> dict[str, str]:
             lines = database.records.list_nomination_rows(wanted).items
@@ -148,8 +148,8 @@ def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url, monkey
         migrate_schema(old.engine, "0024")
         run_sql(old, "ALTER TABLE rounds ADD COLUMN derived_by TEXT")  # today's writer needs it
         MessageRow.__table__.create(old.engine)  # and this
-        old.register.record_round(opened)
-        old.register.record_round(samples.dated(scored, samples.later(days=1)))
+        old.cases.record_round(opened)
+        old.cases.record_round(samples.dated(scored, samples.later(days=1)))
         run_sql(old, "ALTER TABLE rounds DROP COLUMN derived_by")
         MessageRow.__table__.drop(old.engine)
         old.migrate()

@@ -34,7 +34,7 @@ def stores(postgres_server: str) -> Iterator[Stores]:
         owners = owner_url.render_as_string(hide_password=False)
         with Database.connect(owners) as database:
             database.migrate()
-            database.register.record_round(samples.opened_round(2024))
+            database.cases.record_round(samples.opened_round(2024))
         yield Stores({"register": owners}, None)
 
 
@@ -46,7 +46,7 @@ def taken_in(stores: Stores, folder: Path) -> Path:
 
 def enter_more(stores: Stores) -> str:
     with Database.connect(stores.databases["register"]) as database:
-        database.register.record_round(samples.opened_round(2025))
+        database.cases.record_round(samples.opened_round(2025))
     return describe_act_count_and_last_time(stores.databases["register"])
 
 

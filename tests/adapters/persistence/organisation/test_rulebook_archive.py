@@ -70,7 +70,7 @@ def test_the_rulebooks_in_use_are_those_of_cases_and_of_rounds(database):
     _opened_under(database, rulebook)
     assert database.rulebooks.list_rulebooks_in_use() == {(rulebook.pack_id, rulebook.pack_sha256)}
     held = opened_round()
-    database.register.record_round(held)
+    database.cases.record_round(held)
     assert (held.state.pack_id, held.state.pack_sha256) in database.rulebooks.list_rulebooks_in_use()
 
 

@@ -148,14 +148,14 @@ def test_the_audit_log_of_a_newly_founded_bloc_verifies(province):
 
 
 def test_a_year_whose_round_is_open_keeps_its_leaders(province):
-    province.register.record_round(samples.opened_round())
+    province.cases.record_round(samples.opened_round())
     with pytest.raises(WrongStage):
         province.units.set_bloc_leaders("vhxh", 2023, ("x", "so-y-te"), STANDING, "k1", NOW)
 
 
 def test_tasks_of_a_year_reach_its_leaders_and_whoever_leads_every_year(province):
     step = samples.opened_round()
-    province.register.record_round(step)
+    province.cases.record_round(step)
     leader, everywhere = officer_of(province, "so-y-te"), samples.LEADER
     province.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING, "k1", NOW)
     next_leader = officer_of(province, "x")
@@ -168,15 +168,15 @@ def test_tasks_of_a_year_reach_its_leaders_and_whoever_leads_every_year(province
 def prepared_on(database: Database, at: datetime) -> Decision:
     """A decision over the unit's case, drafted before whatever befell it and prepared at ``at``."""
     ready = samples.store(database, NominationStage.AWAITING_DECISION)
-    draft = database.register.record_decision(samples.drafted((ready,))).decision
+    draft = database.cases.record_decision(samples.drafted((ready,))).decision
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
-    prepared = samples.prepared(draft, at, database.register.recipients_on(draft, at))
-    return database.register.record_decision(prepared).decision
+    prepared = samples.prepared(draft, at, database.cases.recipients_on(draft, at))
+    return database.cases.record_decision(prepared).decision
 
 
 def signed_on(database: Database, at: datetime) -> Decision:
     """The same, signed at once."""
-    return database.register.record_decision(samples.signed(prepared_on(database, at), at)).decision
+    return database.cases.record_decision(samples.signed(prepared_on(database, at), at)).decision
 
 
 def test_a_paper_that_says_a_name_of_before_is_not_signed(province):
@@ -184,7 +184,7 @@ def test_a_paper_that_says_a_name_of_before_is_not_signed(province):
     province.units.rename_unit("ban-dan-toc", NEXT_YEARS_NAME, STANDING, "k", NOW)
     afterwards = datetime(2030, 1, 1, tzinfo=UTC)
     with pytest.raises(DocumentNotPrepared):
-        province.register.record_decision(samples.signed(prepared, afterwards))
+        province.cases.record_decision(samples.signed(prepared, afterwards))
     assert province.records.get_decision(prepared.id).stage is DecisionStage.IN_SIGNING
 
 

@@ -8,10 +8,10 @@ from random import Random
 
 import pytest
 
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decisions.queries import DecisionFilter
 from suyton.adapters.persistence.queries.nomination_queries import CaseOrder, Facet, NominationFilter, Visibility
-from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.procedure import DecisionStage
@@ -106,7 +106,7 @@ def test_a_list_as_of_a_day_returns_what_it_returned_on_that_day(database, seed)
     assert list(database.records.find_broken_audit_links()) == []
 
 
-def _read_cases(records: RegisterQueries) -> list[object]:
+def _read_cases(records: CaseQueries) -> list[object]:
     """Read a round, its ballot, a sitting and a decision in full, now or as of a day."""
     chains = ROUND.chain, f"ballot:{BALLOT.id}", "sitting:s-1", "decision:d-1"
     elsewhere = Visibility(False, province_ids=("x",))
@@ -123,7 +123,7 @@ def _read_cases(records: RegisterQueries) -> list[object]:
 
 
 def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
-    repository, box, records = database.register, database.box, database.records
+    repository, box, records = database.cases, database.box, database.records
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     case = samples.store(database, Stage.AWAITING_DECISION)
     to_review = samples.store(database, Stage.AWAITING_COUNCIL, "so-y-te")
@@ -177,7 +177,7 @@ def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(data
 
 
 def test_a_check_of_the_audit_log_finds_a_past_that_was_changed(database):
-    database.register.record_nomination(samples.proposed())
+    database.cases.record_nomination(samples.proposed())
     assert list(database.records.find_broken_audit_links()) == []
     run_sql(database, "UPDATE nominations_stood SET stage = 'in_council'")
     (broken,) = database.records.find_broken_audit_links()

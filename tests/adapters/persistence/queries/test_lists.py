@@ -83,7 +83,7 @@ def test_lists_are_narrowed_by_what_is_late_open_or_waits_for_somebody(filled):
 
 
 def test_stages_and_facets_are_counted(filled):
-    filled.register.record_nomination(samples.proposed("new", 2024))
+    filled.cases.record_nomination(samples.proposed("new", 2024))
     now = later(days=1, hours=1)
     assert filled.records.count_cases_by_stage(NominationFilter(), now) == {
         NominationStage.RETURNED: StageCount(5, 1, later(hours=6)),
@@ -120,7 +120,7 @@ def test_names_are_sorted_as_in_a_vietnamese_dictionary():
 
 
 def test_a_persons_tasks_are_counted_by_what_they_are_on(filled):
-    filled.register.record_round(samples.opened_round())
+    filled.cases.record_round(samples.opened_round())
     counts = filled.records.count_tasks_by_case_type(officer("u2"), NOW + timedelta(days=1, hours=1))
     assert {case_type: (one.tasks, one.late) for case_type, one in counts.items()} == {
         "nomination": (1, 1),

@@ -18,27 +18,27 @@ def on(database: Database, changed: BlocRound) -> BlocRound:
     """The round moves on to this."""
     after = replace(changed, revision=changed.revision + 1)
     entry = replace(opened_round().entry, key=f"to-{after.revision}")
-    database.register.record_round(Step(after, entry))
+    database.cases.record_round(Step(after, entry))
     return after
 
 
 def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(database):
     opened, ballot = opened_round(), unit_ballot()
-    database.register.record_round(opened)
+    database.cases.record_round(opened)
     voting = replace(opened.state, stage=RoundStage.BALLOTING, ballot_id=ballot.id)
     voting = on(database, voting)
     database.box.open(ballot, "open", NOW)
-    assert not database.registered.is_count_due(voting.chain)
+    assert not database.progress.is_count_due(voting.chain)
     database.box.close(ballot.id, "close", later(hours=1))
-    assert database.registered.is_count_due(voting.chain)
+    assert database.progress.is_count_due(voting.chain)
     on(database, replace(voting, stage=RoundStage.COUNTED))
-    assert not database.registered.is_count_due(voting.chain)
+    assert not database.progress.is_count_due(voting.chain)
 
 
 def test_a_sitting_between_two_items_waits_for_people_and_does_not_move_by_itself(database):
     listed = tuple(store(database, NominationStage.AWAITING_COUNCIL, one) for one in ("u1", "u2"))
     step = convened(listed)
-    database.register.record_sitting(step)
+    database.cases.record_sitting(step)
     ballot = replace(unit_ballot(ballot_id="s-1.i1"), owner=step.state.chain)
     database.box.open(ballot, "open", NOW)
     database.box.close(ballot.id, "close", later(hours=1))
@@ -55,8 +55,8 @@ def test_a_sitting_between_two_items_waits_for_people_and_does_not_move_by_itsel
             present=tuple(seat.account_id for seat in seats[absent:]),
             revision=revision,
         )
-        database.register.record_sitting(Step(state, replace(step.entry, key=f"k{revision}")))
-        return database.registered.is_count_due(state.chain)
+        database.cases.record_sitting(Step(state, replace(step.entry, key=f"k{revision}")))
+        return database.progress.is_count_due(state.chain)
 
     first, second = (ItemVote(one.id, ballot.id, NOW, is_closed=True) for one in listed)
     assert is_moving(replace(first, is_closed=False)), "the end of its vote is about to be written"

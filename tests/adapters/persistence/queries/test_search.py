@@ -26,12 +26,12 @@ def filled(database: Database) -> Database:
     with Transactions(database.engine).open_write_session() as session:
         session.add(to_row(name, UnitNameRow, unit_id="ban-dan-toc"))
     database.accounts.save_account(Account("hanh", "hanh", "Nguyễn Thị Hạnh"), None)
-    database.register.record_round(samples.opened_round())
+    database.cases.record_round(samples.opened_round())
     council = samples.store(database, NominationStage.AWAITING_COUNCIL)
     signing = samples.store(database, NominationStage.AWAITING_DECISION, "so-y-te")
-    database.register.record_sitting(samples.convened((council,)))
+    database.cases.record_sitting(samples.convened((council,)))
     draft = samples.drafted((signing,))
-    database.register.record_decision(samples.altered(draft, number="02/QĐ-UBND"))
+    database.cases.record_decision(samples.altered(draft, number="02/QĐ-UBND"))
     return database
 
 

@@ -22,17 +22,17 @@ def test_tasks_come_and_go_with_the_state(database):
 
 def test_who_has_waited_goes_on_waiting_since_then(database):
     step = samples.opened_round()
-    database.register.record_round(step)
+    database.cases.record_round(step)
     after = samples.scored(step.state, "u1", "90", "k2")
     later_on = samples.altered(after, stage_since=later(days=1))
-    database.register.record_round(later_on)
+    database.cases.record_round(later_on)
     scores = [task for task in database.records.list_case_tasks(step.state.chain) if task.act == "submit_self_score"]
     assert [(task.scope_id, task.since) for task in scores] == [("u0", NOW), ("u2", NOW)]
     assert {task.until for task in scores} == {later(days=20)}
 
 
 def test_a_person_sees_what_waits_for_their_live_capacities(database):
-    database.register.record_round(samples.opened_round())
+    database.cases.record_round(samples.opened_round())
 
     def acts(*held: Appointment, at=NOW) -> list[str]:
         actor = replace(someone("x"), appointments=held)
@@ -51,11 +51,11 @@ def test_a_person_sees_what_waits_for_their_live_capacities(database):
 
 def test_near_a_case_are_the_tasks_for_the_acts_that_it_awaits(database):
     opened = samples.opened_round()
-    database.register.record_round(opened)
+    database.cases.record_round(opened)
     returned = []
     for year in (2023, 2024):
         proposed = samples.proposed("u1", year)
-        database.register.record_nomination(proposed)
+        database.cases.record_nomination(proposed)
         returned.append(samples.send_back(database, proposed.state).chain)
 
     def near(*cases: str) -> list[str]:
@@ -82,13 +82,13 @@ def _notice(key: str, account_id: str = "") -> Notice:
 
 
 def test_a_notice_is_sent_once(database):
-    database.register.tell(_notice("n1"))
-    database.register.tell(_notice("n1"))
+    database.cases.notify(_notice("n1"))
+    database.cases.notify(_notice("n1"))
     assert database.records.list_notices(officer("u1"), NOW).items == (_notice("n1"),)
 
 
 def test_a_notice_to_one_person_is_not_shown_to_another_officer(database):
-    database.register.tell(_notice("n1", account_id="other"))
+    database.cases.notify(_notice("n1", account_id="other"))
     assert database.records.list_notices(officer("u1"), NOW).items == ()
     assert len(database.records.list_notices(someone("other"), NOW).items) == 1
     assert database.records.list_notices(officer("u2"), NOW).items == ()
@@ -96,7 +96,7 @@ def test_a_notice_to_one_person_is_not_shown_to_another_officer(database):
 
 def test_notices_are_paged_from_the_latest(database):
     for number in range(5):
-        database.register.tell(_notice(f"n{number}"))
+        database.cases.notify(_notice(f"n{number}"))
     first = database.records.list_notices(officer("u1"), NOW, limit=3)
     rest = database.records.list_notices(officer("u1"), NOW, first.next_cursor, 3)
     assert [notice.key for notice in (*first.items, *rest.items)] == ["n4", "n3", "n2", "n1", "n0"]

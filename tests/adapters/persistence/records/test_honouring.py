@@ -21,8 +21,8 @@ from suyton.domain.errors import (
     Unknown,
 )
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.bodies import BodyAct, record_act_from_other_case
 from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.list_acts import ListAct, record_act_from_other_case
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import (
@@ -58,13 +58,13 @@ def in_appraisal(database: Database, id_: str, **claimed: Any) -> Nomination:
 
 def let_pass(database: Database, case: Nomination) -> Nomination:
     step = passed(case)
-    database.register.record_nomination(step)
+    database.cases.record_nomination(step)
     return step.state
 
 
 def awarded(case: Nomination) -> Step[Nomination]:
     chain = f"decision:{case.decision_id}"
-    return apply_signal(case, BodyAct(NominationAct.AWARD, chain, "w1", decision_number="2051/QĐ-UBND"))
+    return apply_signal(case, ListAct(NominationAct.AWARD, chain, "w1", decision_number="2051/QĐ-UBND"))
 
 
 def cancelled(case: Nomination) -> Step[Nomination]:
@@ -72,20 +72,20 @@ def cancelled(case: Nomination) -> Step[Nomination]:
     return apply_signal(case, of_later(NominationAct.CANCEL, "99/QĐ-UBND", facts))
 
 
-def of_later(what: NominationAct, number: str, facts: dict[str, str]) -> BodyAct:
+def of_later(what: NominationAct, number: str, facts: dict[str, str]) -> ListAct:
     """A later decision changes the award."""
-    return BodyAct(what, "decision:later", "w2", "Sai", facts=facts, decision_number=number)
+    return ListAct(what, "decision:later", "w2", "Sai", facts=facts, decision_number=number)
 
 
-def apply_signal(case: Nomination, body_act: BodyAct) -> Step[Nomination]:
-    act = Act(body_act.key, SYSTEM_ACTOR, NOW, body_act.reason)
-    return record_act_from_other_case(case, body_act, act, rule_packs().select_rulebook_for_year(2023))
+def apply_signal(case: Nomination, list_act: ListAct) -> Step[Nomination]:
+    act = Act(list_act.key, SYSTEM_ACTOR, NOW, list_act.reason)
+    return record_act_from_other_case(case, list_act, act, rule_packs().select_rulebook_for_year(2023))
 
 
 def test_an_award_leaves_one_honour_however_often_it_is_written(database):
     step = awarded(store(database, NominationStage.IN_SIGNING, initiatives=("sk-1",)))
-    first = database.register.record_nomination(step)
-    assert database.register.record_nomination(step) == first
+    first = database.cases.record_nomination(step)
+    assert database.cases.record_nomination(step) == first
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.award_id, honour.year) == (samples.FLAG, 2023)
     assert honour.decision_number == "2051/QĐ-UBND"
@@ -106,11 +106,11 @@ def test_an_award_that_another_unit_proposed_is_on_the_home_units_record(databas
         let_pass(database, store(database, NominationStage.IN_APPRAISAL, "so-y-te", id="own", **own))
 
     step = awarded(store(database, NominationStage.IN_SIGNING, **nominee | {"achievement_id": "bao"}))
-    database.register.record_nomination(step)
+    database.cases.record_nomination(step)
     subjects = database.subject_records.list_subjects_once([UNIT, case.home_unit_id], with_people=True)
     records = database.subject_records.read_records(subjects)
     assert [(one.unit_id, one.subject_id) for one in records if one.honours] == [("so-y-te", subject_id)]
-    database.register.record_nomination(cancelled(step.state))
+    database.cases.record_nomination(cancelled(step.state))
     codes = {one.code for one in database.records.list_notices(samples.officer("so-y-te"), NOW).items}
     assert {"awarded_through_other_unit", "award_through_other_unit_ended"} <= codes
 
@@ -118,7 +118,7 @@ def test_an_award_that_another_unit_proposed_is_on_the_home_units_record(databas
 def test_a_units_own_decision_leaves_an_honour_of_the_day_it_says(database):
     case = store(database, NominationStage.AWAITING_UNIT_DECISION)
     own = RecordUnitDecision(samples.officer(UNIT), "12/QĐ-BDT", date(2023, 10, 30))
-    database.register.record_nomination(done(case, own, "own"))
+    database.cases.record_nomination(done(case, own, "own"))
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("12/QĐ-BDT", date(2023, 10, 30))
 
@@ -126,10 +126,10 @@ def test_a_units_own_decision_leaves_an_honour_of_the_day_it_says(database):
 def test_a_cancelled_award_stays_on_record_and_counts_for_nothing(database):
     case = store(database, NominationStage.IN_SIGNING, achievement_id="lu-2023")
     step = awarded(case)
-    database.register.record_nomination(step)
+    database.cases.record_nomination(step)
     off = cancelled(step.state)
-    first = database.register.record_nomination(off)
-    assert database.register.record_nomination(off) == first
+    first = database.cases.record_nomination(off)
+    assert database.cases.record_nomination(off) == first
     (honour,) = database.subject_records.record(UNIT).honours
     assert honour.cancelled
     tags = [hashed.entry.tag for hashed in database.records.list_chain_entries(CHAIN)]
@@ -141,7 +141,7 @@ def test_a_cancelled_award_stays_on_record_and_counts_for_nothing(database):
 def test_the_cancellation_of_an_award_from_before_records_is_written_all_the_same(database):
     case = store(database, NominationStage.AWARDED)
     run_sql(database, "DELETE FROM facts")
-    database.register.record_nomination(cancelled(case))
+    database.cases.record_nomination(cancelled(case))
     assert database.records.get_nomination(case.id).stage is NominationStage.IN_RECOVERY
     assert database.subject_records.record(UNIT).honours == ()
 
@@ -160,14 +160,14 @@ def test_a_person_has_a_record_from_the_first_proposal_on(database):
 
 def test_a_decision_that_corrects_a_name_corrects_it_on_the_record(database):
     case = store(database, NominationStage.AWARDED, subject_id="nguyen-van-a", subject_name="Nguyễn Văn Á")
-    body_act = of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"})
-    database.register.record_nomination(apply_signal(case, body_act))
+    list_act = of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"})
+    database.cases.record_nomination(apply_signal(case, list_act))
     assert database.subject_records.subject("nguyen-van-a").name == "Nguyễn Văn A"
 
 
 def test_a_name_printed_for_a_unit_does_not_rename_its_record(database):
     case = store(database, NominationStage.IN_SIGNING, subject_name="Ban Dân tộc tỉnh")
-    database.register.record_nomination(awarded(case))
+    database.cases.record_nomination(awarded(case))
     assert database.subject_records.subject(UNIT).name == "Ban Dân tộc"
 
 
@@ -197,7 +197,7 @@ def test_what_a_live_case_uses_is_refused_to_another_by_name(database, use):
     first = in_appraisal(database, "n-1", **claimed)
     second = in_appraisal(database, "n-2", **claimed)
     step = passed(first)
-    assert database.register.record_nomination(step) == database.register.record_nomination(step)
+    assert database.cases.record_nomination(step) == database.cases.record_nomination(step)
     with pytest.raises(refusal, match="n-1"):
         let_pass(database, second)
     assert database.records.get_nomination("n-2").stage is NominationStage.IN_APPRAISAL
@@ -218,9 +218,9 @@ def test_an_initiative_serves_several_titles_and_never_a_form_besides(database, 
     second = passed(case("n-2", asked))
     if FORM in (had, asked):
         with pytest.raises(InitiativeUsed, match="n-1"):
-            database.register.record_nomination(second)
-        database.register.record_nomination(withdrawn(first))
-    database.register.record_nomination(second)
+            database.cases.record_nomination(second)
+        database.cases.record_nomination(withdrawn(first))
+    database.cases.record_nomination(second)
 
 
 def refused(case: Nomination) -> Step[Nomination]:
@@ -237,7 +237,7 @@ def withdrawn(case: Nomination) -> Step[Nomination]:
 def test_a_case_that_ends_without_an_award_lets_go(database, use, end):
     claimed, _ = USES[use]
     first = let_pass(database, in_appraisal(database, "n-1", **claimed))
-    database.register.record_nomination(end(first))
+    database.cases.record_nomination(end(first))
     let_pass(database, in_appraisal(database, "n-2", **claimed))
 
 
@@ -254,7 +254,7 @@ def test_a_returned_case_keeps_what_it_uses_and_passes_again(database):
 def test_an_awarded_case_is_named_with_its_decision(database):
     case = let_pass(database, in_appraisal(database, "n-1", initiatives=("sk-1",)))
     ready = replace(case, stage=NominationStage.IN_SIGNING)
-    database.register.record_nomination(awarded(ready))
+    database.cases.record_nomination(awarded(ready))
     other = in_appraisal(database, "n-2", year=2024, initiatives=("sk-1",))
     with pytest.raises(InitiativeUsed, match="2051/QĐ-UBND"):
         let_pass(database, other)
@@ -271,7 +271,7 @@ def test_of_two_cases_appraised_at_once_with_one_initiative_one_passes(database)
         store(database, NominationStage.IN_APPRAISAL, unit, initiatives=(f"sk-{unit}", "sk-1", "sk-2"))
         for unit in ("so-y-te", UNIT, "so-giao-duc")
     ]
-    through, errors = race([partial(database.register.record_nomination, passed(case)) for case in cases])
+    through, errors = race([partial(database.cases.record_nomination, passed(case)) for case in cases])
     assert len(through) == 1
     assert [type(error) for error in errors] == [InitiativeUsed, InitiativeUsed]
     stages = [database.records.get_nomination(case.id).stage for case in cases]
@@ -285,7 +285,7 @@ def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database)
         forwarded = store(database, NominationStage.FORWARDED, unit, route=route)
         answer = RecordHigherDecision(STANDING, granted, "1234/QĐ-TTg", date(2023, 9, 1), remark="-")
         step = done(forwarded, answer, f"answer-{unit}")
-        database.register.record_nomination(step)
+        database.cases.record_nomination(step)
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("1234/QĐ-TTg", date(2023, 9, 1))
     with pytest.raises(Unknown):
@@ -293,7 +293,7 @@ def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database)
     assert (step.state.stage, step.state.reason) == (NominationStage.NOT_GRANTED, "-")
     again = RecordHigherDecision(STANDING, True, "1235/QĐ-TTg", date(2023, 9, 2))
     wrongly = database.records.get_nomination(honour.nomination_id)
-    database.register.record_nomination(done(wrongly, again, "again"))
+    database.cases.record_nomination(done(wrongly, again, "again"))
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("1235/QĐ-TTg", date(2023, 9, 2))
     year = (date(2022, 12, 1), date(2023, 11, 30))
@@ -305,16 +305,16 @@ def record(database, case, *requests):
     """Record each request on the case, and return the case after the last."""
     for request in requests:
         if isinstance(request, TakeBack):
-            request = replace(request, before=database.register.nomination_before(case))
+            request = replace(request, before=database.cases.nomination_before(case))
         step = done(case, request, f"act-{case.revision}")
-        database.register.record_nomination(step)
+        database.cases.record_nomination(step)
         case = step.state
     return case
 
 
-def record_signal(database, case, body_act):
-    step = apply_signal(case, body_act)
-    database.register.record_nomination(step)
+def record_signal(database, case, list_act):
+    step = apply_signal(case, list_act)
+    database.cases.record_nomination(step)
     return step.state
 
 
@@ -357,12 +357,12 @@ def test_an_honour_that_an_undo_restores_keeps_its_day(database):
 
 def test_a_cancelled_honour_follows_the_corrected_number_of_its_grant(database):
     step = awarded(store(database, NominationStage.IN_SIGNING, decision_id="d-1"))
-    database.register.record_nomination(step)
+    database.cases.record_nomination(step)
     step = cancelled(step.state)
-    database.register.record_nomination(step)
+    database.cases.record_nomination(step)
     facts = {"numbers_before": "2051/QĐ-UBND", "decided_on": "2023-11-01"}
-    body_act = of_later(NominationAct.NOTE_NUMBER, "2052/QĐ-UBND", facts)
-    record_signal(database, step.state, replace(body_act, source="decision:d-1", key="w3"))
+    list_act = of_later(NominationAct.NOTE_NUMBER, "2052/QĐ-UBND", facts)
+    record_signal(database, step.state, replace(list_act, source="decision:d-1", key="w3"))
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("2052/QĐ-UBND", date(2023, 11, 1))
     assert honour.cancelled
@@ -372,7 +372,7 @@ def test_a_cancelled_honour_follows_the_corrected_number_of_its_grant(database):
 def test_an_undo_does_not_bring_back_a_number_that_was_corrected_since(database):
     letter = samples.drafted((store(database, NominationStage.AWAITING_DECISION, id="other"),))
     corrected = {"number": "2/TTr", "numbers_before": ("1/TTr",), "dated_on": date(2023, 11, 2)}
-    database.register.record_decision(samples.altered(letter, **corrected))
+    database.cases.record_decision(samples.altered(letter, **corrected))
     sent = {"decision_id": letter.state.id, "decided_at": NOW}
     upheld = Complain(OWN_DECISION.actor, "Sai"), AnswerComplaint(STANDING, True, "Đúng")
     stale, current = (

@@ -79,7 +79,7 @@ def test_a_draft_and_then_its_case_take_a_name_that_another_award_had_corrected(
     grant, second = awards.grant(), awards.propose("n2")
     awards.correct(grant, NAME)
     draft = draft_of(second, 10)
-    awards.issue(with_recipients(draft, awards.database.register.recipients_on(draft, NOW)), 10)
+    awards.issue(with_recipients(draft, awards.database.cases.recipients_on(draft, NOW)), 10)
     assert awards.case("n2").subject_name == NAME
     assert awards.database.subject_records.subject(PERSON).name == NAME
     assert found(awards) == []
@@ -95,5 +95,5 @@ def test_an_award_under_a_name_that_was_corrected_before_is_listed(awards):
 def test_a_case_on_the_record_of_another_person_keeps_its_name_and_is_listed(awards):
     awards.grant()
     draft = draft_of(awards.propose("n2", subject_name=OTHER), 10)
-    assert [one.name for one in awards.database.register.recipients_on(draft, NOW)] == [OTHER]
+    assert [one.name for one in awards.database.cases.recipients_on(draft, NOW)] == [OTHER]
     assert found(awards) == [(Invariant.ONE_SOURCE, "nomination:n2")]

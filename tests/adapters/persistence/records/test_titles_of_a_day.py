@@ -28,24 +28,24 @@ def title(database: Database, name: str, prize: int, year: int = 2023) -> Step[D
 def test_the_second_title_brings_only_what_it_brings_more(database, year, later, left):
     """The flag brings 8; the other title 5, alike, for another year, or on another day."""
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
-    other = database.register.record_decision(title(database, "other", 5, year)).decision
-    database.register.record_decision(to_be_signed(database, title(database, "flag", 8)))
-    found = database.register.recipients_on(other, NOW + timedelta(days=later))
+    other = database.cases.record_decision(title(database, "other", 5, year)).decision
+    database.cases.record_decision(to_be_signed(database, title(database, "flag", 8)))
+    found = database.cases.recipients_on(other, NOW + timedelta(days=later))
     assert [one.prize_vnd for one in found] == [left]
 
 
 def test_a_paper_that_pays_twice_is_not_signed(database):
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
     signing = to_be_signed(database, title(database, "other", 5))
-    database.register.record_decision(to_be_signed(database, title(database, "flag", 8)))
+    database.cases.record_decision(to_be_signed(database, title(database, "flag", 8)))
     with pytest.raises(DocumentNotPrepared):
-        database.register.record_decision(signing)
+        database.cases.record_decision(signing)
 
 
 def issue(database, draft):
-    decision = database.register.record_decision(to_be_numbered(database, draft)).decision
+    decision = database.cases.record_decision(to_be_numbered(database, draft)).decision
     for step in (samples.filled, samples.issued):
-        decision = database.register.record_decision(step(decision)).decision
+        decision = database.cases.record_decision(step(decision)).decision
     return decision
 
 
@@ -60,5 +60,5 @@ def test_a_cancelled_title_takes_nothing_off_another(database):
         refers_to_number=flag.number,
     )
     issue(database, cancelling)
-    again = database.register.record_decision(title(database, "again", 8)).decision
-    assert [one.prize_vnd for one in database.register.recipients_on(again, NOW)] == [8]
+    again = database.cases.record_decision(title(database, "again", 8)).decision
+    assert [one.prize_vnd for one in database.cases.recipients_on(again, NOW)] == [8]

@@ -12,7 +12,7 @@ from suyton.adapters.features.portal.interface import SOURCE, PortalConfig
 from suyton.adapters.features.portal.progress_reporter import PublicServicePortal
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.units.organisation import Unit
-from suyton.ports import PortalAway
+from suyton.ports import PortalUnavailable
 from tests.api.callers import API, KINDS, sign_in_client
 from tests.fixtures.browser import served
 from tests.support.papers.plain_papers import pdf
@@ -96,7 +96,7 @@ async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ou
     assert [one["TrangThai"] for one in received] == ["4", "5"]
     assert "kỷ luật" not in str(received), "what the office notes on the way is not told"
     assert back["reason"] not in str(received)
-    with pytest.raises(PortalAway):
+    with pytest.raises(PortalUnavailable):
         await asyncio.to_thread(portal.tell, place)
 
 

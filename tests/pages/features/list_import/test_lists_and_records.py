@@ -6,7 +6,7 @@ import pytest
 
 from api.features.list_import import unit_import
 from api.services.acts.units import UnitActs
-from suyton.domain.errors import StoreAway
+from suyton.domain.errors import StoreUnavailable
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import Propose
 from tests.api.callers import KINDS, code, sign_in_client
@@ -91,7 +91,7 @@ async def test_only_the_steps_that_a_confirmation_did_itself_may_be_missing(with
     async def create_or_fail(self, actor, key, units, decision_number):
         if units[0].name in failing:
             failing.clear()
-            raise StoreAway()
+            raise StoreUnavailable()
         return await create_units(self, actor, key, units, decision_number)
 
     async def build_confirmation(*names):

@@ -21,7 +21,7 @@ from suyton.domain.email_preferences import EmailFrequency, EmailPreferences
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.person import DismissPerson
 from suyton.domain.task import Task
-from suyton.ports import Notice, PostAway
+from suyton.ports import MailUnavailable, Notice
 from suyton.process import find_free_port
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.organisation.test_own_rules import DAY, set_by
@@ -29,7 +29,7 @@ from tests.factories.databases import settle
 from tests.fixtures.province import rule_packs
 from tests.support.papers.plain_papers import plain_paperwork
 from worker import build_worker
-from workflows.features.email import LettersWorkflow
+from workflows.features.email import EmailWorkflow
 
 PUBLIC = "https://thidua.example.vn"
 UNIT = "ban-dan-toc"
@@ -96,7 +96,7 @@ def waits_for(database: Database, login: str, address: str) -> None:
         f"n-{login}", Role.UNIT_OFFICER, login, "nomination:x", "nomination_withdrawn",
         datetime.now(UTC), facts=facts,
     )  # fmt: skip
-    database.register.tell(notice)
+    database.cases.notify(notice)
 
 
 async def test_each_person_gets_one_email_a_morning(dev_server, settled, mailbox, received):
@@ -108,7 +108,7 @@ async def test_each_person_gets_one_email_a_morning(dev_server, settled, mailbox
     post = SmtpMailer(settled, PUBLIC, mailbox)
     async with build_worker(client, settled, plain_paperwork(), post, task_queue="letters"):
         for morning, sent in (("first", 1), ("again", 0)):
-            run = client.execute_workflow(LettersWorkflow.run, id=morning, task_queue="letters")
+            run = client.execute_workflow(EmailWorkflow.run, id=morning, task_queue="letters")
             assert await run == sent
     (message,) = received.letters
     assert message["To"] == "lan@example.vn"
@@ -124,7 +124,7 @@ async def test_emails_wait_while_the_mail_server_is_unavailable(settled):
     waits_for(settled, UNIT, "lan@example.vn")
     unavailable = SmtpMailer(settled, PUBLIC, SmtpServer("smtp://127.0.0.1:1", "x@example.vn"))
     today = date(2026, 3, 5)
-    with pytest.raises(PostAway):
+    with pytest.raises(MailUnavailable):
         await asyncio.to_thread(unavailable.deliver, today)
     assert settled.letters.list_sent_emails(UNIT) == ()
     without_server = SmtpMailer(settled, PUBLIC)
@@ -142,7 +142,7 @@ async def test_each_kind_comes_in_the_rhythm_that_was_chosen_and_none_on_a_day_o
     step = samples.at_stage(NominationStage.RETURNED, UNIT)
     due = datetime.now(UTC) + timedelta(days=1)
     returned = replace(step.state, due_at=due)
-    settled.register.record_nomination(replace(step, state=returned))
+    settled.cases.record_nomination(replace(step, state=returned))
     post, thursday, holiday = SmtpMailer(settled), date(2026, 4, 23), date(2026, 4, 30)
     assert (post.hurry(holiday), post.deliver(holiday)) == (0, 0), "30 April is a holiday"
     assert (post.hurry(thursday), post.hurry(thursday)) == (1, 0), "told once"
@@ -161,7 +161,7 @@ def test_an_email_counts_all_the_news_that_it_does_not_name(settled):
     now = datetime.now(UTC)
     (notice,) = settled.records.list_notices(settled.accounts.get_actor(UNIT), now).items
     for number in range(79):
-        settled.register.tell(replace(notice, key=f"n-{number}"))
+        settled.cases.notify(replace(notice, key=f"n-{number}"))
     assert SmtpMailer(settled).deliver(date(2026, 4, 23)) == 1
     (message,) = settled.letters.list_sent_emails(UNIT)
     assert " 60 " in message.text, "twenty are named"
@@ -172,7 +172,7 @@ def test_what_happens_a_second_time_is_emailed_a_second_time(settled):
     post, thursday = SmtpMailer(settled), date(2026, 4, 23)
     assert post.deliver(thursday) == 1
     (notice,) = settled.records.list_notices(settled.accounts.get_actor(UNIT), datetime.now(UTC)).items
-    settled.register.tell(replace(notice, key="again"))
+    settled.cases.notify(replace(notice, key="again"))
     assert [post.deliver(thursday + timedelta(days=days)) for days in (1, 2)] == [1, 0]
     assert settled.letters.list_sent_emails(UNIT)[0].text.count("đã rút đề nghị") == 1
 
@@ -230,7 +230,7 @@ def wants_tasks_at_once(database):
 
 def await_dossier(database, case, since):
     task = Task(f"nomination:{case}", "resubmit", Role.UNIT_OFFICER, UNIT, since, title=case)
-    with database.register._transactions.open_write_session() as session:
+    with database.cases._transactions.open_write_session() as session:
         replace_tasks(session, task.subject, [])
         replace_tasks(session, task.subject, [task])
 

@@ -15,13 +15,13 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from api.services.background.service_health import REFUSALS_IN_A_ROW, ServiceHealth
 from suyton.adapters.features.email.sender import SmtpMailer, SmtpServer
 from suyton.adapters.features.email.store import Letter
+from suyton.adapters.temporal.connection import connect
 from suyton.domain.email_preferences import EmailFrequency
-from suyton.ports import PostAway
+from suyton.ports import MailUnavailable
 from suyton.process import find_free_port
 from tests.factories.databases import settle
 from tests.fixtures.service import NO_SERVER, settings_for
 from tests.workflows.features.email.test_emails import PUBLIC, UNIT, Received, waits_for
-from workflows.connection import connect
 
 TODAY = date(2026, 3, 5)
 
@@ -87,7 +87,7 @@ def test_without_a_password_mail_is_encrypted_for_any_certificate(database, cert
 async def test_a_password_goes_only_to_a_trusted_relay_and_the_status_says_so(database, certificate, tmp_path):
     with run_relay(certificate) as (port, letters):
         url = f"smtp://thidua:secret@localhost:{port}"
-        with pytest.raises(PostAway):
+        with pytest.raises(MailUnavailable):
             build_mailer(database, url).deliver(TODAY)
         build_mailer(database, url).hurry(TODAY)  # has nothing to send, and must not end the outage
         (reason,) = (await list_mail_troubles(database, tmp_path))["mail_away"]
@@ -99,7 +99,7 @@ async def test_a_password_goes_only_to_a_trusted_relay_and_the_status_says_so(da
 def test_with_a_ca_file_nothing_is_sent_in_clear_text_and_an_outage_ends_without_new_mail(database, certificate):
     with run_relay() as (port, letters):
         url = f"smtp://localhost:{port}"
-        with pytest.raises(PostAway):
+        with pytest.raises(MailUnavailable):
             build_mailer(database, url, certificate).deliver(TODAY)
         assert database.letters.find_outage()
         assert build_mailer(database, url).hurry(TODAY) == len(letters) == 0

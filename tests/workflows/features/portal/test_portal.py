@@ -35,7 +35,7 @@ async def test_each_run_goes_on_where_the_last_one_ended(dev_server, sqlite_data
     paperwork = plain_paperwork()
     async with build_worker(client, sqlite_database, paperwork, portal=portal, task_queue="portal"):
         for year in (2023, 2024):
-            sqlite_database.register.record_round(samples.opened_round(year))
+            sqlite_database.cases.record_round(samples.opened_round(year))
             await told()
     await schedule.delete()
     assert portal.heard_from == [0, 1, 1, 2]

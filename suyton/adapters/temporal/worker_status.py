@@ -22,9 +22,9 @@ from temporalio.client import Client
 
 from suyton.adapters.payloads.codec import KEY_ID, AesGcmCodec
 from suyton.adapters.payloads.rules_by_hash import RulesByHashCodec
+from suyton.adapters.temporal import TASK_QUEUE
+from suyton.adapters.temporal.connection import RPC_LIMIT, TEMPORAL_UNAVAILABLE_ERRORS, Poller, list_pollers
 from suyton.version import VERSION, parse_version
-from workflows.base.ids import TASK_QUEUE
-from workflows.connection import RPC_LIMIT, TEMPORAL_UNAVAILABLE_ERRORS, Poller, list_pollers
 
 MIGRATION_QUEUE = f"{TASK_QUEUE}-waiting-for-migration"
 """Never gets a task. A worker polls it instead of the real queue, to show why it does not work."""

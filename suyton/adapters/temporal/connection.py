@@ -16,9 +16,9 @@ from suyton.adapters.payloads.codec import with_payload_encryption
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.keys import PayloadKeys
 from suyton.adapters.payloads.rules_by_hash import RunQuery, with_rules_by_hash
+from suyton.adapters.temporal import TASK_QUEUE
 from suyton.ports import RulebookArchive
 from suyton.settings import Settings
-from workflows.base.ids import TASK_QUEUE
 
 FAIL_FAST_RETRY = RetryConfig(max_elapsed_time_millis=3_000)
 """Gives up soon when Temporal is unavailable, because a user is waiting behind most calls."""

@@ -57,12 +57,12 @@ from suyton.domain.nomination.appraisal import RELEASING_STAGES
 from suyton.domain.nomination.candidature import Achievement, get_stated_period
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CONSULTING_STAGES
-from suyton.domain.placing import PlacingProgress
 from suyton.domain.record.record import Honour
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreSheet
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.signals import PlacingProgress
 from suyton.domain.sitting import sitting
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
@@ -99,7 +99,7 @@ def _build_past_ballot_view(row: BallotRow, entries: Sequence[Entry]) -> BallotV
     )
 
 
-class RegisterQueries(
+class CaseQueries(
     OrganisationQueries, DecisionQueries, AuditQueries, CaseLists, Tasks, Todos, Search, Statistics, MostHonouredQueries
 ):
     """Joins all read-only database queries on cases, organisation, tasks, audit log, search and statistics."""

@@ -1,18 +1,11 @@
 """Every notice is sent with all that its sentence needs, and every sentence is sent."""
 
-import asyncio
 import re
-from collections.abc import Awaitable
 from dataclasses import fields, replace
 from datetime import date
 from decimal import Decimal
-from functools import partial
 from typing import Any
 
-import pytest
-from temporalio import workflow
-
-from activities.register import RegisterActivities
 from api.features.exemplars.schemas import EXEMPLAR
 from api.schemas.examples import MOVEMENT
 from suyton.adapters.features.exemplars.store import build_exemplar_notices, build_unit_report_reminders
@@ -36,6 +29,7 @@ from suyton.domain.authority import SYSTEM_ACTOR, PaperAssignment, Role
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, Voter
 from suyton.domain.decision.assignment import ENDED, ENTERED, revoke_assignment
 from suyton.domain.decision.decision import strike_nomination
+from suyton.domain.decision.notices import DecisionNotices
 from suyton.domain.decision.procedure import PROCEDURE, DecisionStage
 from suyton.domain.decision.requests import REQUESTS as ON_DECISIONS
 from suyton.domain.decision.requests import StrikeRecipient
@@ -43,8 +37,9 @@ from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, TooManyVotes
 from suyton.domain.features.exemplars.lifecycle import build_system_step_on_exemplar
 from suyton.domain.features.exemplars.model import ExemplarAct, Uptake, UptakeStanding
 from suyton.domain.nomination.appraisal import build_nomination_subject
-from suyton.domain.nomination.bodies import BodyAct
 from suyton.domain.nomination.incidents import UNCOUNTED, Complaint, Consultation
+from suyton.domain.nomination.list_acts import ListAct
+from suyton.domain.nomination.notices import NominationNotices
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
 from suyton.domain.nomination.requests import Consult, OnNomination
@@ -52,8 +47,11 @@ from suyton.domain.person import Person, PersonStage
 from suyton.domain.procedure import Act, LastAct, Step
 from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round
+from suyton.domain.round.notices import RoundNotices
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import FinalScore, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable
+from suyton.domain.sitting.notices import SittingNotices
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import REQUESTS as ON_SITTINGS
 from suyton.domain.sitting.requests import AddItems, Cancel
@@ -76,9 +74,8 @@ from tests.domain.cases import (
     someone,
 )
 from tests.factories.act_samples import prepare_case
-from workflows.base import notices
-from workflows.base.notices import DecisionNotices, NominationNotices, RecordedAct, RoundNotices, SittingNotices
 
+TURNOUT = Turnout("b", 1, 2, (Voter("ban-dan-toc", "Ban Dân tộc"),))
 WORDING = Wording.load()
 SOMETHING = "so-y-te"
 ASKED = Consultation(SOMETHING, "cong-an-tinh", "Công an tỉnh", "Có vi phạm không?", NOW, NOW)
@@ -107,43 +104,46 @@ def some(request: type[Request[Any]]) -> Request[Any]:
     return request(someone(Role.UNIT_OFFICER), **given)
 
 
-def after(about, *causes, before=None, stage_to=""):
-    """Send the notices of acts with these causes."""
-    return [about._send(about._build_for_act(RecordedAct(cause, before, stage_to))) for cause in causes]
+def after(about, *causes, before=None):
+    """List the notices of acts with these causes."""
+    return [one for cause in causes for one in about.list_since(before or about.case, cause)]
 
 
-def nomination_notices() -> list[Awaitable[None]]:
-    about = NominationNotices(lambda: CASE, rulebook())
-    ends = [stage for stage in NominationStage if replace(CASE, stage=stage).is_closed]
+def nomination_notices() -> list[Notice]:
+    about = NominationNotices(CASE, NOW, rulebook().escalation_role)
+    at_each_stage = [replace(about, case=replace(CASE, stage=stage)) for stage in NominationStage]
     returned = replace(CASE, last_act=LastAct("return_for_supplement", Role.STANDING_OFFICER, ""))
     later = [row.act for row in OnNomination.procedure.transitions if row.notice]
     return [
-        *(NominationNotices(partial(replace, CASE, stage=at), rulebook()).send_outcome() for at in ends),
-        about.send_reminder(),
-        about.send_overdue(),
-        about.send_agency_silent(),
-        *after(about, *(BodyAct(act=act, key="k", source="d", facts={"number": "12/QĐ-UBND"}) for act in later)),
+        *(notice for one in at_each_stage for notice in one.list_outcome()),
+        *about.list_reminders(),
+        *about.list_overdue(),
+        *about.list_agency_silent(),
+        *after(about, *(ListAct(act=act, key="k", source="d", facts={"number": "12/QĐ-UBND"}) for act in later)),
         *after(about, *map(some, ON_NOMINATIONS), before=returned),
         *after(about, replace(some(Consult), letter="")),
-    ]  # fmt: skip
+    ]
 
 
-def decision_notices() -> list[Awaitable[None]]:
-    about = DecisionNotices(decision)
+def decision_notices() -> list[Notice]:
+    about = DecisionNotices(replace(decision(), stage=DecisionStage.IN_SIGNING), NOW)
     others = (some(request) for request in ON_DECISIONS if request is not StrikeRecipient)
     return [
-        *(about.notify_signer(code) for code in ("decision_reminder", "decision_overdue")),
+        *about.list_reminders(),
+        *about.list_overdue(),
         *after(about, replace(some(StrikeRecipient), nomination_id="n1"), *others),
     ]
 
 
-def round_notices() -> list[Awaitable[None]]:
+def round_notices() -> list[Notice]:
     scored = line(UNIT, self_score="90", cross="89", final="88")
     scored = replace(scored, checker=OTHER_UNIT, cross_checked_by=OTHER_UNIT)
     round_ = bloc_round(scores=(scored, line(OTHER_UNIT)))
     round_ = replace(round_, table=ScoreTable((), 1), ballot_closes_at=NOW, ballot_id="b")
-    about = RoundNotices(lambda: replace(round_, tally=tally(LineResult.TIE_OPEN)))
-    again = RoundNotices(lambda: replace(round_, tally=tally(LineResult.TIE_AGAIN)))
+    about, voting = RoundNotices(round_, NOW), RoundNotices(replace(round_, stage=RoundStage.BALLOTING), NOW)
+    tied = [
+        replace(round_, stage=RoundStage.TIED, tally=tally(one)) for one in (LineResult.TIE_OPEN, LineResult.TIE_AGAIN)
+    ]
     opened = replace(round_, last_act=LastAct("open_ballot", Role.BLOC_LEADER, ""))
     plain = (
         *(on_round.LaunchYear, on_round.OpenScoring, AdoptScoreTable, on_round.AssignChecks),
@@ -151,51 +151,36 @@ def round_notices() -> list[Awaitable[None]]:
     )
     leader, pending = someone(Role.BLOC_LEADER), prepare_case(on_round.RefusePaperCount, round_)
     return [
-        *after(RoundNotices(lambda: pending), some(on_round.EnterPaperCount), before=round_),
+        *about.list_for_act(some(on_round.EnterPaperCount), pending),
         *after(about, some(on_round.RefusePaperCount), before=pending),
         *after(about, *map(some, plain), tally(LineResult.CARRIED), before=opened),
         *after(about, on_round.CrossCheckScore(leader, UNIT, OTHER_UNIT, Decimal(89), "Bổ sung")),
         *after(about, on_round.AdoptScores(leader, (FinalScore(UNIT, Decimal(88), "Bổ sung"),))),
-        about.remind_unregistered_units(),
-        about.remind_leader_of_review(),
-        about.remind_unscored_units(),
-        about.send_scores_overdue(),
-        about.remind_missing_voters(),
-        *(about.send_count_failure(refusal) for refusal in REFUSALS),
-        about.send_tie(),
-        again.send_tie(),
-        about.send_round_reported(),
+        *about.list_registration_reminders(),
+        *about.list_review_reminders(),
+        *about.list_score_reminders(),
+        *about.list_scores_overdue(),
+        *about.list_vote_reminders(TURNOUT),
+        *(notice for refusal in REFUSALS for notice in about.list_count_failure(refusal)),
+        *(notice for one in tied for notice in voting.list_for_act(None, one)),
+        *about.list_reported(),
     ]
 
 
-def sitting_notices() -> list[Awaitable[None]]:
+def sitting_notices() -> list[Notice]:
     meeting = replace(sitting(SittingStage.VOTING), ballot_id="b", present=("uy-vien-01",))
-    about = SittingNotices(lambda: replace(meeting, tally=tally(LineResult.TIE_OPEN)))
+    about = SittingNotices(meeting, NOW)
     convened = replace(meeting, last_act=LastAct("convene", Role.COUNCIL_SECRETARY, ""))
     added = tuple(one.nomination_id for one in meeting.agenda)
     return [
-        *after(about, *map(some, ON_SITTINGS), before=convened, stage_to="voting"),
+        *after(about, *map(some, ON_SITTINGS), before=convened),
         *after(about, replace(some(AddItems), nomination_ids=added)),
-        about.remind_members_of_meeting(),
-        about.remind_missing_voters(),
-        *(about.send_count_failure(refusal) for refusal in REFUSALS),
-        about.send_tie(),
+        *about.list_meeting_reminders(),
+        *about.list_opinion_reminders(),
+        *about.list_vote_reminders(TURNOUT),
+        *(notice for refusal in REFUSALS for notice in about.list_count_failure(refusal)),
+        *about.list_for_act(None, replace(meeting, stage=SittingStage.TIED, tally=tally(LineResult.TIE_OPEN))),
     ]
-
-
-@pytest.fixture
-def sent(monkeypatch: pytest.MonkeyPatch) -> list[Notice]:
-    """What is written where no workflow runs."""
-    found: list[Notice] = []
-
-    async def done(activity: Any, question: Any) -> Any:
-        if activity is RegisterActivities.notify:
-            found.extend(question)
-        return Turnout("b", 1, 2, (Voter("ban-dan-toc", "Ban Dân tộc"),))
-
-    monkeypatch.setattr(notices, "call_activity", done)
-    monkeypatch.setattr(workflow, "now", lambda: NOW)
-    return found
 
 
 def exemplar_notices():
@@ -270,14 +255,12 @@ def service_notices():
         yield Notice("k", Role.ADMINISTRATOR, "bac-kan", SERVICE_SUBJECT, code, NOW)
 
 
-def test_every_notice_says_a_whole_sentence(sent):
-    async def all_of_them() -> None:
-        every = (nomination_notices, decision_notices, round_notices, sitting_notices)
-        for one in (one for list_notices in every for one in list_notices()):
-            await one
-
-    asyncio.run(all_of_them())
-    sent += [
+def test_every_notice_says_a_whole_sentence():
+    sent = [
+        *nomination_notices(),
+        *decision_notices(),
+        *round_notices(),
+        *sitting_notices(),
         *build_movement_invitations(MOVEMENT, [UNIT], NOW),
         make_signer_unable_notice(decision(), NOW),
         make_clerk_print_request_notice(replace(decision(), due_at=NOW), NOW),
@@ -310,7 +293,7 @@ def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
         WORDING.format_message(
             "vi",
             "notice.nomination_awarded",
-            **Notice("k", Role.UNIT_OFFICER, UNIT, "", "nomination_awarded", NOW, facts=one).told,
+            **Notice("k", Role.UNIT_OFFICER, UNIT, "", "nomination_awarded", NOW, facts=one).message_facts,
         )
         for one in (whole, facts)
     ]

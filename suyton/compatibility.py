@@ -1,21 +1,25 @@
-"""Keep the released import paths of moved modules working.
+"""Keeps the released import paths of moved modules working, and the released Python names within `suyton`.
 
-External code uses these modules to start workflows, or to build the arguments of ``create_app`` and ``build_worker``. A
-former path gives the same module object as the current one.
+`workflows/compatibility.py` and `activities/compatibility.py` have the names of their layers. Type checks do not see a
+released name, so the product cannot use one by mistake.
 """
 
 import sys
+from collections.abc import Mapping
 from importlib import import_module
 from importlib.abc import Loader, MetaPathFinder
 from importlib.machinery import ModuleSpec
 from importlib.util import find_spec
+from operator import attrgetter
 from types import ModuleType
+from typing import Any
 
 MOVED_MODULES = {
     "activities.at_length": "activities.long_running",
     "activities.history_imports": "activities.features.history_import",
     "activities.letters": "activities.features.email",
     "activities.portal": "activities.features.portal",
+    "activities.register": "activities.cases",
     "activities.reminders": "activities.features.exemplars",
     "activities.subscriptions": "activities.features.webhooks",
     "suyton.adapters.email": "suyton.adapters.features.email.sender",
@@ -23,6 +27,7 @@ MOVED_MODULES = {
     "suyton.adapters.webhooks": "suyton.adapters.features.webhooks.sender",
     "suyton.client.commands": "suyton.cli.client",
     "suyton.documents": "suyton.adapters.documents",
+    "suyton.domain.nomination.bodies": "suyton.domain.nomination.list_acts",
     "suyton.domain.record.history_import": "suyton.domain.features.history_import.model",
     "suyton.domain.record.keeping": "suyton.domain.record.fact_acts",
     "suyton.domain.subscription": "suyton.domain.features.webhooks.model",
@@ -35,11 +40,12 @@ MOVED_MODULES = {
     "suyton.sealing": "suyton.adapters.ballot_encryption",
     "suyton.webhooks": "suyton.adapters.features.webhooks.sender",
     "workflows.addresses": "workflows.base.ids",
-    "workflows.ballot": "workflows.base.ballot",
+    "workflows.ballot": "workflows.base.running_vote",
+    "workflows.connection": "suyton.adapters.temporal.connection",
     "workflows.history_import": "workflows.features.history_import",
     "workflows.letters": "workflows.features.email",
     "workflows.namespace": "workflows.schedules",
-    "workflows.notices": "workflows.base.notices",
+    "workflows.notices": "suyton.domain.notices",
     "workflows.options": "workflows.base.options",
     "workflows.portal": "workflows.features.portal",
     "workflows.reminders": "workflows.features.exemplars",
@@ -50,6 +56,45 @@ MOVED_MODULES = {
     "workflows.writing": "workflows.base.activity_calls",
 }
 """Current paths by former path. A package stands for its modules too."""
+
+
+RELEASED_NAMES = {
+    "CaseRepository": "CaseRegister",
+    "EffectsPending": "EnteredUntold",
+    "ListAct": "BodyAct",
+    "Mailer": "Post",
+    "TemporalUnavailable": "EngineAway",
+    "WebhookSender": "Courier",
+}
+"""The released names of classes, by their current names."""
+RELEASED_MEMBERS = {
+    "Database": {"cases": "register", "progress": "registered"},
+    "Notice": {"message_facts": "told"},
+    "Request": {
+        "apply_change": "on",
+        "apply_sheets": "filled",
+        "attached_files": "attached",
+        "build_notice_facts": "facts_told",
+        "check_before_accepting": "check_new",
+        "get_notice": "tells",
+        "get_role_scopes": "scopes",
+        "notice": "told",
+        "possible_audit_tags": "tags",
+        "require_permission": "permit",
+        "validate_and_apply": "step",
+        "with_input_hash": "with_content_sum",
+    },
+}
+
+
+def add_released_names(module: dict[str, Any], names: Mapping[str, str] = RELEASED_NAMES) -> None:
+    """Add to a module's ``globals()``, and to its classes, the released name of whatever was renamed."""
+    module.update({released: module[current] for current, released in names.items() if current in module})
+    for owner in RELEASED_MEMBERS.keys() & module.keys():
+        for current, released in (
+            RELEASED_MEMBERS[owner].items() if module[owner].__module__ == module["__name__"] else ()
+        ):
+            setattr(module[owner], released, property(attrgetter(current)))
 
 
 def _find_current_path(name: str) -> str | None:

@@ -4,6 +4,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Generic
 
+from activities import compatibility
 from activities.failures import activity_with_final_refusals
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Assignment
@@ -14,7 +15,7 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreSheet
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.state import Sitting
-from suyton.ports import CaseRegister, Notice, Placing, RecordedDecision
+from suyton.ports import CaseRepository, Notice, Placing, RecordedDecision
 
 
 @dataclass(frozen=True)
@@ -47,129 +48,120 @@ class StepWithNotices(Generic[StateT]):
     sheets: tuple[ScoreSheet, ...] = ()
 
 
-class RegisterActivities:
+class CaseActivities(compatibility.FormerCaseActivities):
     """Reads and writes cases. Each write is one transaction, and a retry returns the same receipt."""
 
-    def __init__(self, register: CaseRegister) -> None:
-        self._register = register
+    def __init__(self, register: CaseRepository) -> None:
+        self._cases = register
 
     @activity_with_final_refusals
     def record_nomination(self, step: Step[Nomination]) -> Receipt:
-        return self._register.record_nomination(step)
+        return self._cases.record_nomination(step)
 
     @activity_with_final_refusals
     def record_round(self, step: Step[BlocRound]) -> Receipt:
-        return self._register.record_round(step)
+        return self._cases.record_round(step)
 
     @activity_with_final_refusals
     def record_scored_round(self, scored: ScoredRound) -> Receipt:
-        return self._register.record_round(scored.step, scored.sheets)
+        return self._cases.record_round(scored.step, scored.sheets)
 
     @activity_with_final_refusals
     def record_sitting(self, step: Step[Sitting]) -> Receipt:
-        return self._register.record_sitting(step)
+        return self._cases.record_sitting(step)
 
     @activity_with_final_refusals
     def record_decision(self, step: Step[Decision]) -> RecordedDecision:
-        return self._register.record_decision(step)
+        return self._cases.record_decision(step)
 
     @activity_with_final_refusals
     def record_nomination_and_notify(self, act: StepWithNotices[Nomination]) -> Receipt:
-        return self._register.record_nomination(act.step, act.notices)
+        return self._cases.record_nomination(act.step, act.notices)
 
     @activity_with_final_refusals
     def record_round_and_notify(self, act: StepWithNotices[BlocRound]) -> Receipt:
-        return self._register.record_round(act.step, act.sheets, act.notices)
+        return self._cases.record_round(act.step, act.sheets, act.notices)
 
     @activity_with_final_refusals
     def record_sitting_and_notify(self, act: StepWithNotices[Sitting]) -> Receipt:
-        return self._register.record_sitting(act.step, act.notices)
+        return self._cases.record_sitting(act.step, act.notices)
 
     @activity_with_final_refusals
     def record_decision_and_notify(self, act: StepWithNotices[Decision]) -> RecordedDecision:
-        return self._register.record_decision(act.step, act.notices)
+        return self._cases.record_decision(act.step, act.notices)
 
     @activity_with_final_refusals
     def notify(self, notices: tuple[Notice, ...]) -> None:
         """Write several notices in one transaction."""
-        self._register.tell(*notices)
-
-    @activity_with_final_refusals
-    def tell(self, notice: Notice) -> None:
-        """Write a notice for whoever holds its role when it is read."""
-        self._register.tell(notice)
+        self._cases.notify(*notices)
 
     @activity_with_final_refusals
     def find_nomination(self, nomination_id: str) -> Nomination | None:
-        return self._register.nomination(nomination_id)
+        return self._cases.nomination(nomination_id)
 
     @activity_with_final_refusals
     def find_nomination_before(self, nomination: Nomination) -> Nomination | None:
         """Return the nomination before its last act, or None if that cannot be undone."""
-        return self._register.nomination_before(nomination)
+        return self._cases.nomination_before(nomination)
 
     @activity_with_final_refusals
     def get_nomination_rulebook(self, nomination: Nomination) -> Rulebook:
-        return self._register.get_nomination_rulebook(nomination)
+        return self._cases.get_nomination_rulebook(nomination)
 
     @activity_with_final_refusals
     def find_sitting_before(self, sitting: Sitting) -> Sitting | None:
         """Return the sitting before its last act, or None if that cannot be undone."""
-        return self._register.sitting_before(sitting)
+        return self._cases.sitting_before(sitting)
 
     @activity_with_final_refusals
     def find_round_before(self, round_: BlocRound) -> BlocRound | None:
         """Return the round before its last act, or None if that cannot be undone."""
-        return self._register.round_before(round_)
+        return self._cases.round_before(round_)
 
     @activity_with_final_refusals
-    def nominations_of_round(self, round_id: str) -> tuple[Nomination, ...]:
-        return self._register.nominations_of_round(round_id)
-
-    @activity_with_final_refusals
-    def list_nominated(self, round_id: str) -> tuple[str, ...]:
+    def list_nomination_ids(self, round_id: str) -> tuple[str, ...]:
         """List the ids of a round's nominations."""
-        return self._register.list_nominated(round_id)
+        return self._cases.list_nomination_ids(round_id)
 
     @activity_with_final_refusals
     def find_placing(self, decision_id: str) -> Placing:
         """Count how many of a draft decision's nominations have joined it so far."""
-        return self._register.find_placing(decision_id)
+        return self._cases.find_placing(decision_id)
 
     @activity_with_final_refusals
-    def nominations_named(self, nomination_ids: tuple[str, ...]) -> tuple[Nomination, ...]:
+    def load_nominations(self, nomination_ids: tuple[str, ...]) -> tuple[Nomination, ...]:
         """Return these nominations in this order; raises Unknown.
 
         If there are several, omit summary and dossier, which no list needs and which would exceed
         Temporal's payload limit.
         """
-        found = self._register.nominations_named(nomination_ids)
+        found = self._cases.load_nominations(nomination_ids)
         return found if len(found) == 1 else tuple(map(_strip_summary_and_dossier, found))
 
     @activity_with_final_refusals
     def rules_of_nomination(self, nomination_id: str) -> Rulebook:
-        return self._register.rules_of_nomination(nomination_id)
+        return self._cases.rules_of_nomination(nomination_id)
 
     @activity_with_final_refusals
     def find_round(self, asked: str | MemberQuestion) -> BlocRound | None:
         """Return the round, if opened; for a `MemberQuestion` only its unit's scores, to keep histories small."""
         if isinstance(asked, str):
-            return self._register.round(asked)
-        found = self._register.round(asked.round_id)
+            return self._cases.round(asked)
+        found = self._cases.round(asked.round_id)
         return found and _trim_round_to_unit(found, asked.unit_id)
 
     @activity_with_final_refusals
     def find_sitting(self, sitting_id: str) -> Sitting | None:
-        return self._register.sitting(sitting_id)
+        return self._cases.sitting(sitting_id)
 
     @activity_with_final_refusals
     def find_decision(self, decision_id: str) -> Decision | None:
-        return self._register.decision(decision_id)
+        return self._cases.decision(decision_id)
 
     @activity_with_final_refusals
     def find_assignment(self, question: AssignmentQuestion) -> Assignment | None:
         """Find the delegation, if any, under which this person may sign for the Chairman."""
-        return self._register.assignment_for(question.signer_id, question.province_id, question.at)
+        return self._cases.assignment_for(question.signer_id, question.province_id, question.at)
 
 
 def _trim_round_to_unit(round_: BlocRound, unit_id: str) -> BlocRound:
@@ -179,3 +171,6 @@ def _trim_round_to_unit(round_: BlocRound, unit_id: str) -> BlocRound:
 
 def _strip_summary_and_dossier(nomination: Nomination) -> Nomination:
     return replace(nomination, summary="", dossier=())
+
+
+compatibility.add_released_names(globals())

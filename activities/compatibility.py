@@ -1,0 +1,49 @@
+"""Keeps the released names of the activities working, in Python and in Temporal, and the activities that are not used."""
+
+from typing import Any
+
+from temporalio import activity
+
+from suyton import compatibility
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.notices import Notice
+from suyton.ports import CaseRepository
+
+RELEASED_NAMES = {
+    "CaseActivities": "RegisterActivities",
+    "EmailActivities": "LetterActivities",
+    "cancel_box": "call_off_box",
+    "fill_number_until_done": "fill_number_in_time",
+    "list_activities": "acts_of",
+    "list_nomination_ids": "list_nominated",
+    "load_evidence": "evidence",
+    "load_nominations": "nominations_named",
+    "read_turnout": "turnout",
+    "remind_of_exemplar_reports": "remind_of_uptakes",
+    "report_to_portal": "tell_portal",
+    "send_immediate_emails": "send_news",
+    "send_morning_emails": "send_letters",
+    "verify_audit_log": "verify_book",
+}
+"""By current name. Temporal knows an activity by its released name."""
+
+
+def add_released_names(module: dict[str, Any]) -> None:
+    for name, cls in tuple(module.items()):
+        for current in vars(cls).keys() & RELEASED_NAMES if name.endswith("Activities") else ():
+            setattr(cls, RELEASED_NAMES[current], getattr(cls, current))
+    compatibility.add_released_names(module, RELEASED_NAMES)
+
+
+class FormerCaseActivities:
+    """The activities that only runs of 1.0.0 called."""
+
+    _cases: CaseRepository
+
+    @activity.defn(no_thread_cancel_exception=True)
+    def tell(self, notice: Notice) -> None:
+        self._cases.notify(notice)
+
+    @activity.defn(no_thread_cancel_exception=True)
+    def nominations_of_round(self, round_id: str) -> tuple[Nomination, ...]:
+        return self._cases.nominations_of_round(round_id)

@@ -1,0 +1,3 @@
+"""The client's side of Temporal: connecting, and finding out which workers poll."""
+
+TASK_QUEUE = "suyton"

@@ -1,0 +1,44 @@
+"""What a round or sitting knows about its ballot box, and what it gives the box to count."""
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+
+from suyton.domain.ballot.ballot import REVEALS_VOTE, Ballot, Choice
+
+
+@dataclass(frozen=True)
+class BoxStatus:
+    """The progress of a vote."""
+
+    cast: int
+    is_closed: bool
+    voters_left: tuple[str, ...]
+    """The members who have left the council, for whom the vote does not wait."""
+
+
+@dataclass(frozen=True)
+class OwnerState:
+    """What the workflow of a round or sitting knew when it decided to act on a ballot box."""
+
+    chain: str
+    revision: int
+    voters_left: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class BallotCount:
+    """Input of a count: the ballot, without withdrawn candidates, and the written opinions."""
+
+    ballot: Ballot
+    opinions: tuple[Mapping[str, Choice], ...] = field(metadata=REVEALS_VOTE)
+    ranking: tuple[tuple[str, ...], ...]
+    key: str
+    at: datetime
+    authors: tuple[str, ...] = ()
+    """The accounts whose seat gave one of the opinions; none of them may have cast a paper."""
+    owner: OwnerState | None = None
+
+
+def leave_out_candidates(ballot: Ballot, nomination_ids: Collection[str]) -> Ballot:
+    return replace(ballot, slate=tuple(line for line in ballot.slate if line.nomination_id not in nomination_ids))

@@ -1,0 +1,123 @@
+"""Notices (user notifications), and the base of the rules on who is notified of what.
+
+Each type of case has these rules in its own `notices.py`. An act's notices are written in its transaction, and a
+timer's notices separately.
+"""
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+from typing import Any, Generic
+
+from suyton import compatibility
+from suyton.domain.authority import Role
+from suyton.domain.ballot import ties
+from suyton.domain.ballot.ballot import Tally
+from suyton.domain.ballot.paper_count import PaperCounts, find_pending_count
+from suyton.domain.nomination.list_acts import ListAct
+from suyton.domain.procedure import CaseT
+from suyton.domain.request import Request
+
+NO_FACTS: Mapping[str, str] = {}
+
+Cause = Request[Any] | ListAct | Tally | None
+"""The cause of an act: a user's request, an act of a round, sitting or decision, or a count."""
+
+
+@dataclass(frozen=True)
+class Notice:
+    """A notification for the holders of `role` at `scope_id`, or for one account.
+
+    `code` names a message, which `facts` fill in. It is stored once per `key`.
+    """
+
+    key: str
+    role: Role
+    scope_id: str
+    subject: str
+    code: str
+    at: datetime
+    account_id: str = ""
+    facts: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def message_facts(self) -> Mapping[str, str]:
+        """The facts for the message, with a State order's name in place of the award's."""
+        order = self.facts.get("order")
+        return {"granting": "given", **self.facts, **({"award": order} if order else {})}
+
+
+@dataclass(frozen=True)
+class Notices(ABC, Generic[CaseT]):
+    """Builds the notices about one state of a case."""
+
+    case: CaseT
+    at: datetime
+
+    def list_for_act(self, cause: Cause, after: CaseT) -> tuple[Notice, ...]:
+        """List the notices of the act that leads from this state to ``after``."""
+        return tuple(replace(self, case=after).list_since(self.case, cause))
+
+    def list_since(self, before: CaseT, cause: Cause) -> Iterator[Notice]:
+        """Yield the notices of the act that led to this state: the one that its request declares, and a subclass's."""
+        if isinstance(cause, Request) and (declared := cause.get_notice(self.case)):
+            role, code = declared
+            yield self._build(code, role, cause.get_role_scopes(self.case)[role], cause.build_notice_facts(self.case))
+
+    def _build_for_paper_count(
+        self, before: PaperCounts, after: PaperCounts, request: Request[CaseT]
+    ) -> Iterator[Notice]:
+        """Ask for a count from paper to be confirmed, or tell whoever entered one that it was refused."""
+        scopes, variant = request.get_role_scopes(self.case), str(self.case.revision)
+        if entered := find_pending_count(after):
+            role = entered.choose_checker(scopes)
+            yield self._build("paper_count_entered", role, scopes[role], variant=variant)
+        elif (refused := find_pending_count(before)) and refused.entered_by != request.actor.account_id:
+            role, facts = refused.entered_as, {"reason": request.reason_given}
+            yield self._build(
+                "paper_count_refused", role, scopes[role], facts, account_id=refused.entered_by, variant=variant
+            )
+
+    @property
+    @abstractmethod
+    def _deduplication_key(self) -> str:
+        """The part of a notice's key that keeps it from being sent twice on one occasion."""
+
+    @property
+    @abstractmethod
+    def _common_facts(self) -> Mapping[str, str]:
+        """The facts included in every notice of this type of case."""
+
+    def _build(
+        self,
+        code: str,
+        role: Role,
+        scope_id: str,
+        facts: Mapping[str, str] = NO_FACTS,
+        *,
+        account_id: str = "",
+        variant: str = "",
+        occasion: str = "",
+    ) -> Notice:
+        """Build a notice. `variant` distinguishes notices of one kind on one occasion."""
+        case, occasion = self.case, occasion or self._deduplication_key
+        return Notice(
+            key=":".join((case.chain, occasion, code, variant, role.value, account_id or scope_id)),
+            role=role,
+            scope_id=scope_id,
+            subject=case.chain,
+            code=code,
+            at=self.at,
+            account_id=account_id,
+            facts={**self._common_facts, **facts},
+        )
+
+
+def describe_tie(tally: Tally | None) -> tuple[str, Mapping[str, str]]:
+    """Return the code and the facts of the notice that a tie needs a casting choice or a second ballot."""
+    names = ", ".join(line.unit_name for line in ties.list_open_ties(tally))
+    return "tie_again" if ties.needs_second_ballot(tally) else "tie_open", {"names": names}
+
+
+compatibility.add_released_names(globals())

@@ -1,0 +1,142 @@
+"""Who is notified of what about a bloc's round."""
+
+from collections.abc import Iterator, Mapping
+
+from suyton.domain.authority import Role, build_bloc_year_scope
+from suyton.domain.ballot.ballot import Tally, Turnout
+from suyton.domain.errors import DomainError
+from suyton.domain.notices import NO_FACTS, Cause, Notice, Notices, describe_tie
+from suyton.domain.request import Request
+from suyton.domain.round import requests, sheets
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
+
+
+class RoundNotices(Notices[BlocRound]):
+    def list_registration_reminders(self) -> Iterator[Notice]:
+        return self._build_for_unregistered("reminder")
+
+    def list_review_reminders(self) -> Iterator[Notice]:
+        yield self._build_for_leader("review_awaited")
+
+    def list_score_reminders(self) -> Iterator[Notice]:
+        return self._build_for_unscored("scores_reminder")
+
+    def list_scores_overdue(self) -> tuple[Notice, ...]:
+        """Tell each unit whose score is missing, and the leader, who may now adopt without it."""
+        return (*self._build_for_unscored("scores_overdue"), self._build_for_leader("scores_overdue"))
+
+    def list_vote_reminders(self, turnout: Turnout) -> Iterator[Notice]:
+        return (self._build("ballot_reminder", Role.UNIT_OFFICER, voter.id) for voter in turnout.awaited)
+
+    def list_count_failure(self, refusal: DomainError) -> Iterator[Notice]:
+        yield self._build_for_standing_body(refusal.code, refusal.facts)
+
+    def list_reported(self) -> Iterator[Notice]:
+        yield self._build_for_standing_body("round_reported")
+
+    def list_since(self, before: BlocRound, cause: Cause) -> Iterator[Notice]:
+        match cause:
+            case requests.LaunchYear():
+                yield from self._build_for_unregistered()
+            case requests.OpenScoring():
+                yield from self._build_for_units("scoring_opened")
+            case requests.OpenBallot() | requests.HoldSecondBallot():
+                yield from self._build_for_units("ballot_opened")
+            case requests.EnterPaperCount() | requests.RefusePaperCount() as entry:
+                yield from self._build_for_paper_count(before.paper_counts, self.case.paper_counts, entry)
+            case Tally(cast=cast, electorate=electorate):
+                facts = {"cast": str(cast), "electorate": str(electorate)}
+                yield self._build_for_leader("ballot_closed", facts)
+            case requests.TakeBackRoundAct() if before.last_act is not None:
+                facts = {"act": before.last_act.act}
+                yield from self._build_for_units("round_act_taken_back", facts, str(before.revision))
+            case Request() as request:
+                yield from self._build_for_scoring_act(request)
+        yield from super().list_since(before, cause)
+        if before.stage is RoundStage.BALLOTING and self.case.stage is RoundStage.TIED:
+            yield self._build_for_leader(*describe_tie(self.case.tally))
+        if self.case.is_closed and not before.is_closed:
+            yield from self.list_reported()
+
+    def _build_for_scoring_act(self, request: Request[BlocRound]) -> Iterator[Notice]:
+        match request:
+            case sheets.AdoptScoreTable() if self.case.table is not None:
+                version = str(self.case.table.version)
+                yield from self._build_for_units("score_table_adopted", {"version": version}, version)
+            case requests.AssignChecks():
+                yield from self._build_for_cross_checkers()
+            case requests.CrossCheckScore() | sheets.CrossCheckSheet():
+                yield from self._build_if_cross_check_differs(request.unit_id, request.explained)
+            case requests.AdoptScores() | sheets.AdoptSheets():
+                for final in request.finals:
+                    yield from self._build_if_adopted_score_differs(final.unit_id, final.explained)
+
+    def _build_for_cross_checkers(self) -> Iterator[Notice]:
+        for line in self.case.scores:
+            if line.checker:
+                variant = f"{self.case.revision}:{line.unit_id}"
+                facts = {"unit": line.unit_name}
+                yield self._build("check_assigned", Role.UNIT_OFFICER, line.checker, facts, variant=variant)
+
+    def _build_if_cross_check_differs(self, unit_id: str, reason: str) -> Iterator[Notice]:
+        line = self.case.line(unit_id)
+        if line.is_checked_otherwise:
+            by = self.case.line(line.cross_checked_by).unit_name
+            facts = {"by": by, "before": str(line.self_score), "after": str(line.cross_score)}
+            yield self._build_score_change("score_checked", unit_id, facts, reason)
+
+    def _build_if_adopted_score_differs(self, unit_id: str, reason: str) -> Iterator[Notice]:
+        line = self.case.line(unit_id)
+        if line.is_adopted_otherwise:
+            facts = {"before": str(line.latest), "after": str(line.final_score)}
+            yield self._build_score_change("score_adopted", unit_id, facts, reason)
+
+    def _build_score_change(self, code: str, unit_id: str, facts: Mapping[str, str], reason: str) -> Notice:
+        variant = str(self.case.revision)
+        return self._build(code, Role.UNIT_OFFICER, unit_id, {**facts, "reason": reason}, variant=variant)
+
+    def _build_for_unregistered(self, variant: str = "") -> Iterator[Notice]:
+        """Build each unregistered unit's notice of the deadline to register under the bloc's plan."""
+        until = self.case.registrations_due_at
+        facts = {"until": until.isoformat() if until else ""}
+        for line in self.case.scores:
+            if line.registration is None:
+                yield self._build("registration_awaited", Role.UNIT_OFFICER, line.unit_id, facts, variant=variant)
+
+    def _build_for_unscored(self, code: str) -> Iterator[Notice]:
+        for line in self.case.scores:
+            if line.self_score is None:
+                yield self._build(code, Role.UNIT_OFFICER, line.unit_id, {"units": line.unit_name})
+
+    def _build_for_units(self, code: str, facts: Mapping[str, str] = NO_FACTS, variant: str = "") -> Iterator[Notice]:
+        for line in self.case.scores:
+            yield self._build(code, Role.UNIT_OFFICER, line.unit_id, facts, variant=variant)
+
+    def _build_for_leader(self, code: str, facts: Mapping[str, str] = NO_FACTS) -> Notice:
+        leading = build_bloc_year_scope(self.case.bloc_id, self.case.year)
+        return self._build(code, Role.BLOC_LEADER, leading, facts)
+
+    def _build_for_standing_body(self, code: str, facts: Mapping[str, str] = NO_FACTS) -> Notice:
+        return self._build(code, Role.STANDING_OFFICER, self.case.standing_body_id, facts)
+
+    @property
+    def _ballot_or_scores_deadline_iso(self) -> str:
+        return (self.case.ballot_closes_at or self.case.scores_due_at).isoformat()
+
+    @property
+    def _deduplication_key(self) -> str:
+        deadline, held = self._ballot_or_scores_deadline_iso, self.case.ballots_held
+        return f"{deadline}:{held}" if held > 1 else deadline  # a repeated ballot may keep the deadline
+
+    @property
+    def _common_facts(self) -> Mapping[str, str]:
+        round_ = self.case
+        missing = (line.unit_name for line in round_.scores if line.self_score is None)
+        return {
+            "bloc": round_.bloc_name,
+            "year": str(round_.year),
+            "title": f"{round_.bloc_name}, {round_.year}",
+            "until": self._ballot_or_scores_deadline_iso,
+            "units": ", ".join(missing),
+        }

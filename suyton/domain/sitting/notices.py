@@ -1,0 +1,93 @@
+"""Who is notified of what about a sitting of the council."""
+
+from collections.abc import Collection, Iterator, Mapping
+
+from suyton.domain.authority import Role
+from suyton.domain.ballot.ballot import Turnout
+from suyton.domain.errors import DomainError
+from suyton.domain.notices import NO_FACTS, Cause, Notice, Notices, describe_tie
+from suyton.domain.sitting import requests
+from suyton.domain.sitting.procedure import SittingAct, SittingStage
+from suyton.domain.sitting.state import Sitting
+from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
+
+
+class SittingNotices(Notices[Sitting]):
+    def list_meeting_reminders(self) -> Iterator[Notice]:
+        return self._build_for_members("sitting_convened", variant="reminder")
+
+    def list_opinion_reminders(self) -> Iterator[Notice]:
+        return self._build_opinion_requests("reminder")
+
+    def list_vote_reminders(self, turnout: Turnout) -> Iterator[Notice]:
+        return (self._build_for_member("ballot_reminder", voter.id) for voter in turnout.awaited)
+
+    def list_count_failure(self, refusal: DomainError) -> Iterator[Notice]:
+        office, ballot = self.case.standing_body_id, self.case.ballot_id
+        yield self._build(refusal.code, Role.STANDING_OFFICER, office, refusal.facts, variant=ballot)
+
+    def list_since(self, before: Sitting, cause: Cause) -> Iterator[Notice]:
+        match cause:
+            case requests.Convene():
+                yield from self._build_for_members("sitting_convened")
+            case requests.AddItems(nomination_ids=nomination_ids):
+                yield from self._build_items_added(nomination_ids)
+            case requests.Postpone(reason=reason):
+                yield from self._build_for_members("sitting_postponed", {"reason": reason})
+            case requests.RecordPresence() if self.case.stage is not SittingStage.VOTING:
+                yield from self._build_for_members("sitting_postponed")
+            case requests.RecordPresence() | requests.CorrectPresence() | requests.HoldSecondBallot():
+                # The variant makes this a new notice if the vote is reopened after a postponement.
+                yield from self._build_opinion_requests(str(self.case.times_postponed or ""))
+            case requests.EnterPaperCount() | requests.RefusePaperCount() as entry:
+                yield from self._build_for_paper_count(before.paper_counts, self.case.paper_counts, entry)
+            case requests.TakeBackSittingAct():
+                yield from self._build_act_undone(before)
+        yield from super().list_since(before, cause)
+        if before.stage is SittingStage.VOTING and self.case.stage is SittingStage.TIED:
+            code, facts = describe_tie(self.case.tally)
+            yield from (self._build_for_member(code, seat.account_id, facts) for seat in self.case.chairing)
+
+    def _build_items_added(self, nomination_ids: Collection[str]) -> Iterator[Notice]:
+        case = self.case
+        added = (one for one in case.agenda if one.nomination_id in nomination_ids)
+        items = "; ".join(f"{case.numbers[one.nomination_id]}. {one.unit_name}" for one in added)
+        return self._build_for_members("items_added", {"items": items}, str(case.revision))
+
+    def _build_act_undone(self, before: Sitting) -> Iterator[Notice]:
+        """Build every member's notice that an act was undone; `before` is the state before the undo."""
+        if before.last_act is None or before.last_act.act == SittingAct.RECORD_OPINION:
+            return  # only its member is told of an undone opinion
+        facts, variant = {"act": before.last_act.act}, str(before.revision)
+        for seat in before.seats:
+            yield self._build_for_member("sitting_act_taken_back", seat.account_id, facts, variant)
+
+    def _build_opinion_requests(self, variant: str) -> Iterator[Notice]:
+        """Build the notices that ask members for written opinions on the items that they miss."""
+        for seat in list_seats_owing_opinion(self.case):
+            yield self._build_for_member("opinion_asked", seat.account_id, variant=variant)
+
+    def _build_for_members(self, code: str, facts: Mapping[str, str] = NO_FACTS, variant: str = "") -> Iterator[Notice]:
+        for seat in self.case.seats:
+            yield self._build_for_member(code, seat.account_id, facts, variant)
+
+    def _build_for_member(
+        self, code: str, account_id: str, facts: Mapping[str, str] = NO_FACTS, variant: str = ""
+    ) -> Notice:
+        council = self.case.council_id
+        return self._build(code, Role.COUNCIL_MEMBER, council, facts, account_id=account_id, variant=variant)
+
+    @property
+    def _deduplication_key(self) -> str:
+        return (self.case.closes_at or self.case.meets_at).isoformat()
+
+    @property
+    def _common_facts(self) -> Mapping[str, str]:
+        sitting = self.case
+        return {
+            "council": sitting.council_name,
+            "title": sitting.council_name,
+            "meets_at": sitting.meets_at.isoformat(),
+            "until": self._deduplication_key,
+            "reason": "",
+        }

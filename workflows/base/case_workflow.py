@@ -1,0 +1,249 @@
+"""The base class of the four case workflows: nomination, round, sitting and decision."""
+
+from abc import abstractmethod
+from collections.abc import Callable
+from datetime import datetime
+from typing import NoReturn
+
+from temporalio import workflow
+
+from activities.failures import find_refusal_in_causes, refusals_as_application_errors
+from suyton.domain.audit import Receipt
+from suyton.domain.errors import CaseFull
+from suyton.domain.nomination.limits import compute_reminder_time
+from suyton.domain.notices import Cause, Notice, Notices
+from suyton.domain.procedure import Act, Step
+from suyton.domain.request import Request
+from suyton.domain.task import Task
+from workflows.base import options, patches
+from workflows.base.recovery import RecoverableWorkflow
+from workflows.base.running_case import ActResult, AppliedAct, RunningCase, T, Transition, build_user_act
+from workflows.base.search_attributes import upsert_stage_attribute
+from workflows.base.timers import Callback, Deadline, do_nothing, wait_until
+from workflows.messages import AnyCase, CaseStatus, build_status
+
+DueAt = Callable[[T], datetime | None]
+"""Reads a deadline from a state."""
+
+
+def no_deadline(_: object) -> None:
+    pass
+
+
+class MissingStation(Exception):
+    """`run` has no station for an open stage. Temporal retries the task until the code is fixed."""
+
+
+class CaseWorkflow(RecoverableWorkflow[T]):
+    """Validates and records acts, answers the query `status`, waits for the next act, and continues as new.
+
+    Only an act changes a case's stage, as the `PROCEDURE` table of its domain package says. A subclass's `run` follows
+    the stage, and calls its *station*: a method that says who must act, and keeps the deadline.
+    """
+
+    def __init__(self, state: T, case: AnyCase) -> None:
+        self._case = RunningCase(state, case.receipts, self.save_step_with_notices)
+        self._rulebook = case.rulebook
+        self._history_limit_events = case.history_limit_events
+        self._waits_for = ""
+        self._due_at: DueAt[T] = no_deadline
+        self._deadline_moved_at: datetime | None = None
+        self._pending_acts = 0
+        self._announced: T | None = None
+        """The last closed state whose notices are known to be written."""
+
+    @property
+    def _state(self) -> T:
+        return self._case.state
+
+    # --- validating and recording an act ---------------------------------------------------------
+
+    def validate_request(self, request: Request[T]) -> None:
+        """Validate an update, so that a refused act never enters the history. This is every update's default validator."""
+
+        def check(act: Act) -> None:
+            after = self._compute_step(request, act).state
+            request.check_before_accepting(self._state, act.at)
+            size = _measure_payload_bytes(after)
+            if size > options.CASE_BYTES and size - _measure_payload_bytes(self._state) > options.SHORT_BYTES:
+                raise CaseFull()
+
+        self._validate_unless_repeated(request, check)
+
+    def _validate_unless_repeated(self, request: Request[T], check: Callable[[Act], object]) -> None:
+        act = build_user_act(request)
+        if not self._case.has_receipt(act.key):  # a repeated act passes, so that it gets its receipt
+            with refusals_as_application_errors(self._state.revision):
+                check(act)
+
+    async def _handle_derived_update(self, request: Request[T]) -> Receipt:
+        return await self._record_act(request)
+
+    async def _record_act(self, request: Request[T], before_write: Callback = do_nothing) -> Receipt:
+        """Record a user's act, with everything that follows from it, and return its receipt."""
+        return (await self._apply_request(request, before_write)).receipt
+
+    async def _apply_request(self, request: Request[T], before_write: Callback = do_nothing) -> AppliedAct[T]:
+        patches.deprecate_before_update(request, self._state)
+        act = build_user_act(request)
+        return await self._apply_act(lambda act: self._compute_step(request, act), act, before_write, cause=request)
+
+    def _compute_step(self, request: Request[T], act: Act) -> Step[T]:
+        step = request.validate_and_apply(self._state, act, self._rulebook)
+        request.check_expected_revision(self._state.revision)  # last, so that only authorised users see it
+        return step
+
+    async def _apply_act(
+        self, transition: Transition[T], act: Act, before_write: Callback = do_nothing, *, cause: Cause = None
+    ) -> AppliedAct[T]:
+        """Write an act with the notices of its `cause`, and publish the new status. Raise if it is refused."""
+        self._pending_acts += 1
+        try:
+            applied = await self._write_act(transition, act, before_write, cause)
+        except Exception:
+            self._end_pending_act()  # not `finally`: the garbage collector may close this coroutine in another workflow
+            raise
+        self._end_pending_act()
+        return applied
+
+    def _end_pending_act(self) -> None:
+        self._pending_acts -= 1
+        self.publish_status()
+
+    async def _try_apply_act(
+        self, transition: Transition[T], act: Act, before_write: Callback = do_nothing, *, cause: Cause = None
+    ) -> ActResult[T]:
+        """Apply a signal's or timer's act, or return its refusal once the database has confirmed the state."""
+        while True:
+            revision = self._state.revision
+            try:
+                return await self._apply_act(transition, act, before_write, cause=cause)
+            except Exception as failure:
+                if (refusal := find_refusal_in_causes(failure)) is None:
+                    raise
+            await self._reload(only_if_behind=True)
+            if self._state.revision == revision:
+                workflow.logger.info("signal.ignored", extra={"chain": self._state.chain, "refusal": refusal.code})
+                return refusal
+
+    async def save_step_with_notices(self, step: Step[T], cause: Cause) -> tuple[Receipt, T]:
+        receipt, after = await self.save_step(step, self._notices.list_for_act(cause, step.state))
+        if receipt.sequence == step.state.revision:
+            if after.is_closed:
+                self._announced = after
+            if self._due_at(after) != self.find_due_at():
+                self._deadline_moved_at = step.entry.at
+        return receipt, after
+
+    @abstractmethod
+    async def save_step(self, step: Step[T], notices: tuple[Notice, ...]) -> tuple[Receipt, T]:
+        """Write a step and notices in one transaction; return the receipt and the stored state."""
+
+    @property
+    @abstractmethod
+    def _notices(self) -> Notices[T]: ...
+
+    # --- the status ------------------------------------------------------------------------------
+
+    @workflow.query
+    def status(self) -> CaseStatus:
+        """Return the stage, its deadline, who must act and the last act; never anyone's vote."""
+        return build_status(
+            self._state, self.find_due_at(), self._describe_wait(), self._list_tasks(), self._case.last_receipt
+        )
+
+    def publish_status(self) -> None:
+        """Update the status in the Temporal Web UI and the `Stage` search attribute, once no more acts are queued."""
+        if not self._pending_acts:
+            workflow.set_current_details(self.status().as_markdown())
+            upsert_stage_attribute(self._state.stage)
+
+    def _publish_wait(self, whom: str, due_at: DueAt[T] = no_deadline) -> None:
+        self._waits_for, self._due_at = whom, due_at
+        self.publish_status()
+
+    def _describe_wait(self) -> str:
+        return self._waits_for
+
+    def find_due_at(self) -> datetime | None:
+        """Return the deadline of the current wait."""
+        return self._due_at(self._state)
+
+    @abstractmethod
+    def _list_tasks(self) -> tuple[Task, ...]: ...
+
+    # --- waiting ---------------------------------------------------------------------------------
+
+    async def _wait_until_opened(self, *, is_reopened: bool = False) -> bool:
+        """Wait for the act with which this run was started (update-with-start); return False if none is accepted."""
+        until = workflow.now() + options.START_WITHIN
+        if is_reopened:
+            before = self._state.revision
+            await wait_until(lambda: self._state.revision > before, until, "the reopening act")
+            await workflow.wait_condition(self._is_idle)
+            return self._state.revision > before  # the act may have arrived as the time ran out
+        if not await wait_until(lambda: self._state.stage != "new", until, "the first act"):
+            await workflow.wait_condition(workflow.all_handlers_finished)
+            await self._reload(only_if_behind=True)
+        return self._state.stage != "new"
+
+    async def _wait_for(
+        self,
+        whom: str,
+        due_at: DueAt[T] = no_deadline,
+        *,
+        remind: Callback = do_nothing,
+        if_overdue: Callback = do_nothing,
+    ) -> None:
+        """Wait until an act changes the case's stage or deadline. A deadline itself never changes the case.
+
+        `whom` says who has to do what, for the status. `remind` is called before the deadline and `if_overdue` after it.
+        """
+        self._publish_wait(whom, due_at)
+        at_start = (self._state.stage, due_at(self._state))
+
+        def has_moved() -> bool:
+            return (self._state.stage, due_at(self._state)) != at_start or self._is_history_long()
+
+        if not await self._make_deadline(due_at, remind).wait_for(has_moved):
+            await if_overdue()
+        await self._wait_or_continue_as_new(has_moved)
+
+    async def _wait_until_due(self, deadline: Deadline, is_done: Callable[[], bool]) -> None:
+        """Wait for `is_done` or the deadline, whichever comes first."""
+        if await deadline.wait_for(lambda: is_done() or self._is_history_long()) and not is_done():
+            await self._continue_as_new()
+
+    def _make_deadline(self, due_at: DueAt[T], remind: Callback) -> Deadline:
+        def find_reminder_time() -> datetime | None:
+            # Compared with the time of an act, never the present, so that a reminder outlasts an outage.
+            at, since = compute_reminder_time(due_at(self._state), self._rulebook), self._state.stage_since
+            return None if at is not None and at <= max(since, self._deadline_moved_at or since) else at
+
+        return Deadline(lambda: due_at(self._state), find_reminder_time, remind)
+
+    # --- continue-as-new -------------------------------------------------------------------------
+
+    async def _wait_or_continue_as_new(self, is_done: Callable[[], bool]) -> None:
+        await workflow.wait_condition(lambda: is_done() or self._is_history_long())
+        if self._is_history_long():
+            await self._continue_as_new()
+
+    def _is_history_long(self) -> bool:
+        run = workflow.info()
+        return run.is_continue_as_new_suggested() or run.get_current_history_length() > self._history_limit_events
+
+    async def _continue_as_new(self) -> NoReturn:
+        # A timer's act holds the lock without being a handler.
+        await workflow.wait_condition(lambda: self._is_idle() and not self._case.lock.locked())
+        workflow.continue_as_new(self._build_next_run_input())
+
+    def _is_idle(self) -> bool:
+        return workflow.all_handlers_finished()
+
+    @abstractmethod
+    def _build_next_run_input(self) -> AnyCase: ...
+
+
+def _measure_payload_bytes(state: object) -> int:
+    return len(workflow.payload_converter().to_payload(state).data)

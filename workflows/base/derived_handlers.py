@@ -1,0 +1,56 @@
+"""Derives the handlers of a workflow's rarer acts, which would all read the same, and the default validators."""
+
+from collections.abc import Callable, Iterable
+from typing import Any, TypeVar
+
+from temporalio import workflow
+
+from suyton.domain.audit import Receipt
+from suyton.domain.nomination.list_acts import ListAct
+from suyton.domain.request import Request, get_request_name
+
+C = TypeVar("C", bound=type)
+
+
+def derive_other_handlers(updates: Iterable[type[Request[Any]]], signals: Iterable[str] = ()) -> Callable[[C], C]:
+    """Add the updates and signals that a class does not define itself.
+
+    An update is named after its request class: `OpenHold` gives `open_hold`. Unless the class has a validator for it,
+    such as `validate_sign`, it is validated by `CaseWorkflow.validate_request`.
+    """
+
+    def decorate(cls: C) -> C:
+        for request_class in updates:
+            _add_update(cls, request_class)
+        for name in signals:
+            if name not in vars(cls):
+                _add_signal(cls, name)
+        return cls
+
+    return decorate
+
+
+# Temporal decodes a handler's arguments by their annotations, so `self` must have none.
+
+
+def _add_update(cls: type, request_class: Any) -> None:
+    async def handle(self, request: request_class) -> Receipt:  # type: ignore[no-untyped-def]
+        receipt: Receipt = await self._handle_derived_update(request)
+        return receipt
+
+    def validate(self, request: request_class) -> None:  # type: ignore[no-untyped-def]
+        self.validate_request(request)
+
+    handle.__name__ = name = get_request_name(request_class)
+    if name not in vars(cls):
+        setattr(cls, name, workflow.update(handle))
+    if not hasattr(cls, f"validate_{name}"):
+        getattr(cls, name).validator(validate)
+
+
+def _add_signal(cls: type, name: str) -> None:
+    async def handle(self, list_act: ListAct) -> None:  # type: ignore[no-untyped-def]
+        await self.apply_list_act(list_act)
+
+    handle.__name__ = name
+    setattr(cls, name, workflow.signal(handle))

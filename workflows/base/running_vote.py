@@ -1,0 +1,157 @@
+"""The vote of a round or sitting: open the ballot box, follow the turnout, close the box and count.
+
+Votes go from the API into the box without passing through the workflow, which is only signalled the turnout.
+"""
+
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+from datetime import datetime
+
+from temporalio import workflow
+from temporalio.exceptions import ApplicationError
+
+from activities.ballots import BallotActivities, BoxAct, BoxCheck, RollChange
+from activities.failures import find_refusal_in_causes
+from suyton.domain.ballot.ballot import Ballot, Tally, Turnout
+from suyton.domain.ballot.box import BallotCount, BoxStatus, OwnerState
+from suyton.domain.errors import BallotKeyMissing, DomainError, PaperUnreadable, TooManyVotes, WrongStage
+from suyton.domain.notices import Notice
+from suyton.domain.procedure import Act, Step
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.sitting.state import Sitting
+from workflows.base.activity_calls import call_activity, notify
+from workflows.base.options import COUNT_RETRY_INTERVAL, COUNT_WITHIN
+from workflows.base.recovery import Reloaded
+from workflows.base.running_case import RunningCase, T, Transition
+from workflows.base.timers import wait_until
+from workflows.messages import VotesCast
+
+
+class RunningVote:
+    """Runs the activities on a case's current ballot box.
+
+    A result must rest only on stored facts. So each activity carries the case's revision, and the database refuses it if
+    that is stale. And a station that began before a reload gets `Reloaded`, and decides again.
+    """
+
+    def __init__(
+        self, case: RunningCase[BlocRound] | RunningCase[Sitting], votes_cast: int, voters_left: tuple[str, ...] = ()
+    ) -> None:
+        self.box = BoxStatus(votes_cast, is_closed=False, voters_left=voters_left)
+        self.last_closed_turnout: Turnout | None = None
+        self._case = case
+        self._open_ballot_id = case.state.ballot_id
+        self._reloads_at_begin = 0
+
+    # --- deciding on a state that is still current -----------------------------------------------
+
+    def begin_station(self) -> None:
+        self._reloads_at_begin = self._case.reloads
+
+    def was_reloaded(self) -> bool:
+        return self._case.reloads != self._reloads_at_begin
+
+    def check_not_reloaded(self) -> None:
+        if self.was_reloaded():
+            raise Reloaded
+
+    def unless_reloaded(self, transition: Transition[T]) -> Transition[T]:
+        """Keep a result that was decided on one state from being recorded on a reloaded one."""
+
+        def apply(act: Act) -> Step[T]:
+            self.check_not_reloaded()
+            return transition(act)
+
+        return apply
+
+    @property
+    def owner(self) -> OwnerState:
+        return OwnerState(self._case.state.chain, self._case.state.revision, self.box.voters_left)
+
+    # --- the open box ----------------------------------------------------------------------------
+
+    async def open_box(self, ballot: Ballot | None) -> None:
+        """Open the box of a ballot, if there is one and its box is not open yet."""
+        if ballot and not self.is_open(ballot.id):
+            self.box = replace(self.box, cast=0, is_closed=False)
+            await call_activity(BallotActivities.open_box, ballot)
+            self._open_ballot_id = ballot.id
+
+    async def reload_box(self, ballot: Ballot | None, in_use: tuple[str, ...], *, is_repair: bool) -> None:
+        """Open the ballot's box if it is missing, void those not ``in_use``, and read the turnout from the database."""
+        state = self._case.state
+        check = BoxCheck(state.chain, state.ballot_id, in_use, voids_without_key=is_repair, at=workflow.now())
+        self._open_ballot_id = ""  # makes `wait_until_open` wait, so that the box is not closed meanwhile
+        self.box = replace(self.box, cast=0)
+        if ballot:
+            await call_activity(BallotActivities.open_box, ballot)
+        stored = await call_activity(BallotActivities.check_boxes, check)
+        self.box = replace(stored, cast=max(self.box.cast, stored.cast))  # a later vote may have been signalled
+        self._open_ballot_id = check.ballot_id
+
+    def is_open(self, ballot_id: str) -> bool:
+        return self._open_ballot_id == ballot_id
+
+    async def wait_until_open(self, ballot_id: str = "") -> None:
+        """Wait until a box is open, by default the current one. That is shortly after the act that opens the vote."""
+        await workflow.wait_condition(lambda: self.is_open(ballot_id or self._case.state.ballot_id))
+
+    def update_turnout(self, turnout: VotesCast) -> None:
+        """Update the turnout, ignoring signals that are out of order or for another ballot."""
+        if turnout.ballot_id == self._case.state.ballot_id:
+            self.box = replace(self.box, cast=max(self.box.cast, turnout.cast))
+
+    async def read_turnout(self) -> Turnout:
+        return await call_activity(BallotActivities.read_turnout, self._case.state.ballot_id)
+
+    async def move_closing_time(self, until: datetime, key: str) -> None:
+        """Move the box's closing time. Refused once the box is closed."""
+        act = BoxAct(self._case.state.ballot_id, key, workflow.now(), until, self.owner)
+        await call_activity(BallotActivities.extend_box, act)
+
+    async def replace_voter_roll(self, ballot: Ballot, key: str) -> None:
+        """Replace the box's voter roll. Refused if it drops someone who has voted."""
+        await call_activity(BallotActivities.change_roll, RollChange(ballot, key, workflow.now(), self.owner))
+
+    async def cancel_box(self) -> None:
+        """Cancel a box that was opened by mistake. Refused once someone has voted."""
+        await self.wait_until_open()
+        act = BoxAct(self._case.state.ballot_id, "call_off", workflow.now(), owner=self.owner)
+        await call_activity(BallotActivities.cancel_box, act)
+
+    # --- closing and counting --------------------------------------------------------------------
+
+    async def close_box(self, ballot_id: str, *, checks_owner: bool = True) -> None:
+        act = BoxAct(ballot_id, "close", workflow.now(), owner=self.owner if checks_owner else None)
+        self.last_closed_turnout = await call_activity(BallotActivities.close_box, act)
+
+    async def count_votes(
+        self, count: BallotCount, owner: OwnerState, list_notices: Callable[[DomainError], Iterable[Notice]]
+    ) -> Tally | None:
+        """Count the closed box and the written opinions; return None if the ballot is void, and the body votes again.
+
+        If the votes cannot be decrypted, send the notices once and retry for a day from the time of the count. After
+        that, or at once if someone would be counted twice, void the ballot.
+        """
+        has_notified = False
+        while not self.was_reloaded():
+            try:
+                return await call_activity(BallotActivities.count_box, replace(count, owner=owner))
+            except ApplicationError as failure:
+                refusal = find_refusal_in_causes(failure)
+                if isinstance(refusal, WrongStage):  # it is void already
+                    return await self.discard_votes(count.ballot.id)
+                if not isinstance(refusal, BallotKeyMissing | PaperUnreadable | TooManyVotes):
+                    raise
+            if not has_notified:
+                await notify(list_notices(refusal))
+                has_notified = True
+            next_attempt = workflow.now() + COUNT_RETRY_INTERVAL
+            if isinstance(refusal, TooManyVotes) or next_attempt > count.at + COUNT_WITHIN:
+                return await self.discard_votes(count.ballot.id)
+            await wait_until(self.was_reloaded, next_attempt, "the next attempt to count")
+        raise Reloaded
+
+    async def discard_votes(self, ballot_id: str) -> Tally | None:
+        """Destroy a closed box's votes uncounted; if a timed-out count finished after all, return its tally."""
+        return await call_activity(BallotActivities.void_box, BoxAct(ballot_id, "void", workflow.now()))
