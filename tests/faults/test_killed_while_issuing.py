@@ -16,7 +16,7 @@ from suyton.client import Json
 from suyton.demo.site import Site, SiteUser
 from suyton.demo.stories.council_story import KEY_PASSWORD
 from tests.fixtures.province import PASSWORD, rule_packs
-from tests.support.case_driver import keep_dossier
+from tests.support.case_driver import store_dossier
 from tests.support.machine import Machine
 from tests.support.office import Office
 from workflows.base.ids import TASK_QUEUE
@@ -38,15 +38,15 @@ async def test_a_decision_is_issued_once_whatever_dies_on_the_way_of_its_paper(s
     monkeypatch.setattr("suyton.client.connection.PATIENCE_SECONDS", 2 * COMES_WITHIN_SECONDS)
     machine = sqlite_machine
     with machine.database() as database, Site(machine.base_url, PASSWORD) as service:
-        office = await at_work(machine, database)
-        keep_dossier(FolderStore(machine.folder / "documents"))
-        *nominations, draft = await office.bring_to_signer()
+        office = await connect_office(machine, database)
+        store_dossier(FolderStore(machine.folder / "documents"))
+        *nominations, draft = await office.create_nominations_with_draft()
         path = f"/decisions/{draft}"
         signer, clerk = service.get_or_sign_in_user("pho-chu-tich"), service.get_or_sign_in_user("van-thu")
         await died_while(machine, ("signed",), signer, f"{path}/signature")
         await died_while(machine, ("numbered", "filled", "issued"), clerk, f"{path}/issue")
         for nomination in nominations:
-            await office.reaches(nomination, "awarded")
+            await office.wait_for_stage(nomination, "awarded")
         issued = database.records.get_decision(draft)
         tags = [hashed.entry.tag for hashed in database.records.list_chain_entries(issued.chain)]
     assert issued.number == "01/QĐ-UBND"
@@ -56,7 +56,7 @@ async def test_a_decision_is_issued_once_whatever_dies_on_the_way_of_its_paper(s
     machine.assert_invariants_hold()
 
 
-async def at_work(machine: Machine, database: Database) -> Office:
+async def connect_office(machine: Machine, database: Database) -> Office:
     """Return a helper that takes cases to their draft, on the machine's own Temporal."""
     client = await connect(machine.temporal_address)
     rulebook = rule_packs().select_rulebook_for_year(2023)

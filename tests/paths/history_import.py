@@ -26,12 +26,14 @@ async def earlier_awards_imported_and_undone(office: Office) -> None:
             import_id, demo.province, file, encode_batches(plan.changes), store, Act(import_id, officer, now)
         )
 
-    handle = await office.run(HistoryImportWorkflow.run, f"history_import:{import_id}", HistoryBatch(import_id))
+    handle = await office.start_workflow(
+        HistoryImportWorkflow.run, f"history_import:{import_id}", HistoryBatch(import_id)
+    )
     await handle.result()
     progress = imports.get_progress(import_id)
     assert (progress.case.stage, progress.facts_added) == ("history_imported", sum(len(row.facts) for row in rows))
 
     imports.start_undo(import_id, "Gửi nhầm", officer, "undo", now)
-    handle = await office.run(HistoryUndoWorkflow.run, f"history_undo:{import_id}", HistoryBatch(import_id))
+    handle = await office.start_workflow(HistoryUndoWorkflow.run, f"history_undo:{import_id}", HistoryBatch(import_id))
     await handle.result()
     assert not imports.list_running_imports()

@@ -21,85 +21,85 @@ from tests.support.waiting import until
 
 async def items_set_aside_beside_one_paper(office: Office) -> None:
     """One is put off before the vote, one sent back and one held during it; the last is voted on."""
-    office.change_ballot("bloc_ballot", quota=None)
-    sitting, later, back, matter, clear = await office.bring_to_council(4)
-    await office.set_aside(sitting, later, Aside.PUT_OFF)
-    await office.becomes(later, "item_put_off")
-    assert office.stage(later) == "awaiting_council"
-    await office.attend(sitting, office.members)
-    await office.vote(office.members[:5], [back, matter, clear])
-    await office.set_aside(sitting, back, Aside.SENT_BACK)
-    await office.set_aside(sitting, matter, Aside.HELD, HoldCause.PRESS)
-    await office.becomes(back, "item_sent_back")
-    await office.becomes(matter, "item_held")
-    assert office.stage(back) == "in_appraisal"
-    assert office.case(back).due_at is not None
-    held = office.case(matter)
+    office.change_ballot_rules("bloc_ballot", quota=None)
+    sitting, later, back, matter, clear = await office.create_sitting_with_nominations(4)
+    await office.set_item_aside(sitting, later, Aside.PUT_OFF)
+    await office.wait_for_outcome(later, "item_put_off")
+    assert office.get_stage(later) == "awaiting_council"
+    await office.record_presence(sitting, office.members)
+    await office.cast_votes(office.members[:5], [back, matter, clear])
+    await office.set_item_aside(sitting, back, Aside.SENT_BACK)
+    await office.set_item_aside(sitting, matter, Aside.HELD, HoldCause.PRESS)
+    await office.wait_for_outcome(back, "item_sent_back")
+    await office.wait_for_outcome(matter, "item_held")
+    assert office.get_stage(back) == "in_appraisal"
+    assert office.get_nomination(back).due_at is not None
+    held = office.get_nomination(matter)
     assert (held.stage, held.is_held) == ("awaiting_council", True)
     assert held.holds[0].cause == HoldCause.PRESS
-    await office.vote(office.members[5:], [back, clear])
-    await office.reaches(clear, "awaiting_decision")
-    done = office.sitting(sitting)
+    await office.cast_votes(office.members[5:], [back, clear])
+    await office.wait_for_stage(clear, "awaiting_decision")
+    done = office.get_sitting(sitting)
     assert [(line.nomination_id, line.yes) for line in done.tally.lines] == [(clear, 15)]
     await office.close_hold(matter)
     await office.put_on_agenda(later, matter)
-    await office.recommend(later, matter)
-    assert office.case(later).outcome == ""
+    await office.recommend_in_council(later, matter)
+    assert office.get_nomination(later).outcome == ""
 
 
 async def every_item_put_off_before_the_vote(office: Office) -> None:
     """Nothing is left to open: the sitting concludes without a vote."""
-    sitting, *cases = await office.bring_to_council(2)
+    sitting, *cases = await office.create_sitting_with_nominations(2)
     for nomination in cases:
-        await office.set_aside(sitting, nomination, Aside.PUT_OFF)
-    done = await office.concludes(sitting)
+        await office.set_item_aside(sitting, nomination, Aside.PUT_OFF)
+    done = await office.wait_for_conclusion(sitting)
     assert (done.agenda, done.tally, len(done.set_aside)) == ((), None, 2)
-    await office.reaches(cases, "awaiting_council")
+    await office.wait_for_stage(cases, "awaiting_council")
 
 
 async def every_item_put_off_in_the_vote(office: Office) -> None:
     """The box is closed and counted for nobody, and the sitting concludes at once."""
-    sitting, *cases = await office.bring_to_council(2)
-    await office.attend(sitting, office.members[:12])
-    await office.vote(office.members[:3], cases)
+    sitting, *cases = await office.create_sitting_with_nominations(2)
+    await office.record_presence(sitting, office.members[:12])
+    await office.cast_votes(office.members[:3], cases)
     for nomination in cases:
-        await office.set_aside(sitting, nomination, Aside.PUT_OFF)
-    done = await office.concludes(sitting)
+        await office.set_item_aside(sitting, nomination, Aside.PUT_OFF)
+    done = await office.wait_for_conclusion(sitting)
     assert done.tally.lines == ()
     assert office.database.records.get_ballot_view(done.ballot_id).stage == "counted"
-    await office.reaches(cases, "awaiting_council")
+    await office.wait_for_stage(cases, "awaiting_council")
 
 
 async def voted_item_by_item(office: Office) -> None:
     """Three items with a ballot each: one voted on by all present, one closed by the secretary, one put off while its
     vote was open. No result is signalled before the last is closed.
     """
-    office.change_ballot("bloc_ballot", quota=None)
-    sitting, first, second, third = await office.bring_to_council(3, vote_by=VoteBy.ITEM_BY_ITEM)
-    await office.attend(sitting, office.members[:12])
-    assert office.sitting(sitting).ballot_id == ""
+    office.change_ballot_rules("bloc_ballot", quota=None)
+    sitting, first, second, third = await office.create_sitting_with_nominations(3, vote_by=VoteBy.ITEM_BY_ITEM)
+    await office.record_presence(sitting, office.members[:12])
+    assert office.get_sitting(sitting).ballot_id == ""
     for absent in office.members[12:]:
         choices = {first: Choice.YES, second: Choice.NO, third: Choice.YES}
-        await office.opine(sitting, absent, choices)
+        await office.give_opinion(sitting, absent, choices)
     ballot = await office.open_item(sitting, first)
     with pytest.raises(ItemOpen):
         await office.open_item(sitting, second)
-    await office.vote(office.members[:12], [first])
-    await office.item_closes(sitting, first)
+    await office.cast_votes(office.members[:12], [first])
+    await office.wait_for_item_closed(sitting, first)
     with pytest.raises(ItemCounted):
-        await office.set_aside(sitting, first, Aside.PUT_OFF)
-    assert office.stage(first) == "in_council"
+        await office.set_item_aside(sitting, first, Aside.PUT_OFF)
+    assert office.get_stage(first) == "in_council"
     assert await office.open_item(sitting, third) != ballot
-    await office.vote(office.members[:3], [third])
-    await office.set_aside(sitting, third, Aside.PUT_OFF)
-    await office.reaches(third, "awaiting_council")
+    await office.cast_votes(office.members[:3], [third])
+    await office.set_item_aside(sitting, third, Aside.PUT_OFF)
+    await office.wait_for_stage(third, "awaiting_council")
     ballot = await office.open_item(sitting, second)
-    await office.vote(office.members[:6], [second])
-    await office.vote(office.members[6:9], [])
-    await office.act(f"sitting:{sitting}", CloseItem(office.secretary, ballot))
-    await office.reaches(first, "awaiting_decision")
-    await office.reaches(second, "not_recommended")
-    done = await office.concludes(sitting)
+    await office.cast_votes(office.members[:6], [second])
+    await office.cast_votes(office.members[6:9], [])
+    await office.send_update(f"sitting:{sitting}", CloseItem(office.secretary, ballot))
+    await office.wait_for_stage(first, "awaiting_decision")
+    await office.wait_for_stage(second, "not_recommended")
+    done = await office.wait_for_conclusion(sitting)
     counted = [(line.nomination_id, line.yes, line.no) for line in done.tally.lines]
     assert counted == [(first, 15, 0), (second, 6, 6)]
 
@@ -107,21 +107,21 @@ async def voted_item_by_item(office: Office) -> None:
 @over_time
 async def items_not_reached(office: Office) -> None:
     """The time is over with one item voted on: the other waits for another sitting."""
-    sitting, first, second = await office.bring_to_council(2, vote_by=VoteBy.ITEM_BY_ITEM)
-    await office.attend(sitting, office.members)
+    sitting, first, second = await office.create_sitting_with_nominations(2, vote_by=VoteBy.ITEM_BY_ITEM)
+    await office.record_presence(sitting, office.members)
     await office.open_item(sitting, first)
-    await office.vote(office.members[:14], [first])
+    await office.cast_votes(office.members[:14], [first])
     await office.environment.sleep(TWO_DAYS)
-    await office.reaches(first, "awaiting_decision")
-    await office.becomes(second, "item_put_off")
-    assert "chưa được biểu quyết" in office.case(second).reason
-    done = await office.concludes(sitting)
+    await office.wait_for_stage(first, "awaiting_decision")
+    await office.wait_for_outcome(second, "item_put_off")
+    assert "chưa được biểu quyết" in office.get_nomination(second).reason
+    done = await office.wait_for_conclusion(sitting)
     assert [one.item.nomination_id for one in done.set_aside] == [second]
 
 
 async def stand_in_and_secretary(office: Office) -> None:
     """A member sends somebody, where the pack lets them; the secretary is there and has no vote."""
-    nomination = await office.bring_one("awaiting_council")
+    nomination = await office.create_nomination_at("awaiting_council")
     secretary = Seat(office.secretary.account_id, office.secretary.name, "secretary", votes=False)
     seats = (*office.seats, secretary)
     sent = member(16)
@@ -136,25 +136,25 @@ async def stand_in_and_secretary(office: Office) -> None:
     )
     sitting = await office.convene([nomination], seats=seats)
     with pytest.raises(StandInsNotAllowed):
-        await office.act(f"sitting:{sitting}", request)
-    await office.set_aside(sitting, nomination, Aside.PUT_OFF)
-    await office.reaches(nomination, "awaiting_council")
+        await office.send_update(f"sitting:{sitting}", request)
+    await office.set_item_aside(sitting, nomination, Aside.PUT_OFF)
+    await office.wait_for_stage(nomination, "awaiting_council")
     office.rulebook = replace(office.rulebook, stand_ins=StandIns.ALLOWED)
     sitting = await office.put_on_agenda(nomination, seats=seats, invited=(Guest("Báo chí"),))
-    await office.act(f"sitting:{sitting}", request)
+    await office.send_update(f"sitting:{sitting}", request)
     voters = (*office.members[:12], sent)
-    await office.attend(sitting, (*voters, office.secretary))
-    opened = office.sitting(sitting)
+    await office.record_presence(sitting, (*voters, office.secretary))
+    opened = office.get_sitting(sitting)
     assert (opened.members, len(opened.roll), len(opened.absent)) == (15, 13, 2)
     with pytest.raises(NotASeat):
-        await office.opine(sitting, sent, {nomination: Choice.YES})
+        await office.give_opinion(sitting, sent, {nomination: Choice.YES})
     differing = RecordDiffering(office.members[0], "Nên xét sau", nomination)
-    await office.act(f"sitting:{sitting}", differing)
+    await office.send_update(f"sitting:{sitting}", differing)
     for absent in office.members[12:14]:
-        await office.opine(sitting, absent, {nomination: Choice.NO})
-    await office.vote(voters, [nomination])
-    await office.reaches(nomination, "awaiting_decision")
-    done = await office.concludes(sitting)
+        await office.give_opinion(sitting, absent, {nomination: Choice.NO})
+    await office.cast_votes(voters, [nomination])
+    await office.wait_for_stage(nomination, "awaiting_decision")
+    done = await office.wait_for_conclusion(sitting)
     assert (done.tally.lines[0].yes, done.tally.electorate) == (13, 15)
     assert [one.text for one in done.differing] == ["Nên xét sau"]
 
@@ -162,12 +162,12 @@ async def stand_in_and_secretary(office: Office) -> None:
 async def withdrawn_while_the_council_votes(office: Office) -> None:
     """What is withdrawn stands on the papers and in the minutes as such; with nothing left on the
     list the vote ends."""
-    sitting, first, second = await office.bring_to_council(2)
-    await office.attend(sitting, office.members)
-    await office.vote(office.members[:3], [first, second])
+    sitting, first, second = await office.create_sitting_with_nominations(2)
+    await office.record_presence(sitting, office.members)
+    await office.cast_votes(office.members[:3], [first, second])
     await office.withdraw(first)
-    await until(lambda: office.sitting(sitting).set_aside)
+    await until(lambda: office.get_sitting(sitting).set_aside)
     await office.withdraw(second)
-    held = await office.concludes(sitting)
+    held = await office.wait_for_conclusion(sitting)
     assert [one.way for one in held.set_aside] == [Aside.WITHDRAWN, Aside.WITHDRAWN]
     assert held.tally.lines == ()

@@ -10,22 +10,24 @@ SIGNALLED = EventType.EVENT_TYPE_SIGNAL_EXTERNAL_WORKFLOW_EXECUTION_INITIATED
 
 async def long_list(office: Office) -> None:
     """Round, sitting and decision send their signals in batches, each once, before they end."""
-    office.change_ballot("bloc_ballot", quota=None)
+    office.change_ballot_rules("bloc_ballot", quota=None)
     await office.open_round()
     unit = office.units[0]
     names = [
-        await office.propose(unit, id=f"{office.of(unit)}.{number:02}", subject_id=f"p{number}", subject_name="Lê Hà")
+        await office.propose(
+            unit, id=f"{office.get_nomination_id(unit)}.{number:02}", subject_id=f"p{number}", subject_name="Lê Hà"
+        )
         for number in range(MAX_SYNCHRONOUS_LIST_SIZE + 1)
     ]
     # The first nomination's history stands for all.
     others = {f"nomination:{one}" for one in names[1:]}
     office.started = {run: one for run, one in office.started.items() if one not in others}
-    await office.score()
-    for step in (office.put_to_vote, office.acclaim, office.send_up, office.appraise):
+    await office.score_units()
+    for step in (office.put_to_vote, office.endorse_in_bloc, office.send_to_appraisal, office.pass_appraisal):
         await step(*names)
     sitting = await office.put_on_agenda(*names)
-    await office.recommend(*names)
-    decision = await office.award(*names)
+    await office.recommend_in_council(*names)
+    decision = await office.grant_award(*names)
     for chain, acts in {office.round_chain: 3, f"sitting:{sitting}": 2, f"decision:{decision}": 2}.items():
         handle = office.client.get_workflow_handle(chain)
         await handle.result()

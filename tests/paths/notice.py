@@ -11,19 +11,19 @@ from tests.support.office import Office
 async def notified_with_each_act(office: Office) -> None:
     """Whoever sees an act's result finds its notice, and gets no reminder at the same moment."""
     unit = office.officer(FIRST)
-    nomination = await office.bring_one("in_appraisal")
-    assert (await office.notices(office.standing))["round_reported"] == 1
-    await office.on(nomination, ReturnForSupplement(office.standing, "Thiếu biên bản"))
-    await office.on(nomination, Resubmit(unit, remark="Đã đủ"))
-    await office.appraise(nomination)
+    nomination = await office.create_nomination_at("in_appraisal")
+    assert (await office.count_notices(office.standing))["round_reported"] == 1
+    await office.act_on_nomination(nomination, ReturnForSupplement(office.standing, "Thiếu biên bản"))
+    await office.act_on_nomination(nomination, Resubmit(unit, remark="Đã đủ"))
+    await office.pass_appraisal(nomination)
     await office.put_on_agenda(nomination)
-    await office.recommend(nomination)
-    await office.award(nomination)
+    await office.recommend_in_council(nomination)
+    await office.grant_award(nomination)
     expected = {"ballot_opened": 1, "nomination_returned": 1, "nomination_awarded": 1}
-    assert await office.notices(unit) == expected
-    assert await office.notices(office.members[0]) == {"sitting_convened": 1}
-    await office.ends(nomination)
-    assert await office.notices(unit) == expected
+    assert await office.count_notices(unit) == expected
+    assert await office.count_notices(office.members[0]) == {"sitting_convened": 1}
+    await office.wait_for_workflow_end(nomination)
+    assert await office.count_notices(unit) == expected
 
 
 @over_time
@@ -32,4 +32,4 @@ async def reminded_in_one_transaction(office: Office) -> None:
     await office.open_round(timedelta(days=30))
     await office.environment.sleep(timedelta(days=31))
     for unit in office.officers:
-        assert await office.notices(unit) == {"scores_reminder": 1, "scores_overdue": 1}
+        assert await office.count_notices(unit) == {"scores_reminder": 1, "scores_overdue": 1}

@@ -14,13 +14,14 @@ from suyton.domain.sitting import requests as on_sitting
 from tests.support.case_driver import DOSSIER
 from tests.support.office import Office
 from tests.support.waiting import until
+from workflows.bloc_round import BlocRoundWorkflow
 from workflows.messages import RoundCase
 
 
 async def build_bloc_count(office: Office, yes_votes: dict[str, int]) -> on_round.EnterPaperCount:
     units = len(office.units)
     votes = tuple(PaperVotes(name, yes, units - yes) for name, yes in yes_votes.items())
-    return on_round.EnterPaperCount(office.leader, await office.soon(hours=-1), units, votes, DOSSIER[0])
+    return on_round.EnterPaperCount(office.leader, await office.time_from_now(hours=-1), units, votes, DOSSIER[0])
 
 
 def build_bloc_confirmation(office: Office) -> on_round.ConfirmPaperCount:
@@ -29,51 +30,55 @@ def build_bloc_confirmation(office: Office) -> on_round.ConfirmPaperCount:
 
 async def bloc_voted_on_paper(office: Office) -> None:
     """The count is refused, entered again and confirmed; after the report one result is annulled and entered anew."""
-    wins, loses = await office.bring(2, "in_bloc")
+    wins, loses = await office.create_nominations_at(2, "in_bloc")
     entry = await build_bloc_count(office, {wins: len(office.units), loses: 1})
-    await office.act(office.round_chain, entry)
+    await office.send_update(office.round_chain, entry)
     with pytest.raises(PaperCountPending):
         await office.open_ballot()
     pending = office.round.paper_counts[-1].ballot_id
-    await office.act(office.round_chain, on_round.RefusePaperCount(office.standing, pending, "Thiếu trang"))
-    assert (await office.notices(office.leader))["paper_count_refused"] == 1
-    await office.act(office.round_chain, entry)
-    assert (await office.notices(office.standing))["paper_count_entered"] == 2
+    await office.send_update(office.round_chain, on_round.RefusePaperCount(office.standing, pending, "Thiếu trang"))
+    assert (await office.count_notices(office.leader))["paper_count_refused"] == 1
+    await office.send_update(office.round_chain, entry)
+    assert (await office.count_notices(office.standing))["paper_count_entered"] == 2
     with pytest.raises(OwnPaperCount):
-        await office.act(office.round_chain, replace(build_bloc_confirmation(office), actor=office.leader))
-    assert office.stage(wins) == "in_bloc"
-    await office.act(office.round_chain, build_bloc_confirmation(office))
-    await office.reaches(wins, "acclaimed")
-    await office.reaches(loses, "not_acclaimed")
-    await office.send_up(wins)
+        await office.send_update(office.round_chain, replace(build_bloc_confirmation(office), actor=office.leader))
+    assert office.get_stage(wins) == "in_bloc"
+    await office.send_update(office.round_chain, build_bloc_confirmation(office))
+    await office.wait_for_stage(wins, "acclaimed")
+    await office.wait_for_stage(loses, "not_acclaimed")
+    await office.send_to_appraisal(wins)
 
-    assert (await office.wake(loses, AnnulPaperVote(office.standing, "Nhập nhầm"))).stage == "awaiting_fresh_ballot"
+    assert (
+        await office.reopen_nomination(loses, AnnulPaperVote(office.standing, "Nhập nhầm"))
+    ).stage == "awaiting_fresh_ballot"
     entry = await build_bloc_count(office, {loses: len(office.units)})
     for build_request in (lambda: entry, lambda: build_bloc_confirmation(office)):
         await office.client.get_workflow_handle(office.round_chain).result()
         woken = RoundCase(office.round, office.rulebook, woken=True)
-        await office.start("BlocRoundWorkflow", office.round_chain, woken, build_request())
-    await office.reaches(loses, "acclaimed")
+        await office.start_case(BlocRoundWorkflow.run, office.round_chain, woken, build_request())
+    await office.wait_for_stage(loses, "acclaimed")
 
 
 async def council_voted_twice_on_paper(office: Office) -> None:
     """Two candidates tie for one place at a meeting before the sitting was convened here."""
-    office.change_ballot("council_ballot", quota=1, second_ballots=1)
-    sitting, wins, loses = await office.bring_to_council(2)
-    chain, held_at = f"sitting:{sitting}", await office.soon(days=-7)
+    office.change_ballot_rules("council_ballot", quota=1, second_ballots=1)
+    sitting, wins, loses = await office.create_sitting_with_nominations(2)
+    chain, held_at = f"sitting:{sitting}", await office.time_from_now(days=-7)
     present = tuple(one.account_id for one in office.members[:14])
     for losers_votes, stage in ((15, "tied"), (14, "concluded")):
         votes = PaperVotes(wins, 15), PaperVotes(loses, losers_votes, 15 - losers_votes)
-        await office.act(
+        await office.send_update(
             chain, on_sitting.EnterPaperCount(office.secretary, held_at, 14, votes, present, 1, DOSSIER[0])
         )
-        pending = office.sitting(sitting).paper_counts[-1].ballot_id
-        await office.act(chain, on_sitting.ConfirmPaperCount(office.standing, pending))
-        await until(lambda: office.sitting(sitting).stage, lambda now, stage=stage: now == stage)
-    await office.reaches(wins, "awaiting_decision")
-    await office.reaches(loses, "not_recommended")
-    assert office.sitting(sitting).meets_at == held_at
-    assert (await office.on(wins, AnnulPaperVote(office.standing, "Nhập nhầm"))).stage == "awaiting_council"
+        pending = office.get_sitting(sitting).paper_counts[-1].ballot_id
+        await office.send_update(chain, on_sitting.ConfirmPaperCount(office.standing, pending))
+        await until(lambda: office.get_sitting(sitting).stage, lambda now, stage=stage: now == stage)
+    await office.wait_for_stage(wins, "awaiting_decision")
+    await office.wait_for_stage(loses, "not_recommended")
+    assert office.get_sitting(sitting).meets_at == held_at
+    assert (
+        await office.act_on_nomination(wins, AnnulPaperVote(office.standing, "Nhập nhầm"))
+    ).stage == "awaiting_council"
     await office.put_on_agenda(wins)
 
 
@@ -82,7 +87,9 @@ async def received_under_other_rules(office: Office) -> None:
     nomination = await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION)
     limits = {"decision_limit_working_days": replace(office.rulebook.signing_limit_working_days, value=200)}
     rules = replace(office.rulebook, pack_id="earlier", pack_sha256="0" * 64, limits=limits)
-    case = await office.on(nomination, SetDayOfReceipt(office.standing, date(2023, 12, 29), "Sổ văn bản đến", rules))
+    case = await office.act_on_nomination(
+        nomination, SetDayOfReceipt(office.standing, date(2023, 12, 29), "Sổ văn bản đến", rules)
+    )
     assert case.pack_id == "earlier"
-    await office.on(nomination, PassAppraisal(office.standing, "Đạt"))
-    assert office.case(nomination).due_at > await office.soon(days=200)
+    await office.act_on_nomination(nomination, PassAppraisal(office.standing, "Đạt"))
+    assert office.get_nomination(nomination).due_at > await office.time_from_now(days=200)

@@ -26,8 +26,8 @@ RATED = Condition("rating", Measure.RATING, INVENTED, (RatingLevel.GOOD.value,))
 DEED = "cuu-ho-lu-2023"
 
 
-def on_record(office: Office, unit: str, *facts: Fact, closed: tuple[int, ...] = ()) -> None:
-    """The unit has these facts, all confirmed; the years ``closed`` are complete."""
+def store_confirmed_facts(office: Office, unit: str, *facts: Fact, closed: tuple[int, ...] = ()) -> None:
+    """Store these facts for the unit and confirm them; mark the years ``closed`` as complete."""
     bodies = office.database.organisation
     bodies.save_province(Province("bac-kan", "Tỉnh", "so-noi-vu", "Sở Nội vụ", "hoi-dong"))
     bodies.save_unit(Unit(unit, unit))
@@ -41,10 +41,10 @@ def on_record(office: Office, unit: str, *facts: Fact, closed: tuple[int, ...] =
         records.close_year(unit, year, office.standing, f"y{year}", at)
 
 
-def asks(office: Office, *conditions: Condition, unproven: Unproven = Unproven.NOTE) -> None:
+def require_conditions(office: Office, *conditions: Condition, unproven: Unproven = Unproven.NOTE) -> None:
     """Give the certificate one ground, every general rule, and a policy for what is open."""
     only = Ground("by_record", "Theo hồ sơ", "By record", INVENTED, conditions=conditions)
-    office.change_merit(grounds=(only,))
+    office.change_merit_rules(grounds=(only,))
     general = tuple(GeneralRule(one, INVENTED) for one in GeneralRuleId)
     office.rulebook = replace(office.rulebook, general=general, unproven=unproven)
 
@@ -56,9 +56,9 @@ def last_audit_facts(office: Office, nomination: str) -> dict[str, str]:
 
 async def appraised_with_record(office: Office) -> None:
     """The record proves the claim: it passes, and the audit log names the ground."""
-    asks(office, RATED, unproven=Unproven.REFUSE)
-    on_record(office, FIRST, Rating(2023, RatingLevel.GOOD))
-    nomination = await office.bring_one("in_appraisal")
+    require_conditions(office, RATED, unproven=Unproven.REFUSE)
+    store_confirmed_facts(office, FIRST, Rating(2023, RatingLevel.GOOD))
+    nomination = await office.create_nomination_at("in_appraisal")
     await office.pass_to_council(nomination)
     facts = last_audit_facts(office, nomination)
     assert (facts["verdict"], facts["verdict_ground"]) == ("eligible", "by_record")
@@ -66,9 +66,9 @@ async def appraised_with_record(office: Office) -> None:
 
 async def appraised_with_open_questions(office: Office) -> None:
     """Nothing is on record: it passes, and the audit log says what is open and who passed it."""
-    asks(office, RATED)
-    nomination = await office.bring_one("in_appraisal")
-    await office.appraise(nomination)
+    require_conditions(office, RATED)
+    nomination = await office.create_nomination_at("in_appraisal")
+    await office.pass_appraisal(nomination)
     facts = last_audit_facts(office, nomination)
     assert (facts["verdict"], facts["open_questions"]) == ("cannot_tell", "rating:2023")
     assert facts["let_pass_by"] == office.standing.name
@@ -76,52 +76,52 @@ async def appraised_with_open_questions(office: Office) -> None:
 
 async def not_appraised_unproven(office: Office) -> None:
     """The province refuses what is not proven; once it is, the same case passes."""
-    asks(office, RATED, unproven=Unproven.REFUSE)
-    nomination = await office.bring_one("in_appraisal")
+    require_conditions(office, RATED, unproven=Unproven.REFUSE)
+    nomination = await office.create_nomination_at("in_appraisal")
     with pytest.raises(EligibilityUnproven):
-        await office.appraise(nomination)
-    assert office.stage(nomination) == "in_appraisal"
-    on_record(office, FIRST, Rating(2023, RatingLevel.GOOD))
+        await office.pass_appraisal(nomination)
+    assert office.get_stage(nomination) == "in_appraisal"
+    store_confirmed_facts(office, FIRST, Rating(2023, RatingLevel.GOOD))
     await office.pass_to_council(nomination)
 
 
 async def not_appraised_against_the_record(office: Office) -> None:
     """The year is complete without the rating: nobody may pass it, and it is refused."""
-    asks(office, RATED)
-    on_record(office, FIRST, closed=(2023,))
-    nomination = await office.bring_one("in_appraisal")
+    require_conditions(office, RATED)
+    store_confirmed_facts(office, FIRST, closed=(2023,))
+    nomination = await office.create_nomination_at("in_appraisal")
     with pytest.raises(NotEligible, match=r"rating\.not_eligible"):
-        await office.appraise(nomination)
-    assert office.stage(nomination) == "in_appraisal"
+        await office.pass_appraisal(nomination)
+    assert office.get_stage(nomination) == "in_appraisal"
     case = await office.refuse(nomination, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
     assert (case.stage, case.outcome) == ("refused", "refused_standards")
 
 
 async def refused_duplicate_achievement(office: Office) -> None:
     """An award for the deed is entered only after the proposal."""
-    asks(office)
+    require_conditions(office)
     nomination = await _claim(office, FIRST, achievement_id=DEED)
-    on_record(office, FIRST, Honour("giay_khen", 2023, CommendationKind.SUDDEN, DEED))
+    store_confirmed_facts(office, FIRST, Honour("giay_khen", 2023, CommendationKind.SUDDEN, DEED))
     with pytest.raises(NotEligible, match=r"one_reward\.not_eligible"):
-        await office.appraise(nomination)
+        await office.pass_appraisal(nomination)
     case = await office.refuse(nomination, "Đã khen thưởng", RefusalGround.STANDARDS)
     assert (case.stage, case.outcome) == ("refused", "refused_duplicate_achievement")
 
 
 async def refused_initiative_used(office: Office) -> None:
     """Two cases with one initiative: the first that passes has it."""
-    asks(office, Condition("initiative", Measure.INITIATIVE, INVENTED, ("provincial",)))
+    require_conditions(office, Condition("initiative", Measure.INITIATIVE, INVENTED, ("provincial",)))
     initiative = Initiative("sk-1", "Số hóa hồ sơ", "provincial", date(2023, 5, 1))
-    on_record(office, FIRST, initiative, closed=(2023,))
-    on_record(office, SECOND, initiative, closed=(2023,))
+    store_confirmed_facts(office, FIRST, initiative, closed=(2023,))
+    store_confirmed_facts(office, SECOND, initiative, closed=(2023,))
     first = await _claim(office, FIRST, initiatives=("sk-1",))
-    await office.appraise(first)
+    await office.pass_appraisal(first)
     second = await _claim(office, SECOND, initiatives=("sk-1",))
     with pytest.raises(NotEligible, match=r"initiative\.not_eligible"):
-        await office.appraise(second)
+        await office.pass_appraisal(second)
     case = await office.refuse(second, "Sáng kiến đã dùng", RefusalGround.STANDARDS)
     assert (case.stage, case.outcome) == ("refused", "refused_initiative_used")
-    assert office.case(first).stage == "awaiting_decision"
+    assert office.get_nomination(first).stage == "awaiting_decision"
 
 
 async def _claim(office: Office, unit: str, **claimed: object) -> str:

@@ -28,7 +28,7 @@ from workflows.verification import VerificationWorkflow
 async def book_looked_through(office: Office) -> None:
     """Every audit chain is verified, and all are intact."""
     await office.open_round()
-    handle = await office.run(VerificationWorkflow.run, f"verification:{uuid4().hex}")
+    handle = await office.start_workflow(VerificationWorkflow.run, f"verification:{uuid4().hex}")
     found = await handle.result()
     assert (found.chains > 0, found.broken) == (True, 0)
     assert office.database.verifications.list_latest_results() == (found,)
@@ -36,9 +36,11 @@ async def book_looked_through(office: Office) -> None:
 
 async def ballot_keys_checked(office: Office) -> None:
     """A worker tells that the key of an open ballot is gone, and the ballot stays open."""
-    await office.bring_one("in_ballot")
+    await office.create_nomination_at("in_ballot")
     office.database.ballot_keys.destroy(office.round.ballot_id)
-    handle = await office.run(BallotKeyCheckWorkflow.run, f"ballot_keys:{uuid4().hex}", (office.round_chain,))
+    handle = await office.start_workflow(
+        BallotKeyCheckWorkflow.run, f"ballot_keys:{uuid4().hex}", (office.round_chain,)
+    )
     assert (await handle.result(), office.round.stage) == ((office.round.ballot_id,), "balloting")
 
 
@@ -50,7 +52,7 @@ async def told_what_happens(office: Office) -> None:
     subscriptions = office.database.subscriptions
     subscriptions.apply_request(case, request, "begun", now, office.rulebook)
     with patch.object(activities.features.webhooks, "RUN_DURATION", timedelta(seconds=1)):
-        handle = await office.run(SubscriptionWorkflow.run, case.chain, case.id)
+        handle = await office.start_workflow(SubscriptionWorkflow.run, case.chain, case.id)
         await asyncio.sleep(3)
         ended = EndSubscription(ADMINISTRATOR, "Ngừng dùng")
         subscriptions.apply_request(case, ended, "ended", await office.now(), office.rulebook)
@@ -61,7 +63,7 @@ async def told_what_happens(office: Office) -> None:
 async def portal_told(office: Office) -> None:
     """The whole audit log is reported to the portal, in batches."""
     await office.open_round()
-    handle = await office.run(PortalWorkflow.run, f"portal:{uuid4().hex}")
+    handle = await office.start_workflow(PortalWorkflow.run, f"portal:{uuid4().hex}")
     assert await handle.result() == office.database.order.assign_and_get_last_position()
 
 
@@ -76,12 +78,12 @@ async def letters_sent(office: Office) -> None:
     set_by(office.database, today, "today")  # also when the tests run on a day off
     office.database.letters.save_preferences(EmailPreferences(officer.account_id, "a@example.vn", "vi", now))
     await office.open_round()
-    handle = await office.run(EmailWorkflow.run, f"letters:{uuid4().hex}")
+    handle = await office.start_workflow(EmailWorkflow.run, f"letters:{uuid4().hex}")
     assert await handle.result() == 1
 
 
 async def reminded(office: Office) -> None:
     """A morning on which no unit applies a model."""
-    handle = await office.run(RemindersWorkflow.run, f"reminders:{uuid4().hex}")
+    handle = await office.start_workflow(RemindersWorkflow.run, f"reminders:{uuid4().hex}")
     await handle.result()
     assert not office.database.records.list_notices(office.officer(FIRST), datetime.now(UTC)).items

@@ -18,29 +18,29 @@ from tests.support.office import Office
 
 
 async def adopt_table(office: Office, table: ScoreTable = TABLE, reason: str = "") -> None:
-    await office.act(office.round_chain, adopting(office.leader, table, reason))
+    await office.send_update(office.round_chain, adopting(office.leader, table, reason))
 
 
-async def fill(office: Office, unit: str, points: Mapping[str, str], version: int) -> None:
+async def submit_self_sheet(office: Office, unit: str, points: Mapping[str, str], version: int) -> None:
     request = SubmitSelfSheet(office.officer(unit), unit, version, lines(points))
-    await office.act(office.round_chain, request)
+    await office.send_update(office.round_chain, request)
 
 
-async def fill_all(office: Office, version: int) -> None:
+async def submit_all_self_sheets(office: Office, version: int) -> None:
     for place, unit in enumerate(office.units):
-        await fill(office, unit, own(place), version)
+        await submit_self_sheet(office, unit, own(place), version)
 
 
-async def check(office: Office, unit: str, by: str, checked: tuple[SheetLine, ...], version: int) -> None:
+async def cross_check_sheet(office: Office, unit: str, by: str, checked: tuple[SheetLine, ...], version: int) -> None:
     request = CrossCheckSheet(office.officer(by), unit, by, version, checked)
-    await office.act(office.round_chain, request)
+    await office.send_update(office.round_chain, request)
 
 
-async def settle_scores(office: Office, version: int) -> None:
-    """The conference takes a point from the second unit, and adopts the rest as it stands."""
+async def adopt_sheets(office: Office, version: int) -> None:
+    """Take a point from the second unit, and adopt the other sheets unchanged."""
     change = SheetLine("I.2", Decimal(19), "Hội nghị trừ một điểm")
     finals = tuple(FinalSheet(unit, (change,) if unit == SECOND else ()) for unit in office.units)
-    await office.act(office.round_chain, AdoptSheets(office.leader, version, finals))
+    await office.send_update(office.round_chain, AdoptSheets(office.leader, version, finals))
 
 
 async def scored_by_table(office: Office) -> None:
@@ -48,7 +48,7 @@ async def scored_by_table(office: Office) -> None:
     await office.open_round()
     flags = [await office.propose(unit, FLAG) for unit in (FIRST, SECOND)]
     await adopt_table(office)
-    await fill(office, FIRST, own(0), 1)
+    await submit_self_sheet(office, FIRST, own(0), 1)
     await adopt_table(office, replace(TABLE, bonus_maximum=Decimal(3)), "Hạ mức điểm thưởng")
     assert office.round.scores[0].self_score is None
     notices = office.database.records.list_notices(office.officer(FIRST), await office.now()).items
@@ -56,20 +56,20 @@ async def scored_by_table(office: Office) -> None:
     assert {one.facts["version"] for one in adopted} == {"1", "2"}
     typed = SubmitSelfScore(office.officer(FIRST), FIRST, Decimal(98))
     with pytest.raises(ScoredByTable):
-        await office.act(office.round_chain, typed)
-    await fill_all(office, 2)
+        await office.send_update(office.round_chain, typed)
+    await submit_all_self_sheets(office, 2)
     lower = own(0) | {"I.1": "57.5"}
     with pytest.raises(CriterionUnexplained):
-        await check(office, FIRST, SECOND, lines(lower), 2)
-    await check(office, FIRST, SECOND, lines(lower, {"I.1": "Một chỉ tiêu chậm"}), 2)
-    await settle_scores(office, 2)
+        await cross_check_sheet(office, FIRST, SECOND, lines(lower), 2)
+    await cross_check_sheet(office, FIRST, SECOND, lines(lower, {"I.1": "Một chỉ tiêu chậm"}), 2)
+    await adopt_sheets(office, 2)
     _check_three_sheets_stored(office)
     await office.open_ballot()
-    await office.reaches(flags[0], "in_ballot")
-    await office.reaches(flags[1], "not_acclaimed")
-    await office.vote(office.officers, flags[:1])
-    await office.reaches(flags[0], "acclaimed")
-    await office.report()
+    await office.wait_for_stage(flags[0], "in_ballot")
+    await office.wait_for_stage(flags[1], "not_acclaimed")
+    await office.cast_votes(office.officers, flags[:1])
+    await office.wait_for_stage(flags[0], "acclaimed")
+    await office.report_round()
 
 
 async def checked_as_assigned(office: Office) -> None:
@@ -77,15 +77,15 @@ async def checked_as_assigned(office: Office) -> None:
     await office.open_round()
     await adopt_table(office)
     next_in_turn = suggest_cross_checkers(office.round)
-    await office.act(office.round_chain, AssignChecks(office.leader, next_in_turn))
+    await office.send_update(office.round_chain, AssignChecks(office.leader, next_in_turn))
     checker = {one.unit_id: one.by_unit_id for one in next_in_turn}
-    await fill_all(office, 1)
+    await submit_all_self_sheets(office, 1)
     with pytest.raises(CheckedByAnother):
-        await check(office, FIRST, SECOND, lines(own(0)), 1)
+        await cross_check_sheet(office, FIRST, SECOND, lines(own(0)), 1)
     lower = lines(own(0) | {"I.1": "57.5"}, {"I.1": "Một chỉ tiêu chậm"})
-    await check(office, FIRST, checker[FIRST], lower, 1)
-    await check(office, SECOND, checker[SECOND], lines(own(1)), 1)
-    await settle_scores(office, 1)
+    await cross_check_sheet(office, FIRST, checker[FIRST], lower, 1)
+    await cross_check_sheet(office, SECOND, checker[SECOND], lines(own(1)), 1)
+    await adopt_sheets(office, 1)
     now = await office.now()
 
     def told(unit: str, code: str) -> list[tuple[str, ...]]:

@@ -19,19 +19,19 @@ async def voted_on_again_in_the_bloc(office: Office) -> None:
     assert (task.act, task.role) == ("hold_second_ballot", "bloc_leader")
     chosen = round_requests.BreakTie(office.leader, (second,), WHY)
     with pytest.raises(SecondBallotDue):
-        await office.act(office.round_chain, chosen)
+        await office.send_update(office.round_chain, chosen)
     await office.hold_second_ballot(office.round_chain, office.leader)
     ballot_id = f"{office.round_id}.b2"
     held = office.database.records.get_ballot_view(ballot_id)
     assert [one.nomination_id for one in held.ballot.slate] == [first, second]
-    await office.vote_again(ballot_id, office.officers, {first: len(UNITS), second: 1})
-    await office.reaches(first, "acclaimed")
-    await office.reaches(second, "not_acclaimed")
+    await office.cast_second_votes(ballot_id, office.officers, {first: len(UNITS), second: 1})
+    await office.wait_for_stage(first, "acclaimed")
+    await office.wait_for_stage(second, "not_acclaimed")
     counted = [(line.yes, line.ballot_id) for line in office.round.tally.lines]
     assert counted == [(len(UNITS), ballot_id), (1, ballot_id)]
     with pytest.raises(WrongStage):
         await office.hold_second_ballot(office.round_chain, office.leader)
-    await office.send_up(first)
+    await office.send_to_appraisal(first)
 
 
 async def tied_again_in_the_bloc(office: Office) -> None:
@@ -39,31 +39,31 @@ async def tied_again_in_the_bloc(office: Office) -> None:
     first, second = await tie_in_bloc(office, TieRule.NOBODY, second_ballots=1)
     await office.hold_second_ballot(office.round_chain, office.leader)
     yes_votes = {first: len(UNITS), second: len(UNITS)}
-    await office.vote_again(f"{office.round_id}.b2", office.officers, yes_votes)
+    await office.cast_second_votes(f"{office.round_id}.b2", office.officers, yes_votes)
     for nomination in (first, second):
-        await office.reaches(nomination, "not_acclaimed")
-        assert office.case(nomination).outcome == "bloc_tie_lost"
-    await office.report()
+        await office.wait_for_stage(nomination, "not_acclaimed")
+        assert office.get_nomination(nomination).outcome == "bloc_tie_lost"
+    await office.report_round()
 
 
 async def voted_on_again_at_the_council(office: Office) -> None:
     """Equal votes, one place: the chair has both voted on again, and the absent are asked again."""
-    office.change_ballot("council_ballot", quota=1, tie=TieRule.CASTING, second_ballots=1)
-    sitting, first, second = await office.bring_to_council(2)
+    office.change_ballot_rules("council_ballot", quota=1, tie=TieRule.CASTING, second_ballots=1)
+    sitting, first, second = await office.create_sitting_with_nominations(2)
     *there, absent = office.members
-    await office.attend(sitting, there)
-    await office.opine(sitting, absent, {first: Choice.YES, second: Choice.YES})
-    await office.vote(there, [first, second])
-    await office.becomes((first, second), "tie_open")
+    await office.record_presence(sitting, there)
+    await office.give_opinion(sitting, absent, {first: Choice.YES, second: Choice.YES})
+    await office.cast_votes(there, [first, second])
+    await office.wait_for_outcome((first, second), "tie_open")
     with pytest.raises(NotInTheChair):
         await office.hold_second_ballot(f"sitting:{sitting}", office.members[1])
     await office.hold_second_ballot(f"sitting:{sitting}", office.members[0])
     yes_votes = {first: 1, second: len(there)}
-    await office.vote_again(f"{sitting}.again1", there, yes_votes)
-    await office.opine(sitting, absent, {first: Choice.NO, second: Choice.YES})
-    await office.reaches(second, "awaiting_decision")
-    await office.reaches(first, "not_recommended")
-    held = office.sitting(sitting)
+    await office.cast_second_votes(f"{sitting}.again1", there, yes_votes)
+    await office.give_opinion(sitting, absent, {first: Choice.NO, second: Choice.YES})
+    await office.wait_for_stage(second, "awaiting_decision")
+    await office.wait_for_stage(first, "not_recommended")
+    held = office.get_sitting(sitting)
     assert (held.stage, len(held.first_opinions), len(held.opinions)) == ("concluded", 1, 1)
 
 
@@ -72,18 +72,18 @@ async def too_few_vote_again_in_the_bloc(office: Office) -> None:
     """Two of five vote in the second ballot: it decides nothing, and the bloc holds it again."""
     first, second = await tie_in_bloc(office, TieRule.NOBODY, second_ballots=1)
     await office.hold_second_ballot(office.round_chain, office.leader)
-    await office.vote_again(f"{office.round_id}.b2", office.officers[:2], {first: 2, second: 0})
+    await office.cast_second_votes(f"{office.round_id}.b2", office.officers[:2], {first: 2, second: 0})
     await office.environment.sleep(TWO_DAYS)
     for nomination in (first, second):
-        await office.becomes(nomination, "ballot_without_quorum")
-        assert office.stage(nomination) == "in_ballot"
+        await office.wait_for_outcome(nomination, "ballot_without_quorum")
+        assert office.get_stage(nomination) == "in_ballot"
     (task,) = office.database.records.list_case_tasks(office.round_chain)
     assert (task.act, task.role) == ("hold_second_ballot", "bloc_leader")
     await office.hold_second_ballot(office.round_chain, office.leader)
     yes_votes = {first: 1, second: len(office.officers)}
-    await office.vote_again(f"{office.round_id}.b3", office.officers, yes_votes)
-    await office.reaches(second, "acclaimed")
-    await office.reaches(first, "not_acclaimed")
+    await office.cast_second_votes(f"{office.round_id}.b3", office.officers, yes_votes)
+    await office.wait_for_stage(second, "acclaimed")
+    await office.wait_for_stage(first, "not_acclaimed")
 
 
 @over_time
@@ -91,33 +91,33 @@ async def reported_while_tied(office: Office) -> None:
     """Nobody comes to the second ballot: the leader reports without another, and both have lost."""
     pair = await tie_in_bloc(office, TieRule.CASTING, second_ballots=1)
     with pytest.raises(WrongStage):
-        await office.report()
+        await office.report_round()
     await office.hold_second_ballot(office.round_chain, office.leader)
     await office.environment.sleep(TWO_DAYS)
-    await office.becomes(pair[0], "ballot_without_quorum")
-    await office.report()
+    await office.wait_for_outcome(pair[0], "ballot_without_quorum")
+    await office.report_round()
     for nomination in pair:
-        await office.reaches(nomination, "not_acclaimed")
-        assert office.case(nomination).outcome == "bloc_tie_lost"
+        await office.wait_for_stage(nomination, "not_acclaimed")
+        assert office.get_nomination(nomination).outcome == "bloc_tie_lost"
 
 
 @over_time
 async def too_few_vote_again_at_the_council(office: Office) -> None:
     """Two of fifteen vote in the second ballot: it decides nothing, and the council holds it again."""
-    office.change_ballot("council_ballot", quota=1, tie=TieRule.NOBODY, second_ballots=1)
-    sitting, first, second = await office.bring_to_council(2)
-    await office.attend(sitting, office.members)
-    await office.vote(office.members, [first, second])
-    await office.becomes(first, "tie_open")
+    office.change_ballot_rules("council_ballot", quota=1, tie=TieRule.NOBODY, second_ballots=1)
+    sitting, first, second = await office.create_sitting_with_nominations(2)
+    await office.record_presence(sitting, office.members)
+    await office.cast_votes(office.members, [first, second])
+    await office.wait_for_outcome(first, "tie_open")
     chain, chair = f"sitting:{sitting}", office.members[0]
     await office.hold_second_ballot(chain, chair)
-    await office.vote_again(f"{sitting}.again1", office.members[:2], {first: 2, second: 0})
+    await office.cast_second_votes(f"{sitting}.again1", office.members[:2], {first: 2, second: 0})
     await office.environment.sleep(TWO_DAYS)
     for nomination in (first, second):
-        await office.becomes(nomination, "ballot_without_quorum")
-        assert office.stage(nomination) == "in_council"
+        await office.wait_for_outcome(nomination, "ballot_without_quorum")
+        assert office.get_stage(nomination) == "in_council"
     await office.hold_second_ballot(chain, chair)
     yes_votes = {first: 1, second: len(office.members)}
-    await office.vote_again(f"{sitting}.again2", office.members, yes_votes)
-    await office.reaches(second, "awaiting_decision")
-    await office.reaches(first, "not_recommended")
+    await office.cast_second_votes(f"{sitting}.again2", office.members, yes_votes)
+    await office.wait_for_stage(second, "awaiting_decision")
+    await office.wait_for_stage(first, "not_recommended")

@@ -11,8 +11,8 @@ async def _list_received_signals(office: Office, nomination: str) -> list[str]:
 
 async def signals_named_for_what_happened(office: Office) -> None:
     """Temporal's timeline of a nomination reads as its route."""
-    nomination = await office.bring_one("awaiting_decision")
-    await office.award(nomination)
+    nomination = await office.create_nomination_at("awaiting_decision")
+    await office.grant_award(nomination)
     assert await _list_received_signals(office, nomination) == [
         *("placed_on_ballot", "bloc_endorsed", "bloc_reported"),
         *("placed_on_agenda", "council_recommended"),

@@ -16,55 +16,55 @@ A_DAY = timedelta(days=1, minutes=1)
 @over_time
 async def key_lost_in_the_bloc(office: Office) -> None:
     """The key is gone for good: after a day the ballot is void, and the bloc votes again."""
-    nomination = await office.bring_one("in_bloc")
+    nomination = await office.create_nomination_at("in_bloc")
     ballot_id = await office.open_ballot()
     key_file(office, ballot_id).unlink()
-    await office.reaches(nomination, "in_ballot")
-    await office.vote(office.officers, [nomination])
+    await office.wait_for_stage(nomination, "in_ballot")
+    await office.cast_votes(office.officers, [nomination])
     await _check_notified_once(office)
     await office.environment.sleep(A_DAY)
-    await office.reaches(nomination, "in_bloc")
-    assert office.case(nomination).outcome == "ballot_uncounted"
+    await office.wait_for_stage(nomination, "in_bloc")
+    assert office.get_nomination(nomination).outcome == "ballot_uncounted"
     void = office.database.records.get_ballot_view(ballot_id)
     assert (void.stage, void.tally) == (BallotStage.VOID, None)
     await office.put_to_vote(nomination)
-    await office.acclaim(nomination)
+    await office.endorse_in_bloc(nomination)
 
 
 @over_time
 async def key_brought_back_to_the_bloc(office: Office) -> None:
     """The key folder is back within the day, and the papers are counted as usual."""
-    nomination = await office.bring_one("in_bloc")
+    nomination = await office.create_nomination_at("in_bloc")
     ballot_id = await office.open_ballot()
     file = key_file(office, ballot_id)
     moved_key = file.rename(file.with_suffix(".away"))
-    await office.reaches(nomination, "in_ballot")
-    await office.vote(office.officers, [nomination])
+    await office.wait_for_stage(nomination, "in_ballot")
+    await office.cast_votes(office.officers, [nomination])
     await _check_notified_once(office)
     await office.environment.sleep(timedelta(hours=5))
     await _check_notified_once(office)
     moved_key.rename(file)
     await office.environment.sleep(timedelta(hours=1))
-    await office.reaches(nomination, "acclaimed")
+    await office.wait_for_stage(nomination, "acclaimed")
     assert not file.exists()
 
 
 @over_time
 async def key_lost_at_the_council(office: Office) -> None:
     """The sitting stays convened: presence is recorded again and the council votes again."""
-    sitting, nomination = await office.bring_to_council()
-    await office.attend(sitting, office.members)
-    ballot_id = office.sitting(sitting).ballot_id
+    sitting, nomination = await office.create_sitting_with_nominations()
+    await office.record_presence(sitting, office.members)
+    ballot_id = office.get_sitting(sitting).ballot_id
     key_file(office, ballot_id).unlink()
-    await office.vote(office.members, [nomination])
+    await office.cast_votes(office.members, [nomination])
     await _check_notified_once(office)
     await office.environment.sleep(A_DAY)
-    held = office.sitting(sitting)
+    held = office.get_sitting(sitting)
     assert (held.stage, held.present, held.ballot_id) == ("convened", (), ballot_id)
-    await office.attend(sitting, office.members)
-    assert office.sitting(sitting).ballot_id != ballot_id
-    await office.vote(office.members, [nomination])
-    await office.reaches(nomination, "awaiting_decision")
+    await office.record_presence(sitting, office.members)
+    assert office.get_sitting(sitting).ballot_id != ballot_id
+    await office.cast_votes(office.members, [nomination])
+    await office.wait_for_stage(nomination, "awaiting_decision")
 
 
 @over_time
@@ -74,35 +74,35 @@ async def second_ballot_unopened(office: Office) -> None:
     await office.hold_second_ballot(office.round_chain, office.leader)
     ballot_id = f"{office.round_id}.b2"
     key_file(office, ballot_id).unlink()
-    await office.vote_again(ballot_id, office.officers, {first: len(office.officers), second: 1})
+    await office.cast_second_votes(ballot_id, office.officers, {first: len(office.officers), second: 1})
     await _check_notified_once(office)
     await office.environment.sleep(A_DAY)
     assert office.database.records.get_ballot_view(ballot_id).stage is BallotStage.VOID
     assert office.round.stage == "tied"
-    await office.becomes(first, "ballot_uncounted")
+    await office.wait_for_outcome(first, "ballot_uncounted")
     await office.hold_second_ballot(office.round_chain, office.leader)
     yes_votes = {first: 1, second: len(office.officers)}
-    await office.vote_again(f"{office.round_id}.b3", office.officers, yes_votes)
-    await office.reaches(second, "acclaimed")
-    await office.reaches(first, "not_acclaimed")
+    await office.cast_second_votes(f"{office.round_id}.b3", office.officers, yes_votes)
+    await office.wait_for_stage(second, "acclaimed")
+    await office.wait_for_stage(first, "not_acclaimed")
 
 
 @over_time
 async def key_lost_of_one_item(office: Office) -> None:
     """Voted on item by item: the one whose papers stay shut is put off, the other is counted."""
-    sitting, first, second = await office.bring_to_council(2, vote_by=VoteBy.ITEM_BY_ITEM)
-    await office.attend(sitting, office.members)
+    sitting, first, second = await office.create_sitting_with_nominations(2, vote_by=VoteBy.ITEM_BY_ITEM)
+    await office.record_presence(sitting, office.members)
     lost = await office.open_item(sitting, first)
     key_file(office, lost).unlink()
-    await office.vote(office.members, [first])
-    await office.item_closes(sitting, first)
+    await office.cast_votes(office.members, [first])
+    await office.wait_for_item_closed(sitting, first)
     await office.open_item(sitting, second)
-    await office.vote(office.members, [second])
+    await office.cast_votes(office.members, [second])
     await _check_notified_once(office)
     await office.environment.sleep(A_DAY)
-    await office.reaches(second, "awaiting_decision")
-    await office.becomes(first, "item_put_off")
-    held = await office.concludes(sitting)
+    await office.wait_for_stage(second, "awaiting_decision")
+    await office.wait_for_outcome(first, "item_put_off")
+    held = await office.wait_for_conclusion(sitting)
     assert [one.item.nomination_id for one in held.set_aside] == [first]
     assert [line.nomination_id for line in held.tally.lines] == [second]
 

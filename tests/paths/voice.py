@@ -12,51 +12,51 @@ from tests.support.office import Office
 
 async def members_come_and_go_between_items(office: Office) -> None:
     """Three leave after the first item, one of them without having voted, and one comes late."""
-    office.change_ballot("bloc_ballot", quota=None)
-    sitting, first, second = await office.bring_to_council(2, vote_by=VoteBy.ITEM_BY_ITEM)
+    office.change_ballot_rules("bloc_ballot", quota=None)
+    sitting, first, second = await office.create_sitting_with_nominations(2, vote_by=VoteBy.ITEM_BY_ITEM)
     chain, members = f"sitting:{sitting}", office.members
-    await office.attend(sitting, members[:14])
+    await office.record_presence(sitting, members[:14])
     ballot = await office.open_item(sitting, first)
-    await office.vote(members[1:6], [first])
-    await office.vote(members[6:14], [])
-    await office.act(chain, CloseItem(office.secretary, ballot))
+    await office.cast_votes(members[1:6], [first])
+    await office.cast_votes(members[6:14], [])
+    await office.send_update(chain, CloseItem(office.secretary, ballot))
     there = tuple(one.account_id for one in members[3:])
-    await office.act(chain, CorrectPresence(office.secretary, there))
+    await office.send_update(chain, CorrectPresence(office.secretary, there))
     await office.open_item(sitting, second)
-    await office.vote(members[3:], [second])
-    await office.item_closes(sitting, second)
+    await office.cast_votes(members[3:], [second])
+    await office.wait_for_item_closed(sitting, second)
     for one in (*members[:3], members[14]):
-        await office.opine(sitting, one, {first: Choice.YES, second: Choice.YES})
-    lines = build_sitting_minutes(await office.concludes(sitting)).lines
+        await office.give_opinion(sitting, one, {first: Choice.YES, second: Choice.YES})
+    lines = build_sitting_minutes(await office.wait_for_conclusion(sitting)).lines
     figures = [(one.issued, one.returned, one.opinions, one.yes, one.no) for one in lines]
     assert figures == [(14, 13, 2, 7, 8), (12, 12, 3, 15, 0)]
-    await office.reaches(first, "not_recommended")
-    await office.reaches(second, "awaiting_decision")
+    await office.wait_for_stage(first, "not_recommended")
+    await office.wait_for_stage(second, "awaiting_decision")
 
 
 async def entered_opinions_are_put_right(office: Office) -> None:
     """One is entered for the wrong member and removed, one undone, one replaced by its member."""
-    sitting, nomination = await office.bring_to_council()
+    sitting, nomination = await office.create_sitting_with_nominations()
     chain, (wronged, right, third) = f"sitting:{sitting}", office.members[12:]
-    await office.attend(sitting, office.members[:12])
+    await office.record_presence(sitting, office.members[:12])
 
     async def enter(member_id: str, signed: bytes) -> None:
-        scan = office.keep(b"%PDF-1.7 " + signed)
-        await office.act(chain, RecordOpinion(office.secretary, member_id, {}, scan, rest=Choice.YES))
+        scan = office.store_file(b"%PDF-1.7 " + signed)
+        await office.send_update(chain, RecordOpinion(office.secretary, member_id, {}, scan, rest=Choice.YES))
 
     await enter(wronged.account_id, b"right")
     with pytest.raises(ScanOfAnotherMember):
         await enter(right.account_id, b"right")
     await enter(third.account_id, b"third")
-    await office.act(chain, RemoveOpinion(office.secretary, wronged.account_id, "Ghi nhầm"))
+    await office.send_update(chain, RemoveOpinion(office.secretary, wronged.account_id, "Ghi nhầm"))
     await enter(right.account_id, b"right")
-    await office.act(chain, TakeBackSittingAct(office.secretary))
-    received = await office.notices(wronged)
+    await office.send_update(chain, TakeBackSittingAct(office.secretary))
+    received = await office.count_notices(wronged)
     assert (received["opinion_entered"], received["opinion_removed"]) == (1, 1)
     assert "sitting_act_taken_back" not in received
     await enter(right.account_id, b"right")
     for one in (third, wronged):
-        await office.opine(sitting, one, {nomination: Choice.NO})
-    await office.vote(office.members[:12], [nomination])
-    (line,) = (await office.concludes(sitting)).tally.lines
+        await office.give_opinion(sitting, one, {nomination: Choice.NO})
+    await office.cast_votes(office.members[:12], [nomination])
+    (line,) = (await office.wait_for_conclusion(sitting)).tally.lines
     assert (line.yes, line.no) == (13, 2)

@@ -19,27 +19,27 @@ from tests.support.office import Office
 async def begun_with_a_plan(office: Office) -> None:
     """Whoever is silent is reminded and needs a reason afterwards; nobody proposes before the scores."""
     office.year = (await office.now()).year + 1
-    await office.begin_year(LaunchYear(office.leader, "Đẩy mạnh chuyển đổi số"))
+    await office.start_round(LaunchYear(office.leader, "Đẩy mạnh chuyển đổi số"))
     for unit in office.units[1:]:
         aims = Register(office.officer(unit), unit, (FLAG, MERIT), "100% hồ sơ đúng hạn")
-        await office.act(office.round_chain, aims)
+        await office.send_update(office.round_chain, aims)
     await office.environment.sleep(timedelta(days=45))
-    notices = [(await office.notices(office.officer(unit)))["registration_awaited"] for unit in office.units]
+    notices = [(await office.count_notices(office.officer(unit)))["registration_awaited"] for unit in office.units]
     assert notices == [2, 1, 1, 1, 1]
     late = Register(office.officer(FIRST), FIRST, (MERIT,), "Không có hồ sơ quá hạn")
     with pytest.raises(ReasonMissing):
-        await office.act(office.round_chain, late)
-    await office.act(office.round_chain, replace(late, reason="Mới kiện toàn lãnh đạo"))
+        await office.send_update(office.round_chain, late)
+    await office.send_update(office.round_chain, replace(late, reason="Mới kiện toàn lãnh đạo"))
     august = datetime(office.year, 8, 1, tzinfo=HANOI)
     await office.environment.sleep(august - await office.now())
-    assert (await office.notices(office.leader))["review_awaited"] == 1
-    await office.act(office.round_chain, ReviewYear(office.leader, "Tám đơn vị đạt tiến độ"))
+    assert (await office.count_notices(office.leader))["review_awaited"] == 1
+    await office.send_update(office.round_chain, ReviewYear(office.leader, "Tám đơn vị đạt tiến độ"))
     with pytest.raises(WrongStage):
         check_may_propose(office.round, SECOND)
-    await office.act(office.round_chain, OpenScoring(office.leader, await office.soon(days=10)))
-    assert (await office.notices(office.officer(FIRST)))["scoring_opened"] == 1
+    await office.send_update(office.round_chain, OpenScoring(office.leader, await office.time_from_now(days=10)))
+    assert (await office.count_notices(office.officer(FIRST)))["scoring_opened"] == 1
     nomination = await office.propose(FIRST)
-    await office.score()
+    await office.score_units()
     await office.put_to_vote(nomination)
     line = office.round.line(FIRST)
     assert line.registration is not None

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from hashlib import sha256
@@ -36,6 +36,7 @@ from tests.support.people import CHAIRMAN, person
 from tests.support.waiting import until
 from workflows.base import ids
 from workflows.messages import NominationCase
+from workflows.nomination import NominationWorkflow
 
 UNITS = ("ban-dan-toc", "so-van-hoa", "so-lao-dong", "so-giao-duc", "so-khoa-hoc")
 FIRST, SECOND = UNITS[:2]
@@ -54,8 +55,8 @@ DOSSIER = tuple(
 """Papers that say their own kind, and no more."""
 
 
-def keep_dossier(store: DocumentStore) -> None:
-    """Hand in what the dossier refers to, for whoever looks for the papers themselves."""
+def store_dossier(store: DocumentStore) -> None:
+    """Store the files that `DOSSIER` refers to, for tests that read them."""
     for paper in DOSSIER:
         assert store.put(BytesIO(paper.kind.encode()), paper.media_type, "", paper.kind) == paper
 
@@ -83,42 +84,41 @@ class CaseDriver:
     def round_id(self) -> str:
         return f"{self.year}.{self.bloc}"
 
-    def of(self, unit: str, award: str = MERIT) -> str:
-        """The id of a unit's nomination."""
+    def get_nomination_id(self, unit: str, award: str = MERIT) -> str:
         return build_nomination_id(self.round_id, unit, award)
 
     async def now(self) -> datetime:
-        """The server's time, which tests may have moved."""
+        """Return the server's time, which tests may have moved."""
         return await self.environment.get_current_time()
 
-    async def soon(self, **ahead: int) -> datetime:
+    async def time_from_now(self, **ahead: int) -> datetime:
         return await self.now() + timedelta(**ahead)
 
     @property
     def repairs(self) -> WorkflowRepairer:
-        """The service that restarts this office's cases if Temporal has lost them."""
+        """Build the service that restarts this office's cases if Temporal has lost them."""
         return WorkflowRepairer(self.client, self.database, rule_packs(), self.task_queue)
 
-    async def relay(self) -> None:
+    async def relay_messages(self) -> None:
         """Deliver every stored message, as the API's relay does once it has waited too long."""
         messages = self.database.messages
         for backlog in messages.list_backlogs():
             for message in messages.list_outbox(backlog.sender):
                 await self.repairs.deliver(message)
 
-    def change_merit(self, **terms: Any) -> None:
-        """Give the certificate other terms than the demonstration's province does."""
+    def change_merit_rules(self, **terms: Any) -> None:
+        """Change the rules of the certificate of merit in this driver's rulebook."""
         awards = (replace(one, **terms) if one.id == MERIT else one for one in self.rulebook.awards)
         self.rulebook = replace(self.rulebook, awards=tuple(awards))
 
-    def change_ballot(self, which: str, **terms: Any) -> None:
-        """The same for its ``bloc_ballot`` or its ``council_ballot``."""
-        self.change_merit(**{which: replace(getattr(self.rulebook.award(MERIT), which), **terms)})
+    def change_ballot_rules(self, which: str, **terms: Any) -> None:
+        """Change the rules of the certificate's ``bloc_ballot`` or ``council_ballot``."""
+        self.change_merit_rules(**{which: replace(getattr(self.rulebook.award(MERIT), which), **terms)})
 
     # --- people --------------------------------------------------------------------------------
 
     def officer(self, unit: str) -> Actor:
-        """Whoever acts for a unit."""
+        """Return the user who acts for a unit."""
         return person(unit, (Role.UNIT_OFFICER, unit))
 
     @property
@@ -127,13 +127,13 @@ class CaseDriver:
 
     @property
     def leader(self) -> Actor:
-        """Whoever acts for the leader unit, which is the fourth."""
+        """Return the user who acts for the leader unit, which is the fourth."""
         return self.year_leader or person("leader", (Role.BLOC_LEADER, self.bloc), (Role.UNIT_OFFICER, self.units[3]))
 
     # --- acts ----------------------------------------------------------------------------------
 
-    async def act(self, workflow_id: str, request: Request[Any], *, key: str = "") -> Receipt:
-        """Send one request; raises the DomainError with which it was refused."""
+    async def send_update(self, workflow_id: str, request: Request[Any], *, key: str = "") -> Receipt:
+        """Send a request as an update; raise the DomainError with which it is refused."""
         key = ids.build_update_id(request.actor.account_id, key or f"key-{next(self._keys):05}")
         handle = self.client.get_workflow_handle(workflow_id)
         try:
@@ -147,19 +147,19 @@ class CaseDriver:
             raise find_refusal_in_causes(failure) or failure from failure
         return receipt
 
-    async def on(self, nomination: str, request: Request[Nomination]) -> Nomination:
-        """Do one act on a nomination; its state as recorded then."""
-        await self.act(f"nomination:{nomination}", request)
-        return self.case(nomination)
+    async def act_on_nomination(self, nomination: str, request: Request[Nomination]) -> Nomination:
+        """Send an update to a nomination, and return its stored state."""
+        await self.send_update(f"nomination:{nomination}", request)
+        return self.get_nomination(nomination)
 
-    async def wake(self, nomination: str, request: Request[Nomination]) -> Nomination:
-        """The same on one that is over, as the API does it."""
-        await self.ends(nomination)
-        case = NominationCase(self.case(nomination), self.rulebook, woken=True)
-        await self.start("NominationWorkflow", f"nomination:{nomination}", case, request)
-        return self.case(nomination)
+    async def reopen_nomination(self, nomination: str, request: Request[Nomination]) -> Nomination:
+        """Start a new run of a closed nomination with this update, as the API does; return its stored state."""
+        await self.wait_for_workflow_end(nomination)
+        case = NominationCase(self.get_nomination(nomination), self.rulebook, woken=True)
+        await self.start_case(NominationWorkflow.run, f"nomination:{nomination}", case, request)
+        return self.get_nomination(nomination)
 
-    async def forget(self, known: Any, request: Request[Any]) -> Any:
+    async def record_without_workflow(self, known: Any, request: Request[Any]) -> Any:
         """Record an act in the database only, as if its workflow had died just afterwards.
 
         The act's key is ``forgotten``. Returns the repository's result.
@@ -170,11 +170,13 @@ class CaseDriver:
         case_type = known.chain.partition(":")[0]
         return getattr(self.database.cases, f"record_{case_type}")(step, **sheets)
 
-    async def start(self, kind: str, workflow_id: str, case: Any, request: Request[Any], *, key: str = "") -> Receipt:
+    async def start_case(
+        self, run_method: Callable[..., Any], workflow_id: str, case: Any, request: Request[Any], *, key: str = ""
+    ) -> Receipt:
         """Start a workflow with the act that opens its case, as the API does."""
         key = key or f"key-{next(self._keys):05}"
         start: WithStartWorkflowOperation[Any, Any] = WithStartWorkflowOperation(
-            kind,
+            run_method,
             case,
             id=workflow_id,
             task_queue=self.task_queue,
@@ -194,24 +196,24 @@ class CaseDriver:
             # The server lost a task, not the act: people send the form again, and so does this desk.
             if error.status in NON_RETRYABLE_STATUSES:
                 raise
-            return await self.start(kind, workflow_id, case, request, key=key)
+            return await self.start_case(run_method, workflow_id, case, request, key=key)
         run = await start.workflow_handle()
         self.started[run.first_execution_run_id or ""] = workflow_id
         return receipt
 
-    async def run(self, workflow: Any, workflow_id: str, *given: Any) -> WorkflowHandle[Any, Any]:
+    async def start_workflow(self, workflow: Any, workflow_id: str, *given: Any) -> WorkflowHandle[Any, Any]:
         """Start a workflow that is no case."""
         handle = await self.client.start_workflow(workflow, args=given, id=workflow_id, task_queue=self.task_queue)
         self.started[handle.first_execution_run_id or ""] = workflow_id
         return handle
 
-    async def note_run(self, nomination: str) -> None:
-        """Note the run that a decision has started, for the recorder and for closing."""
+    async def track_run(self, nomination: str) -> None:
+        """Track the run that a decision has started, so that it is recorded for replay and terminated."""
         handle = self.client.get_workflow_handle(f"nomination:{nomination}")
         self.started[(await handle.describe()).run_id] = handle.id
 
-    async def runs_of(self, workflow_id: str) -> int:
-        """In how many runs a case has gone on as new."""
+    async def count_runs(self, workflow_id: str) -> int:
+        """Count the runs of a workflow, following each continue-as-new."""
         run = next(first for first, started in self.started.items() if started == workflow_id)
         runs = 0
         while run:
@@ -223,39 +225,40 @@ class CaseDriver:
 
     # --- watching ------------------------------------------------------------------------------
 
-    def case(self, nomination: str) -> Nomination:
+    def get_nomination(self, nomination: str) -> Nomination:
         return self.database.records.get_nomination(nomination)
 
-    def stage(self, nomination: str) -> str:
-        return self.case(nomination).stage.value
+    def get_stage(self, nomination: str) -> str:
+        return self.get_nomination(nomination).stage.value
 
-    async def reaches(self, nominations: str | Sequence[str], stage: str) -> None:
-        """Wait until a word from another body has moved the nomination, or each of several."""
-        await self._shows(nominations, "stage", stage)
+    async def wait_for_stage(self, nominations: str | Sequence[str], stage: str) -> None:
+        """Wait until the database shows each nomination at this stage."""
+        await self._wait_for_field(nominations, "stage", stage)
 
-    async def becomes(self, nominations: str | Sequence[str], outcome: str) -> None:
-        """Wait until each carries this outcome."""
-        await self._shows(nominations, "outcome", outcome)
+    async def wait_for_outcome(self, nominations: str | Sequence[str], outcome: str) -> None:
+        """Wait until the database shows each nomination with this outcome."""
+        await self._wait_for_field(nominations, "outcome", outcome)
 
-    async def _shows(self, nominations: str | Sequence[str], name: str, expected: str) -> None:
+    async def _wait_for_field(self, nominations: str | Sequence[str], name: str, expected: str) -> None:
         for one in [nominations] if isinstance(nominations, str) else nominations:
-            await until(lambda one=one: getattr(self.case(one), name), lambda now: now == expected)
+            await until(lambda one=one: getattr(self.get_nomination(one), name), lambda now: now == expected)
 
-    async def ends(self, nomination: str) -> None:
-        """Wait until the run of a closed case is over."""
+    async def wait_for_workflow_end(self, nomination: str) -> None:
         handle = self.client.get_workflow_handle(f"nomination:{nomination}")
         await asyncio.wait_for(handle.result(), 10)
 
-    async def notices(self, reader: Actor) -> Counter[str]:
-        """How often each notice was left for somebody."""
+    async def count_notices(self, reader: Actor) -> Counter[str]:
+        """Count the reader's notices by code."""
         page = self.database.records.list_notices(reader, await self.now(), limit=200)
         return Counter(notice.code for notice in page.items)
 
     async def wait_for_notice(self, unit: str, code: str) -> None:
         """Wait until the unit has a notice with this code about its case, and only one."""
-        notice_counts = await until(lambda: self.notices(self.officer(unit)), lambda notice_counts: notice_counts[code])
+        notice_counts = await until(
+            lambda: self.count_notices(self.officer(unit)), lambda notice_counts: notice_counts[code]
+        )
         assert notice_counts[code] == 1
 
     def revoke_assignment(self, at: datetime) -> None:
-        """The Chairman takes back what he gave the vice-chairman."""
+        """Revoke the vice-chairman's signing assignment, as the Chairman."""
         self.database.accounts.revoke_assignment("pc-1", Act("revoked", CHAIRMAN, at, "Đi học"))

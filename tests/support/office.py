@@ -1,4 +1,4 @@
-"""People at work, straight on Temporal, from a unit's proposal to the signature.
+"""Drive the four workflows directly on Temporal, from a unit's proposal to the signature.
 
 The tests read like the procedure. Everything runs on a real database; only HTTP is left out.
 """
@@ -35,7 +35,9 @@ from tests.support.bloc_driver import BlocDriver
 from tests.support.papers.plain_papers import certificate_of, plain_paperwork, signed_by
 from tests.support.people import CLERK, SECRETARY, SIGNER, STANDING, member
 from tests.support.waiting import until
+from workflows.decision import DecisionWorkflow
 from workflows.messages import DecisionCase, SittingCase
+from workflows.sitting import SittingWorkflow
 
 
 @dataclass
@@ -51,7 +53,7 @@ class Office(BlocDriver):
 
     @property
     def seats(self) -> tuple[Seat, ...]:
-        """The council, with the first member in the chair and the next as vice-chair."""
+        """List the council's seats, with the first member as chair and the next as vice-chair."""
         posts = ("chair", "vice_chair")
         return tuple(
             Seat(one.account_id, one.name, posts[place] if place < len(posts) else "member")
@@ -60,118 +62,118 @@ class Office(BlocDriver):
 
     @property
     def council(self) -> Council:
-        """The council; its chair, vice-chair and the next three are its standing committee."""
+        """Build the council; its first five members are its standing committee."""
         seats = tuple(replace(seat, on_committee=place < 5) for place, seat in enumerate(self.seats))
         return Council("hoi-dong", "Hội đồng", "bac-kan", "Quyết định 1", seats)
 
-    # --- the straight way, step by step: each ends when its nominations have heard of it -----------
+    # --- the ordinary route: each step waits until its nominations have reached the next stage -----
 
-    async def bring(self, count: int, stage: str) -> list[str]:
-        """So many units propose themselves, and all goes well until they stand at this stage."""
+    async def create_nominations_at(self, count: int, stage: str) -> list[str]:
+        """Have ``count`` units propose themselves, and take the ordinary route up to ``stage``."""
         await self.open_round()
         names = [await self.propose(unit) for unit in self.units[:count]]
-        await self.score()
+        await self.score_units()
         way = {
             "in_bloc": self.put_to_vote,
-            "in_ballot": self.acclaim,
-            "acclaimed": self.send_up,
-            "in_appraisal": self.appraise,
+            "in_ballot": self.endorse_in_bloc,
+            "acclaimed": self.send_to_appraisal,
+            "in_appraisal": self.pass_appraisal,
             "awaiting_council": self.put_on_agenda,
-            "in_council": self.recommend,
-            "awaiting_decision": self.lay,
+            "in_council": self.recommend_in_council,
+            "awaiting_decision": self.put_in_draft,
         }
         for at, step in way.items():
             if at == stage:
                 break
             await step(*names)
-        assert {self.stage(one) for one in names} == {stage}
+        assert {self.get_stage(one) for one in names} == {stage}
         return names
 
-    async def bring_one(self, stage: str) -> str:
-        (name,) = await self.bring(1, stage)
+    async def create_nomination_at(self, stage: str) -> str:
+        (name,) = await self.create_nominations_at(1, stage)
         return name
 
-    async def bring_to_council(self, count: int = 1, **terms: Any) -> list[str]:
-        """A sitting that is called, and after it the nominations on its agenda."""
-        names = await self.bring(count, "awaiting_council")
+    async def create_sitting_with_nominations(self, count: int = 1, **terms: Any) -> list[str]:
+        """Return the id of a convened sitting, followed by those of the nominations on its agenda."""
+        names = await self.create_nominations_at(count, "awaiting_council")
         return [await self.put_on_agenda(*names, **terms), *names]
 
-    async def bring_to_signer(self) -> list[str]:
-        """Two nominations of the simplified procedure, and after them the draft that names both."""
+    async def create_nominations_with_draft(self) -> list[str]:
+        """Return the ids of two nominations of the simplified procedure, followed by that of their draft."""
         route = Station.APPRAISAL, Station.DECISION
         names = [await self.propose_outside_bloc(*route, unit=unit) for unit in self.units[:2]]
-        await self.appraise(*names)
-        return [*names, await self.lay(*names)]
+        await self.pass_appraisal(*names)
+        return [*names, await self.put_in_draft(*names)]
 
     async def put_to_vote(self, *names: str) -> None:
         await self.open_ballot()
-        await self.reaches(names, "in_ballot")
+        await self.wait_for_stage(names, "in_ballot")
 
-    async def acclaim(self, *names: str) -> None:
-        """Every unit is for them."""
-        await self.vote(self.officers, names)
-        await self.reaches(names, "acclaimed")
+    async def endorse_in_bloc(self, *names: str) -> None:
+        """Have every unit vote for these nominations."""
+        await self.cast_votes(self.officers, names)
+        await self.wait_for_stage(names, "acclaimed")
 
-    async def send_up(self, *names: str) -> None:
-        await self.report()
-        await self.reaches(names, "in_appraisal")
+    async def send_to_appraisal(self, *names: str) -> None:
+        await self.report_round()
+        await self.wait_for_stage(names, "in_appraisal")
 
-    async def appraise(self, *names: str) -> None:
+    async def pass_appraisal(self, *names: str) -> None:
         for one in names:
-            await self.on(one, PassAppraisal(self.standing, "Đủ hồ sơ"))
+            await self.act_on_nomination(one, PassAppraisal(self.standing, "Đủ hồ sơ"))
 
     async def put_on_agenda(self, *names: str, **terms: Any) -> str:
-        """The sitting."""
+        """Convene a sitting on these nominations, and return its id."""
         sitting_id = await self.convene(names, **terms)
-        await self.reaches(names, "in_council")
+        await self.wait_for_stage(names, "in_council")
         return sitting_id
 
-    async def recommend(self, *names: str) -> None:
-        """Every member comes to their sitting, and is for them."""
-        await self.attend(self.case(names[0]).sitting_id, self.members)
-        await self.vote(self.members, names)
-        await self.reaches(names, "awaiting_decision")
+    async def recommend_in_council(self, *names: str) -> None:
+        """Have every member attend the sitting and vote for these nominations."""
+        await self.record_presence(self.get_nomination(names[0]).sitting_id, self.members)
+        await self.cast_votes(self.members, names)
+        await self.wait_for_stage(names, "awaiting_decision")
 
-    async def lay(self, *names: str, **terms: Any) -> str:
-        """The draft that lies before the signer."""
-        decision_id = await self.draft(names, **terms)
-        await self.reaches(names, "in_signing")
+    async def put_in_draft(self, *names: str, **terms: Any) -> str:
+        """Send the signer a draft that names these nominations, and return its id."""
+        decision_id = await self.create_draft(names, **terms)
+        await self.wait_for_stage(names, "in_signing")
         return decision_id
 
-    async def award(self, *names: str) -> str:
-        """Their decision, from its draft to its issue."""
-        decision_id = await self.lay(*names)
-        await self.sign(decision_id)
-        await self.reaches(names, "awarded")
+    async def grant_award(self, *names: str) -> str:
+        """Draft, sign and issue a decision for these nominations, and return its id."""
+        decision_id = await self.put_in_draft(*names)
+        await self.sign_and_issue(decision_id)
+        await self.wait_for_stage(names, "awarded")
         return decision_id
 
     # --- the standing body -------------------------------------------------------------------------
 
     async def pass_to_council(self, nomination: str) -> None:
-        """Nothing stands in the way of its appraisal any more."""
-        await self.appraise(nomination)
-        assert self.stage(nomination) == "awaiting_council"
+        """Pass the appraisal, and assert that the nomination then awaits the council."""
+        await self.pass_appraisal(nomination)
+        assert self.get_stage(nomination) == "awaiting_council"
 
     async def refuse(self, nomination: str, reason: str, ground: RefusalGround) -> Nomination:
-        return await self.on(nomination, Refuse(self.standing, reason, ground))
+        return await self.act_on_nomination(nomination, Refuse(self.standing, reason, ground))
 
-    async def hold(self, nomination: str) -> Nomination:
+    async def open_hold(self, nomination: str) -> Nomination:
         request = OpenHold(self.standing, HoldCause.INSPECTION, "Đang thanh tra")
-        return await self.on(nomination, request)
+        return await self.act_on_nomination(nomination, request)
 
     async def close_hold(self, nomination: str, found: HoldConclusion = HoldConclusion.NO_FAULT) -> Nomination:
-        return await self.on(nomination, CloseHold(self.standing, "h1", found, "Đã có kết luận"))
+        return await self.act_on_nomination(nomination, CloseHold(self.standing, "h1", found, "Đã có kết luận"))
 
     # --- the council -------------------------------------------------------------------------------
 
-    def sitting(self, sitting_id: str) -> Sitting:
+    def get_sitting(self, sitting_id: str) -> Sitting:
         return self.database.records.get_sitting(sitting_id)
 
-    async def convene(self, nominations: Sequence[str], body: Station = Station.COUNCIL, **terms: Any) -> str:
-        """A sitting over these, in a minute; ``terms`` sets further fields of it."""
+    async def build_sitting(self, nominations: Sequence[str], body: Station = Station.COUNCIL) -> Sitting:
+        """Build a sitting on these nominations that meets in a minute."""
         now = await self.now()
         listed = self.database.cases.load_nominations(nominations)
-        blank = blank_sitting(
+        return blank_sitting(
             f"s-{uuid4().hex[:8]}",
             self.council,
             now,
@@ -181,58 +183,60 @@ class Office(BlocDriver):
             meets_at=now + timedelta(minutes=1),
             pack_id=self.rulebook.pack_id,
         )
-        sitting = replace(blank, **terms)
+
+    async def convene(self, nominations: Sequence[str], body: Station = Station.COUNCIL, **terms: Any) -> str:
+        """Start the workflow of a sitting, and return its id. ``terms`` overrides its defaults."""
+        sitting = replace(await self.build_sitting(nominations, body), **terms)
         case = SittingCase(sitting, self.rulebook, history_limit_events=self.history_limit_events)
-        await self.start("CouncilSessionWorkflow", sitting.chain, case, Convene(self.secretary))
+        await self.start_case(SittingWorkflow.run, sitting.chain, case, Convene(self.secretary))
         return sitting.id
 
-    async def attend(
+    async def record_presence(
         self, sitting_id: str, present: Sequence[Actor], closes_in: timedelta = timedelta(days=2)
     ) -> Receipt:
         now = await self.now()
         request = RecordPresence(
             self.secretary, tuple(one.account_id for one in present), now + closes_in, now + timedelta(minutes=2)
         )
-        return await self.act(f"sitting:{sitting_id}", request)
+        return await self.send_update(f"sitting:{sitting_id}", request)
 
-    async def opine(self, sitting_id: str, by: Actor, choices: Mapping[str, Choice]) -> Receipt:
-        return await self.act(f"sitting:{sitting_id}", GiveOpinion(by, choices))
+    async def give_opinion(self, sitting_id: str, by: Actor, choices: Mapping[str, Choice]) -> Receipt:
+        return await self.send_update(f"sitting:{sitting_id}", GiveOpinion(by, choices))
 
-    async def set_aside(self, sitting_id: str, nomination: str, way: Aside, cause: HoldCause | None = None) -> None:
+    async def set_item_aside(
+        self, sitting_id: str, nomination: str, way: Aside, cause: HoldCause | None = None
+    ) -> None:
         request = SetAsideItem(self.secretary, nomination, way, "Cần làm rõ thêm", cause)
-        await self.act(f"sitting:{sitting_id}", request)
+        await self.send_update(f"sitting:{sitting_id}", request)
 
     async def open_item(self, sitting_id: str, nomination: str) -> str:
-        """Open the vote on one item; its ballot."""
-        await self.act(f"sitting:{sitting_id}", OpenItem(self.secretary, nomination))
-        return self.sitting(sitting_id).ballot_id
+        """Open the vote on one item, and return the ballot's id."""
+        await self.send_update(f"sitting:{sitting_id}", OpenItem(self.secretary, nomination))
+        return self.get_sitting(sitting_id).ballot_id
 
-    async def item_closes(self, sitting_id: str, nomination: str) -> None:
-        """Wait until the vote on an item has ended."""
+    async def wait_for_item_closed(self, sitting_id: str, nomination: str) -> None:
         await until(
-            lambda: self.sitting(sitting_id).item_votes,
+            lambda: self.get_sitting(sitting_id).item_votes,
             lambda votes: any(one.nomination_id == nomination and one.is_closed for one in votes),
         )
 
-    async def concludes(self, sitting_id: str) -> Sitting:
-        """Wait until the sitting has concluded."""
-        return await until(lambda: self.sitting(sitting_id), lambda one: one.stage == "concluded")
+    async def wait_for_conclusion(self, sitting_id: str) -> Sitting:
+        return await until(lambda: self.get_sitting(sitting_id), lambda one: one.stage == "concluded")
 
     async def hold_second_ballot(self, chain: str, chair: Actor) -> Receipt:
-        """Whoever chairs the bloc or a sitting opens another ballot for a day."""
+        """Open a second ballot for one day, as the chair of the bloc or sitting."""
         body = round_requests if chain == self.round_chain else sitting_requests
-        return await self.act(chain, body.HoldSecondBallot(chair, await self.soon(days=1)))
+        return await self.send_update(chain, body.HoldSecondBallot(chair, await self.time_from_now(days=1)))
 
     # --- the decision ------------------------------------------------------------------------------
 
-    def decision(self, decision_id: str) -> Decision:
+    def get_decision(self, decision_id: str) -> Decision:
         return self.database.records.get_decision(decision_id)
 
-    async def draft(self, nominations: Sequence[str], award: str = MERIT, **terms: Any) -> str:
-        """A draft before the signer; ``terms`` sets further fields of the decision."""
+    async def build_decision(self, nominations: Sequence[str], award: str = MERIT) -> Decision:
         now = await self.now()
         listed = self.database.cases.load_nominations(nominations)
-        blank = blank_decision(
+        return blank_decision(
             f"d-{uuid4().hex[:8]}",
             award,
             "Tặng thưởng",
@@ -242,17 +246,20 @@ class Office(BlocDriver):
             signer_name=self.signer.name,
             kind=drafting.choose_grant_or_forward(listed),
         )
-        decision = replace(blank, **terms)
+
+    async def create_draft(self, nominations: Sequence[str], award: str = MERIT, **terms: Any) -> str:
+        """Start the workflow of a decision, and return its id. ``terms`` overrides its defaults."""
+        decision = replace(await self.build_decision(nominations, award), **terms)
         case = DecisionCase(decision, self.rulebook, history_limit_events=self.history_limit_events)
-        await self.start("DecisionWorkflow", decision.chain, case, Draft(self.standing))
+        await self.start_case(DecisionWorkflow.run, decision.chain, case, Draft(self.standing))
         return decision.id
 
-    async def draft_change(self, decision_id: str, names: Mapping[str, str] | None = None, **terms: Any) -> str:
-        """A draft that corrects or cancels what a decision granted."""
-        issued = self.decision(decision_id)
+    async def create_change_draft(self, decision_id: str, names: Mapping[str, str] | None = None, **terms: Any) -> str:
+        """Draft a decision that corrects or cancels what another one granted."""
+        issued = self.get_decision(decision_id)
         named = [one.nomination_id for one in issued.recipients]
         listed = self.database.cases.load_nominations(named)
-        return await self.draft(
+        return await self.create_draft(
             named,
             recipients=drafting.build_change_recipients(issued, listed, names or {}),
             refers_to=issued.id,
@@ -260,50 +267,49 @@ class Office(BlocDriver):
             **terms,
         )
 
-    async def prepare(self, decision_id: str, by: Actor | None = None) -> Receipt:
-        return await self.act(f"decision:{decision_id}", Prepare(by or self.signer))
+    async def prepare_pdf(self, decision_id: str, by: Actor | None = None) -> Receipt:
+        return await self.send_update(f"decision:{decision_id}", Prepare(by or self.signer))
 
-    async def put_name(self, decision_id: str, by: Actor | None = None) -> Receipt:
-        """The signer signs the prepared paper with their own certificate."""
+    async def sign_pdf(self, decision_id: str, by: Actor | None = None) -> Receipt:
+        """Sign the prepared PDF with the signer's own certificate."""
         actor = by or self.signer
-        signed = self.with_signature(decision_id, "paper", SIGNATURE, actor.account_id)
-        return await self.act(f"decision:{decision_id}", Sign(actor, signed))
+        signed = self.add_signature(decision_id, "paper", SIGNATURE, actor.account_id)
+        return await self.send_update(f"decision:{decision_id}", Sign(actor, signed))
 
-    async def number(self, decision_id: str) -> Receipt:
-        return await self.act(f"decision:{decision_id}", Number(self.clerk))
+    async def assign_number(self, decision_id: str) -> Receipt:
+        return await self.send_update(f"decision:{decision_id}", Number(self.clerk))
 
-    async def issue(self, decision_id: str, *, publish: bool = False) -> Receipt:
-        sealed = self.with_signature(decision_id, "numbered_paper", SEAL, seal_holder_id("bac-kan"))
-        return await self.act(f"decision:{decision_id}", Issue(self.clerk, sealed, publish))
+    async def seal_and_issue(self, decision_id: str, *, publish: bool = False) -> Receipt:
+        sealed = self.add_signature(decision_id, "numbered_paper", SEAL, seal_holder_id("bac-kan"))
+        return await self.send_update(f"decision:{decision_id}", Issue(self.clerk, sealed, publish))
 
     async def issue_on_paper(self, decision_id: str, number: int, **terms: Any) -> Receipt:
-        """The draft was printed, signed by hand and stamped: the clerk enters what stands on it."""
+        """Record, as the clerk, a decision that was printed, signed by hand and stamped."""
         today = (await self.now()).astimezone(HANOI).date()
-        leave = self.database.cases.assignment_on(self.decision(decision_id), today)
-        terms = {"scan": self.keep(b"%PDF-1.7 scanned"), "assignment": leave} | terms
+        leave = self.database.cases.assignment_on(self.get_decision(decision_id), today)
+        terms = {"scan": self.store_file(b"%PDF-1.7 scanned"), "assignment": leave} | terms
         request = IssueOnPaper(self.clerk, number, today, **terms)
-        return await self.act(f"decision:{decision_id}", request)
+        return await self.send_update(f"decision:{decision_id}", request)
 
     async def prepare_and_sign(self, decision_id: str, by: Actor | None = None) -> None:
-        """The signer's part of a paper's way; it then waits for its number."""
-        await self.prepare(decision_id, by)
-        await self.put_name(decision_id, by)
+        """Do the signer's part; the decision then waits for its number."""
+        await self.prepare_pdf(decision_id, by)
+        await self.sign_pdf(decision_id, by)
 
-    async def sign(self, decision_id: str, by: Actor | None = None) -> Receipt:
-        """The whole way of a paper: prepared, signed, numbered, sealed and issued."""
+    async def sign_and_issue(self, decision_id: str, by: Actor | None = None) -> Receipt:
+        """Prepare, sign, number, seal and issue the decision."""
         await self.prepare_and_sign(decision_id, by)
-        await self.number(decision_id)
-        return await self.issue(decision_id)
+        await self.assign_number(decision_id)
+        return await self.seal_and_issue(decision_id)
 
-    def with_signature(self, decision_id: str, which: str, field_name: str, holder: str) -> DocumentReference:
-        """One of the decision's files with a signature of ``holder`` added, in the store."""
-        before = self.read(getattr(self.decision(decision_id), which))
-        return self.keep(signed_by(before, field_name, certificate_of(holder).fingerprint))
+    def add_signature(self, decision_id: str, which: str, field_name: str, holder: str) -> DocumentReference:
+        """Store a copy of one of the decision's files with the signature of ``holder`` added."""
+        before = self.read_file(getattr(self.get_decision(decision_id), which))
+        return self.store_file(signed_by(before, field_name, certificate_of(holder).fingerprint))
 
-    def read(self, file: DocumentReference) -> bytes:
+    def read_file(self, file: DocumentReference) -> bytes:
         with self.paperwork.store.open(file.sha256) as content:
             return content.read()
 
-    def keep(self, content: bytes) -> DocumentReference:
-        """A file in the store."""
+    def store_file(self, content: bytes) -> DocumentReference:
         return self.paperwork.store.put(io.BytesIO(content), "application/pdf", "x.pdf", "signed")

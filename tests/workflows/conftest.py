@@ -2,11 +2,11 @@
 
 import pytest
 
-from tests.fixtures.offices import office_on
+from tests.fixtures.offices import running_office
 
 
 @pytest.fixture
 async def office(dev_server, sqlite_database):
-    """At work on the real server, over SQLite."""
-    async with office_on(dev_server, sqlite_database) as at_work:
-        yield at_work
+    """Run an office and its worker on the dev server, over SQLite."""
+    async with running_office(dev_server, sqlite_database) as office:
+        yield office

@@ -22,12 +22,13 @@ from suyton.domain.nomination.requests import Propose
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.units.organisation import UnitName
 from tests.factories.blanks import MERIT
-from tests.fixtures.offices import office_on
-from tests.paths.unit import settle
+from tests.fixtures.offices import running_office
+from tests.paths.unit import store_province
 from tests.support.case_driver import FIRST, SECOND
 from tests.support.office import Office
 from tests.support.people import CHAIRMAN, LONG_AGO, person
 from workflows.messages import NominationCase
+from workflows.nomination import NominationWorkflow
 
 SUDDEN = CommendationKind.SUDDEN
 NEW_NAME = "Sở Dân tộc và Tôn giáo"
@@ -81,7 +82,7 @@ async def proposed(office: Office, unit: str, rulebooks: ArchivedRulebooks) -> N
     now = await office.now()
     rules = rulebooks.in_force("").select_rulebook_for_case(SUDDEN, now.year, in_hanoi(now)).only([MERIT])
     draft = replace(
-        office.draft_nomination(unit, MERIT, now),
+        office.build_nomination(unit, MERIT, now),
         id=f"{now.year}.{unit}.{MERIT}.cuu-nguoi-{unit}",
         round_id="",
         bloc_id="",
@@ -96,8 +97,8 @@ async def proposed(office: Office, unit: str, rulebooks: ArchivedRulebooks) -> N
     )
     request = Propose(office.officer(unit), "Cứu người trong lũ", PAPERS)
     case = NominationCase(draft, rules)
-    await office.start("NominationWorkflow", draft.chain, case, request)
-    return office.case(draft.id)
+    await office.start_case(NominationWorkflow.run, draft.chain, case, request)
+    return office.get_nomination(draft.id)
 
 
 async def reassigned(office: Office, decision: str) -> None:
@@ -105,13 +106,13 @@ async def reassigned(office: Office, decision: str) -> None:
     now = await office.now()
     office.revoke_assignment(now - timedelta(seconds=1))
     with pytest.raises(NoLiveAssignment):
-        await office.sign(decision)
+        await office.sign_and_issue(decision)
     office.signer = person("pho-chu-tich-2", (Role.VICE_CHAIRMAN, "bac-kan"))
     assignment = Assignment("pc-2", "bac-kan", CHAIRMAN.account_id, office.signer.account_id, LONG_AGO)
     office.database.accounts.record_signing_assignment(assignment, CHAIRMAN, "given-2", now)
     other = Reassign(office.standing, office.signer.account_id, "Hết phân công", office.signer.name)
-    await office.act(f"decision:{decision}", other)
-    await office.sign(decision)
+    await office.send_update(f"decision:{decision}", other)
+    await office.sign_and_issue(decision)
 
 
 def check_issued(issued: Decision) -> None:
@@ -134,8 +135,8 @@ def check_unchanged(case: Nomination, proposed_as: Nomination) -> None:
 
 
 async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time_skipping, sqlite_database, tmp_path):
-    async with office_on(time_skipping, sqlite_database) as office:
-        settle(office)
+    async with running_office(time_skipping, sqlite_database) as office:
+        store_province(office)
         begun = await office.now()
         change = max(in_hanoi(begun), date(2026, 10, 1)) + timedelta(days=30)
         home = copytree(Path(suyton.adapters.rules.__file__).parent, tmp_path / "rules")
@@ -155,14 +156,14 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time
         assert old.due_at is not None
         assert old.due_at - begun > timedelta(days=20)  # twenty
 
-        await office.appraise(old.id)
+        await office.pass_appraisal(old.id)
         old_rules = rulebooks.of(sqlite_database.records.get_nomination(old.id))
         assert (old_rules.pack_id, old_rules.pack_sha256) == (old.pack_id, old.pack_sha256)
         office.rulebook = old_rules.to_vote_on([MERIT])
-        decision = await office.lay(old.id)
+        decision = await office.put_in_draft(old.id)
         await reassigned(office, decision)
-        await office.reaches(old.id, "awarded")
-        await office.ends(old.id)
+        await office.wait_for_stage(old.id, "awarded")
+        await office.wait_for_workflow_end(old.id)
 
         issued = sqlite_database.records.get_decision(decision)
         check_issued(issued)

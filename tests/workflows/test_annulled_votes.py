@@ -8,14 +8,14 @@ from tests.paths.paper_votes import build_bloc_confirmation, build_bloc_count
 
 
 async def test_an_annulment_is_not_undone_once_the_round_has_reported_without_the_case(office):
-    (case,) = await office.bring(1, "in_bloc")
-    await office.act(office.round_chain, await build_bloc_count(office, {case: len(office.units)}))
-    await office.act(office.round_chain, build_bloc_confirmation(office))
-    await office.reaches(case, "acclaimed")
+    (case,) = await office.create_nominations_at(1, "in_bloc")
+    await office.send_update(office.round_chain, await build_bloc_count(office, {case: len(office.units)}))
+    await office.send_update(office.round_chain, build_bloc_confirmation(office))
+    await office.wait_for_stage(case, "acclaimed")
     annulment, undo = AnnulPaperVote(office.standing, "Nhập nhầm"), TakeBack(office.standing)
-    await office.on(case, annulment)
-    assert (await office.on(case, undo)).stage == "acclaimed"
-    await office.on(case, annulment)
-    await office.report()
+    await office.act_on_nomination(case, annulment)
+    assert (await office.act_on_nomination(case, undo)).stage == "acclaimed"
+    await office.act_on_nomination(case, annulment)
+    await office.report_round()
     with pytest.raises(ActedOnSince):
-        await office.on(case, undo)
+        await office.act_on_nomination(case, undo)

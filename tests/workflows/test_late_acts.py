@@ -17,37 +17,37 @@ async def check_undo(office, chain, undo, actor, seen):
     now = len(office.database.records.list_chain_entries(chain))
     assert now > seen
     with pytest.raises(CaseChanged):
-        await office.act(chain, undo(actor, "Nhầm", expected_revision=seen))
-    receipt = await office.act(chain, undo(actor, "Nhầm", expected_revision=now))
+        await office.send_update(chain, undo(actor, "Nhầm", expected_revision=seen))
+    receipt = await office.send_update(chain, undo(actor, "Nhầm", expected_revision=now))
     assert receipt.sequence == now + 1
 
 
 async def test_an_outdated_undo_on_a_round_is_refused(office):
     await office.open_round()
     seen = office.round.revision
-    await office.score()
+    await office.score_units()
     await check_undo(office, office.round.chain, TakeBackRoundAct, office.leader, seen)
 
 
 async def test_an_outdated_undo_on_a_sitting_is_refused(office):
-    sitting, _ = await office.bring_to_council()
-    seen = office.sitting(sitting).revision
-    await office.attend(sitting, office.members[:14])
+    sitting, _ = await office.create_sitting_with_nominations()
+    seen = office.get_sitting(sitting).revision
+    await office.record_presence(sitting, office.members[:14])
     await check_undo(office, f"sitting:{sitting}", TakeBackSittingAct, office.secretary, seen)
 
 
 async def test_an_outdated_withdrawal_of_a_draft_is_refused(office):
-    nomination = await office.bring_one("awaiting_decision")
-    draft = office.decision(await office.lay(nomination))
-    await office.act(draft.chain, WordMerit(office.standing, "Đã cứu người", (nomination,)))
+    nomination = await office.create_nomination_at("awaiting_decision")
+    draft = office.get_decision(await office.put_in_draft(nomination))
+    await office.send_update(draft.chain, WordMerit(office.standing, "Đã cứu người", (nomination,)))
     await check_undo(office, draft.chain, TakeBackDraft, office.standing, draft.revision)
 
 
 async def test_a_case_goes_on_if_it_is_reopened_as_the_wait_for_that_ends(office, monkeypatch):
-    nomination = await office.bring_one("in_appraisal")
-    await office.on(nomination, Refuse(office.standing, "Không đúng đối tượng"))
-    await office.ends(nomination)
+    nomination = await office.create_nomination_at("in_appraisal")
+    await office.act_on_nomination(nomination, Refuse(office.standing, "Không đúng đối tượng"))
+    await office.wait_for_workflow_end(nomination)
     # The wait ends at once, while the act that came with the start is still being written.
     monkeypatch.setattr(options, "START_WITHIN", timedelta())
-    await office.wake(nomination, TakeBack(office.standing))
+    await office.reopen_nomination(nomination, TakeBack(office.standing))
     await office.pass_to_council(nomination)

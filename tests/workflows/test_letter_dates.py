@@ -14,12 +14,12 @@ from suyton.domain.rules.terms import Station
 @pytest.mark.parametrize("is_granted", [True, False])
 async def test_a_letter_cannot_be_corrected_to_a_day_after_its_answer(office, is_granted):
     nomination = await office.propose_outside_bloc(Station.APPRAISAL, Station.FORWARDING)
-    await office.appraise(nomination)
-    draft = await office.lay(nomination)
+    await office.pass_appraisal(nomination)
+    draft = await office.put_in_draft(nomination)
     await office.issue_on_paper(draft, 7)
-    await office.reaches(nomination, "forwarded")
-    letter, repository = office.decision(draft), office.database.cases
-    in_two_days = await office.soon(days=2)
+    await office.wait_for_stage(nomination, "forwarded")
+    letter, repository = office.get_decision(draft), office.database.cases
+    in_two_days = await office.time_from_now(days=2)
 
     def correct(days):
         day = letter.dated_on + timedelta(days)
@@ -32,6 +32,6 @@ async def test_a_letter_cannot_be_corrected_to_a_day_after_its_answer(office, is
 
     assert correct(1).dated_on > letter.dated_on
     answer = RecordHigherDecision(office.standing, is_granted, "12/TTg", letter.dated_on, remark="Đã xét")
-    await office.wake(nomination, answer)
+    await office.reopen_nomination(nomination, answer)
     with pytest.raises(LetterDatedAfterItsAnswer):
         correct(1)

@@ -9,7 +9,7 @@ from temporalio.service import RPCError
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import AlreadySigned, DocumentNotPrepared, DomainError, NominationNotReady, WrongStage
 from suyton.domain.round.requests import ReportRound
-from tests.fixtures.offices import office_on
+from tests.fixtures.offices import running_office
 from tests.support.case_driver import UNITS
 from tests.support.office import Office
 from tests.support.waiting import until
@@ -18,7 +18,7 @@ from workflows.base.ids import build_update_id
 
 async def withdraw(office: Office, nomination: str, key: str = "withdraw") -> str:
     """Withdraw as the API does it, or say by which refusal it could not be."""
-    unit = office.case(nomination).unit_id
+    unit = office.get_nomination(nomination).unit_id
     chain, done_as = f"nomination:{nomination}", build_update_id(unit, key)
     refused = ""
     while office.database.records.find_act_receipt(chain, done_as) is None:
@@ -35,7 +35,7 @@ async def withdraw(office: Office, nomination: str, key: str = "withdraw") -> st
 
 @pytest.mark.parametrize("head_start", [0.0, 0.005, 0.01, 0.02, 0.04])
 async def test_a_sitting_and_a_withdrawal_at_once_agree_on_the_agenda(office, head_start):
-    first, second = nominations = await office.bring(2, "awaiting_council")
+    first, second = nominations = await office.create_nominations_at(2, "awaiting_council")
 
     async def later() -> str:
         await asyncio.sleep(head_start)
@@ -44,23 +44,23 @@ async def test_a_sitting_and_a_withdrawal_at_once_agree_on_the_agenda(office, he
     convened, outcome = await asyncio.gather(office.convene(nominations), later(), return_exceptions=True)
     assert outcome == "withdrawn"
     if isinstance(convened, NominationNotReady):
-        await office.reaches(first, "awaiting_council")
+        await office.wait_for_stage(first, "awaiting_council")
         return
     assert isinstance(convened, str)
-    await office.reaches(first, "in_council")
-    agenda = await until(lambda: office.sitting(convened).agenda, lambda left: len(left) < 2)
+    await office.wait_for_stage(first, "in_council")
+    agenda = await until(lambda: office.get_sitting(convened).agenda, lambda left: len(left) < 2)
     assert [item.nomination_id for item in agenda] == [first]
 
 
 @pytest.mark.parametrize("head_start", [0.0, 0.01, 0.02, 0.04])
 async def test_a_draft_a_withdrawal_and_a_signature_at_once_agree_on_the_names(office, head_start):
-    staying, leaving = nominations = await office.bring(2, "awaiting_decision")
+    staying, leaving = nominations = await office.create_nominations_at(2, "awaiting_decision")
 
     async def drafted_and_signed() -> str:
-        drafted = await office.draft(nominations)
+        drafted = await office.create_draft(nominations)
         while True:
             try:
-                await office.sign(drafted)
+                await office.sign_and_issue(drafted)
             except DocumentNotPrepared:
                 continue  # the list has changed since the paper was drawn: it is read anew
             return drafted
@@ -74,44 +74,44 @@ async def test_a_draft_a_withdrawal_and_a_signature_at_once_agree_on_the_names(o
         assert outcome == "withdrawn"
         return
     assert isinstance(drafted, str)
-    await office.reaches(staying, "awarded")
-    signed = office.decision(drafted)
+    await office.wait_for_stage(staying, "awarded")
+    signed = office.get_decision(drafted)
     named = {recipient.nomination_id for recipient in signed.standing}
     assert signed.stage is DecisionStage.ISSUED
     if outcome == "withdrawn":
-        await office.reaches(leaving, "withdrawn")
+        await office.wait_for_stage(leaving, "withdrawn")
         assert named == {staying}
     else:
         assert outcome in {AlreadySigned.code, WrongStage.code}
-        await office.reaches(leaving, "awarded")
+        await office.wait_for_stage(leaving, "awarded")
         assert named == {staying, leaving}
     assert list(office.database.records.find_broken_audit_links()) == []
 
 
 async def test_one_that_withdrew_from_a_failed_ballot_may_stand_in_the_next(time_skipping, sqlite_database):
-    async with office_on(time_skipping, sqlite_database) as office:
-        nomination, other = await office.bring(2, "in_ballot")
+    async with running_office(time_skipping, sqlite_database) as office:
+        nomination, other = await office.create_nominations_at(2, "in_ballot")
         assert await withdraw(office, nomination) == "withdrawn"
         await time_skipping.sleep(timedelta(days=2))  # nobody votes
-        await office.reaches(other, "in_bloc")
+        await office.wait_for_stage(other, "in_bloc")
         await office.propose(UNITS[0], key="again")
         await office.put_to_vote(nomination)
-        await office.acclaim(nomination)
+        await office.endorse_in_bloc(nomination)
 
 
 @pytest.mark.parametrize("head_start", [0.0, 0.005, 0.01, 0.015, 0.02])
 async def test_a_proposal_while_the_round_reports_is_refused_or_notified_of_its_outcome(office, head_start):
     await office.open_round()
-    await office.score()
+    await office.score_units()
     report = ReportRound(office.leader, remark="Không có đơn vị đề nghị")
 
     async def later() -> str:
         await asyncio.sleep(head_start)
         return await office.propose(UNITS[0])
 
-    _, proposed = await asyncio.gather(office.act(office.round_chain, report), later(), return_exceptions=True)
+    _, proposed = await asyncio.gather(office.send_update(office.round_chain, report), later(), return_exceptions=True)
     if isinstance(proposed, str):
-        await office.reaches(proposed, "not_acclaimed")
-        assert office.case(proposed).reason
+        await office.wait_for_stage(proposed, "not_acclaimed")
+        assert office.get_nomination(proposed).reason
     else:
         assert isinstance(proposed, WrongStage)

@@ -12,7 +12,7 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.rules.terms import Station
 from suyton.domain.signals import PlacingProgress
 from suyton.domain.sitting.requests import Cancel, Postpone
-from tests.fixtures.offices import at_work, close, office_of
+from tests.fixtures.offices import build_office, running_worker, terminate_workflows
 from tests.support.held_signals import BATCH, NAMES, HeldSignals, release
 from tests.support.invariants import assert_invariants_hold
 from tests.support.waiting import until
@@ -32,7 +32,7 @@ def held(monkeypatch):
 async def appraised(office, *route):
     route = (Station.APPRAISAL, *route, Station.DECISION)
     names = [await office.propose_outside_bloc(*route, unit=unit) for unit in office.units]
-    await office.appraise(*names)
+    await office.pass_appraisal(*names)
     return names
 
 
@@ -57,7 +57,7 @@ async def accepted(office, chain, count):
 
 async def test_a_short_list_is_signalled_before_the_answer(office, held):
     names = (await appraised(office))[:BATCH]
-    draft = await office.draft(names)
+    draft = await office.create_draft(names)
     events = (await office.client.get_workflow_handle(f"decision:{draft}").fetch_history()).events
     kinds = [one.WhichOneof("attributes") for one in events]
     before = kinds[: kinds.index("workflow_execution_update_completed_event_attributes")]
@@ -67,10 +67,10 @@ async def test_a_short_list_is_signalled_before_the_answer(office, held):
 async def test_the_next_act_waits_and_each_name_receives_both_in_order(office, held):
     names = await appraised(office)
     held.acts = {A.PLACE_ON_DECISION}
-    chain = f"decision:{await office.draft(names)}"
+    chain = f"decision:{await office.create_draft(names)}"
     await shows(office, chain, BATCH)
     request = TakeBackDraft(office.standing, "Trình nhầm")
-    next_act = asyncio.create_task(office.act(chain, request))
+    next_act = asyncio.create_task(office.send_update(chain, request))
     await accepted(office, chain, 2)
     assert len(office.database.records.list_chain_entries(chain)) == 1
     await release(office.client, chain, A.PLACE_ON_DECISION)
@@ -83,42 +83,42 @@ async def test_the_next_act_waits_and_each_name_receives_both_in_order(office, h
 
 
 async def test_a_new_worker_goes_on_and_the_run_continues_only_then(dev_server, sqlite_database, held):
-    office = office_of(dev_server, sqlite_database)
+    office = build_office(dev_server, sqlite_database)
     held.acts = {A.PLACE_ON_AGENDA}
-    async with at_work(office):
+    async with running_worker(office):
         names = await appraised(office, Station.COUNCIL)
         office.history_limit_events = 12  # reached by the first batch
         chain = f"sitting:{await office.convene(names)}"
         await shows(office, chain, BATCH)
-    async with at_work(office):
-        assert await office.runs_of(chain) == 1
+    async with running_worker(office):
+        assert await office.count_runs(chain) == 1
         await release(office.client, chain, A.PLACE_ON_AGENDA)
         await shows(office, chain, NAMES)
-        await until(lambda: office.runs_of(chain), lambda runs: runs > 1)
+        await until(lambda: office.count_runs(chain), lambda runs: runs > 1)
         assert {tags(office, one).count("council:nomination:listed") for one in names} == {1}
-        await close(office)
+        await terminate_workflows(office)
 
 
 async def test_who_withdraws_before_hearing_is_struck_from_the_draft(office, held):
     *names, last = await appraised(office)
     held.acts = {A.PLACE_ON_DECISION}
-    draft = await office.draft([*names, last])
+    draft = await office.create_draft([*names, last])
     await office.withdraw(last)
-    await office.ends(last)
+    await office.wait_for_workflow_end(last)
     await release(office.client, f"decision:{draft}", A.PLACE_ON_DECISION)
     await shows(office, f"decision:{draft}", NAMES - 1, NAMES - 1)
-    assert [one.nomination_id for one in office.decision(draft).standing] == names
+    assert [one.nomination_id for one in office.get_decision(draft).standing] == names
 
 
 async def test_the_count_knows_who_withdrew_before_hearing_of_the_ballot(office, held):
-    *names, last = await office.bring(NAMES, "in_bloc")
+    *names, last = await office.create_nominations_at(NAMES, "in_bloc")
     held.acts = {A.PLACE_ON_SLATE}
     await office.open_ballot()
     await shows(office, office.round_chain, BATCH)
-    last = next(one for one in (last, *names) if office.stage(one) == "in_bloc")
+    last = next(one for one in (last, *names) if office.get_stage(one) == "in_bloc")
     await office.withdraw(last)
-    await office.ends(last)
-    await office.vote(office.officers, [last])
+    await office.wait_for_workflow_end(last)
+    await office.cast_votes(office.officers, [last])
     await until(lambda: office.database.records.get_ballot_view(office.round.ballot_id).stage != "open")
     await release(office.client, office.round_chain, A.PLACE_ON_SLATE)
     tally = await until(lambda: office.round.tally)
@@ -128,9 +128,9 @@ async def test_the_count_knows_who_withdrew_before_hearing_of_the_ballot(office,
 
 async def test_who_asks_to_leave_an_issued_decision_is_notified_of_the_award_first(office, held):
     names = await appraised(office)
-    draft = await office.lay(*names)
+    draft = await office.put_in_draft(*names)
     held.acts = {A.AWARD}
-    await office.sign(draft)
+    await office.sign_and_issue(draft)
     chain = f"decision:{draft}"
     await shows(office, chain, BATCH)
     withdrawal = asyncio.create_task(office.withdraw(names[-1]))
@@ -154,7 +154,7 @@ async def test_a_postponement_shows_its_progress_though_no_stage_changes(office,
     names = await appraised(office, Station.COUNCIL)
     chain = f"sitting:{await office.put_on_agenda(*names)}"
     held.acts = {A.NOTE_PUT_OFF}
-    await office.act(chain, Postpone(office.secretary, await office.soon(days=3), "Bận họp"))
+    await office.send_update(chain, Postpone(office.secretary, await office.time_from_now(days=3), "Bận họp"))
     await shows(office, chain, BATCH)
     await release(office.client, chain, A.NOTE_PUT_OFF)
     await shows(office, chain, NAMES)
@@ -164,10 +164,10 @@ async def test_the_relay_finishes_a_list_whose_workflow_is_lost(office, held):
     names = await appraised(office, Station.COUNCIL)
     chain = f"sitting:{await office.put_on_agenda(*names)}"
     held.acts = {A.TAKE_OFF_AGENDA}
-    await office.act(chain, Cancel(office.secretary, "Hoãn đến năm sau"))
+    await office.send_update(chain, Cancel(office.secretary, "Hoãn đến năm sau"))
     await shows(office, chain, BATCH)
     await office.client.get_workflow_handle(chain).terminate("by mistake")
     assert list_owed(office.database) == (CaseGap(chain, Gap.UNHEARD, NAMES - BATCH),)
     assert await wait_until_nothing_is_owed(office.database, office.repairs) == ()
-    await office.reaches(names, "awaiting_council")
+    await office.wait_for_stage(names, "awaiting_council")
     assert {len(tags(office, one)) for one in names} == {4}

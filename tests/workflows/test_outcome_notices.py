@@ -5,7 +5,7 @@ from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.nomination.incidents import RefusalGround
 from suyton.domain.nomination.requests import KeepDossier, RecordHigherDecision, Resubmit
 from suyton.domain.rules.terms import Station
-from tests.paths.paper import put_entry_right
+from tests.paths.paper import correct_paper_entry
 from tests.support.case_driver import FIRST
 from tests.support.waiting import until
 
@@ -19,36 +19,36 @@ async def notice_facts(office, code, fact):
 async def test_a_second_refusal_is_announced_with_its_reason(office):
     case = await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION, unit=FIRST)
     await office.refuse(case, "1", RefusalGround.DOSSIER)
-    await office.wake(case, Resubmit(office.officer(FIRST), remark="Đã bổ sung"))
+    await office.reopen_nomination(case, Resubmit(office.officer(FIRST), remark="Đã bổ sung"))
     await office.refuse(case, "2", RefusalGround.STANDARDS)
-    await office.wake(case, KeepDossier(office.standing, (await office.now()).date(), "Tòa hỏi"))
-    await office.ends(case)
+    await office.reopen_nomination(case, KeepDossier(office.standing, (await office.now()).date(), "Tòa hỏi"))
+    await office.wait_for_workflow_end(case)
     assert await notice_facts(office, "nomination_refused", "reason") == ["1", "2"]
 
 
 async def test_a_higher_levels_answer_is_announced_again_with_its_corrected_number(office):
     case = await office.propose_outside_bloc(Station.APPRAISAL, Station.FORWARDING, unit=FIRST)
-    await office.appraise(case)
-    await office.issue_on_paper(await office.lay(case), 7)
-    await office.reaches(case, "forwarded")
+    await office.pass_appraisal(case)
+    await office.issue_on_paper(await office.put_in_draft(case), 7)
+    await office.wait_for_stage(case, "forwarded")
     today = (await office.now()).astimezone(HANOI).date()
     for number in ("1/QĐ-TTg", "2/QĐ-TTg", "2/QĐ-TTg"):
-        await office.wake(case, RecordHigherDecision(office.standing, True, number, today))
-    await office.ends(case)
+        await office.reopen_nomination(case, RecordHigherDecision(office.standing, True, number, today))
+    await office.wait_for_workflow_end(case)
     assert await notice_facts(office, "nomination_awarded", "number") == ["1/QĐ-TTg", "2/QĐ-TTg"]
 
 
 async def test_a_renumbered_correction_is_announced_with_its_own_number_and_not_again(office):
     case = await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION, unit=FIRST)
-    await office.appraise(case)
-    grant = await office.award(case)
+    await office.pass_appraisal(case)
+    grant = await office.grant_award(case)
     terms = {"kind": DecisionKind.CORRECT, "explanation": "Sai tên"}
-    correction = await office.draft_change(grant, {case: "Tên đúng"}, **terms)
+    correction = await office.create_change_draft(grant, {case: "Tên đúng"}, **terms)
     await office.issue_on_paper(correction, 20)
     await office.wait_for_notice(FIRST, "award_corrected")
     for number in (21, 22):
         await office.client.get_workflow_handle(f"decision:{correction}").result()
-        await put_entry_right(office, correction, number)
+        await correct_paper_entry(office, correction, number)
     numbers = await until(lambda: notice_facts(office, "decision_renumbered", "number"), lambda found: len(found) >= 2)
     assert numbers == ["21/QĐ-UBND", "22/QĐ-UBND"]
     await office.wait_for_notice(FIRST, "award_corrected")

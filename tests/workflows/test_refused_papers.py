@@ -41,7 +41,7 @@ FILES: dict[str, type[DomainError]] = {
 def spoilt(office: Office, before: DocumentReference, how: str, field: str) -> DocumentReference:
     """A file that is not ``before`` with the signature that is asked for."""
     other, own = (SEAL, "pho-chu-tich") if field == SIGNATURE else (SIGNATURE, SEALED_BY)
-    paper, by = office.read(before), certificate_of(own).fingerprint
+    paper, by = office.read_file(before), certificate_of(own).fingerprint
     files = {
         "unsigned": paper,
         "altered": signed_by(paper.replace(b"\n", b" \n", 1), field, by),
@@ -49,118 +49,118 @@ def spoilt(office: Office, before: DocumentReference, how: str, field: str) -> D
         "another's certificate": signed_by(paper, field, certificate_of("chu-tich").fingerprint),
         "in the other's place": signed_by(paper, other, by),
     }
-    return office.keep(files[how])
+    return office.store_file(files[how])
 
 
 async def refused_signature(
     office: Office, draft: str, expected: type[DomainError], document: DocumentReference | None
 ) -> None:
     """The signature is refused, and everything is as it was."""
-    before = office.decision(draft)
+    before = office.get_decision(draft)
     with pytest.raises(expected):
-        await office.act(f"decision:{draft}", Sign(office.signer, document))
-    assert office.decision(draft) == before
+        await office.send_update(f"decision:{draft}", Sign(office.signer, document))
+    assert office.get_decision(draft) == before
 
 
 async def refused_seal(
     office: Office, draft: str, expected: type[DomainError], document: DocumentReference | None
 ) -> None:
     """The seal is refused; the decision keeps its number, and is not issued."""
-    before = office.decision(draft)
+    before = office.get_decision(draft)
     with pytest.raises(expected):
-        await office.act(f"decision:{draft}", Issue(office.clerk, document))
-    after = office.decision(draft)
+        await office.send_update(f"decision:{draft}", Issue(office.clerk, document))
+    after = office.get_decision(draft)
     assert after == before
     assert (after.stage, after.number) == (DecisionStage.NUMBERED, "01/QĐ-UBND")
 
 
 async def signed_at_last(office: Office, draft: str) -> None:
     """After every refusal the right file is taken, and the number is the first of its series."""
-    await office.put_name(draft)
-    await office.number(draft)
-    assert office.decision(draft).number == "01/QĐ-UBND"
+    await office.sign_pdf(draft)
+    await office.assign_number(draft)
+    assert office.get_decision(draft).number == "01/QĐ-UBND"
 
 
 async def test_no_file_but_the_prepared_one_rightly_signed_is_taken(office):
-    first, _, draft = await office.bring_to_signer()
+    first, _, draft = await office.create_nominations_with_draft()
     await refused_signature(office, draft, DocumentNotPrepared, None)
-    await office.prepare(draft)
-    paper = office.decision(draft).paper
+    await office.prepare_pdf(draft)
+    paper = office.get_decision(draft).paper
     assert paper is not None
     for how, expected in FILES.items():
         await refused_signature(office, draft, expected, spoilt(office, paper, how, SIGNATURE))
     await refused_signature(office, draft, DocumentNotPrepared, None)
     await signed_at_last(office, draft)
-    numbered = office.decision(draft).numbered_paper
+    numbered = office.get_decision(draft).numbered_paper
     assert numbered is not None
     for how, expected in FILES.items():
         await refused_seal(office, draft, expected, spoilt(office, numbered, how, SEAL))
     await refused_seal(office, draft, DocumentNotPrepared, None)
-    assert office.stage(first) == "in_signing", "nobody is told before it is issued"
-    await office.issue(draft)
-    await office.reaches(first, "awarded")
+    assert office.get_stage(first) == "in_signing", "nobody is told before it is issued"
+    await office.seal_and_issue(draft)
+    await office.wait_for_stage(first, "awarded")
 
 
 async def test_a_certificate_that_does_not_hold_signs_and_seals_nothing(office):
     checker = office.paperwork.checker
     assert isinstance(checker, PlainChecker)
-    _, _, draft = await office.bring_to_signer()
-    await office.prepare(draft)
+    _, _, draft = await office.create_nominations_with_draft()
+    await office.prepare_pdf(draft)
     for error in CERTIFICATE_ERRORS:
         checker.troubles = {certificate_of("pho-chu-tich").fingerprint: error}
-        signed = office.with_signature(draft, "paper", SIGNATURE, "pho-chu-tich")
+        signed = office.add_signature(draft, "paper", SIGNATURE, "pho-chu-tich")
         await refused_signature(office, draft, error, signed)
     checker.troubles = {}
     await signed_at_last(office, draft)
     for error in CERTIFICATE_ERRORS:
         checker.troubles = {certificate_of(SEALED_BY).fingerprint: error}
-        sealed = office.with_signature(draft, "numbered_paper", SEAL, SEALED_BY)
+        sealed = office.add_signature(draft, "numbered_paper", SEAL, SEALED_BY)
         await refused_seal(office, draft, error, sealed)
     checker.troubles = {}
-    await office.issue(draft)
-    assert office.decision(draft).stage is DecisionStage.ISSUED
+    await office.seal_and_issue(draft)
+    assert office.get_decision(draft).stage is DecisionStage.ISSUED
 
 
 async def test_a_file_rendered_before_the_draft_changed_is_signed_no_more(office):
-    first, _, draft = await office.bring_to_signer()
-    await office.prepare(draft)
-    old = office.with_signature(draft, "paper", SIGNATURE, "pho-chu-tich")
+    first, _, draft = await office.create_nominations_with_draft()
+    await office.prepare_pdf(draft)
+    old = office.add_signature(draft, "paper", SIGNATURE, "pho-chu-tich")
     striking = StrikeRecipient(office.signer, first, "Chờ xác minh thêm")
-    await office.act(f"decision:{draft}", striking)
+    await office.send_update(f"decision:{draft}", striking)
     await refused_signature(office, draft, DocumentNotPrepared, old)
-    await office.prepare(draft)
+    await office.prepare_pdf(draft)
     await refused_signature(office, draft, DocumentAltered, old)
     await signed_at_last(office, draft)
 
 
 async def test_a_signature_without_office_or_assignment_spends_no_number(office):
-    _, _, draft = await office.bring_to_signer()
-    await office.prepare(draft)
-    signed = office.with_signature(draft, "paper", SIGNATURE, "pho-chu-tich")
-    before = office.decision(draft)
+    _, _, draft = await office.create_nominations_with_draft()
+    await office.prepare_pdf(draft)
+    signed = office.add_signature(draft, "paper", SIGNATURE, "pho-chu-tich")
+    before = office.get_decision(draft)
     chairman, clerk = replace(office, signer=CHAIRMAN), replace(office, signer=office.clerk)
     await refused_signature(chairman, draft, NotTheSigner, signed)
     await refused_signature(clerk, draft, NotAuthorised, signed)
     with pytest.raises(NotTheSigner):  # the office may prepare the file; another signer may not
-        await chairman.prepare(draft)
+        await chairman.prepare_pdf(draft)
     with pytest.raises(WrongStage):
-        await office.number(draft)
+        await office.assign_number(draft)
     office.revoke_assignment(await office.now())
     await refused_signature(office, draft, NoLiveAssignment, signed)
-    assert office.decision(draft) == before
+    assert office.get_decision(draft) == before
 
 
 async def test_only_the_records_clerk_numbers_and_issues(office):
-    _, _, draft = await office.bring_to_signer()
+    _, _, draft = await office.create_nominations_with_draft()
     await office.prepare_and_sign(draft)
-    signed = office.decision(draft)
+    signed = office.get_decision(draft)
     usurpers = (office.signer, office.standing, office.secretary)
     for usurper in usurpers:
         with pytest.raises(NotAuthorised):
-            await replace(office, clerk=usurper).number(draft)
-    assert office.decision(draft) == signed
-    await office.number(draft)
+            await replace(office, clerk=usurper).assign_number(draft)
+    assert office.get_decision(draft) == signed
+    await office.assign_number(draft)
     for usurper in usurpers:
         with pytest.raises(NotAuthorised):
-            await replace(office, clerk=usurper).issue(draft)
-    assert office.decision(draft).stage is DecisionStage.NUMBERED
+            await replace(office, clerk=usurper).seal_and_issue(draft)
+    assert office.get_decision(draft).stage is DecisionStage.NUMBERED

@@ -7,8 +7,8 @@ from temporalio.contrib.pydantic import pydantic_data_converter
 from suyton.domain.round.score_table import Criterion, FinalSheet, ScoreTable, SheetLine
 from suyton.domain.round.sheets import AdoptSheets, SubmitSelfSheet
 from tests.factories.sheets import PROOF, lines, own
-from tests.fixtures.offices import office_on
-from tests.paths.score import adopt_table, check, fill, fill_all
+from tests.fixtures.offices import running_office
+from tests.paths.score import adopt_table, cross_check_sheet, submit_all_self_sheets, submit_self_sheet
 
 CRITERIA, UNITS = 60, 12
 STATE_AT_MOST_BYTES = 60_000
@@ -42,11 +42,11 @@ async def test_sixty_criteria_of_twelve_units_keep_the_state_small(office):
     why = "Minh chứng chưa đủ theo hướng dẫn của khối"
     checked = tuple(SheetLine(one.code, Decimal("1.4"), why) for one in LARGE.criteria)
     for unit in office.units:
-        await office.act(office.round_chain, SubmitSelfSheet(office.officer(unit), unit, 1, filled))
+        await office.send_update(office.round_chain, SubmitSelfSheet(office.officer(unit), unit, 1, filled))
     for unit, by in zip(office.units, office.units[1:] + office.units[:1], strict=True):
-        await check(office, unit, by, checked, 1)
+        await cross_check_sheet(office, unit, by, checked, 1)
     finals = tuple(FinalSheet(unit) for unit in office.units)
-    await office.act(office.round_chain, AdoptSheets(office.leader, 1, finals))
+    await office.send_update(office.round_chain, AdoptSheets(office.leader, 1, finals))
     round_ = office.round
     assert {line.final_score for line in round_.scores} == {Decimal("84.00")}
     assert size_of(round_) < STATE_AT_MOST_BYTES
@@ -56,13 +56,13 @@ async def test_sixty_criteria_of_twelve_units_keep_the_state_small(office):
 
 
 async def test_a_round_that_goes_on_as_new_still_knows_its_table_and_sheets(dev_server, sqlite_database):
-    async with office_on(dev_server, sqlite_database, history_limit_events=12) as office:
+    async with running_office(dev_server, sqlite_database, history_limit_events=12) as office:
         await office.open_round()
         await adopt_table(office)
-        await fill_all(office, 1)
+        await submit_all_self_sheets(office, 1)
         first, second = office.units[:2]
         lower = lines(own(0) | {"I.1": "57"}, {"I.1": "Chậm"})
-        await check(office, first, second, lower, 1)
+        await cross_check_sheet(office, first, second, lower, 1)
         described = await office.client.get_workflow_handle(office.round_chain).describe()
         assert described.run_id not in office.started, "another run holds the case by now"
         round_ = office.round
@@ -75,12 +75,12 @@ async def test_a_sheet_that_its_workflow_forgot_is_recovered_from_the_database(o
     await adopt_table(office)
     first, second = office.units[:2]
     sheet = SubmitSelfSheet(office.officer(first), first, 1, lines(own(0)))
-    written = await office.forget(office.round, sheet)
-    await fill(office, second, own(1), 1)
+    written = await office.record_without_workflow(office.round, sheet)
+    await submit_self_sheet(office, second, own(1), 1)
     round_ = office.round
     assert [line.self_score for line in round_.scores[:2]] == [Decimal("99.0"), Decimal("98.0")]
-    receipt = await office.act(office.round_chain, sheet, key="forgotten")
+    receipt = await office.send_update(office.round_chain, sheet, key="forgotten")
     assert receipt == written
     lower = lines(own(0) | {"I.1": "57"}, {"I.1": "Chậm"})
-    await check(office, first, second, lower, 1)
+    await cross_check_sheet(office, first, second, lower, 1)
     assert list(office.database.records.find_broken_audit_links()) == []

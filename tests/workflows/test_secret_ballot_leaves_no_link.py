@@ -31,7 +31,7 @@ from tests.adapters.persistence import samples
 from tests.api.callers import code, sign_in_client
 from tests.factories.databases import QUICK_HASHER, settle
 from tests.fixtures.browser import served
-from tests.fixtures.offices import office_on
+from tests.fixtures.offices import running_office
 from tests.fixtures.service import application, settings_for
 from tests.support import dumps
 from tests.support.office import Office
@@ -136,7 +136,7 @@ async def _open(
     config["data_converter"] = with_payload_encryption(pydantic_data_converter, KEYS)
     config["interceptors"] = traces.interceptors
     environment = WorkflowEnvironment.from_client(Client(**config))
-    async with office_on(environment, database) as office:
+    async with running_office(environment, database) as office:
         # Who may read a ballot follows from who belongs to the bloc in its year.
         database.organisation.save_bloc(Bloc(office.bloc, "Khối thử nghiệm", "bac-kan"))
         year = BlocYear(office.bloc, 2023, office.units[0], office.units[1], tuple(office.units))
@@ -147,13 +147,13 @@ async def _open(
             served(app, log_config=None, log_level="debug") as url,
             httpx.AsyncClient(base_url=url, timeout=30) as site,
         ):
-            await office.bring(len(office.units), "in_ballot")
+            await office.create_nominations_at(len(office.units), "in_ballot")
             yield office, site
 
 
 def papers_of(office: Office) -> dict[str, Choices]:
     """Each voter's own paper: no two alike, and none that a total would be taken for."""
-    slate = [office.of(unit) for unit in office.units]
+    slate = [office.get_nomination_id(unit) for unit in office.units]
     patterns = islice(product(Choice, repeat=len(slate)), 11, None, 23)
     return {unit: dict(zip(slate, pattern, strict=True)) for unit, pattern in zip(office.units, patterns, strict=False)}
 
@@ -206,7 +206,7 @@ async def test_nothing_that_is_stored_of_a_secret_ballot_ties_a_choice_to_a_vote
 
     await put_in(polling, office.units[-1], papers)
     for unit in office.units:
-        await until(partial(office.stage, office.of(unit)), lambda stage: stage != "in_ballot")
+        await until(partial(office.get_stage, office.get_nomination_id(unit)), lambda stage: stage != "in_ballot")
     assert code(await polling.cast(office.units[0], {})) == (409, "ballot_closed")
 
     # Counted: the opened papers stand in what is published (and so in the database's file, whole),

@@ -1,7 +1,7 @@
 """Each case's workflow reports its status, and the Temporal Web UI shows the same."""
 
 from tests.factories.blanks import FLAG
-from tests.fixtures.offices import office_on
+from tests.fixtures.offices import running_office
 from tests.support.office import Office
 from workflows.messages import CaseStatus
 
@@ -18,11 +18,11 @@ async def waits_for(office: Office, chain: str) -> tuple[str, str, set[str]]:
 
 
 async def test_a_case_and_the_body_that_has_it_report_who_is_awaited(dev_server, database):
-    async with office_on(dev_server, database) as office:
+    async with running_office(dev_server, database) as office:
         await office.open_round()
         flag = await office.propose("ban-dan-toc", FLAG)
         case, bloc_year = f"nomination:{flag}", f"round:{office.round_id}"
-        await office.score()
+        await office.score_units()
         stage, whom, acts = await waits_for(office, bloc_year)
         assert (stage, acts) == ("adopted", {"open_ballot"})
         assert whom == "the leader to open the ballot"
@@ -33,34 +33,34 @@ async def test_a_case_and_the_body_that_has_it_report_who_is_awaited(dev_server,
         voting = await status(office, bloc_year)
         assert voting.waits_for == "every unit to vote"
         assert voting.due_at == office.round.ballot_closes_at
-        await office.acclaim(flag)
-        await office.send_up(flag)
+        await office.endorse_in_bloc(flag)
+        await office.send_to_appraisal(flag)
         stage, whom, acts = await waits_for(office, case)
         assert (stage, acts) == ("in_appraisal", {"pass_appraisal"})
         assert whom == "the standing body to pass, return or refuse it"
         assert (await status(office, case)).due_at is not None
-        await office.appraise(flag)
+        await office.pass_appraisal(flag)
         sitting = await office.convene([flag])
-        await office.attend(sitting, office.members)
+        await office.record_presence(sitting, office.members)
         assert (await status(office, f"sitting:{sitting}")).waits_for == ("every member to vote or answer")
-        await office.vote(office.members, [flag])
-        await office.reaches(flag, "awaiting_decision")
+        await office.cast_votes(office.members, [flag])
+        await office.wait_for_stage(flag, "awaiting_decision")
         concluded = await status(office, f"sitting:{sitting}")
         assert (concluded.stage, concluded.waits_for, concluded.due_at) == ("concluded", "", None)
-        decision = await office.lay(flag, award=FLAG)
+        decision = await office.put_in_draft(flag, award=FLAG)
         assert (await status(office, case)).lies_with == f"decision:{decision}"
         assert (await status(office, f"decision:{decision}")).waits_for == (
             "the signer to read and sign it, or to send it back"
         )
-        await office.sign(decision)
-        await office.reaches(flag, "awarded")
+        await office.sign_and_issue(decision)
+        await office.wait_for_stage(flag, "awarded")
         awarded = await status(office, case)
         assert (awarded.waits_for, awarded.awaited, awarded.due_at) == ("", (), None)
         assert awarded.decision.endswith("/QĐ-UBND")
 
 
 async def test_temporals_own_page_says_it_in_words(dev_server, database):
-    async with office_on(dev_server, database) as office:
+    async with running_office(dev_server, database) as office:
         await office.open_round()
         case = await office.propose("ban-dan-toc", FLAG)
         handle = office.client.get_workflow_handle(f"nomination:{case}")
@@ -68,7 +68,7 @@ async def test_temporals_own_page_says_it_in_words(dev_server, database):
         assert "**in_bloc** since" in details
         assert "Waits for its bloc to endorse it by secret ballot." in details
         assert "Last act: `unit:nomination:proposed`" in details
-        await office.hold(case)
+        await office.open_hold(case)
         details = (await handle.query("__temporal_workflow_metadata")).current_details
         assert "conclude the matter for which it is on hold" in details
         assert "endorse it" not in details

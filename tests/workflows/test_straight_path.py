@@ -2,33 +2,33 @@
 
 from suyton.domain.ballot.ballot import Choice
 from tests.factories.blanks import FLAG
-from tests.fixtures.offices import office_on
+from tests.fixtures.offices import running_office
 from tests.support.case_driver import UNITS
 
 
 async def test_a_flag_and_a_certificate_go_from_proposal_to_signature(dev_server, database):
-    async with office_on(dev_server, database) as office:
+    async with running_office(dev_server, database) as office:
         await office.open_round()
         flag = await office.propose("ban-dan-toc", FLAG)
         merit = [await office.propose(unit) for unit in UNITS[1:]]
-        await office.score()
+        await office.score_units()
         await office.put_to_vote(flag)
         names = [flag, *merit[:2]]
-        await office.vote(office.officers, names)
-        await office.reaches((flag, merit[0]), "acclaimed")
-        await office.reaches(merit[3], "not_acclaimed")
-        await office.send_up(*names)
-        await office.appraise(*names)
+        await office.cast_votes(office.officers, names)
+        await office.wait_for_stage((flag, merit[0]), "acclaimed")
+        await office.wait_for_stage(merit[3], "not_acclaimed")
+        await office.send_to_appraisal(*names)
+        await office.pass_appraisal(*names)
         sitting = await office.convene(names)
         present, absent = office.members[:12], office.members[12:]
-        await office.attend(sitting, present)
-        await office.vote(present[:11], names)
-        await office.vote(present[11:], [])
+        await office.record_presence(sitting, present)
+        await office.cast_votes(present[:11], names)
+        await office.cast_votes(present[11:], [])
         for member in absent:
-            await office.opine(sitting, member, dict.fromkeys(names, Choice.YES))
-        await office.reaches((flag, merit[1]), "awaiting_decision")
-        flags = await office.lay(flag, award=FLAG)
-        await office.sign(flags)
-        await office.reaches(flag, "awarded")
+            await office.give_opinion(sitting, member, dict.fromkeys(names, Choice.YES))
+        await office.wait_for_stage((flag, merit[1]), "awaiting_decision")
+        flags = await office.put_in_draft(flag, award=FLAG)
+        await office.sign_and_issue(flags)
+        await office.wait_for_stage(flag, "awarded")
         assert database.records.get_nomination(flag).decision_number.endswith("/QĐ-UBND")
         assert list(database.records.find_broken_audit_links()) == []

@@ -10,7 +10,7 @@ from suyton.domain.authority import Role
 from suyton.domain.errors import ConsultationOpen, NotAuthorised, WrongStage
 from suyton.domain.nomination.requests import Consult, PassAppraisal, Resubmit, ReturnForSupplement, Withdraw
 from suyton.domain.round.requests import ExtendBallot
-from tests.fixtures.offices import office_on
+from tests.fixtures.offices import running_office
 from tests.support.case_driver import FIRST, UNITS
 from tests.support.office import Office
 from tests.support.people import person
@@ -19,14 +19,14 @@ from workflows.base import ids
 
 async def count_notices(office: Office, role: Role, scope_id: str) -> Counter[str]:
     """Count each kind of notice that was sent to the holders of a role."""
-    return await office.notices(person("reader", (role, scope_id)))
+    return await office.count_notices(person("reader", (role, scope_id)))
 
 
 async def test_a_forgotten_dossier_is_reminded_of_once_and_never_passes_by_silence(time_skipping, sqlite_database):
-    async with office_on(time_skipping, sqlite_database) as office:
-        nomination = await office.bring_one("in_appraisal")
+    async with running_office(time_skipping, sqlite_database) as office:
+        nomination = await office.create_nomination_at("in_appraisal")
         await time_skipping.sleep(timedelta(days=120))
-        assert office.stage(nomination) == "in_appraisal"
+        assert office.get_stage(nomination) == "in_appraisal"
         standing = await count_notices(office, Role.STANDING_OFFICER, "so-noi-vu")
         assert standing["nomination_reminder"] == 1
         assert standing["nomination_overdue"] == 1
@@ -34,15 +34,15 @@ async def test_a_forgotten_dossier_is_reminded_of_once_and_never_passes_by_silen
 
 
 async def test_an_agency_that_stays_silent_is_noted_once_and_its_silence_is_no_consent(time_skipping, sqlite_database):
-    async with office_on(time_skipping, sqlite_database) as office:
-        nomination = await office.bring_one("in_appraisal")
+    async with running_office(time_skipping, sqlite_database) as office:
+        nomination = await office.create_nomination_at("in_appraisal")
         request = Consult(office.standing, "so-tai-chinh", "Thuế?", "Sở Tài chính")
-        await office.on(nomination, request)
+        await office.act_on_nomination(nomination, request)
         await time_skipping.sleep(timedelta(days=120))
         case = sqlite_database.records.get_nomination(nomination)
         assert (case.stage, case.outcome) == ("in_appraisal", "agency_silent")
         with pytest.raises(ConsultationOpen):
-            await office.appraise(nomination)
+            await office.pass_appraisal(nomination)
         chairman = await count_notices(office, Role.CHAIRMAN, "bac-kan")
         assert chairman == {"agency_silent": 1, "nomination_overdue": 1}
         entries = sqlite_database.records.list_chain_entries(case.chain)
@@ -51,20 +51,20 @@ async def test_an_agency_that_stays_silent_is_noted_once_and_its_silence_is_no_c
 
 
 async def test_a_draft_waits_for_its_signer_for_months(time_skipping, sqlite_database):
-    async with office_on(time_skipping, sqlite_database) as office:
-        nomination = await office.bring_one("awaiting_decision")
-        decision = await office.lay(nomination)
+    async with running_office(time_skipping, sqlite_database) as office:
+        nomination = await office.create_nomination_at("awaiting_decision")
+        decision = await office.put_in_draft(nomination)
         await time_skipping.sleep(timedelta(days=90))
         signer = await count_notices(office, Role.VICE_CHAIRMAN, "bac-kan")
         assert signer == {}, "the notices are for the one signer, not for every vice-chairman"
-        codes = await office.notices(office.signer)
+        codes = await office.count_notices(office.signer)
         assert codes == {"decision_to_sign": 1, "decision_reminder": 1, "decision_overdue": 1}
-        await office.sign(decision)
-        await office.reaches(nomination, "awarded")
+        await office.sign_and_issue(decision)
+        await office.wait_for_stage(nomination, "awarded")
 
 
 async def test_a_unit_without_a_score_is_reminded_and_the_leader_notified(time_skipping, sqlite_database):
-    async with office_on(time_skipping, sqlite_database) as office:
+    async with running_office(time_skipping, sqlite_database) as office:
         await office.open_round(timedelta(days=20))
         await time_skipping.sleep(timedelta(days=30))
         unit = await count_notices(office, Role.UNIT_OFFICER, FIRST)
@@ -74,53 +74,53 @@ async def test_a_unit_without_a_score_is_reminded_and_the_leader_notified(time_s
 
 
 async def test_a_ballot_closes_at_its_extended_deadline(time_skipping, sqlite_database):
-    async with office_on(time_skipping, sqlite_database) as office:
-        nomination = await office.bring_one("in_bloc")
+    async with running_office(time_skipping, sqlite_database) as office:
+        nomination = await office.create_nomination_at("in_bloc")
         # Long enough that no holidays, wherever the shared clock stands, bring a reminder at once.
         await office.open_ballot(timedelta(days=30))
-        until = await office.soon(days=40)
-        await office.act(office.round_chain, ExtendBallot(office.leader, until, "Thêm thời gian"))
-        await office.vote(office.officers[:4], [nomination])
+        until = await office.time_from_now(days=40)
+        await office.send_update(office.round_chain, ExtendBallot(office.leader, until, "Thêm thời gian"))
+        await office.cast_votes(office.officers[:4], [nomination])
         await time_skipping.sleep(timedelta(days=35))
-        assert office.stage(nomination) == "in_ballot"
+        assert office.get_stage(nomination) == "in_ballot"
         await time_skipping.sleep(timedelta(days=6))
-        await office.reaches(nomination, "acclaimed")
+        await office.wait_for_stage(nomination, "acclaimed")
         late = await count_notices(office, Role.UNIT_OFFICER, UNITS[4])
         early = await count_notices(office, Role.UNIT_OFFICER, FIRST)
         assert (late["ballot_reminder"], early["ballot_reminder"]) == (1, 0)
 
 
 async def test_a_long_case_goes_on_as_new_and_knows_its_receipts(dev_server, sqlite_database):
-    async with office_on(dev_server, sqlite_database, history_limit_events=20) as office:
-        nomination = await office.bring_one("in_ballot")
-        await office.acclaim(nomination)
-        first = await office.report("the-report")
-        await office.reaches(nomination, "in_appraisal")
+    async with running_office(dev_server, sqlite_database, history_limit_events=20) as office:
+        nomination = await office.create_nomination_at("in_ballot")
+        await office.endorse_in_bloc(nomination)
+        first = await office.report_round("the-report")
+        await office.wait_for_stage(nomination, "in_appraisal")
         back = ReturnForSupplement(office.standing, "Thiếu")
         chain = ids.nomination_workflow_id(nomination)
-        receipt = await office.act(chain, back, key="back")
+        receipt = await office.send_update(chain, back, key="back")
         for number in range(6):
             again = Resubmit(office.officer(FIRST), remark="Đã đủ")
-            await office.act(chain, again, key=f"again-{number}")
+            await office.send_update(chain, again, key=f"again-{number}")
             later = ReturnForSupplement(office.standing, "Còn thiếu")
-            await office.act(chain, later, key=f"back-{number}")
-        assert await office.runs_of(chain) > 1
-        assert await office.runs_of(office.round_chain) > 1
-        assert await office.act(chain, back, key="back") == receipt
+            await office.send_update(chain, later, key=f"back-{number}")
+        assert await office.count_runs(chain) > 1
+        assert await office.count_runs(office.round_chain) > 1
+        assert await office.send_update(chain, back, key="back") == receipt
         assert first.stage == "reported"
         assert list(sqlite_database.records.find_broken_audit_links()) == []
 
 
 async def test_a_refused_act_leaves_nothing_in_the_history(office):
-    nomination = await office.bring_one("in_bloc")
+    nomination = await office.create_nomination_at("in_bloc")
     chain = ids.nomination_workflow_id(nomination)
     handle = office.client.get_workflow_handle(chain)
     before = [event.event_id for event in (await handle.fetch_history()).events]
     outsider = person("stranger", (Role.UNIT_OFFICER, UNITS[2]))
     with pytest.raises(NotAuthorised):
-        await office.act(chain, Withdraw(outsider, "Không phải của tôi"))
+        await office.send_update(chain, Withdraw(outsider, "Không phải của tôi"))
     with pytest.raises(WrongStage):
-        await office.act(chain, PassAppraisal(office.standing, "Đủ hồ sơ"))
+        await office.send_update(chain, PassAppraisal(office.standing, "Đủ hồ sơ"))
     assert [event.event_id for event in (await handle.fetch_history()).events] == before
 
 
@@ -133,7 +133,7 @@ async def test_an_act_sent_twice_is_one_act(office):
 
 
 async def test_a_refused_start_leaves_nothing_and_ends(time_skipping, sqlite_database):
-    async with office_on(time_skipping, sqlite_database) as office:
+    async with running_office(time_skipping, sqlite_database) as office:
         await office.open_round()
         with pytest.raises(WrongStage):
             await office.open_round()
@@ -141,7 +141,7 @@ async def test_a_refused_start_leaves_nothing_and_ends(time_skipping, sqlite_dat
         with pytest.raises(Exception, match="stranger"):
             await office.propose("stranger")
         await time_skipping.sleep(timedelta(minutes=2))
-        chain = ids.nomination_workflow_id(office.of("stranger"))
+        chain = ids.nomination_workflow_id(office.get_nomination_id("stranger"))
         status = (await office.client.get_workflow_handle(chain).describe()).status
         assert status is WorkflowExecutionStatus.COMPLETED
         assert sqlite_database.records.list_chain_entries(chain) == ()

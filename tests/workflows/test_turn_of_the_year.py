@@ -9,23 +9,23 @@ from suyton.domain.decision.issue import get_decision_date, get_signing_date
 from suyton.domain.yearly_table import get_reporting_period
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.money_table import build_prize_money_table
-from tests.fixtures.offices import office_on
+from tests.fixtures.offices import running_office
 from tests.papers.samples import OFFICE
 from tests.support.office import Office
 
 
 async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlite_database):
-    async with office_on(time_skipping, sqlite_database) as office:
-        nomination = await office.bring_one("awaiting_decision")
+    async with running_office(time_skipping, sqlite_database) as office:
+        nomination = await office.create_nomination_at("awaiting_decision")
         new_years_eve = (await office.now()).astimezone(HANOI).date().replace(month=12, day=31)
         new_year = new_years_eve + timedelta(days=1)
-        decision_id = await office.lay(nomination)
+        decision_id = await office.put_in_draft(nomination)
         await _sleep_until(office, datetime.combine(new_years_eve, time(23, 30), HANOI))
         await office.prepare_and_sign(decision_id)
         await _sleep_until(office, datetime.combine(new_year, time(8), HANOI))
-        await office.number(decision_id)
-        await office.issue(decision_id, publish=True)
-        await office.reaches(nomination, "awarded")
+        await office.assign_number(decision_id)
+        await office.seal_and_issue(decision_id, publish=True)
+        await office.wait_for_stage(nomination, "awarded")
 
         records = sqlite_database.records
         decision, case = records.get_decision(decision_id), records.get_nomination(nomination)
@@ -62,16 +62,16 @@ async def _sleep_until(office: Office, at: datetime) -> None:
 
 
 async def test_a_decision_numbered_in_the_old_year_stays_there_though_sealed_in_the_new(time_skipping, sqlite_database):
-    async with office_on(time_skipping, sqlite_database) as office:
-        nomination = await office.bring_one("awaiting_decision")
+    async with running_office(time_skipping, sqlite_database) as office:
+        nomination = await office.create_nomination_at("awaiting_decision")
         last_day = (await office.now()).astimezone(HANOI).date().replace(month=12, day=31)
-        decision_id = await office.lay(nomination)
+        decision_id = await office.put_in_draft(nomination)
         await _sleep_until(office, datetime.combine(last_day, time(23, 30), HANOI))
         await office.prepare_and_sign(decision_id)
-        await office.number(decision_id)
+        await office.assign_number(decision_id)
         await _sleep_until(office, datetime.combine(last_day, time(8), HANOI) + timedelta(days=2))
-        await office.issue(decision_id)
-        await office.reaches(nomination, "awarded")
+        await office.seal_and_issue(decision_id)
+        await office.wait_for_stage(nomination, "awarded")
         case = sqlite_database.records.get_nomination(nomination)
         assert case.decided_at == end_of_day(last_day)
         [honour] = sqlite_database.subject_records.record(case.honoured_id).honours

@@ -19,7 +19,7 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreFull
 from tests.api.callers import ApiClient, Json, code, fresh_key, sign_in_client
 from tests.factories.databases import settle
-from tests.fixtures.offices import office_on
+from tests.fixtures.offices import running_office
 from tests.fixtures.province import rule_packs
 from tests.fixtures.service import settings_for
 from tests.support.in_process import visit
@@ -74,7 +74,7 @@ async def counter(
     _plug_in(tokens, sqlite_database, keys, trust)
     settings = replace(settings_for(tmp_path), signing_keys_dir=keys, trust_dir=trust)
     paperwork = build_decision_pdf_adapters(settings, FolderStore(tmp_path / "documents", 5))
-    async with office_on(dev_server, sqlite_database, paperwork=paperwork) as office:
+    async with running_office(dev_server, sqlite_database, paperwork=paperwork) as office:
         decision = await submit_for_signature(office)
         app = create_app(
             settings, database=sqlite_database, paperwork=paperwork, rulebooks=rule_packs(), client=office.client

@@ -18,7 +18,7 @@ from suyton.domain.sitting.state import Aside, SetAside
 from tests.adapters.persistence.wrong_data import Awards
 from tests.factories.databases import drop_messages
 from tests.fixtures.temporal import running_dev_server
-from tests.paths.decision import granted
+from tests.paths.decision import create_awarded_nomination
 from tests.support.invariants import assert_invariants_hold, list_violations
 
 CANCELLING = {
@@ -43,42 +43,42 @@ async def resend(office, chain):
 
 
 async def test_a_cancellation_that_its_case_never_received_is_sent_again(office):
-    nomination, grant = await granted(office)
-    draft = office.decision(await office.draft_change(grant, **CANCELLING))
+    nomination, grant = await create_awarded_nomination(office)
+    draft = office.get_decision(await office.create_change_draft(grant, **CANCELLING))
     await office.client.get_workflow_handle(draft.chain).terminate("lost")
     now, repository = await office.now(), office.database.cases
     today = now.astimezone(HANOI).date()
-    scan, authority = office.keep(b"%PDF-1.7 scanned"), repository.assignment_on(draft, today)
+    scan, authority = office.store_file(b"%PDF-1.7 scanned"), repository.assignment_on(draft, today)
     entry = IssueOnPaper(office.clerk, 9, today, scan=scan, assignment=authority)
     repository.record_decision(entry.validate_and_apply(draft, Act("entry", office.clerk, now), office.rulebook))
 
     await resend(office, draft.chain)
-    await office.reaches(nomination, "in_recovery")
+    await office.wait_for_stage(nomination, "in_recovery")
     await assert_invariants_hold(office.database)
 
 
 async def test_an_item_marked_withdrawn_by_the_office_awaits_another_sitting(office):
-    sitting_id, nomination = await office.bring_to_council()
-    sitting = office.sitting(sitting_id)
+    sitting_id, nomination = await office.create_sitting_with_nominations()
+    sitting = office.get_sitting(sitting_id)
     await office.client.get_workflow_handle(sitting.chain).terminate("it is over")
     aside = SetAside(sitting.agenda[0], Aside.WITHDRAWN, "Đã rút", await office.now())
     Awards(office.database).rewrite(sitting.chain, stage=SittingStage.CONCLUDED, agenda=(), set_aside=(aside,))
 
     await resend(office, sitting.chain)
-    await office.reaches(nomination, "awaiting_council")
+    await office.wait_for_stage(nomination, "awaiting_council")
 
 
 async def test_a_running_case_goes_on_from_its_repaired_number(office):
-    nomination, grant = await granted(office)
-    await office.sign(await office.draft_change(grant, **CANCELLING))
-    await office.reaches(nomination, "in_recovery")
-    case, awards = office.case(nomination), Awards(office.database)
+    nomination, grant = await create_awarded_nomination(office)
+    await office.sign_and_issue(await office.create_change_draft(grant, **CANCELLING))
+    await office.wait_for_stage(nomination, "in_recovery")
+    case, awards = office.get_nomination(nomination), Awards(office.database)
     wrong = replace(case.recovery, cancelled_by="195/QĐ-UBND")
     awards.rewrite(case.chain, {"at": await office.now()}, recovery=wrong)
 
     (violation,) = list_violations(office.database)
     office.database.data_repairs.repair_violation(violation, datetime.now(UTC))
     recovered = RecordRecovery(office.standing, True, case.recovery.money_due_vnd, "Đã thu")
-    after = await office.on(nomination, recovered)
+    after = await office.act_on_nomination(nomination, recovered)
     assert (after.stage, after.recovery.cancelled_by) == ("award_cancelled", "02/QĐ-UBND")
     await assert_invariants_hold(office.database)

@@ -16,8 +16,8 @@ from suyton.domain.nomination.requests import PassAppraisal, Propose, ReturnForS
 from suyton.domain.round.requests import OpenBallot, TakeBackRoundAct
 from suyton.domain.sitting.requests import AddItems, Cancel, Postpone, TakeBackSittingAct
 from suyton.ports.documents import SIGNATURE
-from tests.fixtures.offices import at_work, close, office_of
-from tests.paths.paper import forget_signature
+from tests.fixtures.offices import build_office, running_worker, terminate_workflows
+from tests.paths.paper import record_signature_without_workflow
 from tests.support.case_driver import DOSSIER, UNITS
 from tests.support.waiting import until
 from tests.workflows.test_lists_and_withdrawal import withdraw
@@ -25,15 +25,15 @@ from workflows.messages import UnknownAct
 
 
 async def test_a_forgotten_signature_still_reaches_every_recipient(office):
-    one, other = nominations = await office.bring(2, "awaiting_decision")
-    drafted = await office.lay(*nominations)
-    await office.prepare(drafted)
-    file = office.with_signature(drafted, "paper", SIGNATURE, office.signer.account_id)
-    await forget_signature(office, drafted, file)
+    one, other = nominations = await office.create_nominations_at(2, "awaiting_decision")
+    drafted = await office.put_in_draft(*nominations)
+    await office.prepare_pdf(drafted)
+    file = office.add_signature(drafted, "paper", SIGNATURE, office.signer.account_id)
+    await record_signature_without_workflow(office, drafted, file)
     assert await withdraw(office, one) == AlreadySigned.code
-    await office.number(drafted)
-    await office.issue(drafted)
-    await office.reaches((one, other), "awarded")
+    await office.assign_number(drafted)
+    await office.seal_and_issue(drafted)
+    await office.wait_for_stage((one, other), "awarded")
     assert list(office.database.records.find_broken_audit_links()) == []
 
 
@@ -41,151 +41,161 @@ async def test_the_same_act_sent_again_is_answered_with_its_first_receipt(office
     await office.open_round()
     name = await office.propose(UNITS[0])
     request = ReturnForSupplement(office.leader, "Thiếu chữ ký")
-    first = await office.forget(office.case(name), request)
-    again = await office.act(f"nomination:{name}", request, key="forgotten")
+    first = await office.record_without_workflow(office.get_nomination(name), request)
+    again = await office.send_update(f"nomination:{name}", request, key="forgotten")
     assert again == first
-    assert office.stage(name) == "returned"
+    assert office.get_stage(name) == "returned"
 
 
 async def test_another_act_is_judged_by_the_state_that_the_forgotten_one_left(office):
     await office.open_round()
     name = await office.propose(UNITS[0])
-    await office.forget(office.case(name), Withdraw(office.officer(UNITS[0]), "Đơn vị xin rút"))
+    await office.record_without_workflow(
+        office.get_nomination(name), Withdraw(office.officer(UNITS[0]), "Đơn vị xin rút")
+    )
     request = ReturnForSupplement(office.leader, "Thiếu chữ ký")
     with pytest.raises(WrongStage):
-        await office.on(name, request)
-    assert office.stage(name) == "withdrawn"
+        await office.act_on_nomination(name, request)
+    assert office.get_stage(name) == "withdrawn"
     assert len(office.database.records.list_chain_entries(f"nomination:{name}")) == 2
 
 
 async def test_a_forgotten_proposal_goes_its_way_once_the_unit_asks_again(office):
     await office.open_round()
     unit = office.officer(UNITS[0])
-    new = office.draft_nomination(UNITS[0], "provincial_certificate_of_merit", await office.now())
-    await office.forget(new, Propose(unit, "Thành tích", DOSSIER))
+    new = office.build_nomination(UNITS[0], "provincial_certificate_of_merit", await office.now())
+    await office.record_without_workflow(new, Propose(unit, "Thành tích", DOSSIER))
     assert await office.propose(UNITS[0], key="forgotten") == new.id
     assert len(office.database.records.list_chain_entries(new.chain)) == 1
-    await office.score()
+    await office.score_units()
     await office.open_ballot()
-    await office.reaches(new.id, "in_ballot")
+    await office.wait_for_stage(new.id, "in_ballot")
 
 
 async def test_a_forgotten_opening_of_the_ballot_is_made_good_by_the_next_act(office):
-    name = await office.bring_one("in_bloc")
-    request = OpenBallot(office.leader, await office.soon(days=9))
+    name = await office.create_nomination_at("in_bloc")
+    request = OpenBallot(office.leader, await office.time_from_now(days=9))
     proposed = office.database.cases.load_nominations([name])
     opening = replace(request, nominations=proposed)
-    await office.forget(office.round, opening)
+    await office.record_without_workflow(office.round, opening)
     with pytest.raises(WrongStage):
-        await office.act(office.round_chain, request)
-    await office.relay()
-    await office.reaches(name, "in_ballot")
-    await office.acclaim(name)
+        await office.send_update(office.round_chain, request)
+    await office.relay_messages()
+    await office.wait_for_stage(name, "in_ballot")
+    await office.endorse_in_bloc(name)
 
 
 async def catch_up(office, chain):
     await office.client.get_workflow_handle(chain).signal("look_up", UnknownAct("forgotten"))
-    await office.relay()
+    await office.relay_messages()
 
 
 async def restart(office, chain):
     await office.repairs.restart_workflows([await office.repairs.find_sync_gap(chain)])
-    await office.relay()
+    await office.relay_messages()
 
 
 async def rebuild(office, chain):
     await office.client.get_workflow_handle(chain).terminate("lost")
     await office.repairs.restart_if_lost(chain)
-    await office.relay()
+    await office.relay_messages()
 
 
 @pytest.mark.parametrize("recover", [catch_up, rebuild])
 async def test_a_forgotten_undo_of_a_ballot_releases_its_candidates(office, recover):
-    name = await office.bring_one("in_bloc")
+    name = await office.create_nomination_at("in_bloc")
     before = office.round
     await office.put_to_vote(name)
-    await office.forget(office.round, TakeBackRoundAct(office.leader, before=before))
+    await office.record_without_workflow(office.round, TakeBackRoundAct(office.leader, before=before))
     await recover(office, office.round_chain)
-    await office.reaches(name, "in_bloc")
+    await office.wait_for_stage(name, "in_bloc")
 
 
 @pytest.mark.parametrize("recover", [catch_up, rebuild])
 async def test_a_forgotten_undo_of_an_added_item_releases_it(office, recover):
-    first, added = await office.bring(2, "awaiting_council")
-    before = office.sitting(await office.put_on_agenda(first))
-    await office.act(before.chain, AddItems(office.standing, (added,)))
-    await office.reaches(added, "in_council")
-    await office.forget(office.sitting(before.id), TakeBackSittingAct(office.standing, before=before))
+    first, added = await office.create_nominations_at(2, "awaiting_council")
+    before = office.get_sitting(await office.put_on_agenda(first))
+    await office.send_update(before.chain, AddItems(office.standing, (added,)))
+    await office.wait_for_stage(added, "in_council")
+    await office.record_without_workflow(
+        office.get_sitting(before.id), TakeBackSittingAct(office.standing, before=before)
+    )
     await recover(office, before.chain)
-    await office.reaches(added, "awaiting_council")
-    assert office.stage(first) == "in_council"
+    await office.wait_for_stage(added, "awaiting_council")
+    assert office.get_stage(first) == "in_council"
 
 
 @pytest.mark.parametrize("recover", [catch_up, restart])
 async def test_a_forgotten_cancellation_reaches_the_items_with_its_reason(office, recover):
-    name = await office.bring_one("awaiting_council")
-    sitting = office.sitting(await office.put_on_agenda(name))
-    await office.forget(sitting, Cancel(office.standing, "Trùng lịch"))
+    name = await office.create_nomination_at("awaiting_council")
+    sitting = office.get_sitting(await office.put_on_agenda(name))
+    await office.record_without_workflow(sitting, Cancel(office.standing, "Trùng lịch"))
     await recover(office, sitting.chain)
-    await office.reaches(name, "awaiting_council")
+    await office.wait_for_stage(name, "awaiting_council")
     assert office.database.records.list_chain_entries(f"nomination:{name}")[-1].entry.reason.endswith("Trùng lịch")
 
 
 @pytest.mark.parametrize("recover", [catch_up, rebuild])
 async def test_a_forgotten_postponement_reaches_the_items_with_its_reason(office, recover):
-    name = await office.bring_one("awaiting_council")
-    sitting = office.sitting(await office.put_on_agenda(name))
-    await office.forget(sitting, Postpone(office.standing, meets_at=await office.soon(days=20), reason="Trùng lịch"))
+    name = await office.create_nomination_at("awaiting_council")
+    sitting = office.get_sitting(await office.put_on_agenda(name))
+    await office.record_without_workflow(
+        sitting, Postpone(office.standing, meets_at=await office.time_from_now(days=20), reason="Trùng lịch")
+    )
     await recover(office, sitting.chain)
-    await office.becomes(name, "sitting_put_off")
-    assert office.case(name).reason.endswith("Trùng lịch")
+    await office.wait_for_outcome(name, "sitting_put_off")
+    assert office.get_nomination(name).reason.endswith("Trùng lịch")
 
 
 async def test_a_candidate_that_withdrew_from_a_forgotten_ballot_takes_nobodys_place(office):
-    office.change_ballot("bloc_ballot", quota=1)
-    gone, other = names = await office.bring(2, "in_bloc")
+    office.change_ballot_rules("bloc_ballot", quota=1)
+    gone, other = names = await office.create_nominations_at(2, "in_bloc")
     nominations = office.database.cases.load_nominations(names)
-    await office.forget(office.round, OpenBallot(office.leader, await office.soon(days=2), nominations=nominations))
+    await office.record_without_workflow(
+        office.round, OpenBallot(office.leader, await office.time_from_now(days=2), nominations=nominations)
+    )
     await office.withdraw(gone)
-    await office.ends(gone)
+    await office.wait_for_workflow_end(gone)
     await catch_up(office, office.round_chain)
     await until(lambda: office.round.withdrawn)
-    await office.vote(office.officers[:1], [gone])
-    await office.vote(office.officers[1:], names)
-    await office.reaches(other, "acclaimed")
+    await office.cast_votes(office.officers[:1], [gone])
+    await office.cast_votes(office.officers[1:], names)
+    await office.wait_for_stage(other, "acclaimed")
 
 
 async def test_an_item_that_withdrew_from_a_forgotten_addition_leaves_the_agenda(office):
-    gone, other = await office.bring(2, "awaiting_council")
-    sitting = office.sitting(await office.put_on_agenda(other))
-    await office.forget(sitting, AddItems(office.standing, (gone,), nominations=(office.case(gone),)))
+    gone, other = await office.create_nominations_at(2, "awaiting_council")
+    sitting = office.get_sitting(await office.put_on_agenda(other))
+    await office.record_without_workflow(
+        sitting, AddItems(office.standing, (gone,), nominations=(office.get_nomination(gone),))
+    )
     await office.withdraw(gone)
-    await office.ends(gone)
+    await office.wait_for_workflow_end(gone)
     await catch_up(office, sitting.chain)
-    await until(lambda: [one.nomination_id for one in office.sitting(sitting.id).agenda] == [other])
+    await until(lambda: [one.nomination_id for one in office.get_sitting(sitting.id).agenda] == [other])
 
 
 async def test_a_nomination_that_has_forgotten_its_appraisal_stays_on_the_agenda(office):
-    name = await office.bring_one("in_appraisal")
-    await office.forget(office.case(name), PassAppraisal(office.standing, "Đủ hồ sơ"))
+    name = await office.create_nomination_at("in_appraisal")
+    await office.record_without_workflow(office.get_nomination(name), PassAppraisal(office.standing, "Đủ hồ sơ"))
     sitting = await office.put_on_agenda(name)
-    assert [one.nomination_id for one in office.sitting(sitting).agenda] == [name]
+    assert [one.nomination_id for one in office.get_sitting(sitting).agenda] == [name]
 
 
 async def test_a_case_that_was_queried_while_no_worker_was_there_still_looks_in_the_audit_log(
     dev_server, sqlite_database
 ):
     """Temporal may then deliver the signal with the query, as if it had been received before."""
-    office = office_of(dev_server, sqlite_database)
-    async with at_work(office):
-        name = await office.bring_one("in_appraisal")
+    office = build_office(dev_server, sqlite_database)
+    async with running_worker(office):
+        name = await office.create_nomination_at("in_appraisal")
         known = sqlite_database.records.get_nomination(name)
-        await office.forget(known, PassAppraisal(office.standing, "Đủ hồ sơ"))
+        await office.record_without_workflow(known, PassAppraisal(office.standing, "Đủ hồ sơ"))
     case = office.client.get_workflow_handle(known.chain)
     questions = [asyncio.create_task(case.query("known")) for _ in range(9)]
     await asyncio.sleep(0.5)
     await case.signal("hear", ListAct(NominationAct.PLACE_ON_AGENDA, "sitting:s-1", "sitting:s-1:placed"))
-    async with at_work(office):
+    async with running_worker(office):
         await asyncio.gather(*questions)
-        await office.reaches(name, "in_council")
-        await close(office)
+        await office.wait_for_stage(name, "in_council")
+        await terminate_workflows(office)

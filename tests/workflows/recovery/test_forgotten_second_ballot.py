@@ -11,13 +11,15 @@ from tests.support.case_driver import UNITS
 
 async def test_a_forgotten_second_ballot_still_gets_its_box_and_its_count(office):
     first, second = await tie_in_bloc(office, TieRule.CASTING, second_ballots=1)
-    await office.forget(office.round, HoldSecondBallot(office.leader, await office.soon(days=1)))
+    await office.record_without_workflow(
+        office.round, HoldSecondBallot(office.leader, await office.time_from_now(days=1))
+    )
     with pytest.raises(WrongStage):  # another one, of which the book knows better
         await office.hold_second_ballot(office.round_chain, office.leader)
     yes_votes = {first: 1, second: len(UNITS)}
-    await office.vote_again(f"{office.round_id}.b2", office.officers, yes_votes)
-    await office.reaches(second, "acclaimed")
-    await office.reaches(first, "not_acclaimed")
+    await office.cast_second_votes(f"{office.round_id}.b2", office.officers, yes_votes)
+    await office.wait_for_stage(second, "acclaimed")
+    await office.wait_for_stage(first, "not_acclaimed")
     assert list(office.database.records.find_broken_audit_links()) == []
 
 
@@ -26,5 +28,5 @@ async def test_none_is_held_where_a_withdrawal_has_made_room(office):
     await office.withdraw(second)
     with pytest.raises(NoSecondBallot):
         await office.hold_second_ballot(office.round_chain, office.leader)
-    await office.act(office.round_chain, BreakTie(office.leader, (first,), WHY))
-    await office.reaches(first, "acclaimed")
+    await office.send_update(office.round_chain, BreakTie(office.leader, (first,), WHY))
+    await office.wait_for_stage(first, "acclaimed")

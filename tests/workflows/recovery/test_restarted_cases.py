@@ -34,7 +34,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.requests import OpenBallot
 from suyton.process import find_free_port
-from tests.fixtures.offices import office_on
+from tests.fixtures.offices import running_office
 from tests.fixtures.temporal import running_dev_server
 from tests.support.case_driver import UNITS
 from tests.support.office import Office
@@ -77,76 +77,76 @@ async def test_a_year_comes_out_as_any_other_when_temporal_loses_everything_afte
     await office.open_round()
     one, other = names = [await office.propose(unit) for unit in UNITS[:2]]
     await lose_and_restart(office)
-    await office.score()
+    await office.score_units()
     await lose_and_restart(office)
     await office.put_to_vote(*names)
     voters = office.officers
-    await office.vote(voters[:2], names)
+    await office.cast_votes(voters[:2], names)
     await lose_and_restart(office)
-    await office.vote(voters[2:], names)
-    await office.reaches(names, "acclaimed")
+    await office.cast_votes(voters[2:], names)
+    await office.wait_for_stage(names, "acclaimed")
     await lose_and_restart(office)
-    await office.send_up(*names)
+    await office.send_to_appraisal(*names)
     await lose_and_restart(office)
-    await office.appraise(*names)
+    await office.pass_appraisal(*names)
     await lose_and_restart(office)
     sitting = await office.put_on_agenda(*names)
     await lose_and_restart(office)
     present, absent = office.members[:14], office.members[14]
-    await office.attend(sitting, present)
-    await office.vote(present[:7], names)
+    await office.record_presence(sitting, present)
+    await office.cast_votes(present[:7], names)
     await lose_and_restart(office)
-    await office.vote(present[7:], names)
-    await office.opine(sitting, absent, dict.fromkeys(names, Choice.YES))
-    await office.reaches(names, "awaiting_decision")
+    await office.cast_votes(present[7:], names)
+    await office.give_opinion(sitting, absent, dict.fromkeys(names, Choice.YES))
+    await office.wait_for_stage(names, "awaiting_decision")
     await lose_and_restart(office)
-    drafted = await office.lay(*names)
+    drafted = await office.put_in_draft(*names)
     await lose_and_restart(office)
     await office.prepare_and_sign(drafted)
     await lose_and_restart(office)
-    await office.number(drafted)
+    await office.assign_number(drafted)
     await lose_and_restart(office)
-    await office.issue(drafted)
-    await office.reaches((one, other), "awarded")
+    await office.seal_and_issue(drafted)
+    await office.wait_for_stage((one, other), "awarded")
     assert await differing(office) == []
     assert list(office.database.records.find_broken_audit_links()) == []
 
 
 async def test_a_nomination_that_was_lost_while_its_bloc_voted_receives_the_result(office):
-    lost, other = names = await office.bring(2, "in_ballot")
+    lost, other = names = await office.create_nominations_at(2, "in_ballot")
     await lose(office, f"nomination:{lost}")
-    await office.vote(office.officers, names)
-    await office.reaches(other, "acclaimed")
-    await office.send_up(other)
-    assert office.stage(lost) == "in_ballot"
+    await office.cast_votes(office.officers, names)
+    await office.wait_for_stage(other, "acclaimed")
+    await office.send_to_appraisal(other)
+    assert office.get_stage(lost) == "in_ballot"
     found = await differing(office)
     assert [(one.chain, one.gap) for one in found] == [(f"nomination:{lost}", Gap.GONE)]
     assert list_owed(office.database) == (CaseGap(office.round_chain, Gap.UNHEARD, 2),)
     await office.repairs.restart_workflows(found)
-    await office.reaches(lost, "in_appraisal")
+    await office.wait_for_stage(lost, "in_appraisal")
     assert await differing(office) == []
 
 
 async def test_a_winner_that_an_earlier_version_ended_is_reported(office):
-    name = await office.bring_one("acclaimed")
-    stored_as(office.database, replace(office.case(name), stage=NominationStage.NOT_ACCLAIMED))
+    name = await office.create_nomination_at("acclaimed")
+    stored_as(office.database, replace(office.get_nomination(name), stage=NominationStage.NOT_ACCLAIMED))
     found = office.database.consistency.find_violations(timedelta())
     assert [one.subject for one in found if "won the ballot" in one.detail] == [f"nomination:{name}"]
 
 
 async def test_a_case_that_knows_less_than_the_database_restarts_and_signals_what_follows(office):
-    name = await office.bring_one("in_bloc")
-    request = OpenBallot(office.leader, await office.soon(days=9))
+    name = await office.create_nomination_at("in_bloc")
+    request = OpenBallot(office.leader, await office.time_from_now(days=9))
     opening = replace(request, nominations=office.database.cases.load_nominations([name]))
-    await office.forget(office.round, opening)
+    await office.record_without_workflow(office.round, opening)
     (found,) = await differing(office)
     assert (found.chain, found.gap) == (office.round_chain, Gap.BEHIND)
     assert found.registered == found.known + 1
     # The box was never set up: nobody could vote.
     await asyncio.gather(office.repairs.restart_workflows([found]), office.repairs.restart_workflows([found]))
-    await office.relay()
-    await office.reaches(name, "in_ballot")
-    await office.acclaim(name)
+    await office.relay_messages()
+    await office.wait_for_stage(name, "in_ballot")
+    await office.endorse_in_bloc(name)
 
 
 async def test_a_case_of_which_the_database_has_lost_acts_is_reported_and_left_as_it_is(office, tmp_path):
@@ -154,14 +154,14 @@ async def test_a_case_of_which_the_database_has_lost_acts_is_reported_and_left_a
     older = tmp_path / "older.sqlite"
     with closing(sqlite3.connect(older)) as older_db:
         _connection(office.database).backup(older_db)
-        await office.score()
+        await office.score_units()
         older_db.backup(_connection(office.database))
     (found,) = await differing(office)
     assert (found.chain, found.gap, found.registered) == (office.round_chain, Gap.AHEAD, 1)
     assert found.known > found.registered
     assert not await office.repairs.restart_if_lost(office.round_chain)
     await office.repairs.restart_workflows([found])  # somebody has decided to give those acts up
-    await office.score()
+    await office.score_units()
     assert await differing(office) == []
 
 
@@ -176,12 +176,12 @@ async def restored_under_workers(database: Database, folder: Path) -> AsyncItera
     with processes(folder, {}) as started:
         started.start("engine", server)
         environment = WorkflowEnvironment.from_client(await reached(port))
-        async with office_on(environment, database) as office:
+        async with running_office(environment, database) as office:
             await office.open_round()
             await office.propose(UNITS[0])
             await wait_until_idle(office)
             copy_in_use(temporal_db, backup)
-            await office.score()
+            await office.score_units()
             await wait_until_idle(office)
             started.kill("engine")
             put_back(backup, temporal_db)
@@ -195,17 +195,17 @@ async def test_a_worker_that_remembers_more_than_temporal_hides_no_loss(sqlite_d
         (found,) = await differing(office)
         assert (found.chain, found.gap) == (office.round_chain, Gap.REMEMBERED)
         await office.repairs.restart_workflows([found])
-        await office.put_to_vote(office.of(UNITS[0]))
-        await office.acclaim(office.of(UNITS[0]))
+        await office.put_to_vote(office.get_nomination_id(UNITS[0]))
+        await office.endorse_in_bloc(office.get_nomination_id(UNITS[0]))
 
 
 async def test_an_act_on_a_case_that_a_worker_remembers_too_well_is_done(sqlite_database, tmp_path):
     async with restored_under_workers(sqlite_database, tmp_path) as office:
         sender = ActSender(office.client, sqlite_database, office.repairs)
-        named = sqlite_database.cases.load_nominations([office.of(UNITS[0])])
-        opening = OpenBallot(office.leader, await office.soon(days=9), nominations=named)
+        named = sqlite_database.cases.load_nominations([office.get_nomination_id(UNITS[0])])
+        opening = OpenBallot(office.leader, await office.time_from_now(days=9), nominations=named)
         await run_act_with_retries(partial(sender.send_act, SentAct(office.round_id, opening, "open")))
-        await office.reaches(office.of(UNITS[0]), "in_ballot")
+        await office.wait_for_stage(office.get_nomination_id(UNITS[0]), "in_ballot")
 
 
 async def wait_until_idle(office: Office) -> None:
@@ -229,16 +229,16 @@ async def reached(port: int) -> Client:
 
 
 async def test_a_unit_that_waits_for_a_lost_draft_to_strike_it_is_let_go(office):
-    leaving, staying = names = await office.bring(2, "awaiting_decision")
-    drafted = await office.lay(*names)
+    leaving, staying = names = await office.create_nominations_at(2, "awaiting_decision")
+    drafted = await office.put_in_draft(*names)
     await lose(office, f"decision:{drafted}")
     going = asyncio.create_task(withdraw(office, leaving))
     await asyncio.sleep(0.5)
-    assert office.stage(leaving) == "in_signing"
+    assert office.get_stage(leaving) == "in_signing"
     await office.repairs.restart_lost_draft(f"nomination:{leaving}")
     assert await going == "withdrawn"
-    await office.sign(drafted)
-    await office.reaches(staying, "awarded")
+    await office.sign_and_issue(drafted)
+    await office.wait_for_stage(staying, "awarded")
 
 
 def _connection(database: Database) -> sqlite3.Connection:
@@ -257,21 +257,21 @@ async def restart_late(office: Office, chain: str, delay: timedelta) -> None:
 
 
 async def test_an_open_ballot_closes_at_its_deadline_and_is_counted_though_it_was_lost(time_skipping, sqlite_database):
-    async with office_on(time_skipping, sqlite_database) as office:
-        name = await office.bring_one("in_bloc")
+    async with running_office(time_skipping, sqlite_database) as office:
+        name = await office.create_nomination_at("in_bloc")
         await office.open_ballot(timedelta(days=2))
-        await office.reaches(name, "in_ballot")
-        await office.vote(office.officers[:4], [name])
+        await office.wait_for_stage(name, "in_ballot")
+        await office.cast_votes(office.officers[:4], [name])
         await restart_late(office, office.round_chain, timedelta(days=1))
         await office.environment.sleep(timedelta(hours=23))
-        assert office.stage(name) == "in_ballot"
+        assert office.get_stage(name) == "in_ballot"
         await office.environment.sleep(timedelta(hours=2))
-        await office.reaches(name, "acclaimed")
+        await office.wait_for_stage(name, "acclaimed")
 
 
 async def test_a_limit_that_passed_while_a_case_was_lost_is_called_late_once(time_skipping, sqlite_database):
-    async with office_on(time_skipping, sqlite_database) as office:
-        name = await office.bring_one("in_appraisal")
+    async with running_office(time_skipping, sqlite_database) as office:
+        name = await office.create_nomination_at("in_appraisal")
         await restart_late(office, f"nomination:{name}", timedelta(days=60))
         await office.environment.sleep(timedelta(days=60))
         standing = await count_notices(office, Role.STANDING_OFFICER, "so-noi-vu")
@@ -285,17 +285,17 @@ async def test_an_act_that_came_too_early_is_accepted_when_it_is_sent_again(dev_
     """Temporal would repeat its first refusal for good; the signer has waited, and sends it again."""
     monkeypatch.setattr("workflows.decision.PLACED_WITHIN", timedelta(0))
     monkeypatch.setattr("api.services.temporal.placing.STALLED_SECONDS", 0)
-    async with office_on(dev_server, sqlite_database) as office:
+    async with running_office(dev_server, sqlite_database) as office:
         monkeypatch.setattr(sqlite_database.accounts, "get_actor", lambda _account_id: office.signer)
-        nomination = await office.bring_one("awaiting_decision")
+        nomination = await office.create_nomination_at("awaiting_decision")
         await lose(office, f"nomination:{nomination}")
-        draft = await office.draft([nomination])
+        draft = await office.create_draft([nomination])
         sender = ActSender(office.client, sqlite_database, office.repairs)
         signing = SentAct(draft, Prepare(office.signer).with_input_hash(), "key")
         with pytest.raises(Unavailable):
             await sender.send_act(signing)
-        await office.relay()
-        await office.reaches(nomination, "in_signing")
+        await office.relay_messages()
+        await office.wait_for_stage(nomination, "in_signing")
         receipt = await sender.send_act(signing)
         assert (receipt.tag, receipt.key) == ("signer:decision:prepared", signing.id)
 

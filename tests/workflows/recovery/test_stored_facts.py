@@ -18,7 +18,7 @@ from suyton.domain.signals import build_strike_key
 from suyton.domain.sitting.requests import ExtendSitting, GiveOpinion, SetAsideItem
 from suyton.domain.sitting.state import Aside
 from tests.adapters.persistence.plain_sql import read_column
-from tests.fixtures.offices import office_on
+from tests.fixtures.offices import running_office
 from tests.fixtures.temporal import running_dev_server
 from tests.paths.tie import WHY, tie_in_bloc
 from tests.support.waiting import until
@@ -35,54 +35,58 @@ async def dev_server():
 
 @pytest.fixture
 async def office_in_time(time_skipping, sqlite_database):
-    async with office_on(time_skipping, sqlite_database) as office:
+    async with running_office(time_skipping, sqlite_database) as office:
         yield office
 
 
 async def test_a_ballot_stays_open_if_its_workflow_has_forgotten_the_extension(office_in_time):
     office = office_in_time
-    name = await office.bring_one("in_ballot")
-    later = await office.soon(days=4)
+    name = await office.create_nomination_at("in_ballot")
+    later = await office.time_from_now(days=4)
     office.database.box.extend(office.round.ballot_id, later, "forgotten", await office.now())
-    await office.forget(office.round, ExtendBallot(office.leader, later, "Chờ hai đơn vị"))
+    await office.record_without_workflow(office.round, ExtendBallot(office.leader, later, "Chờ hai đơn vị"))
     await office.environment.sleep(timedelta(days=2))
-    await office.vote(office.officers, [name])
-    await office.reaches(name, "acclaimed")
+    await office.cast_votes(office.officers, [name])
+    await office.wait_for_stage(name, "acclaimed")
 
 
 async def test_a_count_includes_an_opinion_that_its_workflow_has_forgotten(office_in_time):
     office = office_in_time
-    sitting, name = await office.bring_to_council()
-    await office.attend(sitting, office.members[:-1])
-    await office.vote(office.members[:-1], [name])
-    await office.forget(office.sitting(sitting), GiveOpinion(office.members[-1], {name: Choice.YES}))
+    sitting, name = await office.create_sitting_with_nominations()
+    await office.record_presence(sitting, office.members[:-1])
+    await office.cast_votes(office.members[:-1], [name])
+    await office.record_without_workflow(
+        office.get_sitting(sitting), GiveOpinion(office.members[-1], {name: Choice.YES})
+    )
     await office.environment.sleep(timedelta(days=3))
-    assert (await office.concludes(sitting)).tally.line(name).yes == len(office.members)
+    assert (await office.wait_for_conclusion(sitting)).tally.line(name).yes == len(office.members)
 
 
 async def test_no_item_is_put_off_at_a_deadline_that_was_extended(office_in_time):
     office = office_in_time
-    sitting, name = await office.bring_to_council(vote_by="item_by_item")
-    await office.attend(sitting, office.members)
-    await office.forget(office.sitting(sitting), ExtendSitting(office.secretary, await office.soon(days=5), "Chờ"))
+    sitting, name = await office.create_sitting_with_nominations(vote_by="item_by_item")
+    await office.record_presence(sitting, office.members)
+    await office.record_without_workflow(
+        office.get_sitting(sitting), ExtendSitting(office.secretary, await office.time_from_now(days=5), "Chờ")
+    )
     await office.environment.sleep(timedelta(days=3))
     await office.open_item(sitting, name)
-    await office.vote(office.members, [name])
-    await office.reaches(name, "awaiting_decision")
+    await office.cast_votes(office.members, [name])
+    await office.wait_for_stage(name, "awaiting_decision")
 
 
 async def test_candidates_that_were_taken_off_the_ballot_stay_off_it_after_a_restart(office):
-    office.change_ballot("bloc_ballot", quota=1)
-    *held, other = names = await office.bring(3, "in_bloc")
+    office.change_ballot_rules("bloc_ballot", quota=1)
+    *held, other = names = await office.create_nominations_at(3, "in_bloc")
     for one in held:
-        await office.hold(one)
+        await office.open_hold(one)
     await office.put_to_vote(other)
     await until(lambda: len(office.round.withdrawn) == len(held))
     for one in held:
         await office.close_hold(one)
     await rebuild(office, office.round_chain)
-    await office.vote(office.officers, names)
-    await office.reaches(other, "acclaimed")
+    await office.cast_votes(office.officers, names)
+    await office.wait_for_stage(other, "acclaimed")
     assert [line.nomination_id for line in office.round.tally.lines] == [other]
     assert read_column(office.database, "SELECT refusal FROM messages") == ["case_held"] * len(held)
 
@@ -92,50 +96,52 @@ async def test_a_withdrawal_during_a_tie_is_known_after_a_restart(office):
     await office.withdraw(second)
     await until(lambda: office.round.withdrawn_late)
     await rebuild(office, office.round_chain)
-    await office.act(office.round_chain, BreakTie(office.leader, (first,), WHY))
-    await office.reaches(first, "acclaimed")
+    await office.send_update(office.round_chain, BreakTie(office.leader, (first,), WHY))
+    await office.wait_for_stage(first, "acclaimed")
 
 
 async def test_a_name_that_was_struck_out_for_a_lost_withdrawal_awaits_another_draft(office):
-    name, _, draft = await office.bring_to_signer()
+    name, _, draft = await office.create_nominations_with_draft()
     act = Act(build_strike_key("lost"), SYSTEM_ACTOR, await office.now(), "Rút")
-    office.database.cases.record_decision(strike_nomination(office.decision(draft), name, act))
-    await office.relay()
-    await office.becomes(name, "left_draft")
-    await office.award(name)
+    office.database.cases.record_decision(strike_nomination(office.get_decision(draft), name, act))
+    await office.relay_messages()
+    await office.wait_for_outcome(name, "left_draft")
+    await office.grant_award(name)
 
 
 async def test_a_sitting_whose_last_item_was_set_aside_ends_after_a_restart(office):
-    sitting, name = await office.bring_to_council()
-    await office.forget(office.sitting(sitting), SetAsideItem(office.secretary, name, Aside.PUT_OFF, "Chờ"))
+    sitting, name = await office.create_sitting_with_nominations()
+    await office.record_without_workflow(
+        office.get_sitting(sitting), SetAsideItem(office.secretary, name, Aside.PUT_OFF, "Chờ")
+    )
     await rebuild(office, f"sitting:{sitting}")
-    await office.concludes(sitting)
-    await office.reaches(name, "awaiting_council")
+    await office.wait_for_conclusion(sitting)
+    await office.wait_for_stage(name, "awaiting_council")
 
 
 @pytest.mark.parametrize("votes", [0, 2, 5])
 async def test_repair_voids_a_ballot_whose_key_is_gone(office, votes):
-    name = await office.bring_one("in_ballot")
+    name = await office.create_nomination_at("in_ballot")
     ballot_id, closes_at = office.round.ballot_id, office.round.ballot_closes_at
     assert await office.repairs.list_ballots_without_key() == ()
     office.database.ballot_keys.destroy(ballot_id)
-    await office.vote(office.officers[:votes], [name])
+    await office.cast_votes(office.officers[:votes], [name])
     report = await repair_all(office.database, office.repairs)
     assert (report.void_ballots, report.remaining) == ((ballot_id,), ())
-    assert (office.round.stage, office.case(name).outcome) == ("adopted", "ballot_uncounted")
-    await office.act(office.round_chain, OpenBallot(office.leader, closes_at))
-    await office.reaches(name, "in_ballot")
+    assert (office.round.stage, office.get_nomination(name).outcome) == ("adopted", "ballot_uncounted")
+    await office.send_update(office.round_chain, OpenBallot(office.leader, closes_at))
+    await office.wait_for_stage(name, "in_ballot")
     for reader, opened in ((office.officers[-1], 2), (office.standing, 0)):
         notices = office.database.records.list_notices(reader, await office.now(), limit=200).items
         codes = [one.code for one in notices]
         assert (codes.count("ballot_void"), codes.count("ballot_opened")) == (1, opened)
-    await office.acclaim(name)
+    await office.endorse_in_bloc(name)
 
 
 async def test_a_void_council_vote_is_announced_to_its_members_and_its_secretary(office):
-    sitting = await office.convene([await office.bring_one("awaiting_council")])
-    await office.attend(sitting, office.members)
-    office.database.ballot_keys.destroy(office.sitting(sitting).ballot_id)
+    sitting = await office.convene([await office.create_nomination_at("awaiting_council")])
+    await office.record_presence(sitting, office.members)
+    office.database.ballot_keys.destroy(office.get_sitting(sitting).ballot_id)
     assert (await repair_all(office.database, office.repairs)).remaining == ()
     for reader in (office.members[-1], office.secretary):
         notices = office.database.records.list_notices(reader, await office.now(), limit=200).items
@@ -143,7 +149,7 @@ async def test_a_void_council_vote_is_announced_to_its_members_and_its_secretary
 
 
 async def test_repair_leaves_a_sound_ballot_open_and_counts_one_whose_votes_were_not_signalled(office):
-    name = await office.bring_one("in_ballot")
+    name = await office.create_nomination_at("in_ballot")
     assert await repair_all(office.database, office.repairs) == full_repair.RepairReport((), ())
     for voter in office.officers:
         office.database.box.cast(
@@ -151,11 +157,11 @@ async def test_repair_leaves_a_sound_ballot_open_and_counts_one_whose_votes_were
         )
     report = await repair_all(office.database, office.repairs)
     assert ([one.gap for one in report.found][-1], report.remaining) == (Gap.UNCOUNTED, ())
-    assert office.stage(name) == "acclaimed"
+    assert office.get_stage(name) == "acclaimed"
 
 
 async def test_repair_fails_while_a_message_is_not_taken(office, monkeypatch):
-    name = await office.bring_one("awaiting_council")
+    name = await office.create_nomination_at("awaiting_council")
     monkeypatch.setattr(full_repair, "STALLED_SECONDS", 1)
     monkeypatch.setattr(NominationWorkflow, "_take_message", lambda *_: asyncio.sleep(0))
     sitting = await office.convene([name])

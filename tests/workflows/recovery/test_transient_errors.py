@@ -15,7 +15,7 @@ from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.documents.store import FolderStore
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import BallotKeyMissing, DocumentDamaged, StoreFull
-from tests.fixtures.offices import office_on
+from tests.fixtures.offices import running_office
 from tests.support.waiting import until
 from tests.workflows.test_real_papers import signing_office  # noqa: F401
 from workflows.messages import ResumeRequest
@@ -48,7 +48,7 @@ async def test_a_number_is_filled_in_by_itself_once_there_is_room(signing_office
     running = signing_office.office.client.get_workflow_handle(signing_office.now.chain)
     with monkeypatch.context() as meanwhile:
         meanwhile.setattr(FolderStore, "put", full)
-        await signing_office.office.number(signing_office.decision_id)
+        await signing_office.office.assign_number(signing_office.decision_id)
         await running.signal("say_again", ResumeRequest(signing_office.now.chain))
         await asyncio.sleep(1)
         assert (await running.describe()).status is WorkflowExecutionStatus.RUNNING
@@ -68,5 +68,5 @@ async def test_a_ballot_opens_once_the_folder_of_keys_is_back(dev_server, sqlite
         return make(keys, ballot_id)
 
     monkeypatch.setattr(FolderKeys, "make", make_at_second_asking)
-    async with office_on(dev_server, sqlite_database) as office:
-        assert await office.bring_one("acclaimed")
+    async with running_office(dev_server, sqlite_database) as office:
+        assert await office.create_nomination_at("acclaimed")

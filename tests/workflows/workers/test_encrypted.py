@@ -4,7 +4,7 @@ import pytest
 
 from suyton.domain.errors import AlreadyProposed
 from suyton.domain.nomination.requests import Propose
-from tests.fixtures.offices import office_on
+from tests.fixtures.offices import running_office
 from tests.support.case_driver import FIRST
 from tests.support.office import Office
 from tests.workflows.workers.test_rules_by_hash import ENCRYPTING, speaking
@@ -16,7 +16,7 @@ async def stored_history(office: Office, nomination: str) -> bytes:
     """Return all that Temporal stores of a case that was held and wrongly proposed again."""
     request = Propose(office.officer(FIRST), "Vẫn là đơn vị ấy", ())
     with pytest.raises(AlreadyProposed):
-        await office.on(nomination, request)
+        await office.act_on_nomination(nomination, request)
     handle = office.client.get_workflow_handle(f"nomination:{nomination}")
     events = (await handle.fetch_history()).events
     return b"".join(event.SerializeToString() for event in events)
@@ -25,9 +25,9 @@ async def stored_history(office: Office, nomination: str) -> bytes:
 @pytest.mark.parametrize("is_sealed", [True, False])
 async def test_a_history_shows_its_content_only_where_there_is_no_key(dev_server, database, is_sealed):
     environment = speaking(dev_server, ENCRYPTING) if is_sealed else dev_server
-    async with office_on(environment, database) as office:
-        nomination = await office.bring_one("in_appraisal")
-        case = await office.hold(nomination)
+    async with running_office(environment, database) as office:
+        nomination = await office.create_nomination_at("in_appraisal")
+        case = await office.open_hold(nomination)
         stored = await stored_history(office, nomination)
     readable = [secret for secret in (REASON, case.pack_sha256) if secret.encode() in stored]
     assert readable == ([] if is_sealed else [REASON, case.pack_sha256])

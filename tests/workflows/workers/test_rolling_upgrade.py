@@ -6,7 +6,7 @@ import pytest
 from temporalio import workflow
 
 from suyton.domain.signals import LIST_SIGNALS
-from tests.fixtures.offices import at_work, close, office_of
+from tests.fixtures.offices import build_office, running_worker, terminate_workflows
 from workflows.nomination import NominationWorkflow
 
 
@@ -17,7 +17,7 @@ async def old_worker(office):
     with pytest.MonkeyPatch.context() as patch:
         for name in LIST_SIGNALS.values():
             patch.delitem(handlers, name)
-        async with at_work(office):
+        async with running_worker(office):
             yield
 
 
@@ -31,35 +31,35 @@ def old_lists():
 
 async def assert_signal_ignored(office, nomination, stage):
     await office.client.get_workflow_handle(f"nomination:{nomination}").query("known")
-    assert office.stage(nomination) == stage
+    assert office.get_stage(nomination) == stage
 
 
 @pytest.fixture
 def office(dev_server, sqlite_database):
-    return office_of(dev_server, sqlite_database)
+    return build_office(dev_server, sqlite_database)
 
 
 async def test_a_new_worker_applies_an_ignored_signal_with_the_next_one(office):
     async with old_worker(office):
         with old_lists():
-            nomination = await office.bring_one("awaiting_council")
+            nomination = await office.create_nomination_at("awaiting_council")
         sitting = await office.convene([nomination])
         await assert_signal_ignored(office, nomination, "awaiting_council")
-    async with at_work(office):
-        await office.attend(sitting, office.members)
-        await office.vote(office.members, [nomination])
-        await office.reaches(nomination, "awaiting_decision")
-        await close(office)
+    async with running_worker(office):
+        await office.record_presence(sitting, office.members)
+        await office.cast_votes(office.members, [nomination])
+        await office.wait_for_stage(nomination, "awaiting_decision")
+        await terminate_workflows(office)
 
 
 async def test_the_relay_delivers_an_ignored_last_signal(office):
     async with old_worker(office):
         with old_lists():
-            nomination, _, decision = await office.bring_to_signer()
-        await office.sign(decision)
+            nomination, _, decision = await office.create_nominations_with_draft()
+        await office.sign_and_issue(decision)
         await office.client.get_workflow_handle(f"decision:{decision}").result()
         await assert_signal_ignored(office, nomination, "in_signing")
-    async with at_work(office):
-        await office.relay()
-        await office.reaches(nomination, "awarded")
-        await close(office)
+    async with running_worker(office):
+        await office.relay_messages()
+        await office.wait_for_stage(nomination, "awarded")
+        await terminate_workflows(office)

@@ -18,7 +18,7 @@ from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.rules import CarriedRulesRow
 from suyton.domain.nomination.procedure import NominationStage
-from tests.fixtures.offices import at_work, close, office_of, office_on
+from tests.fixtures.offices import build_office, running_office, running_worker, terminate_workflows
 from tests.fixtures.province import rule_packs
 from tests.support.case_driver import UNITS
 from worker import WORKFLOWS
@@ -77,8 +77,8 @@ async def test_a_restored_database_is_given_the_rules_again(sqlite_database):
 
 async def test_a_history_that_names_its_rules_replays_in_another_process(dev_server, sqlite_database):
     naming = with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks)
-    async with office_on(speaking(dev_server, naming), sqlite_database) as office:
-        nomination = await office.bring_one("in_appraisal")
+    async with running_office(speaking(dev_server, naming), sqlite_database) as office:
+        nomination = await office.create_nomination_at("in_appraisal")
         handle = office.client.get_workflow_handle(f"nomination:{nomination}")
         history = await handle.fetch_history()
     serialized = b"".join(event.SerializeToString() for event in history.events)
@@ -92,12 +92,12 @@ async def test_a_history_that_names_its_rules_replays_in_another_process(dev_ser
 
 
 async def test_a_case_that_began_with_its_rules_inside_goes_on(dev_server, sqlite_database):
-    before = office_of(dev_server, sqlite_database)
-    async with at_work(before):
-        nomination = await before.bring_one("in_appraisal")
+    before = build_office(dev_server, sqlite_database)
+    async with running_worker(before):
+        nomination = await before.create_nomination_at("in_appraisal")
     naming = speaking(dev_server, with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks))
     after = replace(before, client=naming.client)
-    async with at_work(after):
-        await after.appraise(nomination)
-        await close(after)
-    assert after.stage(nomination) == NominationStage.AWAITING_COUNCIL
+    async with running_worker(after):
+        await after.pass_appraisal(nomination)
+        await terminate_workflows(after)
+    assert after.get_stage(nomination) == NominationStage.AWAITING_COUNCIL

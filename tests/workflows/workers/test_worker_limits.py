@@ -7,7 +7,7 @@ import pytest
 
 from suyton.adapters.persistence.cases.repository import SqlCaseRepository
 from suyton.domain.rules.terms import Station
-from tests.fixtures.offices import office_on
+from tests.fixtures.offices import running_office
 from tests.support.waiting import until
 from worker import WORKFLOW_TASKS
 
@@ -24,7 +24,7 @@ async def test_32_cases_at_once_take_turns_and_are_all_answered(dev_server, sqli
         return record(register, step, *more, **named)
 
     monkeypatch.setattr(SqlCaseRepository, "record_nomination", record_late)
-    async with office_on(dev_server, sqlite_database) as office:
+    async with running_office(dev_server, sqlite_database) as office:
         proposing = asyncio.gather(*(office.propose_outside_bloc(*route, unit=u) for u in units))
         try:
             await until(lambda: len(waiting) >= WORKFLOW_TASKS // 2)
@@ -32,5 +32,5 @@ async def test_32_cases_at_once_take_turns_and_are_all_answered(dev_server, sqli
             at_once = len(waiting)
         finally:
             released.set()
-        assert {office.stage(one) for one in await proposing} == {"in_appraisal"}
+        assert {office.get_stage(one) for one in await proposing} == {"in_appraisal"}
     assert at_once <= WORKFLOW_TASKS

@@ -13,7 +13,7 @@ from temporalio.worker import Worker
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import list_temporal_workers
 from suyton.version import VERSION
-from tests.fixtures.offices import office_of
+from tests.fixtures.offices import build_office
 from tests.fixtures.temporal import running_dev_server
 from tests.support.papers.plain_papers import plain_paperwork
 from tests.support.waiting import until
@@ -51,7 +51,7 @@ async def are(client: Client, expected: Mapping[str, bool]) -> None:
 async def test_a_running_case_goes_on_with_the_version_that_is_current(sqlite_database):
     async with running_dev_server() as server:
         client = server.client
-        office = replace(office_of(server, sqlite_database), task_queue=TASK_QUEUE)
+        office = replace(build_office(server, sqlite_database), task_queue=TASK_QUEUE)
         async with await worker_of(server, sqlite_database, "1"):
             await are(client, {"1": False})
             await make_current(client, "1")
@@ -61,14 +61,14 @@ async def test_a_running_case_goes_on_with_the_version_that_is_current(sqlite_da
                 await are(client, {"1": True, "2": False})
                 await make_current(client, "2")
                 await are(client, {"1": False, "2": True})
-                await office.score()
+                await office.score_units()
         case = client.get_workflow_handle(f"round:{office.round_id}")
         found = (await case.describe()).raw_description.workflow_execution_info.versioning_info
         assert found.deployment_version.build_id == "2"
 
 
 async def test_a_history_names_the_release_that_ran_it(office):
-    nomination = await office.bring_one("in_appraisal")
+    nomination = await office.create_nomination_at("in_appraisal")
     history = await office.client.get_workflow_handle(f"nomination:{nomination}").fetch_history()
     tasks = [one.workflow_task_completed_event_attributes for one in history.events]
     assert {one.worker_version.build_id or one.binary_checksum for one in tasks if one.identity} == {VERSION}
