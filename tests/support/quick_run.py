@@ -26,7 +26,7 @@ QUICK_SET = (
     "tests/domain",
     "tests/wording/test_notices.py",
     "tests/wording/test_wording.py",
-    "tests/workflows/test_straight_path.py",
+    "tests/workflows/test_examples.py",
 )
 
 
