@@ -48,14 +48,14 @@ def given(service: str) -> dict[str, str]:
     return {name: fill(value) for name, value in environment.items() if value is not None}
 
 
-def check(file: Any) -> None:
+def check_against_schema(file: Any) -> None:
     deploy = file["services"]["worker"]["deploy"]
     deploy["replicas"] = int(fill(deploy["replicas"]))  # Compose validates after it has filled in variables
     jsonschema.Draft201909Validator(SCHEMA).validate(file)
 
 
 def test_the_file_follows_the_specification():
-    check(compose())
+    check_against_schema(compose())
 
 
 @pytest.mark.parametrize("service", sorted(compose()["services"]))
@@ -63,7 +63,7 @@ def test_a_mistake_in_a_service_is_noticed(service):
     broken = compose()
     broken["services"][service]["restrat"] = "always"
     with pytest.raises(jsonschema.ValidationError):
-        check(broken)
+        check_against_schema(broken)
 
 
 def test_the_service_of_the_regulation_is_all_there():

@@ -17,7 +17,7 @@ from bench import launcher
 from bench.against import checked_out
 from bench.counts import Histories, count_writes
 from bench.load import LEFT_BY, EventFeed
-from suyton.domain.event import check_event_types
+from suyton.domain.event import EVENT_TYPES
 
 A_VERSION = """
 import sys, time
@@ -75,7 +75,8 @@ def test_reads_are_not_counted_as_writes():
 
 
 def test_players_wait_for_events_that_exist():
-    check_event_types(LEFT_BY.values())
+    known = {one for types in EVENT_TYPES.values() for one in types}
+    assert set(LEFT_BY.values()) <= known
 
 
 def test_waiting_players_share_one_long_poll():

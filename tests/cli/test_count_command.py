@@ -127,7 +127,7 @@ def test_whatever_is_put_anywhere_is_examined_or_refused_and_never_breaks_it(pla
         count = parse_count_text(json.dumps(document))
     except CountFileFault:
         return
-    verify_published_count(count)
+    assert verify_published_count(count).findings, "a file that can be read is examined"
 
 
 def test_a_count_saved_by_notepad_is_told_on_a_console_of_windows(tmp_path):

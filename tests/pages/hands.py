@@ -90,7 +90,7 @@ class Hand:
         else:
             await field.fill(value)
 
-    async def sees(self, *words: str) -> None:
+    async def assert_sees(self, *words: str) -> None:
         """Assert that all ``words`` are in the page's body, at once or after a reload."""
         for _ in range(PATIENCE_SECONDS * 2):
             text = await self.text()

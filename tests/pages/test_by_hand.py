@@ -36,14 +36,14 @@ async def test_a_unit_wins_the_flag_by_hand_from_proposal_to_decision(browser, w
     sitting = await convene(browser, whole_site)
     await decide_in_council(browser, whole_site, sitting)
     await draft_and_sign(browser, whole_site)
-    await read_the_outcome(browser, whole_site)
+    await check_unit_sees_award(browser, whole_site)
 
 
 async def open_round(browser: Browser, site: str) -> None:
     async with hand(browser, site, "van-phong") as leader:
         await leader.open("/blocs/noi-chinh")
         await leader.do("open_round", {"year": "2024", "scores_due_at": in_days(5)})
-        await leader.sees("Đã ghi nhận: Mở kỳ xét thi đua", "Đang chấm điểm")
+        await leader.assert_sees("Đã ghi nhận: Mở kỳ xét thi đua", "Đang chấm điểm")
 
 
 async def propose(browser: Browser, site: str) -> None:
@@ -57,13 +57,13 @@ async def propose(browser: Browser, site: str) -> None:
         }
         form = unit.page.locator("main form")
         await unit.send(form, {"summary": "Dẫn đầu phong trào thi đua của khối."} | papers)
-        await unit.sees("Chờ khối bình xét", "Tờ trình")
+        await unit.assert_sees("Chờ khối bình xét", "Tờ trình")
         await unit.follow("Báo cáo thành tích")
         async with unit.page.expect_download() as download:
             await unit.follow("Tải về")
         assert (await download.value).suggested_filename == "achievement-report.pdf"
         await unit.open(f"/nominations/{FLAG}/history")
-        await unit.sees("thay mặt Thanh tra tỉnh")
+        await unit.assert_sees("thay mặt Thanh tra tỉnh")
 
 
 async def score(browser: Browser, site: str) -> None:
@@ -77,12 +77,12 @@ async def score(browser: Browser, site: str) -> None:
         checked = {"unit_id": "thanh-tra", "by_unit_id": "so-tu-phap", "score": "98"}
         await checker.do("cross_check_score", checked | {"reason": "Một báo cáo chậm"})
         await checker.open(f"/rounds/{ROUND}/scores")
-        await checker.sees("Một báo cáo chậm")
+        await checker.assert_sees("Một báo cáo chậm")
     async with hand(browser, site, "van-phong") as leader:
         await leader.open("/tasks")
         await leader.follow("Chốt điểm")
         await leader.send(leader.page.locator("main form"), {"remark": "Hội nghị nhất trí"})
-        await leader.sees("Đã thông qua điểm")
+        await leader.assert_sees("Đã thông qua điểm")
 
 
 async def vote_in_the_bloc(browser: Browser, site: str) -> None:
@@ -90,12 +90,12 @@ async def vote_in_the_bloc(browser: Browser, site: str) -> None:
         await leader.open(f"/rounds/{ROUND}")
         team = {"place": "Hội trường tầng 2", "tellers": "Nguyễn Văn Đếm\n\nTrần Thị Ghi"}
         await leader.do("open_ballot", {"closes_at": in_days(2)} | team)
-        await leader.sees("Đến cuộc bỏ phiếu")
+        await leader.assert_sees("Đến cuộc bỏ phiếu")
         await leader.open(f"/rounds/{ROUND}/ballots")
-        await leader.sees("Hội trường tầng 2", "Nguyễn Văn Đếm, Trần Thị Ghi")
+        await leader.assert_sees("Hội trường tầng 2", "Nguyễn Văn Đếm, Trần Thị Ghi")
     for login in UNITS:
         async with hand(browser, site, login) as voter:
-            await voter.sees("Bỏ phiếu")
+            await voter.assert_sees("Bỏ phiếu")
             await voter.follow("Bỏ phiếu")
             assert "Chỉ có 3 phiếu kín" in await voter.text()
             await voter.cast(YES)
@@ -105,19 +105,19 @@ async def vote_in_the_bloc(browser: Browser, site: str) -> None:
 async def report(browser: Browser, site: str) -> None:
     async with hand(browser, site, "van-phong") as leader:
         await leader.open(f"/rounds/{ROUND}/ballots")
-        await leader.sees("Đã kiểm phiếu", "Đạt")
+        await leader.assert_sees("Đã kiểm phiếu", "Đạt")
         await leader.open(f"/rounds/{ROUND}")
         await leader.do("report_round", {"paper:conference_minutes": "bien-ban.pdf"})
         await leader.open(f"/rounds/{ROUND}/papers")
-        await leader.sees("Đã báo cáo cơ quan thường trực", "bien-ban.pdf")
+        await leader.assert_sees("Đã báo cáo cơ quan thường trực", "bien-ban.pdf")
 
 
 async def appraise(browser: Browser, site: str) -> None:
     async with hand(browser, site, "so-noi-vu") as officer:
-        await officer.sees("Thẩm định hồ sơ")
+        await officer.assert_sees("Thẩm định hồ sơ")
         await officer.open(f"/nominations/{FLAG}")
         await officer.do("pass_appraisal", {"remark": "Hồ sơ đầy đủ"})
-        await officer.sees("Chờ Hội đồng")
+        await officer.assert_sees("Chờ Hội đồng")
 
 
 async def convene(browser: Browser, site: str) -> str:
@@ -129,7 +129,7 @@ async def convene(browser: Browser, site: str) -> str:
         await secretary.send(form, {"meets_at": in_days(0.01), "nomination_id": FLAG})
         url = secretary.page.url.removeprefix(site)
         await secretary.open(f"/nominations/{FLAG}")
-        await secretary.sees("Hội đồng đang xét")
+        await secretary.assert_sees("Hội đồng đang xét")
         await secretary.open(url)
         form = secretary.page.locator("form#record_presence")
         await form.locator("summary").first.click()
@@ -137,30 +137,30 @@ async def convene(browser: Browser, site: str) -> str:
         for absent in ABSENT:
             await form.locator(f'[value="{absent}"]').uncheck()
         await secretary.send(form, team)
-        await secretary.sees("Đang bỏ phiếu", "Chưa gửi ý kiến")
+        await secretary.assert_sees("Đang bỏ phiếu", "Chưa gửi ý kiến")
         await secretary.open(f"{url}/people")
-        await secretary.sees("Phòng họp số 1", "Lê Văn Xem")
+        await secretary.assert_sees("Phòng họp số 1", "Lê Văn Xem")
         return url
 
 
 async def decide_in_council(browser: Browser, site: str, sitting: str) -> None:
     ballot = f"/ballots/{sitting.removeprefix('/sittings/')}.b1"
     async with hand(browser, site, ABSENT[0]) as absent:
-        await absent.sees("Cho ý kiến")
+        await absent.assert_sees("Cho ý kiến")
         await absent.open(f"{sitting}/opinion")
         await absent.cast(YES | {"remark": "Nhất trí"}, "give_opinion")
-        await absent.sees("Đã gửi ý kiến")  # what it says is read with the count
+        await absent.assert_sees("Đã gửi ý kiến")  # what it says is read with the count
     async with hand(browser, site, PRESENT[0]) as chair:
-        await chair.sees("Bỏ phiếu")
+        await chair.assert_sees("Bỏ phiếu")
         await chair.open(ballot)
         await chair.cast(YES)
     await send_alike(site, PRESENT[1:], ballot, "cast")
     await send_alike(site, ABSENT[1:], f"{sitting}/opinion", "give_opinion")
     async with hand(browser, site, "thu-ky") as secretary:
         await secretary.open(sitting)
-        await secretary.sees("Đã kết thúc", "Tổng số thành viên: 15", "Đề nghị khen thưởng 1/1")
+        await secretary.assert_sees("Đã kết thúc", "Tổng số thành viên: 15", "Đề nghị khen thưởng 1/1")
         await secretary.open(f"{sitting}/minutes")
-        await secretary.sees("Nhất trí")
+        await secretary.assert_sees("Nhất trí")
 
 
 async def send_alike(site: str, logins: Sequence[str], url: str, act: str) -> None:
@@ -175,29 +175,29 @@ async def send_alike(site: str, logins: Sequence[str], url: str, act: str) -> No
 
 async def draft_and_sign(browser: Browser, site: str) -> None:
     async with hand(browser, site, "so-noi-vu") as officer:
-        await officer.sees("Dự thảo quyết định")
+        await officer.assert_sees("Dự thảo quyết định")
         await officer.open("/decisions/new?award_id=provincial_emulation_flag")
         form = officer.page.locator("main form")
         await officer.send(form, {"signer_id": "pho-chu-tich"})
-        await officer.sees("Đang trình ký")
+        await officer.assert_sees("Đang trình ký")
     async with hand(browser, site, "pho-chu-tich") as signer:
-        await signer.sees("1 quyết định chờ ký")
+        await signer.assert_sees("1 quyết định chờ ký")
         await signer.follow("Đọc và ký")
         await signer.follow("Dùng công cụ ký khác")
         await signer.do("sign", {"secret": KEY_PASSWORD})
-        await signer.sees("Đã ký, chờ văn thư")
+        await signer.assert_sees("Đã ký, chờ văn thư")
     async with hand(browser, site, "van-thu") as clerk:
-        await clerk.sees("1 quyết định chờ đóng dấu")
+        await clerk.assert_sees("1 quyết định chờ đóng dấu")
         await clerk.follow("Đóng dấu và ban hành")
         await clerk.follow("Dùng công cụ ký khác")
         await clerk.do("issue", {"secret": KEY_PASSWORD})
-        await clerk.sees("Đã ban hành", "/QĐ-UBND", "KT. CHỦ TỊCH")
+        await clerk.assert_sees("Đã ban hành", "/QĐ-UBND", "KT. CHỦ TỊCH")
 
 
-async def read_the_outcome(browser: Browser, site: str) -> None:
+async def check_unit_sees_award(browser: Browser, site: str) -> None:
     async with hand(browser, site, "thanh-tra") as unit:
         await unit.open(f"/nominations/{FLAG}")
-        await unit.sees("Đã có quyết định khen thưởng", "/QĐ-UBND")
+        await unit.assert_sees("Đã có quyết định khen thưởng", "/QĐ-UBND")
         await unit.open(f"/nominations/{FLAG}/history")
         timeline = await unit.page.locator(".timeline strong").all_inner_texts()
         assert timeline[::-1] == [
@@ -212,6 +212,6 @@ async def read_the_outcome(browser: Browser, site: str) -> None:
             "Được khen thưởng",
         ]
         await unit.open("/notices")
-        await unit.sees("Thanh tra tỉnh được tặng Cờ thi đua của Ủy ban nhân dân tỉnh")
+        await unit.assert_sees("Thanh tra tỉnh được tặng Cờ thi đua của Ủy ban nhân dân tỉnh")
         await unit.open("/tasks")
-        await unit.sees("Đã xử lý xong mọi việc.")
+        await unit.assert_sees("Đã xử lý xong mọi việc.")

@@ -1,7 +1,7 @@
 """What only a real browser can tell: that pages fit a phone, and that nothing is fetched elsewhere."""
 
 import pytest
-from playwright.async_api import Request
+from playwright.async_api import Request, expect
 
 from tests.fixtures.browser import window
 from tests.pages.signing_in import enter
@@ -115,7 +115,7 @@ async def test_a_task_leads_to_its_form_already_unfolded(browser, site):
     async with window(browser, site) as page:
         await enter(page, "ban-dan-toc")
         await page.get_by_role("link", name="Tự chấm điểm").click()
-        await page.locator("#submit_self_score [name=score]").wait_for(state="visible")
+        await expect(page.locator("#submit_self_score [name=score]")).to_be_visible(timeout=30_000)
 
 
 async def test_a_person_walks_from_the_rules_to_a_verdict(browser, site):

@@ -118,7 +118,7 @@ async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
         for paper in await unit.page.locator('main input[type="file"]').all():
             await paper.set_input_files(pdf("giay-to.pdf"))
         await mouse.button("Xem lại và gửi")
-        await unit.sees("Cờ thi đua của Ủy ban nhân dân tỉnh", "Khối thi đua Kinh tế")
+        await unit.assert_sees("Cờ thi đua của Ủy ban nhân dân tỉnh", "Khối thi đua Kinh tế")
         await mouse.button("Gửi đề nghị")
         receipt = unit.page.locator(".note.done")
         assert "Đã ghi nhận: Đơn vị đề nghị khen thưởng" in await receipt.inner_text()
@@ -138,9 +138,9 @@ async def test_another_units_score_is_checked_in_2_clicks(browser, site):
         await form.locator('[name="score"]').fill("96,5")
         await form.locator('[name="reason"]').fill("Một báo cáo chậm")
         await mouse.click(form.get_by_role("button"))
-        await checker.sees("Đã ghi nhận: Chấm chéo")
+        await checker.assert_sees("Đã ghi nhận: Chấm chéo")
         await checker.open(f"/rounds/{ROUND}/scores")
-        await checker.sees("96,5", "Một báo cáo chậm")
+        await checker.assert_sees("96,5", "Một báo cáo chậm")
     assert mouse.clicks == 2
 
 
@@ -150,7 +150,7 @@ async def test_a_sitting_is_convened_in_2_clicks(browser, site):
         mouse = Mouse(secretary)
         await mouse.link("Triệu tập phiên họp")
         await mouse.button("Triệu tập phiên họp")
-        await secretary.sees("Đã ghi nhận: Triệu tập phiên họp", "Hoàng Thị Lan")
+        await secretary.assert_sees("Đã ghi nhận: Triệu tập phiên họp", "Hoàng Thị Lan")
     assert mouse.clicks == 2
 
 
@@ -164,7 +164,7 @@ async def test_attendance_with_two_absent_is_recorded_in_4_clicks(browser, site)
         for absent in ("uy-vien-07", "uy-vien-11"):
             await mouse.tick(secretary.page.locator(f'[name="present"][value="{absent}"]'))
         await mouse.button("Ghi thành viên có mặt và mở bỏ phiếu")
-        await secretary.sees("Đang bỏ phiếu", "Có mặt 13/15")
+        await secretary.assert_sees("Đang bỏ phiếu", "Có mặt 13/15")
     assert mouse.clicks == 4
 
 
@@ -182,7 +182,7 @@ async def test_a_council_member_agrees_to_all_but_two_in_5_taps(browser, site):
             await mouse.tick(member.page.locator(f'[name="choice:{case}"][value="no"]'))
         await mouse.tick(member.page.locator("a.rest"))
         await mouse.click(member.page.locator("main button.sent"))
-        await member.sees("Đã ghi nhận")
+        await member.assert_sees("Đã ghi nhận")
     assert mouse.clicks == 5
 
 
@@ -213,7 +213,7 @@ async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(brow
         await form.locator('[name="decided_on"]').fill(f"{datetime.now(HANOI):%Y-%m-%d}")
         await form.locator('[type="file"]').set_input_files(pdf("quyet-dinh.pdf"))
         await mouse.click(form.locator("button.main"))
-        await officer.sees("3 xong")
+        await officer.assert_sees("3 xong")
     assert mouse.clicks == 2
     found = {site.database.records.get_nomination(case).decision_number for case in cases}
     assert found == {"12/QĐ-SKHCN"}
@@ -224,7 +224,7 @@ async def test_a_decision_is_read_and_signed_in_2_clicks(browser, site):
     async with hand(browser, site.base_url, "pho-chu-tich") as signer:
         mouse = Mouse(signer)
         await mouse.link("Đọc và ký")
-        await signer.sees("Nông Thị Hoa")
+        await signer.assert_sees("Nông Thị Hoa")
         await signer.page.locator('[name="secret"]').fill(SECRET)
         await mouse.click(signer.page.get_by_role("button", name="Ký văn bản này"))
         await signer.page.get_by_role("heading", name="Đã ký", exact=True).wait_for()
@@ -244,11 +244,11 @@ async def test_the_auditor_has_each_answer_in_1_click(browser, site):
         await auditor.page.locator("main").get_by_role("searchbox").fill(question)
         await mouse.button("Tìm")
         vice, chairman = "Vi Thị Hoài An", "Lường Minh Khải"
-        await auditor.sees(f"{vice} ký, thay mặt {chairman}")
+        await auditor.assert_sees(f"{vice} ký, thay mặt {chairman}")
         assert mouse.clicks == 1
         await auditor.open("/tasks")
         await mouse.link("Hồ sơ nào bị trả lại, vì sao?")
-        await auditor.sees("Bế Thị Tâm", "Thiếu xác nhận thuế")
+        await auditor.assert_sees("Bế Thị Tâm", "Thiếu xác nhận thuế")
     assert mouse.clicks == 2
 
 
@@ -279,7 +279,7 @@ async def test_a_clerks_hour_takes_four_clicks_a_dossier(browser, site):
         await mouse.click(page.locator("nav").get_by_role("link", name="Việc của tôi"))
         await mouse.link("Triệu tập phiên họp")
         await mouse.button("Triệu tập phiên họp")
-        await clerk.sees("Đã ghi nhận: Triệu tập phiên họp")
+        await clerk.assert_sees("Đã ghi nhận: Triệu tập phiên họp")
         assert await clerk.page.locator("main tbody td.no").count() == 18
     assert mouse.clicks == 4 * len(cases) + RETURNED + 4
     stages = [site.database.records.get_nomination(case).stage for case in cases]
@@ -316,5 +316,5 @@ async def test_a_decision_signed_on_paper_is_issued_in_3_clicks(browser, site):
         await form.locator("[type=file]").set_input_files(pdf("ban-quet.pdf"))
         await mouse.click(form.locator("button.main"))
         await mouse.click(clerk.page.locator("form.last-look button.main"))
-        await clerk.sees("3128/QĐ-UBND", "Đã ban hành", "Trên giấy")
+        await clerk.assert_sees("3128/QĐ-UBND", "Đã ban hành", "Trên giấy")
     assert mouse.clicks == 3

@@ -67,7 +67,7 @@ async def test_every_page_a_person_is_led_to_is_whole(visitor, login, language):
         assert answer.status_code == 200, f"{url} for {login}: {answer.status_code}"
         assert f'<html lang="{language}">' in answer.text, url
         page = read_page(answer.text)
-        check(page, url)
+        check_page_is_whole(page, url)
         waiting.extend(one for one in own_pages(page) if not narrows_again(url, one))
     assert len(seen) > len(STARTS)
 
@@ -103,7 +103,7 @@ def sort_of(url: str, *, distinguish_cases: bool) -> str:
 WITHOUT_KEY = {"/language", "/sign-in", "/sign-out", "/verify"}
 
 
-def check(page: PageRead, url: str) -> None:
+def check_page_is_whole(page: PageRead, url: str) -> None:
     assert page.title.removesuffix("– Suy Tôn").strip(), f"{url} has no title"
     assert len(page.headings) == 1, f"{url} has headings {page.headings}"
     assert page.headings[0].strip(), f"{url} has an empty heading"

@@ -49,5 +49,6 @@ async def test_a_case_goes_on_if_it_is_reopened_as_the_wait_for_that_ends(office
     await office.wait_for_workflow_end(nomination)
     # The wait ends at once, while the act that came with the start is still being written.
     monkeypatch.setattr(options, "START_WITHIN", timedelta())
-    await office.reopen_nomination(nomination, TakeBack(office.standing))
+    reopened = await office.reopen_nomination(nomination, TakeBack(office.standing))
+    assert reopened.stage == "in_appraisal"
     await office.pass_to_council(nomination)

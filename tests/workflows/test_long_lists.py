@@ -36,7 +36,7 @@ async def appraised(office, *route):
     return names
 
 
-async def shows(office, chain, placed, total=NAMES):
+async def assert_progress_reaches(office, chain, placed, total=NAMES):
     expected = PlacingProgress(placed, total)
     await until(lambda: office.database.records.get_nomination_update_progress(chain), lambda now: now == expected)
 
@@ -68,7 +68,7 @@ async def test_the_next_act_waits_and_each_name_receives_both_in_order(office, h
     names = await appraised(office)
     held.acts = {A.PLACE_ON_DECISION}
     chain = f"decision:{await office.create_draft(names)}"
-    await shows(office, chain, BATCH)
+    await assert_progress_reaches(office, chain, BATCH)
     request = TakeBackDraft(office.standing, "Trình nhầm")
     next_act = asyncio.create_task(office.send_update(chain, request))
     await accepted(office, chain, 2)
@@ -76,7 +76,7 @@ async def test_the_next_act_waits_and_each_name_receives_both_in_order(office, h
     await release(office.client, chain, A.PLACE_ON_DECISION)
     await next_act
     await office.client.get_workflow_handle(chain).result()
-    await shows(office, chain, NAMES)
+    await assert_progress_reaches(office, chain, NAMES)
     for one in names:
         assert tags(office, one)[2:] == ["decision:nomination:listed", "decision:nomination:sent_back"]
     await assert_invariants_hold(office.database)
@@ -89,11 +89,11 @@ async def test_a_new_worker_goes_on_and_the_run_continues_only_then(dev_server, 
         names = await appraised(office, Station.COUNCIL)
         office.history_limit_events = 12  # reached by the first batch
         chain = f"sitting:{await office.convene(names)}"
-        await shows(office, chain, BATCH)
+        await assert_progress_reaches(office, chain, BATCH)
     async with running_worker(office):
         assert await office.count_runs(chain) == 1
         await release(office.client, chain, A.PLACE_ON_AGENDA)
-        await shows(office, chain, NAMES)
+        await assert_progress_reaches(office, chain, NAMES)
         await until(lambda: office.count_runs(chain), lambda runs: runs > 1)
         assert {tags(office, one).count("council:nomination:listed") for one in names} == {1}
         await terminate_workflows(office)
@@ -106,7 +106,7 @@ async def test_who_withdraws_before_hearing_is_struck_from_the_draft(office, hel
     await office.withdraw(last)
     await office.wait_for_workflow_end(last)
     await release(office.client, f"decision:{draft}", A.PLACE_ON_DECISION)
-    await shows(office, f"decision:{draft}", NAMES - 1, NAMES - 1)
+    await assert_progress_reaches(office, f"decision:{draft}", NAMES - 1, NAMES - 1)
     assert [one.nomination_id for one in office.get_decision(draft).standing] == names
 
 
@@ -114,7 +114,7 @@ async def test_the_count_knows_who_withdrew_before_hearing_of_the_ballot(office,
     *names, last = await office.create_nominations_at(NAMES, "in_bloc")
     held.acts = {A.PLACE_ON_SLATE}
     await office.open_ballot()
-    await shows(office, office.round_chain, BATCH)
+    await assert_progress_reaches(office, office.round_chain, BATCH)
     last = next(one for one in (last, *names) if office.get_stage(one) == "in_bloc")
     await office.withdraw(last)
     await office.wait_for_workflow_end(last)
@@ -123,7 +123,7 @@ async def test_the_count_knows_who_withdrew_before_hearing_of_the_ballot(office,
     await release(office.client, office.round_chain, A.PLACE_ON_SLATE)
     tally = await until(lambda: office.round.tally)
     assert last not in {line.nomination_id for line in tally.lines}
-    await shows(office, office.round_chain, NAMES)
+    await assert_progress_reaches(office, office.round_chain, NAMES)
 
 
 async def test_who_asks_to_leave_an_issued_decision_is_notified_of_the_award_first(office, held):
@@ -132,7 +132,7 @@ async def test_who_asks_to_leave_an_issued_decision_is_notified_of_the_award_fir
     held.acts = {A.AWARD}
     await office.sign_and_issue(draft)
     chain = f"decision:{draft}"
-    await shows(office, chain, BATCH)
+    await assert_progress_reaches(office, chain, BATCH)
     withdrawal = asyncio.create_task(office.withdraw(names[-1]))
     handle = office.client.get_workflow_handle(chain)
 
@@ -155,9 +155,9 @@ async def test_a_postponement_shows_its_progress_though_no_stage_changes(office,
     chain = f"sitting:{await office.put_on_agenda(*names)}"
     held.acts = {A.NOTE_PUT_OFF}
     await office.send_update(chain, Postpone(office.secretary, await office.time_from_now(days=3), "Bận họp"))
-    await shows(office, chain, BATCH)
+    await assert_progress_reaches(office, chain, BATCH)
     await release(office.client, chain, A.NOTE_PUT_OFF)
-    await shows(office, chain, NAMES)
+    await assert_progress_reaches(office, chain, NAMES)
 
 
 async def test_the_relay_finishes_a_list_whose_workflow_is_lost(office, held):
@@ -165,7 +165,7 @@ async def test_the_relay_finishes_a_list_whose_workflow_is_lost(office, held):
     chain = f"sitting:{await office.put_on_agenda(*names)}"
     held.acts = {A.TAKE_OFF_AGENDA}
     await office.send_update(chain, Cancel(office.secretary, "Hoãn đến năm sau"))
-    await shows(office, chain, BATCH)
+    await assert_progress_reaches(office, chain, BATCH)
     await office.client.get_workflow_handle(chain).terminate("by mistake")
     assert list_owed(office.database) == (CaseGap(chain, Gap.UNHEARD, NAMES - BATCH),)
     assert await wait_until_nothing_is_owed(office.database, office.repairs) == ()

@@ -52,7 +52,7 @@ def spoilt(office: Office, before: DocumentReference, how: str, field: str) -> D
     return office.store_file(files[how])
 
 
-async def refused_signature(
+async def assert_signature_refused(
     office: Office, draft: str, expected: type[DomainError], document: DocumentReference | None
 ) -> None:
     """The signature is refused, and everything is as it was."""
@@ -74,7 +74,7 @@ async def refused_seal(
     assert (after.stage, after.number) == (DecisionStage.NUMBERED, "01/QĐ-UBND")
 
 
-async def signed_at_last(office: Office, draft: str) -> None:
+async def assert_valid_signature_accepted(office: Office, draft: str) -> None:
     """After every refusal the right file is taken, and the number is the first of its series."""
     await office.sign_pdf(draft)
     await office.assign_number(draft)
@@ -83,14 +83,14 @@ async def signed_at_last(office: Office, draft: str) -> None:
 
 async def test_no_file_but_the_prepared_one_rightly_signed_is_taken(office):
     first, _, draft = await office.create_nominations_with_draft()
-    await refused_signature(office, draft, DocumentNotPrepared, None)
+    await assert_signature_refused(office, draft, DocumentNotPrepared, None)
     await office.prepare_pdf(draft)
     paper = office.get_decision(draft).paper
     assert paper is not None
     for how, expected in FILES.items():
-        await refused_signature(office, draft, expected, spoilt(office, paper, how, SIGNATURE))
-    await refused_signature(office, draft, DocumentNotPrepared, None)
-    await signed_at_last(office, draft)
+        await assert_signature_refused(office, draft, expected, spoilt(office, paper, how, SIGNATURE))
+    await assert_signature_refused(office, draft, DocumentNotPrepared, None)
+    await assert_valid_signature_accepted(office, draft)
     numbered = office.get_decision(draft).numbered_paper
     assert numbered is not None
     for how, expected in FILES.items():
@@ -109,9 +109,9 @@ async def test_a_certificate_that_does_not_hold_signs_and_seals_nothing(office):
     for error in CERTIFICATE_ERRORS:
         checker.troubles = {certificate_of("pho-chu-tich").fingerprint: error}
         signed = office.add_signature(draft, "paper", SIGNATURE, "pho-chu-tich")
-        await refused_signature(office, draft, error, signed)
+        await assert_signature_refused(office, draft, error, signed)
     checker.troubles = {}
-    await signed_at_last(office, draft)
+    await assert_valid_signature_accepted(office, draft)
     for error in CERTIFICATE_ERRORS:
         checker.troubles = {certificate_of(SEALED_BY).fingerprint: error}
         sealed = office.add_signature(draft, "numbered_paper", SEAL, SEALED_BY)
@@ -127,10 +127,10 @@ async def test_a_file_rendered_before_the_draft_changed_is_signed_no_more(office
     old = office.add_signature(draft, "paper", SIGNATURE, "pho-chu-tich")
     striking = StrikeRecipient(office.signer, first, "Chờ xác minh thêm")
     await office.send_update(f"decision:{draft}", striking)
-    await refused_signature(office, draft, DocumentNotPrepared, old)
+    await assert_signature_refused(office, draft, DocumentNotPrepared, old)
     await office.prepare_pdf(draft)
-    await refused_signature(office, draft, DocumentAltered, old)
-    await signed_at_last(office, draft)
+    await assert_signature_refused(office, draft, DocumentAltered, old)
+    await assert_valid_signature_accepted(office, draft)
 
 
 async def test_a_signature_without_office_or_assignment_spends_no_number(office):
@@ -139,14 +139,14 @@ async def test_a_signature_without_office_or_assignment_spends_no_number(office)
     signed = office.add_signature(draft, "paper", SIGNATURE, "pho-chu-tich")
     before = office.get_decision(draft)
     chairman, clerk = replace(office, signer=CHAIRMAN), replace(office, signer=office.clerk)
-    await refused_signature(chairman, draft, NotTheSigner, signed)
-    await refused_signature(clerk, draft, NotAuthorised, signed)
+    await assert_signature_refused(chairman, draft, NotTheSigner, signed)
+    await assert_signature_refused(clerk, draft, NotAuthorised, signed)
     with pytest.raises(NotTheSigner):  # the office may prepare the file; another signer may not
         await chairman.prepare_pdf(draft)
     with pytest.raises(WrongStage):
         await office.assign_number(draft)
     office.revoke_assignment(await office.now())
-    await refused_signature(office, draft, NoLiveAssignment, signed)
+    await assert_signature_refused(office, draft, NoLiveAssignment, signed)
     assert office.get_decision(draft) == before
 
 

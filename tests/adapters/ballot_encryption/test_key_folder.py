@@ -82,8 +82,9 @@ def test_a_key_that_was_overwritten_and_not_yet_removed_is_removed(keys):
     assert not keys.get_key_path(BALLOT).exists()
 
 
-def test_destroying_where_there_is_no_folder_changes_nothing(keys):
+def test_destroying_where_there_is_no_folder_changes_nothing(keys, tmp_path):
     keys.destroy(BALLOT)
+    assert not (tmp_path / "ballot-keys").exists()
 
 
 def test_papers_of_another_key_are_counted_and_none_is_given_out(keys):

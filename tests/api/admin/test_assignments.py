@@ -176,7 +176,11 @@ async def test_the_office_may_enter_again_what_it_ended_itself(clerk):
     body = ASSIGNMENT_BODY | {"paper": await paper_of(clerk, -30)}
     id_ = await clerk.open_case("/assignments", body)
     await clerk.do(f"/assignments/{id_}/revocation", {"reason": "Sai ngày", "from_start": True})
-    await clerk.do("/assignments", body, 201)
+    again = await clerk.open_case("/assignments", body)
+    ended, entered = await find(clerk, id_), await find(clerk, again)
+    assert ended["valid_to"] == ended["valid_from"]
+    assert entered["valid_from"] == ended["valid_from"]
+    assert datetime.fromisoformat(entered["valid_to"]) == datetime.fromisoformat(body["valid_to"])
 
 
 async def test_the_chairman_and_the_signer_are_notified_once_of_what_the_office_does(without_temporal, clerk):

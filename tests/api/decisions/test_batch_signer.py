@@ -222,7 +222,8 @@ async def test_a_long_decision_still_sends_heartbeats(signer, signing_acts, sqli
     signing_acts.doing = slow
     batch = await begun(signer)
     first = sqlite_database.signing_batches.get_batch(batch.id).beat_at
-    await wait_for_batch(sqlite_database, batch, lambda now: now.beat_at > first)
+    beating = await wait_for_batch(sqlite_database, batch, lambda now: now.beat_at > first)
+    assert beating.ended_at is None, "the heartbeat came while the decision was being signed"
     go_on.set()
     await ended(sqlite_database, batch)
 

@@ -57,7 +57,7 @@ async def test_a_year_is_scored_by_the_table_from_adoption_to_the_conference(cli
     await the_unit_scores_itself(unit, other, proof)
     await another_unit_checks(other)
     await the_conference_adopts(leader, other)
-    await three_sheets_are_shown(unit, proof)
+    await check_three_sheets_shown(unit, proof)
 
 
 async def the_table_is_adopted(leader: ApiClient, unit: ApiClient, proof: Json) -> None:
@@ -148,7 +148,7 @@ async def the_conference_adopts(leader: ApiClient, other: ApiClient) -> None:
     assert code(late) == (409, "wrong_stage")
 
 
-async def three_sheets_are_shown(unit: ApiClient, proof: Json) -> None:
+async def check_three_sheets_shown(unit: ApiClient, proof: Json) -> None:
     round_ = await unit.read(ROUND)
     line = next(one for one in round_["scores"] if one["unit_id"] == UNIT)
     scores = line["self_score"], line["cross_score"], line["final_score"]

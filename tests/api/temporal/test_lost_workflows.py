@@ -35,6 +35,7 @@ async def test_an_act_on_a_case_whose_workflow_was_ended_by_mistake_is_done(serv
     name = await opened(service, leader, 2019)
     await service.client.get_workflow_handle(f"round:{name}").terminate("by mistake")
     await leader.do(f"/rounds/{name}/scoring-extension", MORE_TIME)
+    assert service.database.records.get_round(name).scores_due_at == datetime.fromisoformat(MORE_TIME["until"])
 
 
 async def test_many_who_meet_the_same_gap_start_one_workflow(service, caller):
@@ -73,6 +74,9 @@ async def test_a_case_that_temporal_has_rolled_back_does_not_deny_what_it_has_fo
     await put_back(service.client, f"round:{path.rpartition('/')[2]}")
     finals = {"finals": [{"unit_id": unit, "score": "90"} for unit in UNITS]}
     await leader.do(f"{path}/adoption", finals)
+    round_ = await leader.read(path)
+    assert round_["stage"] == "adopted"
+    assert [(line["self_score"], line["final_score"]) for line in round_["scores"]] == [("90", "90")] * len(UNITS)
 
 
 async def test_a_refusal_based_on_a_stale_state_does_not_count(service, caller):

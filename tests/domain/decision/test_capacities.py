@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime, timedelta
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import Actor, Appointment, Role
+from suyton.domain.authority import Actor, Appointment, Capacity, Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.round.procedure import RoundStage
@@ -97,7 +97,8 @@ def test_whoever_is_appointed_to_the_whole_bloc_leads_it_in_every_year():
     whole = someone(Role.BLOC_LEADER, BLOC)
     for year in (2023, 2024):
         round_ = replace(cases.bloc_round(RoundStage.NEW), year=year)
-        OpenRound(whole).require_permission(round_, NOW)
+        permit = OpenRound(whole).require_permission(round_, NOW)
+        assert permit.capacity == Capacity(Role.BLOC_LEADER, f"{BLOC}/{year}")
 
 
 STANDING = act(someone(Role.STANDING_OFFICER))

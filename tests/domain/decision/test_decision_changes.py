@@ -142,6 +142,9 @@ CORRECTING = changing(DecisionKind.CORRECT, "n1", names={"n1": "Ban Dân tộc v
 @pytest.mark.parametrize("draft", [CANCELLING, CORRECTING], ids=["cancelled", "corrected"])
 def test_an_issued_grant_may_be_changed_for_those_it_names(draft):
     drafting.check_correction_or_cancellation(draft, ISSUED, [awarded()])
+    to_others = replace(ISSUED, recipients=tuple(one for one in ISSUED.recipients if one.nomination_id != "n1"))
+    with pytest.raises(errors.NotARecipient):
+        drafting.check_correction_or_cancellation(draft, to_others, [awarded()])
 
 
 @pytest.mark.parametrize(

@@ -141,11 +141,11 @@ class AfterTheOutcome:
     def an_entry_is_changed(self, entered):
         self.tries(self.random.choice(["correct_entry", "annul"]), entered)
 
-    def every_task_can_be_done(self):
+    def check_every_task_can_be_done(self):
         for task in self.province.tasks():
             assert self.province.copy().does(task), (task.act, self.case.stage)
 
-    def the_case_says_what_its_decisions_say(self):
+    def check_case_agrees_with_decisions(self):
         case, grant = self.case, self.province.decisions.get(self.case.decision_id)
         if not grant or grant.kind is not DecisionKind.GRANT or not grant.is_closed:
             return
@@ -160,7 +160,7 @@ class AfterTheOutcome:
             assert (named.name, named.unit_name) == (case.subject_name, case.unit_name)
             assert named.particulars == case.particulars
 
-    def each_past_moment_is_as_it_was(self):
+    def check_past_states(self):
         """Each past moment shows the reason and the complaints that the case had then."""
         steps = [step for step in self.province.steps if step.state.id == CASE]
         entries = [step.entry for step in steps]
@@ -178,6 +178,6 @@ def test_all_views_agree_after_any_order_of_acts(seed):
     story = AfterTheOutcome(seed)
     for _ in range(STEPS):
         story.somebody_acts()
-        story.every_task_can_be_done()
-        story.the_case_says_what_its_decisions_say()
-    story.each_past_moment_is_as_it_was()
+        story.check_every_task_can_be_done()
+        story.check_case_agrees_with_decisions()
+    story.check_past_states()

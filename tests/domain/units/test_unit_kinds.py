@@ -38,7 +38,9 @@ def test_only_a_commune_is_put_forward_as_the_exemplary_one(kind):
 
 def test_an_award_that_names_no_kind_is_for_any():
     flag = rule_packs().select_rulebook_for_year(2027).award("provincial_emulation_flag")
-    check_award_open_to_unit(flag, UnitHistory("u", "Sở Y tế"), "Sở Y tế")
+    assert not flag.units
+    for kind in (*UnitKind, None):
+        check_award_open_to_unit(flag, UnitHistory("u", "Sở Y tế", kind=kind), "Sở Y tế")
 
 
 def test_the_units_of_the_demonstration_have_their_kinds():

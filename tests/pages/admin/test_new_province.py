@@ -54,7 +54,7 @@ async def send_list(admin: Hand, what: str, rows: Callable[[list[str]], list[lis
     await form.locator("[type=file]").set_input_files(sent)  # type: ignore[arg-type]
     await form.locator("button").first.click()
     if seen:
-        await admin.sees(*seen)
+        await admin.assert_sees(*seen)
         await form.locator("button.main").click()
 
 
@@ -91,28 +91,28 @@ async def test_a_province_begins_and_opens_its_first_round(browser, tmp_path):
                 "keeper_name": "Đinh Quang Minh",
             },
         )
-        await admin.sees("Tỉnh Sơn Hà", "Chưa có đơn vị nào", "Chưa có ai")
+        await admin.assert_sees("Tỉnh Sơn Hà", "Chưa có đơn vị nào", "Chưa có ai")
 
         await send_list(admin, "units", lambda _: [["Sở Y tế", "", BLOC, ""]])
-        await admin.sees("chưa ghi gì vào hệ thống", "cần đúng một Khối trưởng và một Khối phó")
+        await admin.assert_sees("chưa ghi gì vào hệ thống", "cần đúng một Khối trưởng và một Khối phó")
         await send_list(admin, "units", units, "Thêm đơn vị (4)", "Thêm khối thi đua (1)")
-        await admin.sees("4 đơn vị.", "1 khối.", "Chưa có ai")
+        await admin.assert_sees("4 đơn vị.", "1 khối.", "Chưa có ai")
         await send_list(admin, "people", namesakes)
-        await admin.sees("chưa ghi gì vào hệ thống", "đã có người mang tên đăng nhập “tran.lan”")
+        await admin.assert_sees("chưa ghi gì vào hệ thống", "đã có người mang tên đăng nhập “tran.lan”")
         await send_list(admin, "people", people, f"Thêm người dùng ({4 + SEATS + len(UNITS)})")
-        await admin.sees("Nguyễn Văn I", "Chưa đặt mật khẩu")
+        await admin.assert_sees("Nguyễn Văn I", "Chưa đặt mật khẩu")
         await admin.open("/tasks")
         assert "Chưa có ai" not in await admin.text()
 
         await admin.open("/provinces/tinh-son-ha")
         await admin.do("seat_council", {"founding_decision": "12/QĐ-UBND", "chair": "nguyen.van.e"})
-        await admin.sees("Theo 12/QĐ-UBND", "Chủ tịch Hội đồng")
+        await admin.assert_sees("Theo 12/QĐ-UBND", "Chủ tịch Hội đồng")
 
         await admin.open("/tasks")
         await admin.follow("Năm thi đua của các khối")
-        await admin.sees("Cán bộ đơn vị, Sở Y tế")
+        await admin.assert_sees("Cán bộ đơn vị, Sở Y tế")
         url = await admin.page.locator("code").inner_text()
         leader = await join(second, urlsplit(url).path)
         await leader.follow("Bắt đầu năm thi đua")
         await leader.do("open_round", {"scores_due_at": in_days(10)})
-        await leader.sees("Đang chấm điểm")
+        await leader.assert_sees("Đang chấm điểm")

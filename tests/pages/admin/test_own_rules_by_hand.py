@@ -26,7 +26,7 @@ async def test_the_next_nomination_goes_by_a_quorum_that_was_set_and_an_older_on
         async with hand(browser, service.base_url, "so-noi-vu") as office:
             for unit, share in (("so-y-te", "4/5"), ("so-khoa-hoc", "3/4")):
                 await open_rules_of(office, unit)
-                await office.sees(f"ít nhất {share} tổng số thành viên bỏ phiếu")
+                await office.assert_sees(f"ít nhất {share} tổng số thành viên bỏ phiếu")
 
 
 async def set_quorum(keeper: Hand) -> None:
@@ -39,17 +39,17 @@ async def set_quorum(keeper: Hand) -> None:
     await form.locator("[name=source]").fill(SOURCE)
     await form.get_by_label("Có").check()
     await form.locator("button").click()
-    await keeper.sees("Tỉnh được đặt mức cao hơn, không được thấp hơn")
+    await keeper.assert_sees("Tỉnh được đặt mức cao hơn, không được thấp hơn")
     await form.locator("[name=value]").fill("3/4")
     await form.locator("button").click()
-    await keeper.sees("Xem lại trước khi gửi", "ít nhất 4/5", "ít nhất 3/4", "mở từ lúc này")
+    await keeper.assert_sees("Xem lại trước khi gửi", "ít nhất 4/5", "ít nhất 3/4", "mở từ lúc này")
     await keeper.page.locator("form.last-look button:not([name])").click()
-    await keeper.sees("Đã ghi nhận: Đặt quy định riêng", SOURCE)
+    await keeper.assert_sees("Đã ghi nhận: Đặt quy định riêng", SOURCE)
 
 
 async def compare(keeper: Hand) -> None:
     await keeper.page.locator("#changes ~ ul, ul").get_by_role("link", name="So sánh").click()
-    await keeper.sees("So sánh hai bộ quy định", "3 điểm khác nhau", "ít nhất 4/5", "ít nhất 3/4")
+    await keeper.assert_sees("So sánh hai bộ quy định", "3 điểm khác nhau", "ít nhất 4/5", "ít nhất 3/4")
 
 
 async def open_rules_of(office: Hand, unit: str) -> None:

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 import pytest
-from playwright.async_api import Browser, CDPSession, Page
+from playwright.async_api import Browser, CDPSession, Page, expect
 from sqlalchemy import text
 
 from suyton.adapters.persistence.database import Database
@@ -108,12 +108,12 @@ async def test_a_copied_key_and_a_strange_device_are_refused(person, sqlite_data
     await page.context.clear_cookies()
     await person.sign_in()
     await person.confirms()
-    await page.get_by_text("Chưa xác nhận được người đăng nhập").first.wait_for()
+    await expect(page.get_by_text("Chưa xác nhận được người đăng nhập").first).to_be_visible(timeout=30_000)
 
     await person.device.send("WebAuthn.clearCredentials", {"authenticatorId": person.id})
     await person.sign_in()
     await person.confirms()
-    await page.get_by_text("Thiết bị chưa xác nhận").wait_for()
+    await expect(page.get_by_text("Thiết bị chưa xác nhận")).to_be_visible(timeout=30_000)
 
 
 async def test_whose_office_needs_a_key_is_led_to_it_and_binds_nobody_before(person, sqlite_database):
@@ -146,4 +146,4 @@ async def test_at_an_ip_address_the_page_says_where_passkeys_work(person, sqlite
     await page.locator("[name=password]").press("Enter")
     await page.wait_for_url("**/tasks")
     await page.goto(page.url.replace("/tasks", "/account/keys/new"))
-    await page.get_by_role("link", name=named).wait_for()
+    await expect(page.get_by_role("link", name=named)).to_be_visible(timeout=30_000)

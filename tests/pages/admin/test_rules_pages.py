@@ -5,7 +5,7 @@ import pytest
 from tests.fixtures.province import rule_packs
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
-from tests.pages.test_pages_render import check
+from tests.pages.test_pages_render import check_page_is_whole
 
 EDITIONS = rule_packs().list_editions()
 URLS = [
@@ -22,7 +22,7 @@ async def test_every_award_of_every_pack_has_a_whole_page(visitor, language):
     visitor.cookies.set("language", language)
     await sign_in(visitor, "ban-dan-toc")
     for url in URLS:
-        check((await open_page(visitor, url)), url)
+        check_page_is_whole((await open_page(visitor, url)), url)
 
 
 async def test_every_award_of_every_pack_answers_as_json(visitor):

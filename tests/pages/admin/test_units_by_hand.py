@@ -33,11 +33,11 @@ async def test_a_unit_takes_a_new_name_and_its_case_says_how_it_was_called(brows
             "rename_unit",
             {"name": "Sở Dân tộc và Tôn giáo", "effective_on": "2025-03-01", "decision_number": "12/NQ-HĐND"},
         )
-        await officer.sees("Sở Dân tộc và Tôn giáo", "01/03/2025", "12/NQ-HĐND", "Từ khi thành lập")
+        await officer.assert_sees("Sở Dân tộc và Tôn giáo", "01/03/2025", "12/NQ-HĐND", "Từ khi thành lập")
         await officer.open(CASE)
-        await officer.sees("Sở Dân tộc và Tôn giáo (trước đây là Ban Dân tộc)")
+        await officer.assert_sees("Sở Dân tộc và Tôn giáo (trước đây là Ban Dân tộc)")
         await officer.open("/blocs/vhxh")
-        await officer.sees("Sở Dân tộc và Tôn giáo")
+        await officer.assert_sees("Sở Dân tộc và Tôn giáo")
         await officer.open(ISSUED)
         text = await officer.text()
         assert "Ban Dân tộc" in text, "what was signed keeps the name it was signed under"
@@ -50,12 +50,12 @@ async def test_a_merged_unit_says_who_carries_on_and_its_form_is_gone(browser, s
     async with hand(browser, site, "so-noi-vu") as officer:
         await officer.open("/units/ban-dan-toc")
         await officer.do("merge_unit", ending | {"successor_id": "so-y-te"})
-        await officer.sees("Sáp nhập vào Sở Y tế", "7/NQ-HĐND")
+        await officer.assert_sees("Sáp nhập vào Sở Y tế", "7/NQ-HĐND")
         assert await officer.page.locator("form#rename_unit").count() == 0
         await officer.open(CASE)
-        await officer.sees("Sở Y tế (trước đây là Ban Dân tộc)")
+        await officer.assert_sees("Sở Y tế (trước đây là Ban Dân tộc)")
         await officer.open("/units/so-y-te")
-        await officer.sees("Kế tục nhiệm vụ của", "Ban Dân tộc")
+        await officer.assert_sees("Kế tục nhiệm vụ của", "Ban Dân tộc")
     async with hand(browser, site, "so-y-te") as successor:
         await successor.open(CASE)
         assert await successor.page.locator("form#withdraw").count() == 1

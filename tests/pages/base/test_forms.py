@@ -1,14 +1,13 @@
 """Form input is parsed by Vietnamese conventions, and cross-site requests are refused."""
 
 import io
-from contextlib import suppress
 from datetime import UTC, date, datetime
 from decimal import Decimal
 
 import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
-from pydantic import TypeAdapter
+from pydantic import TypeAdapter, ValidationError
 from starlette.datastructures import FormData, UploadFile
 
 from api.pages.base.forms import (
@@ -190,6 +189,12 @@ SENT = {
 @example(typed="9" * 12 + "," + "9" * 8)
 def test_a_form_gives_nothing_that_api_clients_may_not_send(reader, typed):
     sent = form(csrf="abc", said=typed)
-    with suppress(FormError):
+    try:
         sent.check_csrf_and_text_limits("abc")
-        TypeAdapter(SENT[reader]).validate_python(getattr(sent, reader)("said"))
+        value = getattr(sent, reader)("said")
+    except FormError:
+        return
+    try:
+        TypeAdapter(SENT[reader]).validate_python(value)
+    except ValidationError as error:
+        pytest.fail(f"the form accepts {typed!r}, but the API does not: {error}")

@@ -61,6 +61,7 @@ async def test_office_details_that_a_colleague_has_changed(visitor):
     keeper = await sign_in_client(visitor, "quan-tri")
     await keeper.do("/provinces/bac-kan/office", {"standing_name": "Phòng Thi đua"})
     await confirm_after_change(visitor, reviewed)
+    assert (await keeper.read(url))["own"]["standing_name"] == "Ban Thi đua"
 
 
 async def test_a_merger_into_a_unit_that_has_another_name_now(visitor, today):

@@ -29,6 +29,9 @@ async def test_a_list_is_signed_in_part_and_changed_by_later_decisions(browser, 
     await sign_in_part(browser, whole_site, decision)
     await correct(browser, whole_site, decision)
     await cancel(browser, whole_site, decision)
+    async with hand(browser, whole_site, "so-khoa-hoc") as unit:
+        await unit.open("/notices")
+        await unit.assert_sees("Sở Khoa học - Công nghệ", "đã bị hủy bỏ. Lý do: Kết luận 12")
 
 
 async def propose(browser: Browser, site: str, unit: str) -> None:
@@ -41,7 +44,7 @@ async def propose(browser: Browser, site: str, unit: str) -> None:
         typed = {"summary": "Cứu hộ trong lũ.", "achievement": f"Lũ quét {unit}"}
         papers = {f"paper:{kind}": f"{kind}.pdf" for kind in PAPERS}
         await officer.send(officer.page.locator("main form"), typed | papers)
-        await officer.sees("đang thẩm định")
+        await officer.assert_sees("đang thẩm định")
 
 
 async def appraise(browser: Browser, site: str) -> None:
@@ -53,7 +56,7 @@ async def appraise(browser: Browser, site: str) -> None:
         for url in filter(None, urls):
             await officer.open(url)
             await officer.do("pass_appraisal", {"remark": "Đủ hồ sơ"})
-            await officer.sees("Chờ trình quyết định")
+            await officer.assert_sees("Chờ trình quyết định")
 
 
 async def draft(browser: Browser, site: str) -> str:
@@ -64,10 +67,10 @@ async def draft(browser: Browser, site: str) -> str:
         for name in UNITS.values():
             await form.get_by_label(name).check()
         await officer.send(form, {"signer_id": "pho-chu-tich"})
-        await officer.sees("Đang trình ký")
+        await officer.assert_sees("Đang trình ký")
         decision = officer.page.url.removeprefix(site)
         await officer.open(f"{decision}/recipients")
-        await officer.sees(*UNITS.values())
+        await officer.assert_sees(*UNITS.values())
         return decision
 
 
@@ -79,10 +82,10 @@ async def sign_in_part(browser: Browser, site: str, decision: str) -> None:
         await form.locator('[name="nomination_id"]').select_option(label=UNITS["so-y-te"])
         await signer.send(form, {"reason": "Chờ xác minh thêm"})
         await signer.open(f"{decision}/recipients")
-        await signer.sees("Chờ xác minh thêm")
+        await signer.assert_sees("Chờ xác minh thêm")
         await signer.open(decision)
         await signer.do("sign", {"secret": KEY_PASSWORD})
-        await signer.sees("Đã ký, chờ văn thư", "7.590.000")
+        await signer.assert_sees("Đã ký, chờ văn thư", "7.590.000")
     await issue(browser, site, decision)
 
 
@@ -114,17 +117,17 @@ async def change(officer: Hand, act: str, typed: dict[str, str]) -> None:
     if await ticked.count():
         await ticked.first.check()
     await officer.send(form, typed)
-    await officer.sees("Đang trình ký")
+    await officer.assert_sees("Đang trình ký")
 
 
 async def sign(browser: Browser, site: str, kind: str) -> None:
     async with hand(browser, site, "chu-tich") as chairman:
         await chairman.open("/signing")
-        await chairman.sees(kind)
+        await chairman.assert_sees(kind)
         await chairman.follow("Dùng công cụ ký khác")
         decision = chairman.page.url.removeprefix(site).partition("#")[0]
         await chairman.do("sign", {"secret": KEY_PASSWORD})
-        await chairman.sees("Đã ký, chờ văn thư")
+        await chairman.assert_sees("Đã ký, chờ văn thư")
     await issue(browser, site, decision)
 
 
@@ -132,4 +135,4 @@ async def issue(browser: Browser, site: str, decision: str) -> None:
     async with hand(browser, site, "van-thu") as clerk:
         await clerk.open(decision)
         await clerk.do("issue", {"secret": KEY_PASSWORD})
-        await clerk.sees("Đã ban hành", "/QĐ-UBND", "Bản ban hành (PDF)")
+        await clerk.assert_sees("Đã ban hành", "/QĐ-UBND", "Bản ban hành (PDF)")

@@ -16,22 +16,22 @@ async def test_papers_are_read_signed_in_part_and_issued_on_one_confirmation_eac
     async with hand(browser, played.base_url, "chu-tich") as chairman:
         for decision in (first, last):
             await chairman.open(f"/signing?decision_id={decision}")
-            await chairman.sees("Sửa đổi")
+            await chairman.assert_sees("Sửa đổi")
             await press(chairman, "Đã đọc, xem văn bản sau")
         await confirm(chairman, "0000", "Ký 2 văn bản đã đọc")
-        await chairman.sees("không đúng nên chưa ký")
+        await chairman.assert_sees("không đúng nên chưa ký")
         await confirm(chairman, KEY_PASSWORD, "Ký 2 văn bản đã đọc")
         await chairman.page.wait_for_url("**/signing/*")
-        await chairman.sees("Đã ký 2/2 văn bản", "Đã xong")
+        await chairman.assert_sees("Đã ký 2/2 văn bản", "Đã xong")
         await chairman.follow("Làm tiếp")
         await chairman.do("send_back", {"reason": "Thử xong"})
-        await chairman.sees("Không có văn bản nào chờ ký")
+        await chairman.assert_sees("Không có văn bản nào chờ ký")
     async with hand(browser, played.base_url, "van-thu") as clerk:
         await clerk.open("/signing")
         await clerk.follow("xem lại trước")
         await confirm(clerk, KEY_PASSWORD, "Ban hành")
         await clerk.page.wait_for_url("**/signing/*")
-        await clerk.sees("Đã ban hành", "/QĐ-UBND", "Đã xong")
+        await clerk.assert_sees("Đã ban hành", "/QĐ-UBND", "Đã xong")
     issued = played.database.records.find_decisions_by_id([first, last]).values()
     assert {one.stage for one in issued} == {DecisionStage.ISSUED}
 

@@ -296,7 +296,7 @@ async def verify_file(province: Province, url: str, pdf: bytes) -> httpx.Respons
     return await province.api.post(url, files={"file": ("van-ban.pdf", pdf, "application/pdf")})
 
 
-async def compare_public_check(province: Province, decision: str, paper: Paper) -> None:
+async def check_verification_matches_paper(province: Province, decision: str, paper: Paper) -> None:
     """Compare ``/verify`` with the paper, by code and by file, as JSON and as a page."""
     url = f"/verify/{(await province.read(CLERK, decision))['code']}"
     by_file = (await verify_file(province, f"{API}/verify", paper.file)).json()
@@ -339,7 +339,7 @@ async def compare_who_signed(province: Province, paper: Paper) -> None:
 
 
 async def compare_all(province: Province, decision: str, paper: Paper) -> None:
-    await compare_public_check(province, decision, paper)
+    await check_verification_matches_paper(province, decision, paper)
     await compare_certificate(province, decision, paper)
     await compare_money_table(province, decision, paper)
     await compare_who_signed(province, paper)
@@ -396,7 +396,7 @@ async def test_signed_and_sealed_with_poppler(province):
     document = await province.upload(CLERK, "sealed_paper", sealed)
     await province.do(CLERK, f"{decision}/issue", {"document": document, "publish": True})
 
-    await compare_public_check(province, decision, read_sealed(sealed, keys))
+    await check_verification_matches_paper(province, decision, read_sealed(sealed, keys))
 
 
 async def keep_keys(province: Province) -> tuple[Authority, dict[str, Issued]]:

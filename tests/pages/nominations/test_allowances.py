@@ -11,7 +11,7 @@ from tests.factories.blanks import FLAG, blank_decision
 from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as
-from tests.pages.test_pages_render import check
+from tests.pages.test_pages_render import check_page_is_whole
 
 YEAR = get_this_year()
 MERIT, UNIT = "provincial_certificate_of_merit", "so-y-te"
@@ -43,7 +43,7 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
     assert "nhiều nhất 1 cho mỗi đơn vị đề nghị; chỉ cho Sở Y tế" in review.words
     assert (await submit(visitor, review.form("set_allowance"))).status_code == 303
     for url in ("/rules", "/rules/own/allowance.moi-so", f"/rules/2026-10/awards/{MERIT}"):
-        check(page := await open_page(visitor, url), url)
+        check_page_is_whole(page := await open_page(visitor, url), url)
         assert "nhiều nhất 1 cho mỗi đơn vị" in page.words
 
     officer = await sign_in_client(visitor, UNIT)
@@ -100,7 +100,7 @@ async def test_the_standing_body_sets_and_removes_an_allowance_on_a_movements_pa
     assert "set_movement_allowance" not in (await open_as(visitor, UNIT, url)).acts
     assert "đã dùng 0/2 suất của đơn vị" in (await open_page(visitor, "/proposals", proposal)).words
 
-    check(page := await open_as(visitor, "so-noi-vu", url), url)
+    check_page_is_whole(page := await open_as(visitor, "so-noi-vu", url), url)
     removal = page.form("remove_movement_allowance")
     assert (await submit(visitor, removal, name="khac", reason="Sửa kế hoạch")).status_code == 303
     assert populated.database.movements.get_movement(movement.id).allowances == ()

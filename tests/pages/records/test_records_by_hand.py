@@ -17,16 +17,16 @@ async def test_a_unit_declares_a_rating_and_the_standing_body_confirms_it(browse
         await unit.send(
             folded.locator("form"), {"fact:year": "2021", "fact:level": "good", "paper:evidence": "xep-loai.pdf"}
         )
-        await unit.sees("Chờ xác nhận", "hoàn thành tốt nhiệm vụ", "Giấy tờ chứng minh")
+        await unit.assert_sees("Chờ xác nhận", "hoàn thành tốt nhiệm vụ", "Giấy tờ chứng minh")
     async with hand(browser, site, "so-noi-vu") as body:
         assert "Xác nhận thông tin" in await body.tasks()
         task = body.page.get_by_role("row").filter(has_text="Xác nhận thông tin")
         await task.filter(has_text="Sở Lao động").get_by_role("link").first.click()
         form = body.page.locator('form[action$="/confirm"]').first
         await body.send(form, {})
-        await body.sees("Đã xác nhận", "Cơ quan thường trực xác nhận thông tin")
+        await body.assert_sees("Đã xác nhận", "Cơ quan thường trực xác nhận thông tin")
         await body.do("close_year", {"year": "2021"})
-        await body.sees("Năm đã chốt (mọi thông tin đã có): 2021")
+        await body.assert_sees("Năm đã chốt (mọi thông tin đã có): 2021")
 
 
 async def test_a_form_that_says_the_impossible_comes_back_as_it_was_typed(browser, site):

@@ -12,7 +12,7 @@ from tests.factories.blanks import MERIT
 from tests.fixtures.province import rule_packs
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
-from tests.pages.test_pages_render import check
+from tests.pages.test_pages_render import check_page_is_whole
 
 GROUND = "collective_two_years"
 CHOSEN = {"award_id": MERIT, "subject_kind": "collective", "kind": "merit", "year": "2024"}
@@ -120,12 +120,12 @@ async def test_the_page_asks_for_what_the_rules_ask_and_gives_the_verdict(visito
     visitor.cookies.set("language", language)
     await sign_in(visitor, "ban-dan-toc")
     blank = await visitor.get("/what-if")
-    check(read_page(blank.text), "/what-if")
+    check_page_is_whole(read_page(blank.text), "/what-if")
     asking = await visitor.get("/what-if", params=CHOSEN)
-    check(read_page(asking.text), "/what-if")
+    check_page_is_whole(read_page(asking.text), "/what-if")
     assert 'name="rating:2023"' in asking.text
     good = await visitor.get("/what-if", params=GOOD)
-    check(read_page(good.text), "/what-if")
+    check_page_is_whole(read_page(good.text), "/what-if")
     assert answered(good) == "eligible"
     partly = await visitor.get("/what-if", params={**GOOD, "rating:2024": ""})
     assert answered(partly) == "cannot_tell"
@@ -148,7 +148,7 @@ async def test_every_award_may_be_tried_on_the_page(visitor):
             }
             answer = await visitor.get("/what-if", params=chosen)
             assert answer.status_code == 200, chosen
-            check(read_page(answer.text), str(chosen))
+            check_page_is_whole(read_page(answer.text), str(chosen))
 
 
 @pytest.mark.parametrize(
@@ -173,7 +173,7 @@ async def test_what_is_on_record_need_not_be_typed_again(visitor):
     typed = {name: value for name, value in GOOD.items() if name != "rating:2023"}
     page = await visitor.get("/what-if", params={**typed, "subject_id": "ban-dan-toc"})
     assert answered(page) == "eligible"
-    check(read_page(page.text), "/what-if")
+    check_page_is_whole(read_page(page.text), "/what-if")
 
 
 async def test_the_record_of_another_unit_is_not_tried_on(visitor):

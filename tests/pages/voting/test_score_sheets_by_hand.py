@@ -32,9 +32,9 @@ async def test_a_sheet_is_filled_from_a_file_checked_and_adopted_by_hand(browser
     site = service.base_url
     await adopt_the_table(browser, site)
     await fill_from_a_file(browser, site, tmp_path)
-    await check(browser, site)
+    await cross_check(browser, site)
     await adopt(browser, site)
-    await read_the_three(browser, site)
+    await check_three_sheets_shown(browser, site)
 
 
 async def adopt_the_table(browser: Browser, site: str) -> None:
@@ -49,7 +49,7 @@ async def adopt_the_table(browser: Browser, site: str) -> None:
         await leader.page.get_by_role("button", name="Đọc vào bảng").click()
         await leader.page.get_by_text("Bỏ qua dòng tổng cộng").wait_for()
         await leader.do("adopt_score_table", {"bonus_maximum": "5"})
-        await leader.sees("Bản 1.")
+        await leader.assert_sees("Bản 1.")
         assert await leader.page.locator('[name="name:0"]').input_value() == "Nhiệm vụ chuyên môn"
 
 
@@ -69,9 +69,9 @@ async def fill_from_a_file(browser: Browser, site: str, folder: Path) -> None:
         assert "Phiếu chấm!E4: Tiêu chí I.1 nhận điểm từ 0 đến 60" in text
         assert "Phiếu chấm!E5: là công thức" in text
         await choose(unit, filled(taken, {"E4": 58.5, "E5": "39,5", "E6": 2, "F6": "Cờ Chính phủ"}))
-        await unit.sees("Đã đọc tệp", "Tổng 100")
+        await unit.assert_sees("Đã đọc tệp", "Tổng 100")
         await unit.do("submit_self_sheet", {"paper:evidence:I.1": "minh-chung.pdf"})
-        await unit.sees("Tổng 100", "minh-chung.pdf")
+        await unit.assert_sees("Tổng 100", "minh-chung.pdf")
 
 
 async def choose(unit: Hand, content: bytes) -> None:
@@ -93,17 +93,17 @@ def filled(taken: Path, cells: Mapping[str, object]) -> bytes:
     return saved(workbook)
 
 
-async def check(browser: Browser, site: str) -> None:
+async def cross_check(browser: Browser, site: str) -> None:
     async with hand(browser, site, CHECKER) as checker:
         await checker.open(SHEET)
         lower = {"points:I.1": "57,5", "reason:I.1": "Một chỉ tiêu chậm"}
         await checker.do("cross_check_sheet", lower)
-        await checker.sees("Tổng 99")
+        await checker.assert_sees("Tổng 99")
     async with hand(browser, site, UNIT) as unit:
         await unit.open(f"/rounds/{ROUND}")
         await unit.do("dispute_check", {"criterion": "I.1", "reason": "Chỉ tiêu đã được gia hạn"})
         await unit.open(f"/rounds/{ROUND}/scores")
-        await unit.sees("Một chỉ tiêu chậm", "Đơn vị giải trình: Chỉ tiêu đã được gia hạn")
+        await unit.assert_sees("Một chỉ tiêu chậm", "Đơn vị giải trình: Chỉ tiêu đã được gia hạn")
 
 
 async def adopt(browser: Browser, site: str) -> None:
@@ -121,12 +121,12 @@ async def adopt(browser: Browser, site: str) -> None:
         change = {f"pick:{place}": "other", f"points:{place}": "39"}
         form = leader.page.locator("form#adopt_sheets")
         await leader.send(form, change | {f"reason:{place}": "Hội nghị trừ nửa điểm"})
-        await leader.sees("Đã thông qua điểm")
+        await leader.assert_sees("Đã thông qua điểm")
 
 
-async def read_the_three(browser: Browser, site: str) -> None:
+async def check_three_sheets_shown(browser: Browser, site: str) -> None:
     async with hand(browser, site, UNIT) as unit:
         await unit.open(SHEET)
         total = unit.page.locator("tfoot tr")
         assert (await total.inner_text()).split()[2:6] == ["105", "100", "99", "98,5"]
-        await unit.sees("Hội nghị thông qua: Hội nghị trừ nửa điểm")
+        await unit.assert_sees("Hội nghị thông qua: Hội nghị trừ nửa điểm")

@@ -66,6 +66,7 @@ async def test_an_item_marked_withdrawn_by_the_office_awaits_another_sitting(off
 
     await resend(office, sitting.chain)
     await office.wait_for_stage(nomination, "awaiting_council")
+    assert office.get_nomination(nomination).sitting_id == ""
 
 
 async def test_a_running_case_goes_on_from_its_repaired_number(office):

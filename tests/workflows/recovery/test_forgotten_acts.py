@@ -109,6 +109,8 @@ async def test_a_forgotten_undo_of_a_ballot_releases_its_candidates(office, reco
     await office.record_without_workflow(office.round, TakeBackRoundAct(office.leader, before=before))
     await recover(office, office.round_chain)
     await office.wait_for_stage(name, "in_bloc")
+    await office.put_to_vote(name)
+    assert [one.nomination_id for one in office.round.slate] == [name]
 
 
 @pytest.mark.parametrize("recover", [catch_up, rebuild])
@@ -161,6 +163,8 @@ async def test_a_candidate_that_withdrew_from_a_forgotten_ballot_takes_nobodys_p
     await office.cast_votes(office.officers[:1], [gone])
     await office.cast_votes(office.officers[1:], names)
     await office.wait_for_stage(other, "acclaimed")
+    assert office.round.withdrawn_ids == (gone,)
+    assert office.get_stage(gone) == "withdrawn"
 
 
 async def test_an_item_that_withdrew_from_a_forgotten_addition_leaves_the_agenda(office):
@@ -172,7 +176,8 @@ async def test_an_item_that_withdrew_from_a_forgotten_addition_leaves_the_agenda
     await office.withdraw(gone)
     await office.wait_for_workflow_end(gone)
     await catch_up(office, sitting.chain)
-    await until(lambda: [one.nomination_id for one in office.get_sitting(sitting.id).agenda] == [other])
+    agenda = await until(lambda: office.get_sitting(sitting.id).agenda, lambda agenda: len(agenda) == 1)
+    assert agenda[0].nomination_id == other
 
 
 async def test_a_nomination_that_has_forgotten_its_appraisal_stays_on_the_agenda(office):
@@ -199,3 +204,5 @@ async def test_a_case_that_was_queried_while_no_worker_was_there_still_looks_in_
         await asyncio.gather(*questions)
         await office.wait_for_stage(name, "in_council")
         await terminate_workflows(office)
+    entries = sqlite_database.records.list_chain_entries(known.chain)[known.revision :]
+    assert [one.entry.tag for one in entries] == ["standing:nomination:appraised", "council:nomination:listed"]

@@ -206,6 +206,7 @@ async def test_an_act_on_a_case_that_a_worker_remembers_too_well_is_done(sqlite_
         opening = OpenBallot(office.leader, await office.time_from_now(days=9), nominations=named)
         await run_act_with_retries(partial(sender.send_act, SentAct(office.round_id, opening, "open")))
         await office.wait_for_stage(office.get_nomination_id(UNITS[0]), "in_ballot")
+        assert (office.round.stage, office.round.ballot_closes_at) == ("balloting", opening.closes_at)
 
 
 async def wait_until_idle(office: Office) -> None:

@@ -46,6 +46,7 @@ async def test_a_ballot_stays_open_if_its_workflow_has_forgotten_the_extension(o
     office.database.box.extend(office.round.ballot_id, later, "forgotten", await office.now())
     await office.record_without_workflow(office.round, ExtendBallot(office.leader, later, "Chờ hai đơn vị"))
     await office.environment.sleep(timedelta(days=2))
+    assert (office.round.stage, office.round.ballot_closes_at) == ("balloting", later)
     await office.cast_votes(office.officers, [name])
     await office.wait_for_stage(name, "acclaimed")
 
@@ -70,6 +71,7 @@ async def test_no_item_is_put_off_at_a_deadline_that_was_extended(office_in_time
         office.get_sitting(sitting), ExtendSitting(office.secretary, await office.time_from_now(days=5), "Chờ")
     )
     await office.environment.sleep(timedelta(days=3))
+    assert (office.get_sitting(sitting).set_aside, office.get_stage(name)) == ((), "in_council")
     await office.open_item(sitting, name)
     await office.cast_votes(office.members, [name])
     await office.wait_for_stage(name, "awaiting_decision")
@@ -98,6 +100,7 @@ async def test_a_withdrawal_during_a_tie_is_known_after_a_restart(office):
     await rebuild(office, office.round_chain)
     await office.send_update(office.round_chain, BreakTie(office.leader, (first,), WHY))
     await office.wait_for_stage(first, "acclaimed")
+    assert office.round.withdrawn_late == (second,)
 
 
 async def test_a_name_that_was_struck_out_for_a_lost_withdrawal_awaits_another_draft(office):
@@ -106,7 +109,9 @@ async def test_a_name_that_was_struck_out_for_a_lost_withdrawal_awaits_another_d
     office.database.cases.record_decision(strike_nomination(office.get_decision(draft), name, act))
     await office.relay_messages()
     await office.wait_for_outcome(name, "left_draft")
-    await office.grant_award(name)
+    assert office.get_stage(name) == "awaiting_decision"
+    another = await office.grant_award(name)
+    assert office.get_nomination(name).decision_id == another
 
 
 async def test_a_sitting_whose_last_item_was_set_aside_ends_after_a_restart(office):
@@ -115,7 +120,8 @@ async def test_a_sitting_whose_last_item_was_set_aside_ends_after_a_restart(offi
         office.get_sitting(sitting), SetAsideItem(office.secretary, name, Aside.PUT_OFF, "Chờ")
     )
     await rebuild(office, f"sitting:{sitting}")
-    await office.wait_for_conclusion(sitting)
+    concluded = await office.wait_for_conclusion(sitting)
+    assert (concluded.agenda, [one.way for one in concluded.set_aside]) == ((), [Aside.PUT_OFF])
     await office.wait_for_stage(name, "awaiting_council")
 
 

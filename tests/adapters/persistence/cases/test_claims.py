@@ -34,6 +34,10 @@ def _apply_signal(database: Database, before: Nomination, what: NominationAct) -
     return samples.move(database, before, what, Act(message.key, SYSTEM_ACTOR, NOW, reason="Theo danh sách"))
 
 
+def _list_waiting_acts(database: Database, case: Nomination) -> list[tuple[str, NominationAct]]:
+    return [(message.sender, message.content.act) for message in database.messages.list_inbox(case.chain)]
+
+
 def test_an_agenda_lists_only_nominations_that_await_the_council(database):
     early = samples.store(database, NominationStage.IN_APPRAISAL)
     with pytest.raises(NominationNotReady):
@@ -99,6 +103,7 @@ def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
     ready = samples.altered(back, stage=NominationStage.AWAITING_COUNCIL)
     database.cases.record_nomination(ready)
     database.cases.record_sitting(samples.convened((ready.state,), "s-2"))
+    assert _list_waiting_acts(database, item) == [("sitting:s-2", NominationAct.PLACE_ON_AGENDA)]
 
 
 NO_FAULT = CloseHold(STANDING, "h1", HoldConclusion.NO_FAULT, "Không có vi phạm")
@@ -128,6 +133,7 @@ def test_a_case_held_before_a_drafts_signal_arrives_is_free_for_another(database
     drop_messages(database)
     free = _after(database, item, OpenHold(STANDING, HoldCause.PRESS, "Báo nêu"), NO_FAULT)
     database.cases.record_decision(samples.drafted((free,), "d-2"))
+    assert _list_waiting_acts(database, item) == [("decision:d-2", NominationAct.PLACE_ON_DECISION)]
 
 
 def test_a_case_returned_before_an_agendas_signal_arrives_is_free_for_another(database):
@@ -138,6 +144,7 @@ def test_a_case_returned_before_an_agendas_signal_arrives_is_free_for_another(da
     again = ReturnForSupplement(STANDING, "Thiếu báo cáo"), Resubmit(unit), PassAppraisal(STANDING)
     ready = _after(database, item, *again)
     database.cases.record_sitting(samples.convened((ready,), "s-2"))
+    assert _list_waiting_acts(database, item) == [("sitting:s-2", NominationAct.PLACE_ON_AGENDA)]
 
 
 def test_an_appraisal_cannot_be_undone_once_a_list_has_taken_the_nomination(database):

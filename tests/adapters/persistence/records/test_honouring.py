@@ -239,6 +239,7 @@ def test_a_case_that_ends_without_an_award_lets_go(database, use, end):
     first = let_pass(database, in_appraisal(database, "n-1", **claimed))
     database.cases.record_nomination(end(first))
     let_pass(database, in_appraisal(database, "n-2", **claimed))
+    assert database.records.get_nomination("n-2").stage is NominationStage.AWAITING_COUNCIL
 
 
 def test_a_returned_case_keeps_what_it_uses_and_passes_again(database):
@@ -262,8 +263,11 @@ def test_an_awarded_case_is_named_with_its_decision(database):
 
 def test_two_subjects_may_be_rewarded_for_one_deed_that_they_did_together(database):
     deed = {"achievement_id": "lu-2023"}
-    for unit in (UNIT, "so-y-te"):
-        let_pass(database, store(database, NominationStage.IN_APPRAISAL, unit, **deed))
+    cases = [store(database, NominationStage.IN_APPRAISAL, unit, **deed) for unit in (UNIT, "so-y-te")]
+    for case in cases:
+        let_pass(database, case)
+    stored = [database.records.get_nomination(case.id) for case in cases]
+    assert [(one.stage, one.achievement_id) for one in stored] == [(NominationStage.AWAITING_COUNCIL, "lu-2023")] * 2
 
 
 def test_of_two_cases_appraised_at_once_with_one_initiative_one_passes(database):

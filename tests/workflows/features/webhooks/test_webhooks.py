@@ -102,7 +102,9 @@ async def test_a_receiver_may_know_a_shared_secret_alone(subscribed):
     stored = subscribed.database.subscriptions.get_delivery_state(subscribed.case.id)
     (secret,) = list_hmac_secrets(stored, CLOSING, datetime.now(UTC))
     subscribed.receiver.known = Webhook(secret)
-    await subscribed.receiver.has(subscribed.happens("so-y-te"), 2)
+    case = subscribed.happens("so-y-te")
+    await subscribed.receiver.has(case, 2)
+    assert subscribed.now.stage == "live"
 
 
 @pytest.fixture
