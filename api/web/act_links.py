@@ -16,15 +16,12 @@ from api.web.auth.identity import get_request_language
 from api.web.container import get_app_container
 from api.web.routing import API_PREFIX
 from suyton.domain.authority import Role
-from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.record.fact_acts import FactStanding
-from suyton.domain.request import get_request_name
+from suyton.domain.request import REQUEST_CLASSES, get_request_name
 from suyton.domain.round.bloc_round import split_round_id
 from suyton.domain.round.sheets import SHEET_REQUESTS
-from suyton.domain.sitting.items import list_items_not_put_to_vote
-from suyton.domain.sitting.vote_entitlement import list_seats_with_scanned_opinion
 
 log = logging.getLogger("suyton.api")
 
@@ -133,27 +130,13 @@ class ActLinks:
 
     @staticmethod
     def _list_ids_in_case(case: Any, step: NextStep, name: str) -> list[str]:
-        match name:
-            case "hold_id":
-                return [one.id for one in case.open_holds]
-            case "consultation_id":
-                is_agency = step.role is Role.AGENCY_OFFICER
-                return [one.id for one in case.open_consultations if not is_agency or one.agency_id == step.scope_id]
-            case "objection_id":
-                return [one.id for one in case.publication.open_objections]
-            case "ballot_id" if step.act in {"confirm_paper_count", "refuse_paper_count"}:
-                return [pending.ballot_id] if (pending := find_pending_count(case.paper_counts)) else []
-            case "member_id":
-                return [one.account_id for one in list_seats_with_scanned_opinion(case)]
-            case "nomination_id":
-                return [one.nomination_id for one in list_items_not_put_to_vote(case)]
-            case "unit_id" if step.role is Role.UNIT_OFFICER:
-                return [step.scope_id]
-            case "unit_id":
-                return list(case.units_awaiting_confirmation)
-            case "subject_id":
-                return [case.honoured_id]
-        return [getattr(case, name)]
+        if name == "unit_id":
+            return [step.scope_id] if step.role is Role.UNIT_OFFICER else list(case.units_awaiting_confirmation)
+        if name == "consultation_id" and step.role is Role.AGENCY_OFFICER:
+            return [one.id for one in case.open_consultations if one.agency_id == step.scope_id]
+        if request_class := REQUEST_CLASSES.get((step.chain.partition(":")[0], step.act)):
+            return list(request_class.list_path_values(case))
+        return [case.honoured_id if name == "subject_id" else getattr(case, name)]
 
 
 async def _get_act_links(request: Request) -> ActLinks:

@@ -7,7 +7,7 @@ application adds them directly.
 import re
 import threading
 from collections.abc import Callable, Coroutine
-from functools import cached_property, wraps
+from functools import cache, cached_property, wraps
 from inspect import isasyncgenfunction, iscoroutinefunction, isgeneratorfunction
 from typing import TYPE_CHECKING, Any
 
@@ -23,12 +23,13 @@ from starlette.types import Scope
 from api.web.container import READ_SNAPSHOT, end_read_snapshot
 from api.web.openapi import build_operation_id
 from api.web.translated_reasons import translate_response
-from api.web.unknown_params import IGNORED_HEADER, format_ignored_header, reject_misleading_params
+from api.web.unknown_params import IGNORED_HEADER, find_query_params, format_ignored_header, reject_misleading_params
 
 API_PREFIX = "/api/v1"
 
 
 _BUILD_LOCK = threading.RLock()
+_JSON_ENDPOINTS: list[tuple[APIRoute, Callable[..., Any]]] = []
 
 
 class QuickRoute(APIRoute):
@@ -86,6 +87,10 @@ class QuickRoute(APIRoute):
 class JsonRoute(QuickRoute):
     """Refuses unknown query parameters that would mislead, and names the others in a response header."""
 
+    def __init__(self, path: str, endpoint: Callable[..., Any], **options: Any) -> None:
+        super().__init__(path, endpoint, **options)
+        _JSON_ENDPOINTS.append((self, endpoint))
+
     @cached_property
     def query_param_names(self) -> frozenset[str]:
         return frozenset(one.alias for one in get_flat_params(self.dependant) if isinstance(one.field_info, Query))
@@ -97,12 +102,23 @@ class JsonRoute(QuickRoute):
             unknown = [name for name in request.query_params if name not in self.query_param_names]
             if not unknown:
                 return await respond(request)
-            reject_misleading_params(unknown, self.query_param_names)
+            reject_misleading_params(unknown, self.query_param_names, list_query_params())
             response = await respond(request)
             response.headers[IGNORED_HEADER] = format_ignored_header(unknown)
             return response
 
         return check_params_and_respond
+
+
+@cache
+def list_query_params() -> frozenset[str]:
+    """List the query parameters of all JSON routes."""
+    return frozenset(
+        name
+        for route, endpoint in _JSON_ENDPOINTS
+        for name in find_query_params(endpoint, takes_body=route.methods != {"GET"})
+        if name not in route.param_convertors
+    )
 
 
 def _wrap_in_single_thread_call(endpoint: Callable[..., Any]) -> Callable[..., Any]:

@@ -108,13 +108,13 @@ async def _repair_workflows(settings: Settings, dry_run: bool, trust_database: b
         except WorkflowFailureError as error:
             raise CannotStart(format_console_message("condition.worker_away")) from error
     sys.stdout.writelines(f"{line}\n" for line in format_repair_report(report, dry_run=dry_run))
-    return int(bool(report.remaining or (dry_run and report.void_ballots)))
+    return int(bool(report.remaining or report.keyless_ballots))
 
 
 async def _only_look(database: Database, repairs: WorkflowRepairer) -> RepairReport:
     found = (*await repairs.list_out_of_sync_cases(), *await asyncio.to_thread(list_owed, database))
     found += await asyncio.to_thread(find_stranding_lists, database)
-    return RepairReport(found, found, await repairs.list_ballots_without_key())
+    return RepairReport(found, found, keyless_ballots=await repairs.list_ballots_without_key())
 
 
 async def repair_cases(
@@ -155,8 +155,8 @@ def format_repair_report(report: RepairReport, *, dry_run: bool) -> Iterator[str
         yield UNREPAIRED_ADVICE
     elif kinds and not dry_run:
         yield STALLED_ADVICE
-    message = "console.ballot_without_key" if dry_run else "console.ballot_voided"
-    yield from (format_console_message(message, ballot=one) for one in report.void_ballots)
+    yield from (format_console_message("console.ballot_voided", ballot=one) for one in report.void_ballots)
+    yield from (format_console_message("console.ballot_without_key", ballot=one) for one in report.keyless_ballots)
     yield from (f"✗ {describe_gap(one)}" for one in report.remaining)
     yield from (f"✓ {describe_gap(one)} This is now repaired." for one in repaired)
 

@@ -34,6 +34,11 @@ class Endpoint:
     """The published name of the body's schema, if it is not derived from the class."""
     status: int = 200
 
+    @property
+    def parameter(self) -> str:
+        """The name of the path's parameter; empty if it has none."""
+        return self.path.partition("{")[2].partition("}")[0]
+
 
 class HasEndpoint:
     """Base class of the inputs that have a JSON endpoint: requests and openings."""

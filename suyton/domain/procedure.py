@@ -127,6 +127,8 @@ class Transition(Generic[ActT, StageT]):
     """Whether the bloc's other units and consulted agencies may read the reason, facts and files of its audit entry."""
     notice: str = ""
     """The notice that the nomination's unit gets when this act arrives as a signal."""
+    blocks: bool = True
+    """Whether the case's stage waits for a task to do this act. If not, the task runs beside the stage."""
 
 
 def define_transition(
@@ -143,6 +145,7 @@ def define_transition(
     caused_by: tuple[StrEnum, ...] = (),
     bloc_may_read: bool = False,
     notice: str = "",
+    blocks: bool = True,
 ) -> Transition[ActT, StageT]:
     """Define a row of a procedure. ``departure`` has no default, so that no act escapes the exceptions unnoticed."""
     departures = departure if isinstance(departure, tuple) else (departure,)
@@ -158,6 +161,7 @@ def define_transition(
         caused_by,
         bloc_may_read,
         notice,
+        blocks,
         departures=departures,
     )
 

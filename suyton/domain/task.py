@@ -4,7 +4,9 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from suyton.domain.authority import Role
+from suyton.domain.nomination.procedure import PROCEDURE
 
+_SIDE_ACTS = frozenset(row.act for row in PROCEDURE.transitions if not row.blocks)
 SETTLED_TOGETHER = frozenset({"record_unit_decision"})
 """Acts where one paper settles all cases that wait for it in the same scope."""
 
@@ -26,6 +28,11 @@ class Task:
     account_id: str = ""
     title: str = ""
     """The display name of the unit, bloc or list concerned."""
+
+    @property
+    def blocks(self) -> bool:
+        """Whether the case's stage waits for it. The act's row in the nomination's `PROCEDURE` may say otherwise."""
+        return not (self.subject.startswith("nomination:") and self.act in _SIDE_ACTS)
 
     @property
     def piece(self) -> "tuple[str, str] | Task":

@@ -12,11 +12,14 @@ from suyton.adapters.persistence.cases.ballot_box import CAST
 from suyton.domain.authority import Role
 from suyton.domain.nomination.requests import REQUESTS
 from suyton.domain.record.fact_acts import FactAct, FactStanding
+from suyton.domain.request import REQUEST_CLASSES
+from suyton.domain.sitting.state import ItemVote
 from suyton.wording import Wording
 from tests.demo.api_route import find_route_name
 from tests.domain import cases
 from tests.domain.ballot.test_paper_counts import ENTERED
 from tests.domain.case_types import CASE_TYPES
+from tests.factories.act_samples import prepare_case
 
 TYPES_WITH_TASKS = ("nomination", "round", "sitting", "decision", "exemplar", "subscription")
 CHAINS = {"round": "round:2023.vhxh"} | {one: f"{one}:x" for one in TYPES_WITH_TASKS if one != "round"}
@@ -53,28 +56,33 @@ def build_links(case):
     return app, ActLinks(SimpleNamespace(app=app, cookies={}, headers={}))
 
 
-def list_cases_with_everything_open(noun):
+def build_cases_that_call_for(step):
+    """Build cases of the step's type in which there is something to do its act on."""
+    noun = step.chain.partition(":")[0]
+    kind = REQUEST_CLASSES.get((noun, step.act))
     match noun:
+        case "nomination":
+            case = replace(cases.nomination(), decision_id="other")
+            return [prepare_case(kind, case) if kind else case]
         case "round":
             return [replace(cases.bloc_round(), paper_counts=PENDING, table=table) for table in (None, "table")]
         case "sitting":
             opinion = SimpleNamespace(account_id=ENTERED.voting[0].account_id, paper=ITEM)
-            return [replace(ENTERED, ballot_id="b1", opinions=(opinion,))]
+            votes = (ItemVote("n", "b1", cases.NOW),)
+            return [replace(ENTERED, ballot_id="b1", opinions=(opinion,), item_votes=votes)]
         case "exemplar":
             return [SimpleNamespace(units_awaiting_confirmation=["so-y-te"])]
-    ids = dict.fromkeys(("round_id", "decision_id", "honoured_id", "province_id"), "other")
-    objected = SimpleNamespace(open_objections=[ITEM])
-    return [SimpleNamespace(open_holds=[ITEM], open_consultations=[ITEM], publication=objected, **ids)]
+    return [SimpleNamespace(province_id="other")]
 
 
 @pytest.mark.parametrize("noun", [*TYPES_WITH_TASKS, "subject", "ballot"])
 def test_every_act_that_a_person_can_be_asked_for_has_a_link(noun):
     steps = [one for one in (*STEPS_OF_PEOPLE, *STEPS_ON_OTHER_CASES) if one.chain.startswith(noun)]
-    for case in list_cases_with_everything_open(noun):
+    for step, case in [(one, case) for one in steps for case in build_cases_that_call_for(one)]:
         app, links = build_links(case)
-        hrefs = {step: list(links.list_hrefs(step)) for step in steps}
-        assert {str(step.act) for step in steps if not hrefs[step]} == set()
-        for step, href in {(step, href) for step, some in hrefs.items() for href in some}:
+        hrefs = list(links.list_hrefs(step))
+        assert hrefs, step
+        for href in hrefs:
             name = find_route_name(app, {"method": "POST", "href": href})
             assert name == step.act or step.act not in {one.act for one in REQUESTS} or noun != "nomination"
 

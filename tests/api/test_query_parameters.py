@@ -4,8 +4,8 @@ import pytest
 
 from api.routes import events
 from api.routes.routers import ROUTES
-from api.web.routing import JsonRoute
-from api.web.unknown_params import FILTERS
+from api.web.routing import JsonRoute, list_query_params
+from api.web.unknown_params import NOT_FILTERS
 from tests.api.callers import API, code
 
 IGNORED = "X-Ignored-Parameters"
@@ -59,9 +59,10 @@ def test_every_json_route_checks_its_parameters():
     assert [one.path for one in (*ROUTES, *events.router.routes) if not isinstance(one, JsonRoute)] == []
 
 
-def test_every_parameter_is_known_to_be_a_filter_or_not():
+def test_the_filters_are_those_that_fastapi_finds_in_the_routes():
     names = {name for route in (*ROUTES, *events.router.routes) for name in route.query_param_names}
-    assert names ^ FILTERS == {"limit", "cursor", "page", "page_size", "wait", "name", "ending", "a", "b"}
+    assert list_query_params() - NOT_FILTERS == names - NOT_FILTERS
+    assert names >= NOT_FILTERS
 
 
 async def test_only_a_query_of_the_archive_must_name_the_year(unit):

@@ -3,7 +3,7 @@
 import inspect
 import re
 from collections.abc import Iterator
-from dataclasses import fields, replace
+from dataclasses import MISSING, fields, replace
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -15,10 +15,11 @@ from api.routes.act_endpoints import build_body_model
 from suyton.domain.authority import Role
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.disclosure import Past, map_field_disclosures
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.nomination import Nomination, list_part_fields
 from suyton.domain.nomination.past import rewind_nomination
 from suyton.domain.nomination.procedure import PROCEDURE, NominationAct
 from suyton.domain.nomination.requests import OnNomination
+from suyton.domain.nomination.signalled_acts import SIGNALLED_ACTS
 from suyton.domain.procedure import STATE_RESTORING_ACTS
 from suyton.domain.request import Request, get_request_name, map_field_markers, map_input_field_types
 from suyton.wording import LANGUAGES, Wording
@@ -29,6 +30,7 @@ from tests.domain.case_types import CASE_TYPES
 from tests.factories.act_samples import (
     ALL_ACTS,
     UNDOABLE_NOUNS,
+    WORKFLOW_NOUNS,
     build_request,
     prepare_case,
 )
@@ -128,10 +130,10 @@ def check_texts(keys: set[str]) -> Iterator[str]:
 
 def check_samples(kind: Kind) -> Iterator[str]:
     noun = kind.procedure.noun
-    for name in list_path_parameters(kind):
+    for name in () if "list_path_values" in vars(kind) else list_path_parameters(kind):
         keys = {name, f"{noun}.{name}", f"{full_name(kind)}.{name}"}
-        if not keys & BY_NAME.keys() and full_name(kind) not in WHOLE_FORMS:
-            yield f'tests/simulation/forms.py: how to pick "{name}", in `BY_NAME`'
+        if noun in WORKFLOW_NOUNS or (not keys & BY_NAME.keys() and full_name(kind) not in WHOLE_FORMS):
+            yield f'{path_of(kind)}: `list_path_values`, which lists the values of "{name}"'
     if issubclass(kind, OnNomination) and not is_offered(kind, cases.nomination()):
         if not is_offered(kind, prepare_case(kind, cases.nomination())):
             yield f"{SAMPLES_FILE}: a `Sample` that prepares a case for which it `is_called_for`"
@@ -177,6 +179,10 @@ def test_an_act_has_all_its_parts(kind):
 def check_signal(row: Any) -> Iterator[str]:
     if not row.signal:
         yield f"{path_of(NominationAct)}: `signal=` and `caused_by=` in its row"
+    if signalled := SIGNALLED_ACTS.get(row.act):
+        required = {one.name for one in fields(signalled)[1:] if one.default is MISSING}
+        if missing := sorted(required - signalled.example.keys()):
+            yield f"{path_of(signalled)}: an `example` of {', '.join(missing)} in `{signalled.__name__}`"
     if row.act not in TABLES["nomination"]:
         yield f"tests/domain/authority_table.py: `{row.act} | stages | process | next stage | reason`"
     yield from check_texts({f"act.{row.act}", f"tag.{row.tag}"} | ({f"notice.{row.notice}"} if row.notice else set()))
@@ -203,10 +209,10 @@ def check_state_field(name: str) -> Iterator[str]:
             f"{path_of(Nomination)}: an annotation of `{name}` from {path_of(Past)}, which says who reads it, "
             "how past days show it, and whether it outlasts a withdrawal and a new proposal"
         )
-    elif disclosure.past is Past.IN_AUDIT_LOG:
+    elif disclosure.past is Past.IN_AUDIT_LOG and name not in list_part_fields():
         keyword = "with_complaints(" if name in {"complaint", "earlier_complaints"} else f" {name}="
         if keyword not in inspect.getsource(rewind_nomination):
-            yield f"{path_of(rewind_nomination)}: the value of `{name}` on a past day, in `rewind_nomination`"
+            yield f"{path_of(rewind_nomination)}: the value of `{name}` on a past day, unless it is a tuple of `Part`"
 
 
 def test_each_field_of_a_nomination_has_all_its_parts():

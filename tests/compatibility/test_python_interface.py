@@ -69,7 +69,8 @@ def test_a_former_path_gives_the_same_module_as_the_current_one(former):
 
 def test_a_former_path_works_as_the_first_import_of_a_program():
     former = next(path for path in MOVED_MODULES if path.startswith("workflows."))
-    subprocess.run([sys.executable, "-c", f"import {former}"], check=True)
+    result = subprocess.run([sys.executable, "-c", f"import {former}"], capture_output=True, text=True)
+    assert result.returncode == 0, result.stderr
 
 
 def test_our_own_code_imports_no_former_path():

@@ -47,11 +47,11 @@ from suyton.domain.nomination.list_acts import (
     ListAct,
     check_may_join_sitting_or_decision,
     is_freed_from_sitting_or_draft,
-    record_act_from_other_case,
     record_agency_silence,
 )
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.tasks import list_open_tasks as case_tasks
 from suyton.domain.procedure import Act, CaseT, Step
 from suyton.domain.request import Request

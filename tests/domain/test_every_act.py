@@ -14,10 +14,11 @@ import pytest
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import DomainError
-from suyton.domain.nomination.list_acts import ListAct, record_act_from_other_case
+from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import PassAppraisal, Propose
+from suyton.domain.nomination.signalled_acts import SIGNALLED_ACTS, SignalledAct, record_act_from_other_case
 from suyton.domain.request import get_request_name
 from suyton.domain.rules.rulebook import Rulebook
 from tests.domain import cases
@@ -45,7 +46,7 @@ def at_every_stage(**fields) -> tuple[tuple[Nomination, Rulebook], ...]:
     return tuple((replace(case, stage=stage, **fields), rules) for (case, rules), stage in pairs)
 
 
-def answered(stage: object, doing: Any) -> None:
+def assert_done_or_refused(stage: object, doing: Any) -> None:
     try:
         doing()
     except DomainError:
@@ -60,24 +61,17 @@ REQUESTS = (Propose(ANYONE), *(build_request(one, ANYONE) for one in list_acts("
 @pytest.mark.parametrize("request_", REQUESTS, ids=lambda one: get_request_name(type(one)))
 def test_what_people_do_to_a_nomination_is_done_or_refused(request_):
     for case, rules in at_every_stage():
-        answered((case.award_id, case.kind, case.stage), partial(done, case, request_, rules))
+        assert_done_or_refused((case.award_id, case.kind, case.stage), partial(done, case, request_, rules))
 
 
 @pytest.mark.parametrize("what", NominationAct)
-def test_what_bodies_do_to_a_nomination_is_done_or_refused(what):
-    facts = {
-        "name": "Tên",
-        "ground": "forged_evidence",
-        "cause": "press",
-        "numbers_before": "",
-        "number": "12/QĐ-UBND",
-        "decided_on": "2024-01-09",
-    }
+def test_what_lists_do_to_a_nomination_is_done_or_refused(what):
+    facts = SIGNALLED_ACTS.get(what, SignalledAct).example
     doing = act(SYSTEM_ACTOR, "vì")
     for source in (f"round:{cases.nomination().round_id}", "sitting:s", "decision:d"):
         body = ListAct(what, source, "k", "vì", facts=facts)
         for case, rules in at_every_stage(sitting_id="s", decision_id="d"):
-            answered(case.stage, partial(record_act_from_other_case, case, body, doing, rules))
+            assert_done_or_refused(case.stage, partial(record_act_from_other_case, case, body, doing, rules))
 
 
 def test_a_letter_of_praise_is_for_its_unit_and_not_for_appraisal():

@@ -10,9 +10,10 @@ from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.decision import outcomes as decision_outcomes
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.incidents import Hold, HoldCause, Outcome
-from suyton.domain.nomination.list_acts import AddressedAct, record_act_from_other_case
+from suyton.domain.nomination.list_acts import AddressedAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.procedure import Step
 from suyton.domain.round import outcomes as round_outcomes
 from suyton.domain.round.procedure import RoundStage

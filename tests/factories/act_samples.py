@@ -14,7 +14,8 @@ from typing import Any
 
 import api.routes.routers  # noqa: F401 (defines every request class)
 from api.routes.act_endpoints import build_body_model, read_act_fields
-from suyton.domain.authority import Actor, Role
+from suyton.adapters.rules import RulePacks
+from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.ballot.paper_count import PaperCount, PaperVotes
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import EXAMPLE_FILE
@@ -24,19 +25,21 @@ from suyton.domain.nomination.incidents import (
     CancellationGround,
     Complaint,
     Consultation,
-    Hold,
-    HoldCause,
     Lateness,
     Objection,
     Publication,
     Recovery,
 )
+from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.procedure import STAGES_AFTER_VOTE
+from suyton.domain.nomination.signalled_acts import SIGNALLED_ACTS
+from suyton.domain.procedure import Act
 from suyton.domain.request import BaseRequest, Request
 from suyton.domain.round import requests as on_round
 from suyton.domain.round import sheets
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import Criterion, ScoreLine, ScoreTable
+from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting import requests as on_sitting
 
@@ -98,10 +101,7 @@ def _scored_by(table: ScoreTable | None) -> Sample:
 _NOW = datetime.now(UTC)
 _TABLE = ScoreTable((Criterion("I.1", "Nhiệm vụ", "I", Decimal(100), evidence=True),), version=1)
 _AFTER_COUNCIL = STAGES_AFTER_VOTE[Station.COUNCIL]
-_CONSULTED = Sample(
-    _with(consultations=(Consultation("c1", "so-y-te", "Sở Y tế", "Thuế?", _NOW, _NOW),)),
-    lambda case: {"consultation_id": case.open_consultations[0].id},
-)
+_CONSULTED = Sample(_with(consultations=(Consultation("c1", "so-y-te", "Sở Y tế", "Thuế?", _NOW, _NOW),)))
 _PUBLISHED = Sample(_with(publication=Publication(10, _NOW + timedelta(days=10), (Objection("o1", "Đơn", _NOW),))))
 
 
@@ -127,9 +127,6 @@ def _with_pending_count(case: Any) -> Any:
 
 
 SAMPLES: Mapping[type[Request[Any]], Sample] = {
-    on_nomination.CloseHold: Sample(
-        _with(holds=(Hold("h1", HoldCause.PRESS, _NOW, "Đơn"),)), lambda case: {"hold_id": case.open_holds[0].id}
-    ),
     on_nomination.AnswerConsultation: _CONSULTED,
     on_nomination.CloseConsultation: _CONSULTED,
     on_nomination.InviteObjections: Sample(_with(publication=Publication(10))),
@@ -164,7 +161,22 @@ SAMPLES: Mapping[type[Request[Any]], Sample] = {
 
 
 def prepare_case(kind: type[Request[Any]], case: Any) -> Any:
-    return SAMPLES.get(kind, Sample()).prepare(case)
+    """Give a case what the act needs: by its sample, or else by the example of a list's act that calls for it."""
+    if kind in SAMPLES or not issubclass(kind, on_nomination.OnNomination) or kind.is_called_for(case):
+        return SAMPLES.get(kind, Sample()).prepare(case)
+    return next(filter(kind.is_called_for, _apply_each_signalled_act(case)), case)
+
+
+def _apply_each_signalled_act(case: Any) -> Iterator[Any]:
+    act = Act("sample", SYSTEM_ACTOR, _NOW, "Đơn")
+    for name, signalled in SIGNALLED_ACTS.items():
+        message = ListAct(name, "sitting:s", act.key, act.reason, facts=signalled.example)
+        yield signalled.read(message).apply_change(case, act, _load_rulebook()).state
+
+
+@cache
+def _load_rulebook() -> Rulebook:
+    return RulePacks.load().packs()[-1]
 
 
 def build_request(kind: type[Request[Any]], actor: Actor, case: Any = None) -> Any:
@@ -172,6 +184,7 @@ def build_request(kind: type[Request[Any]], actor: Actor, case: Any = None) -> A
     model = _build_body_model(kind)
     values = read_act_fields(kind, PATH_VALUES | {"body": model(**kind.example) if model else ()})
     if case is not None:
+        values |= dict(zip([kind.endpoint.parameter], kind.list_path_values(case), strict=False))
         values |= SAMPLES.get(kind, Sample()).values(case)
     return kind(actor, **values)
 

@@ -13,6 +13,7 @@ from pydantic import AwareDatetime
 
 from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN_TEMPLATES_DIR
 from suyton.domain.authority import Role
+from suyton.domain.request import REQUEST_CLASSES
 from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from suyton.ports.documents import SIGNATURE
 from tests.simulation import people_forms
@@ -77,6 +78,9 @@ class Form:
         for key in (f"{self.move.name}.{name}", f"{self.move.noun}.{name}", name):
             if key in BY_NAME:
                 return BY_NAME[key](self)
+        kind = REQUEST_CLASSES.get(tuple(self.move.name.split(".")))
+        if is_in_path and hasattr(kind, "endpoint") and name == kind.endpoint.parameter:
+            return self.pick(kind.list_path_values(self.state))
         if is_in_path:
             return self.pick([self.case] if self.case else []).id
         info, example = self.move.fields[name], self.move.example.get(name, LEFT_OUT)
@@ -354,10 +358,6 @@ def _count_on_paper(form: Form) -> dict[str, Any]:
     return body | {"held_at": held_at, "ballot_papers": voters - form.chance(0.1), "votes": votes}
 
 
-def _pending_count(form: Form) -> dict[str, Any]:
-    return {"ballot_id": form.pick(one.ballot_id for one in form.state.paper_counts if not one.confirmed_by)}
-
-
 RULES = (
     ("council_ballot.quota", "1", "provincial_emulation_fighter"),
     ("council_ballot.tie", "casting", ""),
@@ -400,8 +400,6 @@ WHOLE_FORMS = {
     "nomination.record_recovery": _recover,
     "sitting.convene": _convene,
     **dict.fromkeys(("round.enter_paper_count", "sitting.enter_paper_count"), _count_on_paper),
-    **dict.fromkeys(("round.confirm_paper_count", "sitting.confirm_paper_count"), _pending_count),
-    **dict.fromkeys(("round.refuse_paper_count", "sitting.refuse_paper_count"), _pending_count),
     "sitting.give_opinion": _vote,
     "sitting.record_opinion": _vote,
     "ballot.cast": _vote,
@@ -522,12 +520,10 @@ BY_NAME = {
     # nominations
     "officer_id": lambda f: f.pick(("so-noi-vu", "so-noi-vu", "so-noi-vu", "van-thu")),
     "instead_of": lambda f: "so-noi-vu",
-    "hold_id": lambda f: f.pick(f.state.open_holds).id,
     "conclusion": lambda f: "no_fault" if f.chance(0.8) else "fault",
     "agency_id": lambda f: "so-xay-dung",
     "consultation_id": lambda f: f.pick(f.state.open_consultations).id,
     "nomination.answer_consultation.paper": lambda f: f.file("agency_answer"),
-    "objection_id": lambda f: f.pick(getattr(f.state.publication, "open_objections", ())).id,
     "nomination.number": lambda f: f"{f.number}/QĐ",
     "nomination.record_unit_decision.number": lambda f: f.pick((people_forms.UNIT_NUMBER, f"{f.number}/QĐ")),
     "nomination.received_on": lambda f: f.pick((f.typed_day(), str(f.state.achieved_from or f.day(-100)))),
@@ -544,7 +540,6 @@ BY_NAME = {
     "member_id": lambda f: f.pick(list_seats_owing_opinion(f.state) or f.state.seats).account_id,
     "sitting.account_id": _stand_in,
     "sitting.nomination_id": lambda f: f.pick(f.state.agenda).nomination_id,
-    "sitting.ballot_id": lambda f: f.pick(one.ballot_id for one in f.state.item_votes if not one.is_closed),
     "sitting.add_items.nomination_ids": lambda f: [f.nomination("awaiting_council").id],
     "sitting.open_item.nomination_id": _unvoted,
     "sitting.break_tie.nomination_ids": _tied,

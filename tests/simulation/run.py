@@ -1,5 +1,6 @@
 """Plays steps in a new world and checks each."""
 
+import traceback
 from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
@@ -255,8 +256,9 @@ async def running(postgres_server: str) -> AsyncIterator[Run]:
             await world.advance_to(run.now)
             yield run
             await run.finish()
-        except TimeoutError:
-            run.note([Finding("no_stuck_workflow", "a request or a workflow does not finish")])
+        except TimeoutError as error:
+            calls = " > ".join(frame.name for frame in traceback.extract_tb(error.__traceback__))
+            run.note([Finding("no_stuck_workflow", "a request or a workflow does not finish", calls)])
 
 
 async def replay(steps: Sequence[Step], postgres_server: str = "") -> Report:

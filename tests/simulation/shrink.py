@@ -47,7 +47,7 @@ async def shrink(report: Report, kind: str, seconds: float, postgres_server: str
     async def fails(steps: list[Step]) -> bool:
         try:
             return kind in (await replay(steps, postgres_server)).findings
-        except Unknown:  # a step that was left out had created an account or case that a later one needs
+        except (Unknown, KeyError):  # a step that was left out had created or named what a later one needs
             return False
 
     finding, played = report.findings[kind]

@@ -97,6 +97,8 @@ class FileField:
     """The URL of a draft that the service has generated, if any."""
     is_rare: bool = False
     """True if the form folds it away."""
+    takes_several: bool = False
+    """Whether the request has a field of type `Files`; `build_act_form` sets it."""
 
 
 @dataclass(frozen=True)
@@ -162,7 +164,9 @@ def build_act_form(
     # Free-text fields come last, because they comment on the choices.
     form_fields.sort(key=lambda one: one.control in _FREE_TEXT_CONTROLS)
     lead = (*_describe_act_to_be_undone(ctx, request_class), *options.lead)
-    extra = options.papers, lead, options.is_grave, options.reveals, options.outlook
+    takes_several = "files" in map_field_markers(request_class).values()
+    papers = [replace(one, takes_several=takes_several) for one in options.papers]
+    extra = papers, lead, options.is_grave, options.reveals, options.outlook
     return ActForm(get_request_name(request_class), tuple(form_fields), *extra, _find_next_task_url(ctx, request_class))
 
 
@@ -186,11 +190,23 @@ def _find_next_task_url(ctx: PageContext, request_class: type[Request[Any]]) -> 
 
 
 def build_fillable_act_forms(
-    ctx: PageContext, requests: Iterable[type[Request[Any]]], options_by_request: FormOptionsByRequest
+    ctx: PageContext,
+    requests: Iterable[type[Request[Any]]],
+    options_by_request: FormOptionsByRequest,
+    case: object = None,
 ) -> list[ActForm]:
-    """Build a form for each request class, leaving out forms that have nothing to choose from."""
-    forms = (build_act_form(ctx, one, options_by_request.get(one, NO_FORM_OPTIONS)) for one in requests)
-    return [form for form in forms if form.can_be_filled_in]
+    """Build a form for each request class, leaving out forms that have nothing to choose from.
+
+    With a ``case``, a parameter of the act's path is a choice of its values, unless the options have their own.
+    """
+
+    def build(request_class: type[Request[Any]]) -> ActForm:
+        options = options_by_request.get(request_class, NO_FORM_OPTIONS)
+        if case and (values := request_class.list_path_values(case)):
+            options = replace(options, options={request_class.endpoint.parameter: [*values.items()], **options.options})
+        return build_act_form(ctx, request_class, options)
+
+    return [form for form in map(build, requests) if form.can_be_filled_in]
 
 
 def _build_form_field(

@@ -391,9 +391,6 @@ class PageContext(PageFormatter):
             return ".pdf,.jpg,.jpeg,.png"
         return TABLE_ENDINGS if is_importable_table_kind(paper_kind) else self.allowed_upload_extensions
 
-    def accepts_multiple_files(self, paper_kind: str) -> bool:
-        return is_scanned_decision_kind(paper_kind)
-
     @property
     def allowed_upload_extensions(self) -> str:
         kinds = self.container.settings.upload_kinds

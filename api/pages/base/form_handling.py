@@ -31,7 +31,7 @@ from api.pages.base.forms import (
 from api.web.middleware.request_metrics import note_error_code_for_request_log
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.domain.audit import Entry
-from suyton.domain.documents import DocumentReference, is_scanned_decision_kind
+from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, DossierIncomplete, KeyNeeded
 from workflows.base.ids import build_update_id
 
@@ -146,9 +146,8 @@ async def store_uploaded_files(ctx: PageContext, form: Form) -> tuple[DocumentRe
         except DomainError as refusal:
             refusal.concerns = (f"{PAPER_FIELD_PREFIX}{kind}",)
             raise
-        # A new file replaces those stored for the same kind; a scan can be several photos.
-        pages = uploaded if is_scanned_decision_kind(kind) else []
-        form.stored[:] = [kept for kept in form.stored if kept.kind != kind or kept in pages]
+        # The files that are chosen now replace those of the same kind from an earlier attempt.
+        form.stored[:] = [kept for kept in form.stored if kept.kind != kind or kept in uploaded]
         form.stored.append(paper)
         uploaded.append(paper)
     return tuple(form.stored)

@@ -46,8 +46,6 @@ def build_act_form_options(
     requested_papers = nomination.to_bring
     needed = case.award_rule.papers(nomination.kind, nomination.ground_id)
     particulars, is_person = (nomination.particulars, nomination.subject_kind is SubjectKind.INDIVIDUAL)
-    publication = nomination.publication
-    objections = [(one.id, one.text) for one in publication.open_objections] if publication else []
 
     def list_reasons_if_offered(kind: type[Request[Nomination]]) -> tuple[str, ...]:
         return list_recent_reasons(ctx, kind) if kind in offered else ()
@@ -85,7 +83,6 @@ def build_act_form_options(
         of_nomination.OpenHold: FormOptions({"cause": ctx.build_select_options("hold_cause", causes)}, is_grave=True),
         of_nomination.CloseHold: FormOptions({"hold_id": holds}),
         **_build_consultation_form_options(ctx, nomination, offered),
-        of_nomination.AnswerObjection: FormOptions({"objection_id": objections}),
         of_nomination.RecordRecovery: FormOptions(
             lead=[] if due is None else [say("page.incident.money_due", due=due)]
         ),
@@ -96,7 +93,6 @@ def _build_consultation_form_options(
     ctx: PageContext, nomination: Nomination, offered: Collection[type[Request[Nomination]]]
 ) -> FormOptionsByRequest:
     open_questions, body = nomination.open_consultations, nomination.standing_body_id
-    consultations = [(one.id, ": ".join(filter(None, (one.agency_name, one.question)))) for one in open_questions]
     required_ids = {one.id for one in open_questions if one.is_required}
     answerable_ids = {
         one.id
@@ -109,10 +105,10 @@ def _build_consultation_form_options(
     return {
         of_nomination.Consult: FormOptions({"agency_id": agencies}, takes_more=["agency_id"]),
         of_nomination.AnswerConsultation: FormOptions(
-            {"consultation_id": [one for one in consultations if one[0] in answerable_ids], "agrees": answers},
+            {
+                "consultation_id": [(one.id, one.label) for one in open_questions if one.id in answerable_ids],
+                "agrees": answers,
+            },
             papers=[FileField("agency_answer", needed=bool(answerable_ids) and answerable_ids <= required_ids)],
-        ),
-        of_nomination.CloseConsultation: FormOptions(
-            {"consultation_id": [one for one in consultations if one[0] not in required_ids]}
         ),
     }

@@ -272,7 +272,7 @@ def _render_nomination_tab(
     if case.may_justify_excess:
         offered = tuple(dict.fromkeys((of_nomination.JustifyExcess, *offered)))
     here = [one for one in offered if one is not of_nomination.Propose]
-    forms = build_fillable_act_forms(ctx, here, build_act_form_options(ctx, case, here))
+    forms = build_fillable_act_forms(ctx, here, build_act_form_options(ctx, case, here), nomination)
     awaited_acts = {task.act for task in case.own_tasks}
     awaited = group_pending_tasks(case.open_tasks, ctx.name_lookup, ctx.deadline_sources)
     return ctx.render_page(

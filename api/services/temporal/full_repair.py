@@ -19,7 +19,9 @@ class RepairReport:
     remaining: tuple[CaseGap, ...]
     """The gaps that a second comparison, after the repair, still found."""
     void_ballots: tuple[str, ...] = ()
-    """The ballots that the repair voids, because their key is gone."""
+    """The ballots that the repair has voided, because their key is gone."""
+    keyless_ballots: tuple[str, ...] = ()
+    """Those that are not void yet."""
 
 
 def list_owed(database: Database) -> tuple[CaseGap, ...]:
@@ -35,7 +37,7 @@ async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_dat
     """Repair what can be repaired without loss; with ``trust_database``, also give up acts that only Temporal has."""
     owed = await run_in_threadpool(list_owed, database)
     voting = await run_in_threadpool(database.progress.list_voting_chains)
-    void = await repairs.list_ballots_without_key()
+    without_key = await repairs.list_ballots_without_key()
     for chain in voting:  # first of all, so that nobody votes in a ballot whose key is gone
         await repairs.resume(chain)
     gaps = await repairs.list_out_of_sync_cases()
@@ -44,7 +46,9 @@ async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_dat
     differing = await repairs.find_sync_gaps(dict.fromkeys((*voting, *(one.chain for one in gaps))))
     still_owed = await wait_until_nothing_is_owed(database, repairs)
     remaining = await repairs.find_sync_gaps(one.chain for one in differing)
-    return RepairReport((*gaps, *owed), (*remaining, *still_owed), void)
+    keyless = without_key and await repairs.list_ballots_without_key()
+    void = tuple(one for one in without_key if one not in keyless)
+    return RepairReport((*gaps, *owed), (*remaining, *still_owed), void, keyless)
 
 
 async def wait_until_nothing_is_owed(database: Database, repairs: WorkflowRepairer) -> tuple[CaseGap, ...]:

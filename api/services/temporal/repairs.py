@@ -192,7 +192,9 @@ class WorkflowRepairer:
             is_running, run_id, known = False, "", WorkerProgress(0, "", 0)
         standing = await run_in_threadpool(self._progress.get_revision_and_closed_flag, chain)
         gap: Gap | None
-        if known is not None and known.revision > standing.revision:
+        if not (is_running or standing.revision):
+            gap = None  # nothing is left of the case
+        elif known is not None and known.revision > standing.revision:
             gap = Gap.AHEAD if standing.revision else Gap.CASE_LOST
         elif not is_running:
             gap = None if standing.is_closed else Gap.GONE

@@ -241,3 +241,8 @@ def _map_votes_by_candidate(ballot: Ballot, count: PaperCount) -> dict[str, Pape
             nomination_ids=errors.ListFact(one.nomination_id for one in missing),
         )
     return votes
+
+
+def list_pending_ballot_ids(counts: PaperCounts) -> dict[str, str]:
+    """Map the ballot id of the pending count, if any, to the name of whoever entered it."""
+    return {pending.ballot_id: pending.entered_by_name} if (pending := find_pending_count(counts)) else {}

@@ -227,8 +227,7 @@ def _list_awaited_parties(
     nomination: Nomination, rulebook: Rulebook, tasks: tuple[Task, ...], now: datetime
 ) -> tuple[AwaitedParty, ...]:
     parties = [_build_awaited_party(task, nomination, rulebook, now) for task in tasks]
-    side_acts = {"answer_consultation", "answer_complaint"}
-    if nomination.stage in _DEFAULT_AWAITED_BY_STAGE and all(task.act in side_acts for task in tasks):
+    if nomination.stage in _DEFAULT_AWAITED_BY_STAGE and not any(task.blocks for task in tasks):
         act, role = _DEFAULT_AWAITED_BY_STAGE[nomination.stage]
         scope = nomination.bloc_id if role is Role.BLOC_LEADER else ""
         if act == "propose":

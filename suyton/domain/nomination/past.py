@@ -7,7 +7,7 @@ from datetime import date, datetime
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.disclosure import Past, reset_undisclosed_fields
-from suyton.domain.nomination.incidents import AgencyAnswer, Complaint, Consultation, Hold, Objection, Publication
+from suyton.domain.nomination.incidents import Complaint, Objection, Publication
 from suyton.domain.nomination.nomination import (
     ACTS_ADDING_PAPERS,
     Nomination,
@@ -61,12 +61,11 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) 
         returned_from=_find_past_resume_stage(case, so_far),
         received_at=case.received_at if is_received else None,
         lateness=late if is_received else None,
-        holds=tuple(_rewind_hold(one, at) for one in case.holds if one.opened_at <= at),
-        consultations=tuple(_rewind_consultation(one, at) for one in case.consultations if one.asked_at <= at),
         publication=_rewind_public_objection_period(published, earlier_tags, at) if published and is_received else None,
         recovery=case.recovery if case.stage in CANCELLED_STAGES else None,
         allowance_reason=case.allowance_reason if case.allowance_reason and case.allowance_reason.at <= at else None,
         kept_until=date.fromisoformat(retention.facts["until"]) if retention else None,
+        **{name: tuple(filter(None, (one.rewind(at) for one in parts))) for name, parts in case.parts_by_field.items()},
     )
     return then.with_complaints(_rewind_complaint(one, at) for one in case.complaints if one.at <= at)
 
@@ -100,18 +99,6 @@ def _find_past_resume_stage(case: Nomination, entries: Sequence[Entry]) -> Nomin
         return None
     before = next(one.stage_from for one in reversed(entries) if one.stage_from != case.stage)
     return find_stage_after_resubmission(replace(case, stage=NominationStage(before)), case.stage)
-
-
-def _rewind_hold(hold: Hold, at: datetime) -> Hold:
-    if hold.closed_at is None or hold.closed_at <= at:
-        return hold
-    return replace(hold, closed_at=None, conclusion=None, closing_reason="")
-
-
-def _rewind_consultation(consultation: Consultation, at: datetime) -> Consultation:
-    if (consultation.answered_at or consultation.due_at) <= at:
-        return consultation
-    return replace(consultation, answer=AgencyAnswer.PENDING, answered_at=None, remark="")
 
 
 def _rewind_public_objection_period(publication: Publication, earlier_tags: set[str], at: datetime) -> Publication:

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 from datetime import datetime
+from itertools import chain
 
 from suyton.domain.authority import Role
-from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination, build_role_scopes
 from suyton.domain.nomination.opinions import is_publication_due, list_awaited_opinions
 from suyton.domain.nomination.procedure import STANDING_BODY_STAGES, NominationAct, NominationStage
@@ -26,9 +26,10 @@ _STAGES_AWAITING_UNIT = {NominationStage.AWAITING_UNIT_DECISION, NominationStage
 
 
 def list_open_tasks(nomination: Nomination) -> tuple[Task, ...]:
+    parts = () if nomination.is_closed else chain(*nomination.parts_by_field.values())
     return (
         *_list_next_step_tasks(nomination),
-        *_list_consultation_tasks(nomination),
+        *(_make_task(nomination, *duty) for part in parts for duty in part.list_duties()),
         *list_complaint_tasks(nomination),
     )
 
@@ -51,17 +52,6 @@ def _list_next_step_tasks(nomination: Nomination) -> Iterator[Task]:
     else:
         return
     yield _make_task(nomination, act, role, nomination.stage_since, nomination.due_at)
-
-
-def _list_consultation_tasks(nomination: Nomination) -> Iterator[Task]:
-    """Yield each agency's task and, after its deadline, the standing body's task to go on without it."""
-    if nomination.is_closed:
-        return
-    answer = NominationAct.ANSWER_CONSULTATION, Role.AGENCY_OFFICER
-    go_on = NominationAct.CLOSE_CONSULTATION, Role.STANDING_OFFICER
-    for consultation in (one for one in nomination.open_consultations if not one.is_required):
-        for act, role in (answer, go_on) if consultation.answer is AgencyAnswer.SILENT else (answer,):
-            yield _make_task(nomination, act, role, consultation.asked_at, consultation.due_at, consultation.agency_id)
 
 
 def list_complaint_tasks(nomination: Nomination) -> Iterator[Task]:

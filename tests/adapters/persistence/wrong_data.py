@@ -20,10 +20,11 @@ from suyton.domain.decision.issue import with_calculated_prizes
 from suyton.domain.decision.requests import Draft, IssueOnPaper
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.incidents import CancellationGround
-from suyton.domain.nomination.list_acts import AddressedAct, record_act_from_other_case
+from suyton.domain.nomination.list_acts import AddressedAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import build_notification_facts
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.ports import Notice

@@ -8,9 +8,10 @@ from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import NotAuthorised, WrongStage
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
-from suyton.domain.nomination.list_acts import ListAct, record_act_from_other_case
+from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.tasks import list_open_tasks
 from tests.domain.cases import DAY, NOW, act, done, nomination, paper, rulebook, someone
 

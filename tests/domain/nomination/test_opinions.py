@@ -9,8 +9,9 @@ from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.nomination import requests
 from suyton.domain.nomination.incidents import HoldConclusion
-from suyton.domain.nomination.list_acts import ListAct, record_act_from_other_case, record_agency_silence
+from suyton.domain.nomination.list_acts import ListAct, record_agency_silence
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.rules.terms import Silence
 from tests.domain.cases import NOW, act, done, nomination, paper, rulebook, someone

@@ -9,10 +9,11 @@ from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import Candidate, Choice, tally_ballot
 from suyton.domain.errors import WrongStage
 from suyton.domain.nomination.incidents import HoldCause
-from suyton.domain.nomination.list_acts import AddressedAct, ListAct, record_act_from_other_case
+from suyton.domain.nomination.list_acts import AddressedAct, ListAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, OpenHold
+from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round as year

@@ -15,9 +15,9 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.paper_count import PaperVotes, tally_paper_count
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import DayTooEarly
-from suyton.domain.nomination.list_acts import record_act_from_other_case
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnnulPaperVote, TakeBack
+from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.procedure import Step
 from suyton.domain.round import outcomes as round_outcomes
 from suyton.domain.round.bloc_round import record_ballot_tally

@@ -7,14 +7,16 @@ from sqlalchemy import delete
 from temporalio.api.history.v1 import HistoryEvent
 from temporalio.client import WorkflowExecutionStatus, WorkflowQueryFailedError
 
-from api.services.temporal.full_repair import RepairReport
-from api.services.temporal.repairs import REPAIRABLE_GAPS, WorkflowRepairer
+from api.services.temporal.full_repair import RepairReport, repair_all
+from api.services.temporal.repairs import REPAIRABLE_GAPS, Gap, WorkflowRepairer
 from suyton.adapters.operator_errors import describe_operator_error
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
+from suyton.adapters.persistence.queries.case_progress import NOT_STORED
 from suyton.adapters.persistence.tables.rules import CarriedRulesRow
 from suyton.cli.repair import format_repair_report
+from suyton.domain.rules.terms import Station
 
 CHAIN = "nomination:a"
 
@@ -74,3 +76,11 @@ async def test_lost_rules_are_not_blamed_on_the_keys(sqlite_database):
         await with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks).decode(payloads)
     assert raised.typename == "RulesMissingFromDatabase"  # all that the log says of an error
     assert "KEYS" not in describe_operator_error(raised.value, "en")
+
+
+async def test_a_repair_that_ends_the_workflow_of_a_lost_case_succeeds(office, monkeypatch):
+    name = await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION)
+    monkeypatch.setattr(office.database.progress, "get_revision_and_closed_flag", lambda _: NOT_STORED)
+    monkeypatch.setattr(WorkflowRepairer, "list_live_chains", AsyncMock(return_value=(f"nomination:{name}",)))
+    report = await repair_all(office.database, office.repairs, trust_database=True)
+    assert ([one.gap for one in report.found], report.remaining) == ([Gap.CASE_LOST], ())

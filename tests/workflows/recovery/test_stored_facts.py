@@ -23,6 +23,7 @@ from tests.fixtures.temporal import running_dev_server
 from tests.paths.tie import WHY, tie_in_bloc
 from tests.support.waiting import until
 from tests.workflows.recovery.test_forgotten_acts import rebuild
+from workflows.bloc_round import BlocRoundWorkflow
 from workflows.nomination import NominationWorkflow
 
 
@@ -123,6 +124,14 @@ async def test_a_sitting_whose_last_item_was_set_aside_ends_after_a_restart(offi
     concluded = await office.wait_for_conclusion(sitting)
     assert (concluded.agenda, [one.way for one in concluded.set_aside]) == ((), [Aside.PUT_OFF])
     await office.wait_for_stage(name, "awaiting_council")
+
+
+async def test_repair_does_not_call_a_ballot_void_that_it_could_not_void(office, monkeypatch):
+    await office.create_nomination_at("in_ballot")
+    office.database.ballot_keys.destroy(office.round.ballot_id)
+    monkeypatch.setattr(BlocRoundWorkflow, "load_state", lambda _: asyncio.sleep(0))  # as if the database had lost acts
+    report = await repair_all(office.database, office.repairs)
+    assert (report.void_ballots, report.keyless_ballots) == ((), (office.round.ballot_id,))
 
 
 @pytest.mark.parametrize("votes", [0, 2, 5])

@@ -49,9 +49,9 @@ from suyton.domain.errors import Unknown
 from suyton.domain.invariants import DECISION_REPAIRED, RECORD_REPAIRED, VIOLATION_ACCEPTED, Invariant, Violation
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination import tasks as nomination_tasks
-from suyton.domain.nomination.list_acts import record_act_from_other_case
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import build_notification_facts
+from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.procedure import Act, Step
 from suyton.domain.round import bloc_round
 from suyton.domain.sitting import sitting

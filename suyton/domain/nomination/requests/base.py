@@ -63,7 +63,8 @@ class OnNomination(Request[Nomination]):
             role_scopes=self.get_role_scopes(case),
         )
 
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
+    @classmethod
+    def is_called_for(cls, case: Nomination) -> bool:
         """Return whether the act is relevant to the case, so that it should be offered."""
-        return True
+        has_parameter = hasattr(cls, "endpoint") and cls.endpoint.parameter
+        return not has_parameter or bool(cls.list_path_values(case))

@@ -141,6 +141,10 @@ class AnswerConsultation(OnNomination):
     def get_notice(self, case: Nomination) -> tuple[Role, str] | None:
         return None if self._get_consultation(case).is_on_paper else self.notice
 
+    @classmethod
+    def list_path_values(cls, case: Nomination) -> Mapping[str, str]:
+        return {one.id: one.label for one in case.open_consultations}
+
     def _get_consultation(self, case: Nomination) -> Consultation:
         for consultation in reversed(case.consultations):
             if self.consultation_id in (consultation.id, consultation.agency_id):
@@ -165,9 +169,9 @@ class CloseConsultation(OnNomination):
                 raise errors.OpinionRequired(agency=awaited.agency_name)
         return record_consultation_answer(case, self.consultation_id, AgencyAnswer.DISPENSED, act)
 
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
-        return any(not one.is_required for one in case.open_consultations)
+    @classmethod
+    def list_path_values(cls, case: Nomination) -> Mapping[str, str]:
+        return {one.id: one.label for one in case.open_consultations if not one.is_required}
 
 
 class InviteObjections(OnNomination):
@@ -192,8 +196,8 @@ class InviteObjections(OnNomination):
         until = case.publication and case.publication.until
         return {"until": until.isoformat()} if until else {}
 
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
+    @classmethod
+    def is_called_for(cls, case: Nomination) -> bool:
         return opinions.is_publication_due(case)
 
 
@@ -214,8 +218,8 @@ class RecordObjection(OnNomination):
         updated = replace(publication, objections=(*publication.objections, objection))
         return Change(replace(case, publication=updated), {"objection": objection.id})
 
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
+    @classmethod
+    def is_called_for(cls, case: Nomination) -> bool:
         return case.publication is not None and case.publication.until is not None
 
 
@@ -238,9 +242,9 @@ class AnswerObjection(OnNomination):
         after = replace(case, publication=replace(publication, objections=objections))
         return Change(after, {"objection": found.id})
 
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
-        return case.publication is not None and bool(case.publication.open_objections)
+    @classmethod
+    def list_path_values(cls, case: Nomination) -> Mapping[str, str]:
+        return {one.id: one.text for one in case.publication.open_objections} if case.publication else {}
 
 
 class CloseHold(OnNomination):
@@ -269,9 +273,9 @@ class CloseHold(OnNomination):
             after = after.with_clock(resume_clock(case.clock, act.at, rulebook))
         return Change(after, {"hold": self.hold_id, "conclusion": self.conclusion.value})
 
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
-        return bool(case.open_holds)
+    @classmethod
+    def list_path_values(cls, case: Nomination) -> Mapping[str, str]:
+        return {one.id: one.note or one.reason for one in case.open_holds}
 
 
 class WaiveLateness(OnNomination):
@@ -291,8 +295,8 @@ class WaiveLateness(OnNomination):
         waived = replace(late, waived_by=act.actor.name, reason=self.reason)
         return Change(replace(case, lateness=waived), {"last_day": late.last_day.isoformat()})
 
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
+    @classmethod
+    def is_called_for(cls, case: Nomination) -> bool:
         return case.lateness is not None and not case.lateness.waived_by
 
 
@@ -361,8 +365,8 @@ class AnnulPaperVote(OnNomination):
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         return Change(replace(case.settle_complaints(), sitting_id=""))
 
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
+    @classmethod
+    def is_called_for(cls, case: Nomination) -> bool:
         return case.paper_vote is not None and case.stage in STAGES_AFTER_VOTE[case.paper_vote]
 
 
@@ -381,7 +385,7 @@ class JustifyExcess(OnNomination):
         reason = AllowanceReason(self.reason, act.actor.name, act.at, is_from_standing_body)
         return Change(replace(case, allowance_reason=reason))
 
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
+    @classmethod
+    def is_called_for(cls, case: Nomination) -> bool:
         """Return whether there is a reason to replace. Only other cases show whether a first one is needed."""
         return case.allowance_reason is not None and not case.is_closed

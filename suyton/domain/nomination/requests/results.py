@@ -98,8 +98,8 @@ class RecordHigherDecision(OnNomination):
     def possible_audit_tags(self) -> frozenset[str]:
         return super().possible_audit_tags | list_audit_tags(NominationAct.RECORD_HIGHER_REFUSAL)
 
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
+    @classmethod
+    def is_called_for(cls, case: Nomination) -> bool:
         return case.is_decided_above
 
     def what(self, case: Nomination) -> NominationAct:
@@ -136,8 +136,8 @@ class Complain(OnNomination):
     def get_notice(self, case: Nomination) -> tuple[Role, str]:
         return get_complaint_answerer_role(case), "complaint_made"
 
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
+    @classmethod
+    def is_called_for(cls, case: Nomination) -> bool:
         return case.open_complaint is None
 
 
@@ -187,8 +187,8 @@ class AnswerComplaint(OnNomination):
             return answered
         return Step(_reopen_after_complaint(answered.state, act, rulebook), answered.entry)
 
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
+    @classmethod
+    def is_called_for(cls, case: Nomination) -> bool:
         return case.open_complaint is not None
 
 

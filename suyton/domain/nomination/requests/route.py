@@ -149,8 +149,8 @@ class Resubmit(OnNomination):
             address=self.address or before.address,
         )
 
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
+    @classmethod
+    def is_called_for(cls, case: Nomination) -> bool:
         return case.stage is NominationStage.RETURNED or is_refused_for_papers(case)
 
 

@@ -1,5 +1,6 @@
 """The acts that change, postpone or cancel a sitting, or undo its last act."""
 
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import date, datetime
 from typing import Annotated
@@ -106,6 +107,10 @@ class SetAsideItem(OnSitting):
     endpoint = Endpoint("/items/{nomination_id}/set-aside", "Set aside an item")
     example = {"way": "put_off", "reason": "Chờ bổ sung báo cáo.", "cause": None}
     refusals = "item_unknown item_counted only_unit_withdraws"
+
+    @classmethod
+    def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
+        return {one.nomination_id: one.unit_name for one in sitting_items.list_items_without_closed_vote(case)}
 
     def check_before_accepting(self, case: Sitting, at: datetime) -> None:
         """Raise OnlyUnitWithdraws if the office tries to mark an item as withdrawn."""

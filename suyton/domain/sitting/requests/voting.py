@@ -42,6 +42,10 @@ class OpenItem(OnSitting):
     endpoint = Endpoint("/items/{nomination_id}/vote", "Open the vote on one item")
     refusals = "not_by_item item_open item_unknown item_counted ballot_closed"
 
+    @classmethod
+    def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
+        return {one.nomination_id: one.unit_name for one in sitting_items.list_items_not_put_to_vote(case)}
+
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if case.vote_by is not VoteBy.ITEM_BY_ITEM:
             raise errors.NotByItem()
@@ -65,6 +69,10 @@ class CloseItem(OnSitting):
     ballot_id: str
     endpoint = Endpoint("/item-votes/{ballot_id}/end", "End the vote on an item")
     refusals = "item_unknown"
+
+    @classmethod
+    def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
+        return {one.ballot_id: one.nomination_id for one in case.item_votes if not one.is_closed}
 
     def validate_and_apply(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
         return sitting_items.close_item_vote(case, self.ballot_id, act)
@@ -173,6 +181,10 @@ class RemoveOpinion(OnSitting):
     endpoint = Endpoint("/paper-opinions/{member_id}/removal", "Remove an opinion that was entered from paper")
     example = {"reason": "Ghi nhầm thành viên."}
     refusals = "not_a_seat no_opinion_entered ballot_closed"
+
+    @classmethod
+    def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
+        return {one.account_id: one.name for one in vote_entitlement.list_seats_with_scanned_opinion(case)}
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = get_voting_seat(case, self.member_id, name=self.member_id)
@@ -327,6 +339,10 @@ class ConfirmPaperCount(OnSitting):
     refusals = f"own_paper_count not_a_seat quorum_lost {paper_count.ENTRY_REFUSALS}"
     prefers_own_role = True
 
+    @classmethod
+    def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
+        return paper_count.list_pending_ballot_ids(case.paper_counts)
+
     def check_before_accepting(self, case: Sitting, at: datetime) -> None:
         pending = paper_count.get_pending_count(case.paper_counts, self.ballot_id)
         paper_count.check_second_person(pending, self.name_author(case, at))
@@ -350,6 +366,10 @@ class RefusePaperCount(OnSitting):
     reason: Reason
     endpoint = Endpoint("/paper-counts/{ballot_id}/refusal", "Refuse a sitting's count from paper")
     example = {"reason": "Số phiếu không khớp biên bản."}
+
+    @classmethod
+    def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
+        return paper_count.list_pending_ballot_ids(case.paper_counts)
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         pending = paper_count.get_pending_count(case.paper_counts, self.ballot_id)

@@ -9,8 +9,8 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.box import OwnerState
 from suyton.domain.decision.decision import strike_nomination
 from suyton.domain.errors import ActedOnSince, StaleRevision, Unsettled
-from suyton.domain.nomination.list_acts import record_act_from_other_case
 from suyton.domain.nomination.requests import Withdraw
+from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.procedure import Act
 from suyton.domain.round.requests import ReportRound, TakeBackRoundAct
 from suyton.domain.signals import build_strike_key, find_reply_to_refused_act

@@ -22,7 +22,7 @@ from suyton.domain.errors import (
 )
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.incidents import CancellationGround
-from suyton.domain.nomination.list_acts import ListAct, record_act_from_other_case
+from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import (
@@ -35,6 +35,7 @@ from suyton.domain.nomination.requests import (
     Refuse,
     TakeBack,
 )
+from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.procedure import Act, Step
 from suyton.domain.rules.terms import Station, SubjectKind
 from suyton.domain.units.organisation import Unit

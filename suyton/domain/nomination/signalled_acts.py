@@ -1,0 +1,265 @@
+"""What the acts of a round, sitting or decision do to a nomination. One that changes more than the stage has a class.
+
+Source: Law 06/2022/QH15 Art. 93 for cancellation.
+"""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, fields, replace
+from datetime import date
+from typing import ClassVar, Self, dataclass_transform, get_args
+
+from suyton.domain.ballot.paper_count import PAPER_COUNT_FACT
+from suyton.domain.calendar import end_of_day
+from suyton.domain.decision.procedure import DecisionAct
+from suyton.domain.errors import NominationNotReady
+from suyton.domain.nomination.incidents import CancellationGround, HoldCause, Recovery
+from suyton.domain.nomination.limits import compute_clock_after_act
+from suyton.domain.nomination.list_acts import AWARD_CHANGING_ACTS, ListAct, record_dossier_arrival
+from suyton.domain.nomination.nomination import Nomination, apply_nomination_act
+from suyton.domain.nomination.opinions import advance_opinions
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_acts_caused_by
+from suyton.domain.procedure import Act, Change, Step
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import Station
+from suyton.domain.sitting.procedure import SittingAct
+
+SIGNALLED_ACTS: dict[NominationAct, type["SignalledAct"]] = {}
+
+_SITTING_ACTS = list_acts_caused_by(SittingAct) - {NominationAct.NOTE_TIE}
+_DECISION_ACTS = list_acts_caused_by(DecisionAct)
+_ACTS_FROM_ANY_SOURCE = AWARD_CHANGING_ACTS | {
+    *(NominationAct.PLACE_ON_AGENDA, NominationAct.PLACE_ON_DECISION, NominationAct.NOTE_NUMBER),
+    *(NominationAct.UNDO_CORRECTION, NominationAct.UNDO_CANCELLATION),
+}
+
+
+def record_act_from_other_case(case: Nomination, list_act: ListAct, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+    """Apply a round's, sitting's or decision's act; raise NominationNotReady if it does not list the case."""
+    if list_act.source != _get_expected_source_chain(case, list_act):
+        raise NominationNotReady(nomination=case.id, stage=case.stage.value, wanted=list_act.source)
+    signalled = SIGNALLED_ACTS.get(list_act.act, SignalledAct).read(list_act)
+    return apply_nomination_act(
+        case,
+        list_act.act,
+        act,
+        to=signalled.leads_to(case),
+        outcome=list_act.outcome,
+        clock=compute_clock_after_act(case, list_act.act, act.at, rulebook),
+        apply_effects=lambda moved: advance_opinions(
+            case.stage, signalled.apply_change(moved, act, rulebook), act.at, rulebook
+        ),
+    )
+
+
+def record_missed_round(nomination: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+    """End a nomination that was proposed while its bloc reported the round."""
+    clock = compute_clock_after_act(nomination, NominationAct.NOT_ACCLAIM, act.at, rulebook)
+    return apply_nomination_act(nomination, NominationAct.NOT_ACCLAIM, act, clock=clock)
+
+
+def _get_expected_source_chain(nomination: Nomination, list_act: ListAct) -> str:
+    """Return the audit chain of the list that may apply this act to the nomination now."""
+    if list_act.act in _ACTS_FROM_ANY_SOURCE:
+        return list_act.source
+    in_council = nomination.stage is NominationStage.IN_COUNCIL
+    if list_act.act in _SITTING_ACTS or (list_act.act is NominationAct.NOTE_TIE and in_council):
+        return f"sitting:{nomination.sitting_id}"
+    if list_act.act in _DECISION_ACTS:
+        return f"decision:{nomination.decision_id}"
+    return f"round:{nomination.round_id}"
+
+
+@dataclass_transform(frozen_default=True, field_specifiers=(field,))
+@dataclass(frozen=True)
+class SignalledAct:
+    """The effect of the `acts` that a subclass names. Its fields are read from the message's facts of the same names."""
+
+    message: ListAct
+    acts: ClassVar[tuple[NominationAct, ...]] = ()
+    example: ClassVar[Mapping[str, str]] = {}
+    """The facts with which the tests send it."""
+
+    def __init_subclass__(cls) -> None:
+        dataclass(frozen=True)(cls)
+        SIGNALLED_ACTS.update(dict.fromkeys(cls.acts, cls))
+
+    @classmethod
+    def read(cls, message: ListAct) -> Self:
+        types = {one.name: (get_args(one.type) or (one.type,))[0] for one in fields(cls) if one.name in message.facts}
+        parsers = {name: date.fromisoformat if kind is date else kind for name, kind in types.items()}
+        return cls(message, **{name: parse(message.facts[name]) for name, parse in parsers.items()})
+
+    def leads_to(self, case: Nomination) -> NominationStage | None:
+        """Return the next stage if it is not the one that the procedure or the route gives."""
+        return None
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        """Return what the act changes besides the stage, and the facts of its audit entry."""
+        return Change(self.change_fields(case, act, rulebook), {"source": self.message.source, **self.message.facts})
+
+    def change_fields(self, case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
+        return case
+
+    @property
+    def source_id(self) -> str:
+        return self.message.source.partition(":")[2]
+
+
+class TakenOffBallot(SignalledAct):
+    acts = (NominationAct.TAKE_OFF_SLATE,)
+
+    def leads_to(self, case: Nomination) -> NominationStage | None:
+        votes_afresh = case.has_complained_rightly or case.paper_vote is Station.BLOC
+        return NominationStage.AWAITING_FRESH_BALLOT if votes_afresh else None
+
+
+class VotedOn(SignalledAct):
+    acts = (NominationAct.ACCLAIM, NominationAct.NOT_ACCLAIM, NominationAct.RECOMMEND, NominationAct.NOT_RECOMMEND)
+
+    def change_fields(self, case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
+        body = Station.COUNCIL if self.message.act in _SITTING_ACTS else Station.BLOC
+        return replace(case, paper_vote=body if PAPER_COUNT_FACT in self.message.facts else None)
+
+
+class ReportedByBloc(SignalledAct):
+    acts = (NominationAct.REPORT,)
+
+    def change_fields(self, case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
+        return record_dossier_arrival(case, rulebook, act.at)
+
+
+class PlacedOnAgenda(SignalledAct):
+    acts = (NominationAct.PLACE_ON_AGENDA,)
+
+    def change_fields(self, case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
+        return replace(case, sitting_id=self.source_id, council_id=self.message.council_id)
+
+
+class HeldAtCouncil(SignalledAct):
+    cause: HoldCause
+    acts = (NominationAct.HOLD_AT_COUNCIL,)
+    example = {"cause": "press"}
+
+    def change_fields(self, case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
+        return case.held(self.cause, act)
+
+
+class PlacedInDraft(SignalledAct):
+    acts = (NominationAct.PLACE_ON_DECISION,)
+
+    def change_fields(self, case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
+        return replace(case, decision_id=self.source_id)
+
+
+class DecisionIssued(SignalledAct):
+    """Takes the decision's number, its date, and the name that it prints, which may be a corrected one."""
+
+    decided_on: date | None = None
+    name: str = ""
+    acts = (NominationAct.AWARD, NominationAct.FORWARD)
+    example = {"decided_on": "2024-01-09", "name": "Tên"}
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        case = _with_decision_number(case, self.message, self.decided_on, act)
+        facts = {"source": self.message.source} | {key: one for key, one in self.message.facts.items() if key != "name"}
+        if not case.subject_id or self.name in {"", case.subject_name}:
+            return Change(case, facts)
+        return Change(replace(case, subject_name=self.name), facts | {"before": case.subject_name, "after": self.name})
+
+
+class DecisionRenumbered(SignalledAct):
+    """Takes a decision's corrected number, date and prize, but keeps a higher level's answer entered since."""
+
+    decided_on: date | None = None
+    money: int | None = None
+    numbers_before: str = ""
+    acts = (NominationAct.NOTE_NUMBER,)
+    example = {"decided_on": "2024-01-09", "numbers_before": "12/QĐ-UBND"}
+
+    def leads_to(self, case: Nomination) -> NominationStage | None:
+        corrected = self._correct_recovery(case)
+        is_due_again = case.recovery and case.recovery.is_whole and corrected and not corrected.is_whole
+        return NominationStage.IN_RECOVERY if is_due_again else None
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        number = self.message.decision_number
+        if self.source_id == case.decision_id:
+            if case.is_decided_above and case.stage is not NominationStage.FORWARDED:
+                return Change(case)
+            after = _with_decision_number(case, self.message, self.decided_on, act)
+            facts = {"number": number, "decided_on": str(self.decided_on)}
+            return Change(replace(after, recovery=self._correct_recovery(case)), facts)
+        if case.recovery and self._has_cancelled(case.recovery):
+            return Change(replace(case, recovery=replace(case.recovery, cancelled_by=number)), {"number": number})
+        return Change(case)
+
+    def _has_cancelled(self, recovery: Recovery) -> bool:
+        if recovery.decision_id:
+            return self.source_id == recovery.decision_id
+        return recovery.cancelled_by in self.numbers_before.split("; ")
+
+    def _correct_recovery(self, case: Nomination) -> Recovery | None:
+        if case.recovery and self.money is not None and self.source_id == case.decision_id:
+            return replace(case.recovery, money_due_vnd=self.money)
+        return case.recovery
+
+
+class PrintedDetails(SignalledAct):
+    """The name, unit and post that a later decision prints or restores."""
+
+    name: str = ""
+    unit: str | None = None
+    post: str | None = None
+
+    def change_fields(self, case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
+        name = self.name or case.honoured_name
+        if self.post is not None:
+            case = replace(case, particulars=replace(case.particulars, post=self.post))
+        if not case.subject_name:  # a unit's own name is `unit_name`
+            return replace(case, unit_name=name)
+        return replace(case, subject_name=name, unit_name=case.unit_name if self.unit is None else self.unit)
+
+
+class AwardCorrected(PrintedDetails):
+    acts = (NominationAct.CORRECT,)
+    example = {"name": "Tên"}
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        after = self.change_fields(case, act, rulebook).settle_complaints(self.message.source)
+        names = {"before": case.honoured_name, "after": after.honoured_name}
+        return Change(after, (names if self.name else {}) | {"number": self.message.decision_number})
+
+
+class EntryAnnulled(PrintedDetails):
+    number: str = ""
+    acts = (NominationAct.UNDO_DECISION, NominationAct.UNDO_CORRECTION, NominationAct.UNDO_CANCELLATION)
+    example = {"number": "12/QĐ-UBND"}
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        source = self.message.source
+        if self.message.act is NominationAct.UNDO_DECISION:  # the contested result is gone
+            case = case.settle_complaints()
+        after = self.change_fields(case, act, rulebook).with_complaints(
+            replace(one, is_settled=False, settled_by="") if one.settled_by == source else one
+            for one in case.complaints
+        )
+        return Change(after, {"source": source, "number": self.number})
+
+
+class AwardCancelled(SignalledAct):
+    ground: CancellationGround
+    money: int | None = None
+    acts = (NominationAct.CANCEL,)
+    example = {"ground": "forged_evidence"}
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        number = self.message.decision_number
+        recovery = Recovery(number, self.ground, money_due_vnd=self.money, decision_id=self.source_id)
+        after = replace(case, recovery=recovery, outcome=f"cancelled_{self.ground.value}")
+        return Change(after, {"ground": self.ground.value, "number": number})
+
+
+def _with_decision_number(case: Nomination, message: ListAct, decided_on: date | None, act: Act) -> Nomination:
+    """Set the decision's number, and the date on its paper even if it was sealed later."""
+    decided_at = min(act.at, end_of_day(decided_on)) if decided_on else act.at
+    return replace(case, decision_number=message.decision_number, decided_at=decided_at)
