@@ -171,6 +171,3 @@ def _trim_round_to_unit(round_: BlocRound, unit_id: str) -> BlocRound:
 
 def _strip_summary_and_dossier(nomination: Nomination) -> Nomination:
     return replace(nomination, summary="", dossier=())
-
-
-compatibility.add_released_names(globals())

@@ -14,7 +14,6 @@ RELEASED_NAMES = {
     "EmailActivities": "LetterActivities",
     "cancel_box": "call_off_box",
     "fill_number_until_done": "fill_number_in_time",
-    "list_activities": "acts_of",
     "list_nomination_ids": "list_nominated",
     "load_evidence": "evidence",
     "load_nominations": "nominations_named",

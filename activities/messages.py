@@ -22,7 +22,7 @@ class MessageActivities:
 
     @activity_with_final_refusals
     def list_messages(self, chain: str) -> tuple[Message, ...]:
-        """List the oldest messages that a case has yet to take, in order."""
+        """List the oldest messages that a case has yet to take, in order, and drop those that it has recorded."""
         return tuple(self._messages.list_inbox(chain))
 
     @activity_with_final_refusals

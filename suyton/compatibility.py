@@ -1,14 +1,14 @@
-"""Keeps the released import paths of moved modules working, and the released Python names within `suyton`.
+"""Keeps the released import paths of moved modules working, and the released names of what was renamed.
 
-`workflows/compatibility.py` and `activities/compatibility.py` have the names of their layers. Type checks do not see a
-released name, so the product cannot use one by mistake.
+The names are added to a module when it is imported. `workflows/compatibility.py` and `activities/compatibility.py` have
+those of their layers. Type checks do not see a released name, so the product cannot use one by mistake.
 """
 
 import sys
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from importlib import import_module
 from importlib.abc import Loader, MetaPathFinder
-from importlib.machinery import ModuleSpec
+from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from importlib.util import find_spec
 from operator import attrgetter
 from types import ModuleType
@@ -67,6 +67,14 @@ RELEASED_NAMES = {
     "WebhookSender": "Courier",
 }
 """The released names of classes, by their current names."""
+MODULES_WITH_RELEASED_NAMES = {
+    *(f"activities.{one}" for one in ("ballots", "cases", "documents", "subject_records", "verification")),
+    *(f"activities.features.{one}" for one in ("email", "exemplars", "portal")),
+    *(f"suyton.domain.{one}" for one in ("errors", "nomination.list_acts", "notices", "request")),
+    *("suyton.adapters.persistence.database", "suyton.ports"),
+    *(f"suyton.ports.{one}" for one in ("events", "mail", "repositories")),
+    *(f"workflows.{one}" for one in ("bloc_round", "decision", "features.email", "messages", "nomination", "sitting")),
+}
 RELEASED_MEMBERS = {
     "Database": {"cases": "register", "progress": "registered"},
     "Notice": {"message_facts": "told"},
@@ -88,7 +96,7 @@ RELEASED_MEMBERS = {
 
 
 def add_released_names(module: dict[str, Any], names: Mapping[str, str] = RELEASED_NAMES) -> None:
-    """Add to a module's ``globals()``, and to its classes, the released name of whatever was renamed."""
+    """Add to a module's namespace, and to its classes, the released name of whatever was renamed."""
     module.update({released: module[current] for current, released in names.items() if current in module})
     for owner in RELEASED_MEMBERS.keys() & module.keys():
         for current, released in (
@@ -104,12 +112,22 @@ def _find_current_path(name: str) -> str | None:
     return None
 
 
+class _ReleasedNamesLoader(SourceFileLoader):
+    def exec_module(self, module: ModuleType) -> None:
+        super().exec_module(module)
+        import_module(f"{self.name.partition('.')[0]}.compatibility").add_released_names(vars(module))
+
+
 class _MovedModules(MetaPathFinder, Loader):
-    def find_spec(self, fullname: str, *_: object, **__: object) -> ModuleSpec | None:
-        current = _find_current_path(fullname)
-        if current is None or find_spec(current) is None:
-            return None
-        return ModuleSpec(fullname, self, loader_state=current)
+    def find_spec(
+        self, fullname: str, path: Sequence[str] | None = None, *_: object, **__: object
+    ) -> ModuleSpec | None:
+        if current := _find_current_path(fullname):
+            return find_spec(current) and ModuleSpec(fullname, self, loader_state=current)
+        if fullname in MODULES_WITH_RELEASED_NAMES and (spec := PathFinder.find_spec(fullname, path)) and spec.origin:
+            spec.loader = _ReleasedNamesLoader(fullname, spec.origin)
+            return spec
+        return None
 
     def exec_module(self, module: ModuleType) -> None:
         if module.__spec__ is not None:

@@ -49,7 +49,7 @@ _UPDATES_WITH_RELEASED_VALIDATOR = (
 
 
 def add_released_names(module: dict[str, Any]) -> None:
-    """Add the released names to a module and its case workflow, once that is defined: it refuses two names for a handler."""
+    """Add the released names to an imported module. Temporal would refuse them while its workflow is being defined."""
 
     @workflow.signal
     async def say_again(self: Any, unheard: Any) -> None:
@@ -100,7 +100,7 @@ class FormerSignalNames:
 # --- signals without a stored message ------------------------------------------------------------
 
 Voting = TypeVar("Voting", BlocRound, Sitting)
-TryApplyAct = Callable[[Transition[T], Act], Awaitable[ActResult[T]]]
+TryWriteAct = Callable[[Transition[T], Act], Awaitable[ActResult[T]]]
 
 
 async def answer_refused_act(nomination: Nomination, refused: ListAct) -> None:
@@ -115,18 +115,18 @@ def with_withdrawals(state: Voting, nomination_ids: Iterable[str]) -> Voting:
 
 
 async def withdraw_from_round(
-    case: RunningCase[BlocRound], try_apply: TryApplyAct[BlocRound], withdrawn: NominationWithdrawn
+    case: RunningCase[BlocRound], try_write: TryWriteAct[BlocRound], withdrawn: NominationWithdrawn
 ) -> None:
     id_ = withdrawn.nomination_id
     if case.state.stage is RoundStage.BALLOTING:
         act = build_system_act(f"{withdrawn.key}:taken_out", withdrawn.reason)
-        await try_apply(lambda act: bloc_round.record_candidate_withdrawal(case.state, id_, act), act)
-    case.state = with_withdrawals(case.state, [id_])
+        await try_write(lambda act: bloc_round.record_candidate_withdrawal(case.state, id_, act), act)
+    case.adopt(with_withdrawals(case.state, [id_]))
 
 
 async def withdraw_from_sitting(
     case: RunningCase[Sitting],
-    try_apply: TryApplyAct[Sitting],
+    try_write: TryWriteAct[Sitting],
     withdrawn: NominationWithdrawn,
     is_counting: Callable[[], bool],
 ) -> bool:
@@ -134,14 +134,14 @@ async def withdraw_from_sitting(
     id_, stage, result = withdrawn.nomination_id, case.state.stage, None
     if stage is SittingStage.CONVENED:
         act = build_system_act(f"{withdrawn.key}:taken_off", withdrawn.reason)
-        await try_apply(lambda act: sitting.take_withdrawn_item_off_agenda(case.state, id_, act), act)
+        await try_write(lambda act: sitting.take_withdrawn_item_off_agenda(case.state, id_, act), act)
         return False
     if stage is SittingStage.VOTING:
-        result = await try_apply(
+        result = await try_write(
             lambda act: items.set_aside_withdrawn_item(case.state, id_, act, is_counting=is_counting()),
             build_system_act(f"{withdrawn.key}:taken_out", withdrawn.reason),
         )
-    case.state = with_withdrawals(case.state, [id_])
+    case.adopt(with_withdrawals(case.state, [id_]))
     return result is not None and not isinstance(result, DomainError)
 
 

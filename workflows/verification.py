@@ -13,8 +13,7 @@ class VerificationWorkflow:
 
     @workflow.run
     async def run(self) -> Verification:
-        # Temporal stores the last hash outside the database, so it reveals a database that was
-        # rolled back.
+        # Temporal keeps the audit log's last hash (`book_sum`), which reveals a database that was rolled back.
         last: Verification | None = workflow.get_last_completion_result(Verification)
         return await workflow.execute_activity_method(
             VerificationActivities.verify_audit_log,

@@ -13,18 +13,15 @@ class EmailActivities:
     """The activities that e-mail users their tasks and notices, each morning or immediately."""
 
     def __init__(self, post: Mailer) -> None:
-        self._post = post
+        self._mailer = post
         self._thread = Thread("letters")
 
     @activity.defn(name=compatibility.RELEASED_NAMES["send_morning_emails"])
     async def send_morning_emails(self, day: str) -> int:
         """Send the morning e-mails and return their number. A retry skips those already sent."""
-        return await self._thread.run(self._post.deliver, date.fromisoformat(day))
+        return await self._thread.run(self._mailer.deliver, date.fromisoformat(day))
 
     @activity.defn(name=compatibility.RELEASED_NAMES["send_immediate_emails"])
     async def send_immediate_emails(self, day: str) -> int:
         """Send the immediate e-mails and return their number. A retry skips those already sent."""
-        return await self._thread.run(self._post.hurry, date.fromisoformat(day))
-
-
-compatibility.add_released_names(globals())
+        return await self._thread.run(self._mailer.hurry, date.fromisoformat(day))

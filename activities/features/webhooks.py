@@ -16,7 +16,7 @@ IDLE_POLL_INTERVAL = timedelta(seconds=1)
 
 class SubscriptionActivities:
     def __init__(self, courier: WebhookSender) -> None:
-        self._courier = courier
+        self._sender = courier
 
     @activity.defn
     async def send_events(self, subscription_id: str) -> bool:
@@ -32,7 +32,7 @@ class SubscriptionActivities:
         return True
 
     async def _send_with_heartbeats(self, subscription_id: str) -> SendResult:
-        sending = asyncio.ensure_future(self._courier.send(subscription_id))
+        sending = asyncio.ensure_future(self._sender.send(subscription_id))
         try:
             while not sending.done():
                 activity.heartbeat()

@@ -10,7 +10,6 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import Any, Generic
 
-from suyton import compatibility
 from suyton.domain.authority import Role
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import Tally
@@ -118,6 +117,3 @@ def describe_tie(tally: Tally | None) -> tuple[str, Mapping[str, str]]:
     """Return the code and the facts of the notice that a tie needs a casting choice or a second ballot."""
     names = ", ".join(line.unit_name for line in ties.list_open_ties(tally))
     return "tie_again" if ties.needs_second_ballot(tally) else "tie_open", {"names": names}
-
-
-compatibility.add_released_names(globals())

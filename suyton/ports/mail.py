@@ -4,8 +4,6 @@ import re
 from datetime import date
 from typing import Protocol
 
-from suyton import compatibility
-
 
 class MailUnavailable(Exception):
     """E-mail cannot be sent now; the call is retried."""
@@ -34,6 +32,3 @@ _RELAY_REFUSAL = re.compile(
 def is_relay_refusal(refusal: str) -> bool:
     """Return whether the mail server refused to work for this service, and not just for one mailbox."""
     return bool(_RELAY_REFUSAL.search(refusal))
-
-
-compatibility.add_released_names(globals())

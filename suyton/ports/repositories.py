@@ -5,7 +5,6 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import BinaryIO, Protocol
 
-from suyton import compatibility
 from suyton.domain.audit import Receipt, Verification
 from suyton.domain.authority import Actor, Assignment
 from suyton.domain.decision.decision import Decision, Recipient
@@ -350,6 +349,3 @@ class SubjectRecords(Protocol):
     def close_year(self, subject_id: str, year: int, actor: Actor, key: str, at: datetime) -> Receipt:
         """Mark a year's record as complete. Raise Unknown, NotAuthorised, WrongStage, FactInvalid."""
         ...
-
-
-compatibility.add_released_names(globals())

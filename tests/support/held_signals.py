@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 
 from temporalio import workflow
 
-from workflows.base.outbox import Outbox
+from workflows.base.signal_queue import SignalQueue
 
 NAMES, BATCH = 5, 2
 
@@ -17,11 +17,13 @@ class HeldSignals:
     acts: set[str] = field(default_factory=set)
 
     def install(self, monkeypatch):
-        monkeypatch.setattr("workflows.base.outbox.MAX_SYNCHRONOUS_LIST_SIZE", BATCH)
+        monkeypatch.setattr("workflows.base.signal_queue.MAX_SYNCHRONOUS_LIST_SIZE", BATCH)
         monkeypatch.setattr("suyton.domain.signals.MAX_SYNCHRONOUS_LIST_SIZE", BATCH)
-        monkeypatch.setattr("workflows.base.outbox.SIGNALS_AT_ONCE", BATCH)
-        send_or_queue = Outbox.send_or_queue
-        monkeypatch.setattr(Outbox, "send_or_queue", lambda box, acts, send: send_or_queue(box, acts, self._held(send)))
+        monkeypatch.setattr("workflows.base.signal_queue.SIGNALS_AT_ONCE", BATCH)
+        send_or_queue = SignalQueue.send_or_queue
+        monkeypatch.setattr(
+            SignalQueue, "send_or_queue", lambda queue, acts, send: send_or_queue(queue, acts, self._held(send))
+        )
 
     def _held(self, send):
         is_first = True

@@ -1,1 +1,1 @@
-"""What the workflows share: recording acts, signals, notices, ids and timeouts."""
+"""What the four case workflows share. Begin with `case_workflow.py`."""

@@ -18,10 +18,9 @@ R = TypeVar("R")
 
 
 async def call_activity(activity: Callable[[Any, A], R], argument: A) -> R:
-    """Run a local activity, falling back to a regular one while the database is unavailable.
+    """Run a local activity, which is cheap but retried only briefly. If it keeps failing, run a regular one.
 
-    A local activity takes milliseconds, but is retried only briefly. A refusal is raised as an
-    `ApplicationError`.
+    A refusal is not retried, and is raised as an `ApplicationError`.
     """
     try:
         try:

@@ -1,13 +1,15 @@
 """The base class of the four case workflows: nomination, round, sitting and decision."""
 
 from abc import abstractmethod
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from datetime import datetime
 from typing import NoReturn
 
 from temporalio import workflow
+from temporalio.exceptions import ApplicationError
 
-from activities.failures import find_refusal_in_causes, refusals_as_application_errors
+from activities.failures import find_refusal_in_causes, is_stale, refusals_as_application_errors
 from suyton.domain.audit import Receipt
 from suyton.domain.errors import CaseFull
 from suyton.domain.nomination.limits import compute_reminder_time
@@ -17,7 +19,7 @@ from suyton.domain.request import Request
 from suyton.domain.task import Task
 from workflows.base import options, patches
 from workflows.base.recovery import RecoverableWorkflow
-from workflows.base.running_case import ActResult, AppliedAct, RunningCase, T, Transition, build_user_act
+from workflows.base.running_case import ActResult, RunningCase, T, Transition, WrittenAct, build_user_act
 from workflows.base.search_attributes import upsert_stage_attribute
 from workflows.base.timers import Callback, Deadline, do_nothing, wait_until
 from workflows.messages import AnyCase, CaseStatus, build_status
@@ -38,7 +40,10 @@ class CaseWorkflow(RecoverableWorkflow[T]):
     """Validates and records acts, answers the query `status`, waits for the next act, and continues as new.
 
     Only an act changes a case's stage, as the `PROCEDURE` table of its domain package says. A subclass's `run` follows
-    the stage, and calls its *station*: a method that says who must act, and keeps the deadline.
+    the stage, and calls its *station*, which says who must act and keeps any deadline.
+
+    An update handler calls `_record_act`. A signal, a timer or a count has no user, and calls `_write_act`, or
+    `_try_write_act` if its act may be refused.
     """
 
     def __init__(self, state: T, case: AnyCase) -> None:
@@ -59,13 +64,16 @@ class CaseWorkflow(RecoverableWorkflow[T]):
     # --- validating and recording an act ---------------------------------------------------------
 
     def validate_request(self, request: Request[T]) -> None:
-        """Validate an update, so that a refused act never enters the history. This is every update's default validator."""
+        """Validate an update by the rules, before it enters the history. This is every update's default validator.
+
+        What needs an activity, such as the check of a signature, is refused later, by the handler.
+        """
 
         def check(act: Act) -> None:
             after = self._compute_step(request, act).state
             request.check_before_accepting(self._state, act.at)
             size = _measure_payload_bytes(after)
-            if size > options.CASE_BYTES and size - _measure_payload_bytes(self._state) > options.SHORT_BYTES:
+            if size > options.CASE_BYTES and size - _measure_payload_bytes(self._state) > options.SMALL_ACT_BYTES:
                 raise CaseFull()
 
         self._validate_unless_repeated(request, check)
@@ -81,47 +89,61 @@ class CaseWorkflow(RecoverableWorkflow[T]):
 
     async def _record_act(self, request: Request[T], before_write: Callback = do_nothing) -> Receipt:
         """Record a user's act, with everything that follows from it, and return its receipt."""
-        return (await self._apply_request(request, before_write)).receipt
+        return (await self._write_user_act(request, before_write)).receipt
 
-    async def _apply_request(self, request: Request[T], before_write: Callback = do_nothing) -> AppliedAct[T]:
+    async def _write_user_act(self, request: Request[T], before_write: Callback = do_nothing) -> WrittenAct[T]:
         patches.deprecate_before_update(request, self._state)
         act = build_user_act(request)
-        return await self._apply_act(lambda act: self._compute_step(request, act), act, before_write, cause=request)
+        return await self._write_act(lambda act: self._compute_step(request, act), act, before_write, cause=request)
 
     def _compute_step(self, request: Request[T], act: Act) -> Step[T]:
         step = request.validate_and_apply(self._state, act, self._rulebook)
         request.check_expected_revision(self._state.revision)  # last, so that only authorised users see it
         return step
 
-    async def _apply_act(
+    async def _write_act(
         self, transition: Transition[T], act: Act, before_write: Callback = do_nothing, *, cause: Cause = None
-    ) -> AppliedAct[T]:
+    ) -> WrittenAct[T]:
         """Write an act with the notices of its `cause`, and publish the new status. Raise if it is refused."""
+        with self._counting_as_pending():
+            while True:
+                try:
+                    written = await self._case.write(transition, act, before_write, cause)
+                except ApplicationError as failure:
+                    if is_stale(failure) and await self._reload():
+                        continue  # the database had a newer state or a waiting message, so check the act again
+                    raise
+                if written.is_from_lost_run:
+                    await self._reload()
+                return written
+
+    @contextmanager
+    def _counting_as_pending(self) -> Iterator[None]:
         self._pending_acts += 1
         try:
-            applied = await self._write_act(transition, act, before_write, cause)
+            yield
         except Exception:
-            self._end_pending_act()  # not `finally`: the garbage collector may close this coroutine in another workflow
+            # A `finally` would also run when Python discards an evicted run's coroutine, perhaps inside another workflow.
+            self._end_pending_act()
             raise
         self._end_pending_act()
-        return applied
 
     def _end_pending_act(self) -> None:
         self._pending_acts -= 1
         self.publish_status()
 
-    async def _try_apply_act(
+    async def _try_write_act(
         self, transition: Transition[T], act: Act, before_write: Callback = do_nothing, *, cause: Cause = None
     ) -> ActResult[T]:
-        """Apply a signal's or timer's act, or return its refusal once the database has confirmed the state."""
+        """Write an act, or return its refusal once the database has confirmed the state."""
         while True:
             revision = self._state.revision
             try:
-                return await self._apply_act(transition, act, before_write, cause=cause)
+                return await self._write_act(transition, act, before_write, cause=cause)
             except Exception as failure:
                 if (refusal := find_refusal_in_causes(failure)) is None:
                     raise
-            await self._reload(only_if_behind=True)
+            await self._reload_if_behind()
             if self._state.revision == revision:
                 workflow.logger.info("signal.ignored", extra={"chain": self._state.chain, "refusal": refusal.code})
                 return refusal
@@ -184,7 +206,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
             return self._state.revision > before  # the act may have arrived as the time ran out
         if not await wait_until(lambda: self._state.stage != "new", until, "the first act"):
             await workflow.wait_condition(workflow.all_handlers_finished)
-            await self._reload(only_if_behind=True)
+            await self._reload_if_behind()
         return self._state.stage != "new"
 
     async def _wait_for(
@@ -216,7 +238,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
 
     def _make_deadline(self, due_at: DueAt[T], remind: Callback) -> Deadline:
         def find_reminder_time() -> datetime | None:
-            # Compared with the time of an act, never the present, so that a reminder outlasts an outage.
+            # Skip a reminder that was already due when the wait began. One that fell due during an outage is sent.
             at, since = compute_reminder_time(due_at(self._state), self._rulebook), self._state.stage_since
             return None if at is not None and at <= max(since, self._deadline_moved_at or since) else at
 
@@ -235,7 +257,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
 
     async def _continue_as_new(self) -> NoReturn:
         # A timer's act holds the lock without being a handler.
-        await workflow.wait_condition(lambda: self._is_idle() and not self._case.lock.locked())
+        await workflow.wait_condition(lambda: self._is_idle() and not self._case.is_writing)
         workflow.continue_as_new(self._build_next_run_input())
 
     def _is_idle(self) -> bool:

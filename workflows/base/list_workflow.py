@@ -23,9 +23,9 @@ from workflows import compatibility
 from workflows.base import ids, patches
 from workflows.base.activity_calls import call_activity, load_nominations
 from workflows.base.case_workflow import CaseWorkflow
-from workflows.base.outbox import Outbox
-from workflows.base.running_case import AppliedAct, T, build_system_act, build_user_act
+from workflows.base.running_case import T, WrittenAct, build_system_act, build_user_act
 from workflows.base.search_attributes import build_child_search_attributes
+from workflows.base.signal_queue import SignalQueue
 from workflows.base.signals import HoldsNominations, Signal, send_signal
 from workflows.base.timers import Callback, do_nothing
 from workflows.messages import AnyCase, NominationCase
@@ -42,7 +42,7 @@ def after_earlier_signals(update: Update[W, R]) -> Update[W, R]:
     @wraps(update)
     async def wait_and_handle(self: W, request: R) -> Receipt:
         if not self._case.has_receipt(build_user_act(request).key):
-            await self._outbox.wait_until_sent()
+            await self._signal_queue.wait_until_sent()
         return await update(self, request)
 
     return wait_and_handle
@@ -57,7 +57,7 @@ class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
 
     def __init__(self, state: T, case: AnyCase) -> None:
         super().__init__(state, case)
-        self._outbox = Outbox()
+        self._signal_queue = SignalQueue()
         self._signal_lock = asyncio.Lock()
         """Keeps signals to nominations in the order of their acts."""
         patches.deprecate_at_start(is_list=True)
@@ -68,10 +68,10 @@ class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
         return await self._record_act(request)
 
     async def _record_act(self, request: Request[T], before_write: Callback = do_nothing) -> Receipt:
-        return await self._signal_consequences(await self._apply_request(request, before_write))
+        return await self._signal_consequences(await self._write_user_act(request, before_write))
 
     def _is_idle(self) -> bool:
-        return super()._is_idle() and not self._outbox.is_sending
+        return super()._is_idle() and not self._signal_queue.is_sending
 
     # --- signals to the nominations --------------------------------------------------------------
 
@@ -79,16 +79,17 @@ class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
     @abstractmethod
     def _derive_signals(change: ListChange[T], /) -> Iterable[Signals]: ...
 
-    async def _signal_consequences(self, applied: AppliedAct[T], nominations: tuple[Nomination, ...] = ()) -> Receipt:
-        """Signal what follows from an act, and return its receipt. A long list returns first (see `Outbox`)."""
-        if applied.change:
-            act = self._procedure.get_act_of_tag(applied.receipt.tag)
-            for batch in self._derive_signals(ListChange(act, *applied.change, nominations)):
+    async def _signal_consequences(self, written: WrittenAct[T], nominations: tuple[Nomination, ...] = ()) -> Receipt:
+        """Signal what follows from an act, and return its receipt. A long list returns first (see `SignalQueue`)."""
+        if written.change:
+            act = self._procedure.get_act_of_tag(written.receipt.tag)
+            for batch in self._derive_signals(ListChange(act, *written.change, nominations)):
                 await self._signal_nominations(batch.acts, reopens=batch.reopens)
-        return applied.receipt
+        return written.receipt
 
     async def _signal_nominations(self, acts: Iterable[AddressedAct], *, reopens: bool = False) -> None:
-        acts, send = tuple(acts), self._signal_or_reopen if reopens else self._signal_nomination
+        acts = tuple(acts)
+        send = self._signal_or_reopen if reopens else self._signal_nomination
 
         async def send_batch(batch: Sequence[AddressedAct]) -> None:
             async with self._signal_lock:
@@ -96,7 +97,7 @@ class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
             if not self._stores_messages:
                 await compatibility.withdraw_unreached(self, acts, batch, delivered)
 
-        await self._outbox.send_or_queue(acts, send_batch)
+        await self._signal_queue.send_or_queue(acts, send_batch)
 
     async def _signal_nomination(self, nomination_id: str, act: ListAct) -> bool:
         signal = self._route_signals.get(act.act) or getattr(NominationWorkflow, LIST_SIGNALS[act.act])
@@ -127,10 +128,11 @@ class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
     # --- withdrawals of the nominations ----------------------------------------------------------
 
     async def _take_message(self, message: Message) -> None:
-        nomination_id, act = message.sender.partition(":")[2], build_system_act(message.key, message.content.reason)
-        result = await self._try_apply_act(lambda act: self._record_withdrawal(nomination_id, act), act)
+        nomination_id = message.sender.partition(":")[2]
+        act = build_system_act(message.key, message.content.reason)
+        result = await self._try_write_act(lambda act: self._compute_withdrawal(nomination_id, act), act)
         if isinstance(result, DomainError):
             await self._refuse_message(message, result)
 
     @abstractmethod
-    def _record_withdrawal(self, nomination_id: str, act: Act) -> Step[T]: ...
+    def _compute_withdrawal(self, nomination_id: str, act: Act) -> Step[T]: ...

@@ -31,21 +31,21 @@ LOCAL_ACTIVITY_OPTIONS = LocalActivityOptions(
     schedule_to_close_timeout=timedelta(seconds=15),
     retry_policy=RetryPolicy(initial_interval=timedelta(milliseconds=50), maximum_attempts=5),
 )
-"""For database reads and writes. A local activity costs a third of a regular one."""
+"""For the activities of a case. A local activity costs a third of a regular one."""
 
 RETRY_FOREVER_OPTIONS = RegularActivityOptions(
     start_to_close_timeout=timedelta(seconds=30),
     # The act was accepted and must be written eventually; only a refusal stops the retries.
     retry_policy=RetryPolicy(initial_interval=timedelta(seconds=1), maximum_interval=timedelta(minutes=1)),
 )
-"""For database reads and writes during a database outage."""
+"""For the same activities once their local attempts have failed, as during a database outage."""
 
-PORTAL_ACTIVITY_OPTIONS = RegularActivityOptions(
-    # It runs for about 20 seconds, plus the portal's responses for the last dossier.
+SLOW_ACTIVITY_OPTIONS = RegularActivityOptions(
+    # A report runs for about 20 seconds, plus the portal's responses for the last dossier.
     start_to_close_timeout=timedelta(minutes=3),
     retry_policy=RETRY_FOREVER_OPTIONS["retry_policy"],
 )
-"""For reports to the public-service portal, which may be slow."""
+"""For work that may take minutes and sends no heartbeats: reports to the public-service portal, and reminders."""
 
 LONG_ACTIVITY_OPTIONS = HeartbeatActivityOptions(
     # End before the next daily run starts.
@@ -54,7 +54,7 @@ LONG_ACTIVITY_OPTIONS = HeartbeatActivityOptions(
     heartbeat_timeout=timedelta(minutes=1),
     retry_policy=RetryPolicy(initial_interval=timedelta(seconds=10), maximum_interval=timedelta(minutes=10)),
 )
-"""For verifying the audit log, and for sending e-mails and reminders."""
+"""For verifying the audit log, and for sending e-mails."""
 
 WEBHOOK_ACTIVITY_OPTIONS = HeartbeatActivityOptions(
     # One run takes ten minutes, but must not expire while no worker is available.
@@ -93,7 +93,7 @@ Above 2 MB continue-as-new would fail and the case be stuck; its rules and recei
 that limit too.
 """
 
-SHORT_BYTES = 2_000
+SMALL_ACT_BYTES = 2_000
 """The most bytes that one act may still add to a case that exceeds `CASE_BYTES`."""
 
 NOMINATIONS_PER_BATCH = 100

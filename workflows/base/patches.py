@@ -1,8 +1,8 @@
 """The Temporal patches of the case workflows.
 
 A history holds the marker of each patch that its run has checked. The retired ones have no old branch any more, but a
-run that recorded one replays only if it is deprecated at the same point. The calls can go once no folder of 1.2.0 is
-upgraded any more. A run of 1.0.0 took the old branches, and the upgrade restarts it.
+run that recorded one replays only if it is deprecated at the same point. The calls can go once no run that 1.2.0
+started is left. A run of 1.0.0 took the old branches, and the upgrade restarts it.
 """
 
 from typing import Any
@@ -18,8 +18,8 @@ from suyton.domain.sitting.items import is_item_by_item
 STORES_MESSAGES = "store-messages-with-their-acts"
 """Before it, a list made up the withdrawal of a nomination that it could not signal.
 
-It is checked when a run starts. A signal may reach a worker together with a query, as if replayed, and a patch that is
-first checked then returns False.
+It is checked when a run starts. A first check in a signal handler could wrongly return False, because a worker treats
+a signal that arrives together with a query as replayed.
 """
 FIRST_PLACES_LEAD = "let-the-first-places-lead"
 """Before it, in 1.1.0, only the top scorer stood for a flag. Without its branch, such a round would get another slate."""

@@ -1,9 +1,12 @@
 """How a case's workflow catches up with the database, which is right whenever the two differ.
 
 An act is written to the database before Temporal records it. So after a crash, or if Temporal was restored from a backup,
-the database knows more than the run. The run finds that out when the database refuses a write as stale, or when the API
-signals it. It then reloads its state and takes the messages that other cases have stored for it. If no run is left at
-all, the API starts one from the stored state (`api/services/temporal/repairs.py`).
+the database knows more than the run. Whichever of these comes first mends that:
+
+- The run's next write is refused as stale. It reloads, and checks the act again (`CaseWorkflow._write_act`).
+- The API finds an act in the audit log that Temporal does not know, and signals `catch_up`.
+- A user's act fails, or `suyton repair` runs, and the query `progress` shows that the run is behind or gone. The API then
+  terminates it, starts a new run from the stored state, and signals `resume` (`api/services/temporal/repairs.py`).
 """
 
 from abc import ABC, abstractmethod
@@ -15,12 +18,10 @@ from temporalio.exceptions import ApplicationError
 from activities.failures import is_stale
 from activities.messages import MessageActivities, RefusedMessage
 from suyton.domain.errors import DomainError, StaleRevision
-from suyton.domain.notices import Cause
-from suyton.domain.procedure import Act
 from suyton.domain.signals import Message
 from workflows.base import options, signals
 from workflows.base.activity_calls import call_activity
-from workflows.base.running_case import AppliedAct, RunningCase, T, Transition
+from workflows.base.running_case import RunningCase, T
 from workflows.base.timers import Callback
 from workflows.compatibility import RELEASED_NAMES
 from workflows.messages import ResumeRequest, UnknownAct, WorkerProgress
@@ -44,28 +45,13 @@ class RecoverableWorkflow(ABC, Generic[T]):
     async def catch_up(self, unknown: UnknownAct) -> None:
         """Reload if this run lacks the act. The API sends this for an act of the audit log that Temporal does not know."""
         if unknown.key not in self._case.recent_receipts:
-            await self._reload(only_if_behind=True)
+            await self._reload_if_behind()
 
     @workflow.query(name=RELEASED_NAMES["progress"])
     def progress(self) -> WorkerProgress:
         """Return how far this run has come, which `suyton repair` compares with the database and with Temporal."""
         run = workflow.info()
         return WorkerProgress(self._case.state.revision, run.run_id, run.get_current_history_length())
-
-    async def _write_act(
-        self, transition: Transition[T], act: Act, before_write: Callback, cause: Cause
-    ) -> AppliedAct[T]:
-        """Write an act. If the database has a newer state or a waiting message, take these first and check it again."""
-        while True:
-            try:
-                applied = await self._case.write_act(transition, act, before_write, cause)
-            except ApplicationError as failure:
-                if is_stale(failure) and await self._reload():
-                    continue
-                raise
-            if applied.is_from_lost_run:
-                await self._reload()
-            return applied
 
     async def _run_unless_stale(self, decide: Callback) -> None:
         """Run a station that decides by itself, such as a count. If it proves stale, return so that `run` repeats it."""
@@ -79,26 +65,33 @@ class RecoverableWorkflow(ABC, Generic[T]):
             if not await self._reload():
                 await workflow.sleep(options.COUNT_RETRY_INTERVAL)  # an operator must settle the lost acts first
 
+    async def _reload_if_behind(self) -> None:
+        await self._reload(only_if_behind=True)
+
     async def _reload(self, *, only_if_behind: bool = False, is_repair: bool = False) -> bool:
-        """Take over what the database knows: state, ballot and messages. Return False if the database has lost acts."""
-        async with self._case.lock:
-            before, stored = self._case.state, await self.load_state()
+        """Take over what the database knows: state, ballot and messages. Return False if the database has lost acts.
+
+        Writing a message's act may reload again. That ends, because each reload finds a newer state or one message less.
+        """
+        async with self._case.between_acts():
+            before = self._case.state
+            stored = await self.load_state()
             revision = stored.revision if stored else 0
             if revision < before.revision:
                 return False
             if stored and revision > before.revision:
                 workflow.logger.warning("case.caught_up", extra={"chain": stored.chain})
-                self._case.state = stored
+                self._case.adopt(stored)
             elif only_if_behind:
                 return True
             self._case.reloads += 1
-            await self._load_rules_and_ballot(before, is_repair=is_repair)
+            await self._restore_rules_and_ballot(before, is_repair=is_repair)
         await self._take_messages()
         await self._finish_last_act()
         return True
 
     async def _take_messages(self) -> None:
-        """Apply the stored messages in order. The transaction that records a message's act deletes the message."""
+        """Apply the oldest stored messages in order. The transaction that records a message's act deletes the message."""
         for message in await call_activity(MessageActivities.list_messages, self._case.state.chain):
             await self._take_message(message)
 
@@ -118,11 +111,11 @@ class RecoverableWorkflow(ABC, Generic[T]):
     async def _take_message(self, message: Message) -> None:
         """Record the act that a stored message asks for, or refuse the message."""
 
-    async def _load_rules_and_ballot(self, before: T, *, is_repair: bool) -> None:
-        """Load what the run holds beside its state, which was `before` until the reload. No act runs meanwhile."""
+    async def _restore_rules_and_ballot(self, before: T, *, is_repair: bool) -> None:
+        """Load the rules, and void ballot boxes that will never be counted. The state was `before` until the reload."""
 
     async def _finish_last_act(self) -> None:
-        """Do what follows from the reloaded state, in case the run that recorded its last act did not."""
+        """Record any act that follows by itself from the state. The run that reached the state may not have done so."""
 
     async def _repeat_unstored_signals(self) -> None:
         """Send again what is under way between two workflows without a stored message."""

@@ -1,7 +1,8 @@
-"""The state of a case in its workflow, and the one way to change it: write an act to the database."""
+"""The state of a case in its workflow, with the lock and the receipts under which each act is written once."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
+from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass
 from typing import Any, Generic, Protocol, TypeVar
 
@@ -34,46 +35,59 @@ SaveStep = Callable[[Step[T], Cause], Awaitable[tuple[Receipt, T]]]
 
 
 @dataclass(frozen=True)
-class AppliedAct(Generic[T]):
+class WrittenAct(Generic[T]):
     receipt: Receipt
     change: tuple[T, T] | None = None
-    """The states before and after the act; None if it had been applied already."""
+    """The states before and after the act; None if it was recorded before."""
     is_from_lost_run: bool = False
     """Whether the database had the act although this run did not, so that the run may be behind."""
 
 
-ActResult = AppliedAct[T] | DomainError
+ActResult = WrittenAct[T] | DomainError
 
 
 class RunningCase(Generic[T]):
     """Holds a case's state, and writes the acts of updates, signals and timers one at a time, each only once."""
 
     def __init__(self, state: T, receipts: Mapping[str, Receipt], save_step: SaveStep[T]) -> None:
-        self.state = state
-        self.lock = asyncio.Lock()
-        """Keeps `state` from changing between the check of an act and its write."""
-        self.reloads = 0
-        """How often the run has reloaded from the database. What it decided before a reload, it must decide again."""
+        self._state = state
+        self._lock = asyncio.Lock()
         self._receipts = dict(receipts)
         self._save_step = save_step
+        self.reloads = 0
+        """How often the run has reloaded from the database. What it decided before a reload, it must decide again."""
 
-    async def write_act(
-        self, transition: Transition[T], act: Act, before_write: Callback, cause: Cause
-    ) -> AppliedAct[T]:
+    @property
+    def state(self) -> T:
+        return self._state
+
+    async def write(self, transition: Transition[T], act: Act, before_write: Callback, cause: Cause) -> WrittenAct[T]:
         """Check an act, run `before_write`, and write the act. A repeated act gets its first receipt."""
-        async with self.lock:
+        async with self._lock:
             if act.key in self._receipts:
-                return AppliedAct(self._receipts[act.key])
-            before = self.state
+                return WrittenAct(self._receipts[act.key])
+            before = self._state
             with refusals_as_application_errors(before.revision):
                 step = transition(act)
             await before_write()
             receipt, after = await self._save_step(step, cause)
             self._receipts[act.key] = receipt
             if receipt.sequence != step.state.revision:
-                return AppliedAct(receipt, is_from_lost_run=True)
-            self.state = after
-            return AppliedAct(receipt, (before, after))
+                return WrittenAct(receipt, is_from_lost_run=True)
+            self._state = after
+            return WrittenAct(receipt, (before, after))
+
+    def between_acts(self) -> AbstractAsyncContextManager[None]:
+        """Wait until no act is being written, and let none begin inside the block."""
+        return self._lock
+
+    def adopt(self, state: T) -> None:
+        """Take a state that no act of this run has led to, such as the database's."""
+        self._state = state
+
+    @property
+    def is_writing(self) -> bool:
+        return self._lock.locked()
 
     def has_receipt(self, act_key: str) -> bool:
         return act_key in self._receipts

@@ -13,5 +13,5 @@ class RemindersWorkflow:
     @workflow.run
     async def run(self) -> None:
         await workflow.execute_activity_method(
-            ReminderActivities.remind_of_exemplar_reports, workflow.now(), **options.LONG_ACTIVITY_OPTIONS
+            ReminderActivities.remind_of_exemplar_reports, workflow.now(), **options.SLOW_ACTIVITY_OPTIONS
         )

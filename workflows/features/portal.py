@@ -21,7 +21,7 @@ class PortalWorkflow:
         reported = workflow.get_last_completion_result(int) or 0
         while True:
             reached = await workflow.execute_activity_method(
-                PortalActivities.report_to_portal, reported, **options.PORTAL_ACTIVITY_OPTIONS
+                PortalActivities.report_to_portal, reported, **options.SLOW_ACTIVITY_OPTIONS
             )
             if reached == reported:
                 return reported

@@ -8,7 +8,6 @@ from typing import Self
 from argon2 import PasswordHasher
 from sqlalchemy import Engine, QueuePool, inspect
 
-from suyton import compatibility
 from suyton.adapters.ballot_encryption.no_keys import NoKeys
 from suyton.adapters.features.email.store import EmailStore
 from suyton.adapters.features.exemplars.store import (
@@ -195,6 +194,3 @@ class Database:
         self, kind: type[BaseException] | None, fault: BaseException | None, trace: TracebackType | None
     ) -> None:
         self.close()
-
-
-compatibility.add_released_names(globals())

@@ -4,7 +4,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 
-from suyton import compatibility
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import NominationNotReady, Unknown
@@ -146,6 +145,3 @@ def find_dossier_lateness(nomination: Nomination, rule: AwardRule, received_at: 
         return None
     last = datetime.combine(day, CLOSE_OF_BUSINESS, HANOI)
     return Lateness(last, received_at) if received_at > last else None
-
-
-compatibility.add_released_names(globals())

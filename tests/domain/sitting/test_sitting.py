@@ -124,26 +124,26 @@ def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off():
     assert done(empty, of_sitting.Cancel(SECRETARY, "nothing left")).state.is_closed
 
 
-def opine(case: Sitting, number: int, choices: dict[str, Choice]) -> Sitting:
+def give_opinion(case: Sitting, number: int, choices: dict[str, Choice]) -> Sitting:
     return done(case, of_sitting.GiveOpinion(member(number), choices, "in writing"), RULES).state
 
 
 def test_an_absent_member_answers_in_writing_once():
-    after = opine(VOTING, 13, EVERY_YES)
+    after = give_opinion(VOTING, 13, EVERY_YES)
     assert [opinion.account_id for opinion in after.opinions] == ["uy-vien-13"]
     assert [task.account_id for task in council.list_open_tasks(after)] == ["uy-vien-14", "uy-vien-15"]
     with pytest.raises(errors.AlreadyVoted):
-        opine(after, 13, EVERY_YES)
+        give_opinion(after, 13, EVERY_YES)
 
 
 def test_a_member_who_is_present_votes_by_paper_instead():
     with pytest.raises(errors.NotAbsent):
-        opine(VOTING, 1, EVERY_YES)
+        give_opinion(VOTING, 1, EVERY_YES)
 
 
 def test_a_member_of_the_council_without_a_seat_at_this_sitting_has_no_opinion():
     with pytest.raises(errors.NotASeat):
-        opine(VOTING, 16, EVERY_YES)
+        give_opinion(VOTING, 16, EVERY_YES)
 
 
 def test_a_seat_does_not_outlive_the_appointment():
@@ -155,9 +155,9 @@ def test_a_seat_does_not_outlive_the_appointment():
 def test_an_opinion_answers_for_the_whole_agenda_and_nothing_else():
     first, _ = VOTING.agenda
     with pytest.raises(errors.PaperIncomplete):
-        opine(VOTING, 13, {first.nomination_id: Choice.YES})
+        give_opinion(VOTING, 13, {first.nomination_id: Choice.YES})
     with pytest.raises(errors.PaperForeign):
-        opine(VOTING, 13, EVERY_YES | {"x": Choice.NO})
+        give_opinion(VOTING, 13, EVERY_YES | {"x": Choice.NO})
 
 
 def test_an_opinion_at_the_closing_is_too_late():
@@ -173,7 +173,7 @@ def test_the_vote_is_kept_open_longer_but_never_shortened():
 
 
 def test_the_count_enters_papers_and_opinions_on_the_whole_membership():
-    voted = opine(VOTING, 13, EVERY_YES)
+    voted = give_opinion(VOTING, 13, EVERY_YES)
     step = council.record_sitting_tally(voted, Tally("s-1.b1", 15, 13, 12, True, ()), act(SYSTEM_ACTOR))
     assert step.state.stage is SittingStage.CONCLUDED
     first, second = VOTING.agenda
@@ -210,7 +210,7 @@ def test_the_secretary_is_awaited_at_the_sitting():
 def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
     """Thirteen of fifteen are there, and nobody casts a paper; two agree in writing."""
     there = replace(VOTING, present=members(13))
-    voted = opine(opine(there, 14, EVERY_YES), 15, EVERY_YES)
+    voted = give_opinion(give_opinion(there, 14, EVERY_YES), 15, EVERY_YES)
     papers = tuple(opinion.choices for opinion in voted.opinions)
     tally = tally_ballot(sitting_ballot.build_council_ballot(voted, RULES), papers)
     assert (tally.cast, tally.quorum_needed, tally.quorum_met) == (2, 12, False)

@@ -13,7 +13,7 @@ from workflows.base.options import SIGNALS_AT_ONCE
 SendBatch = Callable[[Sequence[AddressedAct]], Awaitable[None]]
 
 
-class Outbox:
+class SignalQueue:
     """Sends a short list's signals at once, and a long list's in batches in the background.
 
     The queue is workflow state, so a replay restores it; a run must not end while `is_sending` is true. If the run is
