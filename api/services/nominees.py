@@ -9,7 +9,7 @@ from functools import cached_property
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.records.record_candidates import RecordCandidates
 from suyton.domain.authority import Actor, Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import DomainError, SubjectElsewhere, Unknown
 from suyton.domain.names import KnownNames, is_same_name
 from suyton.domain.nomination import home_unit
@@ -92,7 +92,7 @@ class NomineeFinder:
     ) -> None:
         self._database, self.unit_id, self._rules = database, unit_id, rules
         self._readable_unit_ids = {unit_id, *actor.scopes(Role.UNIT_OFFICER, at)}
-        self._today = at.astimezone(HANOI).date()
+        self._today = to_local_date(at)
         self._units = units
         self._candidates = RecordCandidates()
 

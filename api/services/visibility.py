@@ -22,7 +22,7 @@ from suyton.adapters.persistence.transactions import iterate_all_items, require_
 from suyton.domain.authority import BLOC_ROLES, Actor, Role
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published import CAST_TAG, list_own_ballot_receipts
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionStage
@@ -293,7 +293,7 @@ def select_units_to_search(
     Ended units count, and a unit includes those merged into it.
     """
     named = [unit_id] if unit_id else actor.scopes(Role.UNIT_OFFICER, at)
-    day = at.astimezone(HANOI).date()
+    day = to_local_date(at)
     found = [
         one
         for one in units.by_id
@@ -313,7 +313,7 @@ def log_sensitive_record_read(database: Database, file: SubjectFile, actor: Acto
 def log_discipline_read(readers: UserDataStore, subject_id: str, unit_id: str, actor: Actor, at: datetime) -> None:
     """Record that somebody outside the subject's unit saw a disciplinary measure, even a substitute or its parent."""
     if not actor.with_own_roles_only().holds(Role.UNIT_OFFICER, unit_id, at):
-        readers.log_discipline_record_read(subject_id, actor.account_id, at.astimezone(HANOI).date())
+        readers.log_discipline_record_read(subject_id, actor.account_id, to_local_date(at))
 
 
 def check_visible(allowed: bool, case_type: str, case_id: str) -> None:

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from datetime import UTC, datetime, time
+from datetime import UTC, datetime
 from pathlib import Path
 
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.toml_reader import Section
 from suyton.domain.authority import Appointment, Assignment, Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import start_of_day
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.organisation import POSTS, Bloc, BlocYear, Council, Province, Seat, Unit, UnitName
 from suyton.domain.units.province_settings import REQUIRED_ROLES
@@ -220,7 +220,7 @@ def _parse_period_end(section: Section) -> datetime | None:
 
 
 def _parse_date_as_midnight(section: Section, key: str) -> datetime:
-    return datetime.combine(section.get_date(key), time(), HANOI).astimezone(UTC)
+    return start_of_day(section.get_date(key)).astimezone(UTC)
 
 
 def _parse_choice(section: Section, key: str, allowed: Iterable[str]) -> str:

@@ -14,6 +14,16 @@ CLOSE_OF_BUSINESS = time(17, 0)
 _DAY = timedelta(days=1)
 
 
+def to_local_date(at: datetime) -> date:
+    """Return the date in Vietnam at this moment."""
+    return at.astimezone(HANOI).date()
+
+
+def start_of_day(day: date) -> datetime:
+    """Return the first instant of a day in Vietnam's time zone."""
+    return datetime.combine(day, time(), HANOI)
+
+
 def end_of_day(day: date) -> datetime:
     """Return the last instant of a day in Vietnam's time zone."""
     return datetime.combine(day, time.max, HANOI)
@@ -26,7 +36,7 @@ def format_official_date(on: date) -> str:
 
 
 def has_day_ended(day: date, at: datetime) -> bool:
-    return day < at.astimezone(HANOI).date()
+    return day < to_local_date(at)
 
 
 def is_working_day(day: date, rulebook: Rulebook) -> bool:
@@ -41,13 +51,13 @@ def deadline_in_working_days(start: datetime, days: int, rulebook: Rulebook) -> 
     The day of ``start`` is not counted (Civil Code 2015 Art. 147.2, from general knowledge,
     unconfirmed). ``days`` is at least 1.
     """
-    day = _add_working_days(start.astimezone(HANOI).date(), days, _DAY, rulebook)
+    day = _add_working_days(to_local_date(start), days, _DAY, rulebook)
     return datetime.combine(day, CLOSE_OF_BUSINESS, HANOI).astimezone(UTC)
 
 
 def deadline_in_calendar_days(start: datetime, days: int) -> datetime:
     """Return close of business, in UTC, on the ``days``-th calendar day after ``start``."""
-    day = start.astimezone(HANOI).date() + timedelta(days=days)
+    day = to_local_date(start) + timedelta(days=days)
     return datetime.combine(day, CLOSE_OF_BUSINESS, HANOI).astimezone(UTC)
 
 
@@ -66,7 +76,7 @@ def _add_working_days(day: date, days: int, stride: timedelta, rulebook: Ruleboo
 
 def count_working_days(start: datetime, end: datetime, rulebook: Rulebook) -> int:
     """Count the working days after the day of ``start``, up to and including the day of ``end``."""
-    day, last = start.astimezone(HANOI).date(), end.astimezone(HANOI).date()
+    day, last = to_local_date(start), to_local_date(end)
     total = 0
     while day < last:
         day += _DAY

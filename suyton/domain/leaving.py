@@ -6,7 +6,7 @@ from datetime import date, datetime, timedelta
 
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Appointment
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import start_of_day, to_local_date
 from suyton.domain.person import (
     DismissPerson,
     Office,
@@ -15,7 +15,6 @@ from suyton.domain.person import (
     ReadmitPerson,
     Relieve,
     Successor,
-    start_of_day,
 )
 
 _DAY = timedelta(days=1)
@@ -48,7 +47,7 @@ class PlannedLeaving:
         self, request: DismissPerson | ReadmitPerson, person: Person, at: datetime
     ) -> Iterator[tuple[str, OnPerson]]:
         """Withdraw the successors' roles, and assign them from the new day if there is one."""
-        last_day = self.closes_at.astimezone(HANOI).date() - _DAY
+        last_day = to_local_date(self.closes_at) - _DAY
         for one in self.successors:
             yield one.account_id, Relieve(request.actor, one.office, request.reason, last_day)
         if isinstance(request, DismissPerson):

@@ -9,14 +9,14 @@ Bloc leader and deputy are not offices: they are derived from the bloc's year.
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
-from datetime import date, datetime, time, timedelta
+from datetime import date, datetime, timedelta
 from enum import StrEnum
 from typing import Any, ClassVar
 
 from suyton.domain import errors
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Appointment, Role
-from suyton.domain.calendar import HANOI, check_deadline_in_future
+from suyton.domain.calendar import check_deadline_in_future, start_of_day, to_local_date
 from suyton.domain.departures import USUAL
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.procedure import Act, Change, Permit, Procedure, Scopes, define_transition
@@ -412,7 +412,7 @@ class DismissPerson(OnPerson):
 
     def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
         for one in self.successors:
-            first = self.last_day + _DAY if self.last_day else at.astimezone(HANOI).date()
+            first = self.last_day + _DAY if self.last_day else to_local_date(at)
             yield one.account_id, Appoint(self.actor, one.office, first, remark=f"← {case.name}")
 
     def invalidates_password(self, before: Person, after: Person) -> bool:
@@ -450,11 +450,6 @@ def parse_role_and_scope(text: str) -> Office:
 
 
 _DAY = timedelta(days=1)
-
-
-def start_of_day(day: date) -> datetime:
-    """Return the start of a day in Vietnam's time zone."""
-    return datetime.combine(day, time(), HANOI)
 
 
 def is_absence_in_audit_log(stand_in: Substitute, entries: Iterable[Entry]) -> bool:

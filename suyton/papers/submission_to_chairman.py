@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from suyton.domain.ballot.paper_count import list_confirmed_counts
-from suyton.domain.calendar import HANOI, format_official_date
+from suyton.domain.calendar import format_official_date, to_local_date
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.sitting.minutes import build_sitting_minutes
 from suyton.domain.sitting.state import Sitting
@@ -27,7 +27,7 @@ def build_submission_to_chairman(
     minutes = build_sitting_minutes(sitting)
     recommended = format_winning_rows(minutes.lines, awards)
     kinds = [cases_by_id[line.nomination_id] for line in minutes.lines if line.result.value == "carried"]
-    on = sitting.stage_since.astimezone(HANOI).date()
+    on = to_local_date(sitting.stage_since)
     subject = "Về việc đề nghị khen thưởng theo kết quả họp Hội đồng Thi đua - Khen thưởng"
     return {
         "title": f"Tờ trình {subject[0].lower()}{subject[1:]}, {format_official_date(on)}",
@@ -38,7 +38,7 @@ def build_submission_to_chairman(
         "standing": office.standing.name,
         "council": sitting.council_name,
         "body": sitting.body.value,
-        "held": format_official_date(sitting.meets_at.astimezone(HANOI).date()),
+        "held": format_official_date(to_local_date(sitting.meets_at)),
         "counts": [
             {"kind": terms("subject_kind", kind.value), "count": format_two_digits(count)}
             for kind in SubjectKind

@@ -24,7 +24,7 @@ from api.web.container import Container
 from suyton.adapters.features.archive.bag import stream_bagit_zip
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.adapters.spreadsheets.writers import list_writing
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import HANOI, to_local_date
 from suyton.domain.decision.decision import Decision
 from suyton.domain.documents import DocumentReference, make_safe_file_name
 from suyton.domain.errors import NothingToHandOver
@@ -37,7 +37,7 @@ def stream_archive_package(container: Container, province_id: str, year: int, at
         NothingToHandOver: none is left, or the year has not ended.
         ApiFault: the service has no signed transparency log, or no export slot is free.
     """
-    today = at.astimezone(HANOI).date()
+    today = to_local_date(at)
     dossiers = list_awaiting_handover(container.database, container.rulebooks, province_id, year, today)
     if not dossiers:
         raise NothingToHandOver(year=year)
@@ -92,7 +92,7 @@ class ArchivePackage:
             missing = [paper for *_, paper in named_papers if not self.container.store.has(paper.sha256)]
             files.append(self._build_dossier_index_row(number, case, path, len(named_papers), missing))
             for position, (name, entry, paper) in enumerate(named_papers, start=1):
-                kind, day = self._translate_code("paper", paper.kind), entry.at.astimezone(HANOI).date()
+                kind, day = self._translate_code("paper", paper.kind), to_local_date(entry.at)
                 papers.append((number, position, kind, day, paper.size, name, paper.sha256))
         yield "muc-luc-ho-so.xlsx", self._build_index_workbook("archive_file", files)
         yield "muc-luc-tai-lieu.xlsx", self._build_index_workbook("archive_paper", papers)

@@ -13,7 +13,7 @@ from api.services.visibility import compute_visibility, get_staff_province_id, g
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Actor
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.ports import Rulebooks
 from suyton.wording import LANGUAGES, Language, Wording
 
@@ -36,7 +36,7 @@ class ImportContext:
 
     @property
     def today(self) -> date:
-        return self.now.astimezone(HANOI).date()
+        return to_local_date(self.now)
 
     @property
     def languages(self) -> list[Language]:

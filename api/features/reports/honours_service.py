@@ -12,7 +12,7 @@ from suyton.adapters.persistence.records.record_links import split_for_queries
 from suyton.adapters.persistence.transactions import Page
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Actor
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.record.award_names import find_award_id, index_awards_by_name, recognise_honours_by_index
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.honoured import YearsHonoured, group_awards_by_year, move_honours_to_successors
@@ -45,7 +45,7 @@ class HonourList:
         )
         packs = rulebooks.in_force(get_user_province_id(database.records, actor, at)).packs()
         self._award_ids_by_name = index_awards_by_name(award for pack in packs for award in pack.awards)
-        units, today = database.records.get_unit_histories(), at.astimezone(HANOI).date()
+        units, today = database.records.get_unit_histories(), to_local_date(at)
         unit_ids, with_people = select_units_to_search(visibility, actor, units, unit_id, at)
         self._unit_names = {one: units.get_history(one).name_on(today) for one in unit_ids}
         unrecorded = {

@@ -10,7 +10,7 @@ from api.web.openapi import build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.adapters.features.reports.store import Figures, Timeliness
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
-from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.calendar import end_of_day, to_local_date
 from suyton.domain.features.exemplars.model import ExemplarCounts
 from suyton.domain.features.reports.timeliness import KindTime, StageTime
 from suyton.domain.nomination.procedure import NominationStage
@@ -38,7 +38,7 @@ def get_statistics(
         bloc_id=bloc_id, unit_id=unit_id, award_id=award_id, year=year, visible_to=visibility, on=on
     )
     at = end_of_day(on) if on else datetime.now(UTC)
-    today = at.astimezone(HANOI).date()
+    today = to_local_date(at)
     open_years = () if on else container.rulebooks.in_force(province_id).list_open_award_years(today)
     return container.records.compute_statistics(query, at, open_years)
 

@@ -2,7 +2,6 @@
 
 from collections import Counter
 from dataclasses import dataclass
-from datetime import datetime, time
 
 from starlette.responses import Response
 
@@ -16,7 +15,7 @@ from suyton.adapters.features.reports.store import HONOURED_STAGES
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.adapters.spreadsheets.writers import list_writing
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import start_of_day
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import Unknown
 from suyton.domain.units.organisation import Province
@@ -89,7 +88,7 @@ def download_yearly_table_pdf(code: str, ctx: SignedIn) -> Response:
     filled, sources = _compute_yearly_table(ctx, code), ctx.container.papers
     office = sources.office_of(filled.province.id)
     content = build_yearly_table_paper(filled.table, filled.there, filled.year, office, ctx.today)
-    counted_at = datetime.combine(ctx.today, time(), HANOI)
+    counted_at = start_of_day(ctx.today)
     return build_paper_or_page_response(
         sources.render_pdf(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name)
     )

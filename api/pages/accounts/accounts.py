@@ -48,6 +48,7 @@ from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Actor, Appointment, Role
+from suyton.domain.calendar import start_of_day
 from suyton.domain.email_preferences import EMAIL_ADDRESS_PATTERN, EmailFrequency, EmailPreferences, EmailTopic
 from suyton.domain.errors import PasswordKnown, PasswordShort
 from suyton.domain.person import (
@@ -66,7 +67,6 @@ from suyton.domain.person import (
     PersonStage,
     Relieve,
     parse_role_and_scope,
-    start_of_day,
 )
 from suyton.domain.request import get_request_name
 

@@ -32,7 +32,7 @@ from suyton.domain.audit import (
     SignatureStatus,
 )
 from suyton.domain.authority import BLOC_ROLES, Actor, Appointment, Role
-from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.calendar import HANOI, end_of_day, to_local_date
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DomainError
 from suyton.domain.names import is_cluster_name
@@ -151,7 +151,7 @@ class PageFormatter:
 
     @staticmethod
     def to_hanoi_date(at: datetime) -> date:
-        return at.astimezone(HANOI).date()
+        return to_local_date(at)
 
     @property
     def yesterday(self) -> date:

@@ -1,7 +1,7 @@
 """The page of one decision: signing, issuing, correcting and cancelling."""
 
 from dataclasses import replace
-from datetime import datetime, time
+from datetime import datetime
 from functools import partial
 from typing import Any
 from urllib.parse import quote
@@ -71,7 +71,7 @@ from api.web.routing import create_page_router
 from suyton.adapters.documents.page_pictures import render_page_png
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import start_of_day
 from suyton.domain.decision import requests as of_decision
 from suyton.domain.decision.briefing import Briefing
 from suyton.domain.decision.decision import NO_CORRECTIONS, CorrectedDetails, Decision, DecisionKind, build_role_scopes
@@ -359,7 +359,7 @@ def _build_progress_steps(ctx: PageContext, decision: Decision, drafted_at: date
     if decision.stage in _ENDED_EARLY_STAGES:
         ended = "taken_back" if decision.is_taken_back else decision.stage
         return drafted, ProgressStep(ctx.get_label("stage.office", ended), StepStatus.NOW, since)
-    dated = datetime.combine(decision.dated_on, time(), HANOI) if decision.dated_on else None
+    dated = start_of_day(decision.dated_on) if decision.dated_on else None
     reached_at = {"signed": decision.signed_at, "numbered": dated, "issued": decision.issued_at}
     until = decision.due_at
     awaited = ctx.format_days_to_deadline(until) if until else ctx.get_label("decision_step", "waiting")

@@ -10,7 +10,7 @@ from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import SignedIn
 from api.services.queries.recent_acts import RecentAct, list_recent_acts
 from api.web.routing import create_page_router
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 
 router = create_page_router()
 
@@ -27,7 +27,7 @@ class RecentActRow:
 
     @property
     def day(self) -> date:
-        return self.acts[0].line.entry.at.astimezone(HANOI).date()
+        return to_local_date(self.acts[0].line.entry.at)
 
 
 @router.get("/recent")

@@ -12,9 +12,9 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Assignment, PaperAssignment, Role
+from suyton.domain.calendar import start_of_day
 from suyton.domain.decision.assignment import Assign, RevokeAssignment
 from suyton.domain.errors import Unknown
-from suyton.domain.person import start_of_day
 
 
 @dataclass

@@ -1,7 +1,7 @@
 """Adds database facts to requests, since a workflow cannot query the database itself."""
 
 from dataclasses import dataclass, replace
-from datetime import UTC, datetime, time
+from datetime import UTC, datetime
 from typing import Any
 
 from api.services.acts.openings import CaseOpener
@@ -17,7 +17,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import start_of_day, to_local_date
 from suyton.domain.decision import decision as drafting
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.requests import (
@@ -159,7 +159,7 @@ class RequestEnricher:
         round_, now = self.sender.load_case(act), datetime.now(UTC)
         request.require_permission(round_, now)  # before revealing anything
         unit = self.database.records.get_unit_histories().get_history(request.unit_id)
-        name, rulebook = unit.name_on(now.astimezone(HANOI).date()), self.rulebooks.of(round_)
+        name, rulebook = unit.name_on(to_local_date(now)), self.rulebooks.of(round_)
         for award_id in request.award_ids:
             check_award_open_to_unit(rulebook.award(award_id), unit, name)
 
@@ -176,7 +176,7 @@ class RequestEnricher:
                 [one.chain for one in agenda.values()], VOTE_ORDER_TAGS
             )
             first = max(find_earliest_council_day(one, entries.get(one.chain, ())) for one in agenda.values())
-            request = replace(request, earliest=datetime.combine(first.day, time(), HANOI), earliest_cause=first.cause)
+            request = replace(request, earliest=start_of_day(first.day), earliest_cause=first.cause)
         return replace(request, places_left=self.database.allowances.count_places_for_council([*agenda.values()]))
 
     def _add_stand_in_name(self, act: SentAct, request: RecordStandIn) -> RecordStandIn:
@@ -221,7 +221,7 @@ class RequestEnricher:
         now = datetime.now(UTC)
         request.require_permission(decision, now)  # before revealing anything
         account = load_colleague_as_actor(self.database, request.actor, request.signer_id or decision.signer_id, now)
-        day = min(request.signed_on, now.astimezone(HANOI).date())
+        day = min(request.signed_on, to_local_date(now))
         signer = drafting.get_signer_on_date(account, decision.province_id, day)
         signed = replace(decision, signer_id=signer.account_id)
         assignment = self.database.cases.assignment_on(signed, request.signed_on)

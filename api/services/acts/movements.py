@@ -9,7 +9,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.movement.movement import LaunchMovement, Movement, OnMovement, SetMovementAllowance
 from suyton.domain.rules.terms import CommendationKind
 from suyton.ports import Rulebooks
@@ -37,6 +37,6 @@ class MovementActs:
             request.require_permission(movement, now)
             for unit_id in request.unit_ids:
                 self.database.records.get_unit(unit_id)
-        rules, today = self.rulebooks.in_force(movement.province_id), now.astimezone(HANOI).date()
+        rules, today = self.rulebooks.in_force(movement.province_id), to_local_date(now)
         rulebook = rules.select_rulebook_for_case(CommendationKind.MOVEMENT, today.year, today)
         return self.database.movements.apply_request(movement, request, act_id, now, rulebook)

@@ -23,7 +23,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor, Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision import decision
 from suyton.domain.decision.citing import sync_change_with_grant
 from suyton.domain.decision.decision import Decision, build_recipients
@@ -245,7 +245,7 @@ class CaseOpener:
         round_ = self._records.get_round(candidature.round_id) if candidature.round_id else None
         if round_ is not None:
             candidature = replace(candidature, year=round_.year)
-        received_on = now.astimezone(HANOI).date()
+        received_on = to_local_date(now)
         check_candidature_dates(candidature, received_on)
         venue = round_ or self._records.get_province_of_unit(candidature.unit_id)
         rulebook = choose_nomination_rulebook(self._rulebooks, candidature, venue, received_on)
@@ -282,7 +282,7 @@ class CaseOpener:
 
     def _check_nominee(self, candidature: Candidature, rule: AwardRule, units: UnitHistories, now: datetime) -> None:
         """Check the nominee's personal details, and that its own unit can have the award from this proposer."""
-        today, home = now.astimezone(HANOI).date(), units.get_history(candidature.record_unit_id)
+        today, home = to_local_date(now), units.get_history(candidature.record_unit_id)
         check_personal_details(candidature.subject_kind, candidature.birth, candidature.staff_number, today)
         if candidature.home_unit_id:
             province_of = self._records.get_province_of_unit
@@ -338,7 +338,7 @@ class CaseOpener:
             members = self._records.get_bloc_year(bloc_id, year)
         except Unknown:
             raise StepMissing(act=BlocAct.ROTATE, role=Role.STANDING_OFFICER, round=sent_act.case_id) from None
-        today = now.astimezone(HANOI).date()
+        today = to_local_date(now)
         rulebook = self._rulebooks.in_force(province.id).select_rulebook_for_year(year)
         units = self._records.get_unit_histories()
         state = BlocRound(

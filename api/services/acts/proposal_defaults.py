@@ -9,7 +9,7 @@ from api.services.typed_proposals import match_achievement
 from api.services.years import get_year_under_review
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import BlocTakesNone, ListFact, PossibleNamesake, UnitNeeded
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination.candidature import (
@@ -40,7 +40,7 @@ def fill_proposal_defaults(
     that lacks the given birth or staff number counts as a possible namesake.
     """
     now = datetime.now(UTC)
-    today = now.astimezone(HANOI).date()
+    today = to_local_date(now)
     units = actor.scopes(Role.UNIT_OFFICER, now)
     if not candidature.unit_id:
         own_units = actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, now)

@@ -20,7 +20,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import KeyFirst, StaleRevision, Unknown
@@ -75,7 +75,7 @@ class ProvinceActs:
         """
         case, now = self._load_province(province_id), datetime.now(UTC)
         request.require_permission(case, now)
-        today = now.astimezone(HANOI).date()
+        today = to_local_date(now)
         check_printable(self.papers.renderer.check_printable, request)
         for bloc_id in _list_named_blocs(request):
             if bloc_id not in self.database.records.list_administered_blocs(province_id):
@@ -97,7 +97,7 @@ class ProvinceActs:
             case OnOwnRules():
                 return self._change_own_rules(case, key, request)
             case HandOver():
-                today = now.astimezone(HANOI).date()
+                today = to_local_date(now)
                 dossiers = list_awaiting_handover(self.database, self.rulebooks, province_id, request.year, today)
                 request = replace(request, awaiting=tuple(dossier.chain for dossier in dossiers))
             case EnterAuthority():

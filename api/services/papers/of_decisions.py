@@ -13,7 +13,7 @@ from api.services.visibility import get_visible_decision, get_visible_nomination
 from suyton.adapters.documents.rendering import Content
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.citing import sync_change_with_grant
 from suyton.domain.decision.decision import Decision, DecisionKind
@@ -61,7 +61,7 @@ def _build_word_draft_content(sources: PaperSources, decision: Decision) -> Cont
         decision = fill_in_names_and_prizes(sources, decision, rulebook, datetime.now(UTC))
         sources.record_draft_download(decision)
     office = sources.office_of(decision.province_id)
-    day = decision.stage_since.astimezone(HANOI).date()
+    day = to_local_date(decision.stage_since)
     return build_decision_content(decision, office, rulebook, day)[1]
 
 
@@ -247,7 +247,7 @@ def _build_award_notice(sources: PaperSources, nomination: Nomination) -> Conten
     if nomination.is_decided_above and nomination.decided_at:
         # Our decision is only the forwarding letter: cite the higher authority's number and date.
         granting = replace(decision, number=nomination.decision_number)
-        day = nomination.decided_at.astimezone(HANOI).date()
+        day = to_local_date(nomination.decided_at)
         return build_award_notice(granting, found[0], office, award, day)
     url = sources.get_verification_url(decision)
     return build_award_notice(decision, found[0], office, award, get_decision_date(decision), verification_url=url)

@@ -6,7 +6,7 @@ from datetime import date, datetime
 from api.services.papers.sources import DOCX, FILE_NAMES, PaperSources, RenderedFile, check_paper_available
 from suyton.adapters.documents.offices import render_sample_papers
 from suyton.adapters.documents.rendering import Content
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.documents import DocumentKind, DocumentReference, DraftPaper
 from suyton.domain.units.document_settings import OwnOffice
 from suyton.papers.draft_fields import list_template_fields
@@ -75,7 +75,7 @@ def render_sample_pdf(sources: PaperSources, province_id: str, kind: DocumentKin
 
 def render_print_alignment_page(sources: PaperSources, province_id: str, award_id: str, at: datetime) -> RenderedFile:
     rulebook, office = sources.rulebooks.in_force(province_id).packs()[-1], sources.office_of(province_id)
-    content = build_alignment_test_page(office, rulebook, award_id, at.astimezone(HANOI).date())
+    content = build_alignment_test_page(office, rulebook, award_id, to_local_date(at))
     return sources.render_pdf(DocumentKind.CERTIFICATE_OVERPRINT, content, at, "in-thu")
 
 
@@ -106,5 +106,5 @@ def check_word_template(
 def _build_sample_paper_content(
     sources: PaperSources, kind: DocumentKind, office: IssuingOffice, at: datetime
 ) -> Content:
-    day = at.astimezone(HANOI).date()
+    day = to_local_date(at)
     return build_sample_content(kind, office, sources.rulebooks.packs()[-1], day, sources.get_vietnamese_label)

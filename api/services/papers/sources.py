@@ -14,7 +14,7 @@ from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.decisions.paper_entries import PaperEntries
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Actor
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.issue import build_verification_url
 from suyton.domain.documents import DocumentKind, DocumentReference
@@ -111,7 +111,7 @@ class PaperSources:
 
     def get_issuing_office(self, case: Nomination | BlocRound, at: datetime | None = None) -> IssuingOffice:
         """Return the office as it was at `at`, by default at the case's last stage change."""
-        day = (at or case.stage_since).astimezone(HANOI).date()
+        day = to_local_date(at or case.stage_since)
         return self.office_of(self.records.get_province(case.province_id, day).id)
 
     def get_vietnamese_label(self, vocabulary: str, code: str, /) -> str:

@@ -8,7 +8,7 @@ from api.services.queries.display_names import DisplayNames
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Actor, Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import DomainError
 from suyton.domain.round.bloc_round import BlocRound, check_may_propose
 from suyton.domain.round.parents import limit_actor_to_round
@@ -49,7 +49,7 @@ def list_awards_proposable_today(
     own_units = actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, now)
     active_units = set(filter(names.is_unit_active, actor.scopes(Role.UNIT_OFFICER, now)))
     units = sorted(active_units, key=lambda unit_id: (unit_id not in own_units, unit_id))
-    today, merit = now.astimezone(HANOI).date(), CommendationKind.MERIT
+    today, merit = to_local_date(now), CommendationKind.MERIT
     openings = []
     for unit, round_ in product(units, records.list_open_rounds(visibility.round_ids)):
         has_say = limit_actor_to_round(actor, round_, now).holds(Role.UNIT_OFFICER, unit, now)

@@ -10,7 +10,7 @@ from suyton.adapters.persistence.decisions.queries import DecisionFilter
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.adapters.rules.retention import GRANTED_STAGES, load_retention_periods
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.decision.procedure import DecisionStage
@@ -85,13 +85,13 @@ def list_missing_papers(case: Dossier, rulebooks: Rulebooks) -> list[str]:
 
 def get_dossier_start_date(case: Dossier) -> date:
     begun = case.proposed_at if isinstance(case, Nomination) else None
-    return begun.astimezone(HANOI).date() if begun else get_dossier_end_date(case)
+    return to_local_date(begun) if begun else get_dossier_end_date(case)
 
 
 def get_dossier_end_date(case: Dossier) -> date:
     if isinstance(case, Decision):
         return get_decision_date(case)
-    return (case.decided_at or case.stage_since).astimezone(HANOI).date()
+    return to_local_date(case.decided_at or case.stage_since)
 
 
 def format_dossier_title(get_label: Callable[[str, str], str], case: Dossier) -> str:

@@ -6,7 +6,7 @@ from textwrap import shorten
 
 from api.services.queries.finding_text import format_finding, format_what_would_change_finding
 from suyton.domain.ballot.ballot import LineResult
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.nomination.summary import AwardGrant, CaseSummary, LaterDecision, UnclearPass, VoteResult
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.record import FactKind
@@ -70,7 +70,7 @@ def format_vote(wording: Wording, language: Language, vote: VoteResult) -> str:
     counts = [say(f"summary.votes.{name}", count=count) for name, count in others.items() if count]
     parts = [", ".join((say("summary.yes", yes=vote.yes, of=vote.of), *counts))]
     if vote.counted_at:
-        day = vote.counted_at.astimezone(HANOI).date()
+        day = to_local_date(vote.counted_at)
         parts.append(say("summary.held_on_paper" if vote.is_from_paper else "summary.counted", day=day))
     if vote.result is not LineResult.CARRIED:
         parts.append(wording.get_label(language, "result", vote.result))

@@ -22,7 +22,7 @@ from suyton.adapters.persistence.accounts.callers import Identity
 from suyton.adapters.persistence.accounts.credentials import LAST_USE_UPDATE_INTERVAL, SignInSession
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Actor
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.settings import Settings
 from suyton.wording import LANGUAGES, Language
 
@@ -70,7 +70,7 @@ class Caller:
 
     @property
     def today_in_vietnam(self) -> date:
-        return self.at.astimezone(HANOI).date()
+        return to_local_date(self.at)
 
 
 def authenticate_caller(

@@ -5,7 +5,7 @@ from datetime import date, datetime
 from typing import TYPE_CHECKING
 
 from suyton.adapters.documents.rendering import TypstRenderer
-from suyton.domain.calendar import HANOI, format_official_date
+from suyton.domain.calendar import format_official_date, to_local_date
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import build_verification_url
@@ -38,7 +38,7 @@ class DecisionRenderer:
             decision,
             self._offices(decision.province_id),
             rulebook,
-            at.astimezone(HANOI).date(),
+            to_local_date(at),
             lookup_url=build_verification_url(self._public_url, decision.code),
             refers_on=refers_on,
         )

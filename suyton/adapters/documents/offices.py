@@ -13,7 +13,7 @@ from pathlib import Path
 
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.toml_reader import DataFileFault, Section
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import TemplateFailed
 from suyton.domain.rules.rulebook import Rulebook
@@ -93,7 +93,7 @@ def render_sample_papers(
 
     Raises SignUnprintable, TemplateFailed, and the errors of :meth:`IssuingOffice.check_symbols_and_legal_bases`.
     """
-    on = at.astimezone(HANOI).date()
+    on = to_local_date(at)
     office.check_symbols_and_legal_bases(on)
     return {
         kind: renderer.render(kind, build_sample_content(kind, office, rulebook, on, terms), at).pdf

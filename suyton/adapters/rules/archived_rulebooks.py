@@ -7,7 +7,7 @@ from functools import lru_cache
 from time import monotonic
 
 from suyton.adapters.rules.rule_packs import RulePacks
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import OwnRulesNotKept, RulesMissing
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
@@ -88,7 +88,7 @@ class ArchivedRulebooks:
         The day of the proposal, and any day of the case's pack, give exactly the case's rulebook.
         """
         packs = self.in_force(begun.province_id)
-        proposed_on = (begun.proposed_at or begun.stage_since).astimezone(HANOI).date()
+        proposed_on = to_local_date(begun.proposed_at or begun.stage_since)
         at_first, now = (packs.select_for_day_of_receipt(begun, day) for day in (proposed_on, received_on))
         if extract_pack_name(now.pack_id) in map(extract_pack_name, (at_first.pack_id, begun.pack_id)):
             pack_id, sha256 = begun.pack_id, begun.pack_sha256

@@ -5,7 +5,7 @@ from datetime import timedelta
 from suyton.demo.player import StoryPlayer, extract_case_id
 from suyton.demo.stories.bloc_story import DOSSIER_PAPER_KINDS, upload_dossier_paper
 from suyton.demo.stories.council_story import STANDING_OFFICER
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 
 MOVEMENT = "Chuyển đổi số trong cơ quan nhà nước"
 LATE_UNIT, CHAIRMAN = "so-y-te", "chu-tich"
@@ -14,7 +14,7 @@ DAYS_LATE = timedelta(days=3)
 
 def play_late_dossier(player: StoryPlayer, award_id: str) -> None:
     """Send a dossier after a movement's last day, and have the Chairman accept it."""
-    today = player.site.fetch_server_time().astimezone(HANOI).date()
+    today = to_local_date(player.site.fetch_server_time())
     begins_on, reviewed_on, ends_on = (today + timedelta(days) for days in (-3 * 365, -30, 2 * 365))
     plan = {
         "name": MOVEMENT,

@@ -19,7 +19,7 @@ from suyton.domain.ballot.ballot import (
     split_paper_by_award,
     tally_grouped_choices,
 )
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import HANOI, to_local_date
 from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Act, Scopes, drop_empty_values
 from suyton.domain.rules.terms import PaperForm
@@ -154,10 +154,10 @@ def choose_minutes_scan(counts: PaperCounts, scan: DocumentReference | None) -> 
 
 def check_time_of_vote(held_at: datetime, earliest: datetime | None, now: datetime, cause: str = "") -> None:
     """Raise DayAhead or DayTooEarly; ``cause`` says what happened at ``earliest``. Minutes give only a rough hour."""
-    day = held_at.astimezone(HANOI).date()
+    day = to_local_date(held_at)
     if held_at > now:
         raise errors.DayAhead(day=f"{held_at.astimezone(HANOI):%H:%M %d/%m/%Y}")
-    if earliest is not None and day < (first := earliest.astimezone(HANOI).date()):
+    if earliest is not None and day < (first := to_local_date(earliest)):
         raise errors.DayTooEarly(day=day.isoformat(), first=first.isoformat(), **drop_empty_values({"variant": cause}))
 
 

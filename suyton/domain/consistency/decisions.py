@@ -5,7 +5,7 @@ from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, S
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.changes import apply_later_decisions
@@ -38,7 +38,7 @@ class LoggedAct:
 
     @property
     def day(self) -> date:
-        return self.at.astimezone(HANOI).date()
+        return to_local_date(self.at)
 
 
 def verify_drafter_is_not_signer(decision: Decision, log: Sequence[LoggedAct]) -> Iterator[Violation]:

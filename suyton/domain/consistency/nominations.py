@@ -7,7 +7,7 @@ from datetime import date, datetime
 
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.consistency import remedies
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.movement.matching import is_named_by, is_renamed_by, limits_award
@@ -40,7 +40,7 @@ class SentNotice:
 
 
 def find_decision_date(case: Nomination) -> date | None:
-    return case.decided_at.astimezone(HANOI).date() if case.decided_at else None
+    return to_local_date(case.decided_at) if case.decided_at else None
 
 
 def find_awaited_chain_id(case: Nomination) -> str:
@@ -133,7 +133,7 @@ def _choose_remedy(case: Nomination, while_open: str) -> str:
 def verify_year_follows_achievement(case: Nomination) -> Iterator[Violation]:
     if case.kind not in KINDS_DATED_BY_LAST_DAY or not (case.achieved_to and case.proposed_at):
         return
-    year = derive_achievement_year(case.achieved_to, case.proposed_at.astimezone(HANOI).date())
+    year = derive_achievement_year(case.achieved_to, to_local_date(case.proposed_at))
     if case.year not in {year, case.achieved_to.year}:
         detail = (
             f"it counts in {case.year}, but its achievement, which lasts until {case.achieved_to}, counts in {year}"
@@ -159,11 +159,11 @@ def verify_day_of_receipt(case: Nomination, entries: Sequence[Entry]) -> Iterato
     if entry is None or receipt.LIMIT_FROM_FACT in entry.facts:
         return
     beginning = receipt.read_beginning(case, entries)
-    limit_from = receipt.get_limit_start(case, beginning).astimezone(HANOI).date()
+    limit_from = to_local_date(receipt.get_limit_start(case, beginning))
     if extract_own_suffix(case.pack_id) != extract_own_suffix(beginning.pack_id):
         detail = f"its day of receipt moved it from {beginning.pack_id} to {case.pack_id}, whose own rules may differ"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, _choose_remedy(case, remedies.REENTER_RECEIPT))
-    elif case.stage is NominationStage.IN_APPRAISAL and limit_from != case.stage_since.astimezone(HANOI).date():
+    elif case.stage is NominationStage.IN_APPRAISAL and limit_from != to_local_date(case.stage_since):
         detail = f"its deadline is not counted from its receipt on {limit_from}"
         yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedies.REENTER_RECEIPT)
 

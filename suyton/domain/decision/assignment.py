@@ -13,7 +13,7 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Assignment, PaperAssignment, Role
-from suyton.domain.calendar import HANOI, check_deadline_in_future
+from suyton.domain.calendar import check_deadline_in_future, to_local_date
 from suyton.domain.departures import ON_PAPER, USUAL
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
@@ -179,11 +179,11 @@ def record_paper_assignment(
     permission = PROCEDURE.permit(AssignmentAct.ENTER, AssignmentStage.NEW, act.actor, role_scopes, act.at)
     if not paper.number.strip():
         raise errors.ReasonMissing(act=AssignmentAct.ENTER.value)
-    if paper.decided_on > act.at.astimezone(HANOI).date():
+    if paper.decided_on > to_local_date(act.at):
         raise errors.DayAhead(day=f"{paper.decided_on:%d/%m/%Y}")
     if paper.scan is None:
         raise errors.DossierIncomplete(missing=ASSIGNMENT_SCAN_KIND)
-    if assignment.valid_from.astimezone(HANOI).date() < paper.decided_on:
+    if to_local_date(assignment.valid_from) < paper.decided_on:
         raise errors.AssignmentBeforePaper(day=paper.decided_on.isoformat())
     if assignment.valid_to is not None:
         check_deadline_in_future(assignment.valid_to, assignment.valid_from)

@@ -10,7 +10,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain import errors
-from suyton.domain.calendar import HANOI, format_official_date
+from suyton.domain.calendar import HANOI, format_official_date, to_local_date
 from suyton.domain.decision.changes import apply_later_decisions, correct_recipient
 from suyton.domain.decision.decision import NO_CORRECTIONS, Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import get_decision_date, with_calculated_prizes, with_recipients
@@ -110,7 +110,7 @@ def check_undo_keeps_current_number(restored: Nomination, decisions: Iterable[De
     A reopened nomination does not follow corrections to the entries of its former decisions.
     """
     recovery, decided_at = restored.recovery, restored.decided_at
-    cited = restored.decision_number, decided_at and decided_at.astimezone(HANOI).date()
+    cited = restored.decision_number, decided_at and to_local_date(decided_at)
     for one in (one for one in decisions if one.numbers_before):
         if one.id == restored.decision_id and cited != (one.number, get_decision_date(one)):
             raise errors.ActedOnSince()

@@ -14,7 +14,7 @@ from unicodedata import normalize
 
 from suyton.domain import errors
 from suyton.domain.authority import Assignment
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.issue import (
     LOOKUP_CODE_LENGTH,
@@ -160,7 +160,7 @@ def check_unchanged_since_print(printed: Print, current: PrintContent) -> None:
 
 def check_signing_date_order(day: date, drafted_at: datetime, later_decisions: Iterable[Decision]) -> None:
     """Raise DayBeforeDraft or DayAfterChange if signed before drafting or after a decision that changes it."""
-    drafted_on = drafted_at.astimezone(HANOI).date()
+    drafted_on = to_local_date(drafted_at)
     if day < drafted_on:
         raise errors.DayBeforeDraft(day=day.isoformat(), drafted_on=drafted_on.isoformat())
     for change in later_decisions:
@@ -169,7 +169,7 @@ def check_signing_date_order(day: date, drafted_at: datetime, later_decisions: I
 
 
 def check_no_edit_after_signing_day(day: date, changed_at: datetime | None) -> None:
-    if changed_at is not None and day < (changed_on := changed_at.astimezone(HANOI).date()):
+    if changed_at is not None and day < (changed_on := to_local_date(changed_at)):
         days = {"day": day.isoformat(), "drafted_on": changed_on.isoformat()}
         raise errors.DayBeforeDraft(**days, variant="changed")
 
@@ -179,7 +179,7 @@ def check_submission_before_answers(submission: Decision, nominations: Iterable[
     for case in nominations:
         is_answered = case.decision_id == submission.id and case.stage is not NominationStage.FORWARDED
         if case.is_decided_above and is_answered and case.decided_at and submission.dated_on:
-            day = case.decided_at.astimezone(HANOI).date()
+            day = to_local_date(case.decided_at)
             if day < submission.dated_on:
                 raise errors.LetterDatedAfterItsAnswer(number=case.decision_number, day=day.isoformat())
 
@@ -190,7 +190,7 @@ def check_authority_at_print(assignment: Assignment, printed: Print, entered: De
     A sheet bears only a day, and an authority may have been revoked earlier on that day.
     """
     ended = assignment.valid_to is not None and assignment.valid_to <= printed.printed_at
-    if ended and entered.dated_on == printed.printed_at.astimezone(HANOI).date():
+    if ended and entered.dated_on == to_local_date(printed.printed_at):
         raise errors.AuthorityEndedBeforePrint(signer=entered.signer_name, version=printed.version)
 
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 
 from suyton.domain import errors
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.nomination.incidents import Outcome, RefusalGround
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import (
@@ -93,7 +93,7 @@ def build_eligibility_check_input(nomination: Nomination, leads_bloc: bool | Non
         achievement_id=nomination.achievement_id,
         achievement_name=nomination.achievement_name,
         initiatives=nomination.initiatives,
-        on=at.astimezone(HANOI).date(),
+        on=to_local_date(at),
         leads_bloc=leads_bloc,
         movement_years=_count_movement_years(nomination),
         is_posthumous=nomination.particulars.is_posthumous,
@@ -299,7 +299,7 @@ def retract_annul_or_amend_honour(
 
 
 def _get_decision_date(case: Nomination) -> date:
-    return (case.decided_at or case.stage_since).astimezone(HANOI).date()
+    return to_local_date(case.decided_at or case.stage_since)
 
 
 RESERVING_STAGES = frozenset(

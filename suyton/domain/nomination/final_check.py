@@ -11,7 +11,7 @@ from datetime import date, datetime
 from enum import IntEnum, StrEnum
 
 from suyton.domain import errors
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.decision import Recipient
 from suyton.domain.movement.matching import check_movement_not_escaped
 from suyton.domain.movement.movement import Movement
@@ -184,9 +184,7 @@ class FinalCheck:
     def _list_doubts(self, at: datetime) -> Iterator[Finding]:
         """Yield warnings that refuse nothing, such as a similar deed, or discipline that no rule judges."""
         case, record = self.case, self.evidence.record
-        if has_merit_year_just_begun(
-            case.kind, case.achieved_to or date(case.year, 12, 31), at.astimezone(HANOI).date()
-        ):
+        if has_merit_year_just_begun(case.kind, case.achieved_to or date(case.year, 12, 31), to_local_date(at)):
             yield _build_doubt("year.just_begun", year=str(case.year))
         if self.evidence.prizes.is_underpaid:
             yield _build_doubt("repeat.prize_unpaid")

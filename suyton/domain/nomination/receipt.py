@@ -2,11 +2,11 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from datetime import date, datetime, time
+from datetime import date, datetime
 
 from suyton.domain import errors
 from suyton.domain.audit import Entry
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import start_of_day, to_local_date
 from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.list_acts import build_appraisal_publication, find_dossier_lateness
 from suyton.domain.nomination.nomination import Nomination
@@ -67,7 +67,7 @@ def get_first_day_of_achievement(case: Nomination) -> date:
 
 def check_day_of_receipt(case: Nomination, day: date, at: datetime) -> None:
     """Raise unless the day lies between the beginning of the achievement and today."""
-    if day > at.astimezone(HANOI).date():
+    if day > to_local_date(at):
         raise errors.DayAhead(day=f"{day:%d/%m/%Y}")
     first = get_first_day_of_achievement(case)
     if day < first:
@@ -76,7 +76,7 @@ def check_day_of_receipt(case: Nomination, day: date, at: datetime) -> None:
 
 def with_day_of_receipt(case: Nomination, day: date, rulebook: Rulebook) -> Nomination:
     """Set the day of receipt and judge lateness again. A waiver stays while the dossier is still late."""
-    received_at = datetime.combine(day, time(), HANOI)
+    received_at = start_of_day(day)
     rule, before = rulebook.award(case.award_id), case.lateness
     late = None if case.has_complained_rightly else find_dossier_lateness(case, rule, received_at)
     if late and before:

@@ -9,7 +9,7 @@ from datetime import date, datetime
 
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.paper_count import PAPER_COUNT_FACT
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.nomination import receipt
 from suyton.domain.nomination.candidature import get_stated_period
 from suyton.domain.nomination.nomination import Nomination
@@ -36,11 +36,11 @@ def find_earliest_council_day(case: Nomination, entries: Sequence[Entry]) -> Ear
     if endorsement := next((one for one in reversed(entries) if one.tag in _ENDORSEMENT_TAGS), None):
         days.append(EarliestDay(get_day_of_vote(endorsement), "bloc_vote"))
     if case.received_at and receipt.find_last_receipt_entry(entries):
-        days.append(EarliestDay(case.received_at.astimezone(HANOI).date(), "receipt"))
+        days.append(EarliestDay(to_local_date(case.received_at), "receipt"))
     return max(days)
 
 
 def get_day_of_vote(result: Entry) -> date:
     """Return the day in the minutes, or the day on which a vote that was held here got this result."""
     held_at = result.facts.get(PAPER_COUNT_FACT)
-    return (datetime.fromisoformat(held_at) if held_at else result.at).astimezone(HANOI).date()
+    return to_local_date(datetime.fromisoformat(held_at) if held_at else result.at)

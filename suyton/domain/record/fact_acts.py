@@ -11,7 +11,7 @@ from datetime import datetime
 from enum import StrEnum
 
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.departures import CORRECTION, USUAL
 from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
@@ -193,7 +193,7 @@ def declare_fact(
         FactInvalid: the content is invalid, or only a decision may state it.
     """
     permission = _require_permission(subject, FactAct.DECLARE, FactStanding.NEW, act)
-    check_fact_content(content, act.at.astimezone(HANOI).date())
+    check_fact_content(content, to_local_date(act.at))
     papers = (evidence,) if evidence else ()
     fact = RecordedFact(
         fact_id,
@@ -270,7 +270,7 @@ def close_record_year(subject: Subject, year: int, status: YearStanding, act: Ac
         FactInvalid: the year has not begun, or is before 1948.
     """
     permission = YEAR_PROCEDURE.permit(YearAct.CLOSE, status, act.actor, build_role_scopes(subject), act.at, act.reason)
-    check_year_in_range(year, act.at.astimezone(HANOI).date())
+    check_year_in_range(year, to_local_date(act.at))
     facts = {"year": str(year)}
     entry = build_audit_entry(permission, act, subject.chain, status, YearStanding.CLOSED, facts)
     return Step(ClosedYear(subject.id, year, act.actor.account_id), entry)

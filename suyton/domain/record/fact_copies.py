@@ -6,7 +6,7 @@ from collections.abc import Hashable, Iterable
 from dataclasses import replace
 from functools import lru_cache
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.names import fold_for_search
 from suyton.domain.record.fact_acts import JUDGED_FACT_STATUSES, FactStanding, RecordedFact
 from suyton.domain.record.record import Attestation, Fact, Honour, Initiative, Rating
@@ -50,7 +50,7 @@ def _is_copy_of(fact: RecordedFact, original: RecordedFact) -> bool:
     if not (isinstance(copy, Honour) and isinstance(award, Honour)):
         return True
     if award.nomination_id and award.decided_on and fact.declared_at and not copy.decision_number:
-        is_older = fact.declared_at.astimezone(HANOI).date() < award.decided_on
+        is_older = to_local_date(fact.declared_at) < award.decided_on
         return not is_older and is_same_award(copy, award)
     return is_same_award(copy, award)
 

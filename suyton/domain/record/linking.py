@@ -12,7 +12,7 @@ from enum import StrEnum
 from itertools import product
 
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.departures import CORRECTION, UNDO, USUAL
 from suyton.domain.errors import BirthsDiffer, ListFact, ParticularUnfit, RatingsDiffer, RecordsNotJoinable, RecordStays
 from suyton.domain.procedure import Act, Procedure, Step, build_audit_entry, define_transition
@@ -173,7 +173,7 @@ def correct_record_details(file: SubjectFile, details: RecordDetails, act: Act) 
     permission = PROCEDURE.permit(RecordAct.CORRECT, status, act.actor, build_role_scopes(record), act.at)
     if details.workplace and record.id == record.unit_id:
         raise ParticularUnfit(particular="address")
-    check_personal_details(record.kind, details.birth, details.staff_number, act.at.astimezone(HANOI).date())
+    check_personal_details(record.kind, details.birth, details.staff_number, to_local_date(act.at))
     if details.birth != record.birth and not file.linked.allows_birth(record.id, details.birth):
         # The other date is left out, because a unit may not read every linked record.
         raise BirthsDiffer(birth=format_birth(details.birth), other="", variant="correcting")

@@ -10,7 +10,7 @@ from datetime import date
 from enum import StrEnum
 
 from suyton.domain.authority import Role, build_bloc_year_scope
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.departures import USUAL
 from suyton.domain.errors import LeadersAlike, MemberElsewhere, NameTaken, NotAMember, OwnUnitGains
 from suyton.domain.names import is_same_name
@@ -122,7 +122,7 @@ def set_bloc_leaders_and_members(
     leader_unit_id, deputy_unit_id = plan.leader_unit_id, plan.deputy_unit_id
     if leader_unit_id == deputy_unit_id:
         raise LeadersAlike()
-    day = act.at.astimezone(HANOI).date()
+    day = to_local_date(act.at)
     for unit_id in (leader_unit_id, deputy_unit_id):
         units.check_active(unit_id, day)
         if unit_id not in plan.member_unit_ids:
@@ -146,4 +146,4 @@ def _check_no_lead_gained(plan: BlocYear, units: UnitHistories, act: Act) -> Non
     for role, unit_id in ((Role.BLOC_LEADER, plan.leader_unit_id), (Role.BLOC_DEPUTY, plan.deputy_unit_id)):
         is_officer = actor.holds_during(Role.UNIT_OFFICER, unit_id, act.at, None)
         if is_officer and not actor.holds_during(role, scope_id, act.at, None):
-            raise OwnUnitGains(unit=units.get_history(unit_id).name_on(act.at.astimezone(HANOI).date()))
+            raise OwnUnitGains(unit=units.get_history(unit_id).name_on(to_local_date(act.at)))

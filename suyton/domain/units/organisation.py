@@ -2,10 +2,10 @@
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from datetime import UTC, date, datetime, time
+from datetime import UTC, date, datetime
 
 from suyton.domain.authority import Appointment, Role, build_bloc_year_scope
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import start_of_day
 from suyton.domain.errors import UnitDissolved, UnitMerged, Unknown
 from suyton.domain.rules.terms import Station, UnitKind
 
@@ -293,4 +293,4 @@ def _iter_merged_units(
 
 
 def local_midnight_in_utc(day: date) -> datetime:
-    return datetime.combine(day, time(), HANOI).astimezone(UTC)
+    return start_of_day(day).astimezone(UTC)

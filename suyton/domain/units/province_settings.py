@@ -13,7 +13,7 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Appointment, Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.decision import format_decision_number
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.documents import MEDIA_TYPES, DocumentReference, DraftPaper
@@ -430,7 +430,7 @@ class HandOver(OnCentre):
         taken = tuple(chain for code, chain in codes.items() if code not in self.not_taken)
         if not taken:
             raise errors.NothingToHandOver(year=self.year)
-        if self.received_on > act.at.astimezone(HANOI).date():
+        if self.received_on > to_local_date(act.at):
             raise errors.DayAhead(day=f"{self.received_on:%d/%m/%Y}")
         facts = {
             "archived_year": str(self.year),

@@ -18,10 +18,9 @@ from suyton.adapters.lazy import httpx
 from suyton.adapters.toml_reader import Section
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import HANOI, start_of_day
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.person import start_of_day
 from suyton.domain.rules.terms import SubjectKind
 from suyton.ports import PortalUnavailable
 from suyton.settings import Settings

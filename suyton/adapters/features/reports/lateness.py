@@ -20,7 +20,7 @@ from suyton.adapters.persistence.tables.cases import (
     RoundRow,
 )
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.departures import ExceptionKind
 from suyton.domain.round.procedure import RoundStage
@@ -140,4 +140,4 @@ def _select_overdue_spans(session: Session, spans: Iterable[_DeadlineSpan]) -> l
 
 
 def _to_day(at: datetime) -> date:
-    return at.astimezone(HANOI).date()
+    return to_local_date(at)

@@ -9,7 +9,7 @@ from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import AssignmentRow
 from suyton.domain.authority import Assignment, Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.assignment import ENDED, ENTERED, REVOKED, RevokedAssignment
 from suyton.domain.procedure import Step
 from suyton.ports import Notice
@@ -35,9 +35,7 @@ def list_revoked_assignments(session: Session, signer_id: str, province_id: str)
         .where(EntryRow.tag == REVOKED)
         .order_by(EntryRow.at.desc())
     )
-    return [
-        RevokedAssignment(from_row(row, Assignment), at.astimezone(HANOI).date()) for row, at in session.execute(query)
-    ]
+    return [RevokedAssignment(from_row(row, Assignment), to_local_date(at)) for row, at in session.execute(query)]
 
 
 def build_assignment_notices(step: Step[Assignment], signer_name: str) -> Iterator[Notice]:

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.procedure import Step
 from suyton.domain.units.organisation import UnitHistories, UnitHistory
 from suyton.ports import Notice
@@ -12,7 +12,7 @@ from suyton.ports import Notice
 
 def build_parent_change_notices(before: UnitHistories, step: Step[UnitHistory]) -> Iterator[Notice]:
     unit, entry = step.state, step.entry
-    former_id, day = before.get_history(unit.unit_id).parent_id, entry.at.astimezone(HANOI).date()
+    former_id, day = before.get_history(unit.unit_id).parent_id, to_local_date(entry.at)
     for code, parent_id in (("parent_removed", former_id), ("parent_set", unit.parent_id)):
         if parent_id and former_id != unit.parent_id:
             parent = before.get_history(parent_id).name_on(day)
@@ -23,7 +23,7 @@ def build_parent_change_notices(before: UnitHistories, step: Step[UnitHistory]) 
 
 def make_parent_acted_notice(units: UnitHistories, entry: Entry) -> Notice:
     """Return the notice to the unit for which its parent acted. The key admits one per case, kind of act and day."""
-    day = entry.at.astimezone(HANOI).date()
+    day = to_local_date(entry.at)
     unit, parent = (units.get_history(one).name_on(day) for one in (entry.scope_id, entry.author.inherited_from))
     return Notice(
         key=f"{entry.chain}:parent_acted:{entry.scope_id}:{entry.tag}:{entry.account_id}:{day}",

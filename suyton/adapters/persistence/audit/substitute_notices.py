@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.person import Person, account_chain_id
 from suyton.ports import Notice
 
@@ -29,7 +29,7 @@ def make_substitute_acted_notice(entry: Entry) -> Notice | None:
     absent_id = entry.author.in_place_of
     if not absent_id:
         return None
-    day = entry.at.astimezone(HANOI).date().isoformat()
+    day = to_local_date(entry.at).isoformat()
     return Notice(
         key=f"{account_chain_id(absent_id)}:acted_in_your_place:{entry.account_id}:{day}",
         role=Role(entry.role),

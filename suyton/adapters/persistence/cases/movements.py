@@ -24,7 +24,7 @@ from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.transactions import Queries, require_found
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.movement.movement import Movement, MovementStage, OnMovement, list_open_tasks
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.nomination import Nomination
@@ -42,7 +42,7 @@ def build_movement_invitations(movement: Movement, unit_ids: Iterable[str], at: 
 
 
 def _list_active_unit_ids(session: Session, movement: Movement, at: datetime) -> Iterator[str]:
-    units, day = read_unit_histories(session), at.astimezone(HANOI).date()
+    units, day = read_unit_histories(session), to_local_date(at)
     for unit_id in list_province_unit_ids(session, read_provinces(session), movement.province_id):
         if units.get_history(unit_id).is_active_on(day):
             yield unit_id

@@ -16,7 +16,7 @@ from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, V
 from suyton.adapters.persistence.records.title_prizes import map_prize_deductions
 from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionRow, NominationRow
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page, require_found
-from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.calendar import HANOI, end_of_day, to_local_date
 from suyton.domain.decision.decision import Decision, DecisionKind, format_decision_number
 from suyton.domain.decision.issue import PaperStage, map_files_by_stage
 from suyton.domain.decision.procedure import DecisionStage
@@ -165,7 +165,7 @@ class DecisionQueries(DatedQueries):
     def map_prize_deductions(self, decisions: Collection[Decision], at: datetime) -> Mapping[str, int]:
         """Return, by nomination, what to deduct for these recipients' other titles of the same day."""
         with self._transactions.open_read_session() as session:
-            return map_prize_deductions(session, decisions, at.astimezone(HANOI).date())
+            return map_prize_deductions(session, decisions, to_local_date(at))
 
     def list_decision_rows(self, filters: DecisionFilter, cursor: str = "") -> Page[DecisionLine]:
         """List decisions without loading their full states, since one may name hundreds of recipients."""

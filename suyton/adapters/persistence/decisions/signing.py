@@ -35,7 +35,7 @@ from suyton.adapters.persistence.tables.signing import (
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor, Assignment
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision import certificates
 from suyton.domain.decision.certificates import BoundCertificate, Certificate
 from suyton.domain.decision.decision import Decision, Recipient, format_decision_number
@@ -92,7 +92,7 @@ def list_recipients_as_of(session: Session, decision: Decision, at: datetime) ->
     """
     if decision.refers_to:
         return refresh_cited_grant_details(session, decision).recipients
-    day = at.astimezone(HANOI).date()
+    day = to_local_date(at)
     named = with_current_recipient_names(session, decision.recipients, day)
     if not decision.is_title:
         return named

@@ -7,7 +7,7 @@ from sqlalchemy.orm import aliased
 
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.signatures import (
     OFFICE_ENTRY_TAGS,
     PAPER_ENTRY_TAGS,
@@ -45,9 +45,9 @@ def build_signing_period_filter(since: datetime | None, before: datetime | None)
     on_paper, dated_on = EntryRow.tag.in_(PAPER_ENTRY_TAGS), _FACTS["dated_on"].as_string()
     wheres = []
     if since is not None:
-        first = since.astimezone(HANOI).date().isoformat()
+        first = to_local_date(since).isoformat()
         wheres += [EntryRow.at >= since, or_(~on_paper, dated_on >= first)]
     if before is not None:
-        following = before.astimezone(HANOI).date().isoformat()
+        following = to_local_date(before).isoformat()
         wheres.append(or_(EntryRow.at < before, and_(on_paper, dated_on < following)))
     return wheres

@@ -37,7 +37,7 @@ from suyton.adapters.persistence.tables.cases import RoundRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import Unknown
 from suyton.domain.procedure import Act, Scopes, Step
 from suyton.domain.request import check_expected_revision
@@ -81,7 +81,7 @@ class Units(Queries):
             own = list_province_unit_ids(session, read_provinces(session), province.id)
             ours = {*own, *(unit.id for unit in units)}
             known = (one for id_, one in read_unit_histories(session).by_id.items() if id_ in ours)
-            namesakes = unit_changes.UnitNameIndex(known, at.astimezone(HANOI).date())
+            namesakes = unit_changes.UnitNameIndex(known, to_local_date(at))
             for unit, row in zip(units, rows, strict=True):
                 chain = unit_changes.format_unit_chain_name(unit.id)
                 values = {name: given for name, given in asdict(unit).items() if given is not None}
@@ -154,7 +154,7 @@ class Units(Queries):
             step = unit_changes.correct_unit_spelling(known, unit_id, name, short_name, where, act)
             head = lock_audit_chain(session, chain)
             spelt = {"name": name, "short_name": short_name}
-            if present := step.state.find_renaming_on(at.astimezone(HANOI).date()):
+            if present := step.state.find_renaming_on(to_local_date(at)):
                 row = session.get_one(UnitNameRow, (unit_id, present.valid_from))
                 row.name, row.short_name = name, short_name
                 session.flush()  # the audit entry's state hash is read back from the database
@@ -250,7 +250,7 @@ def _build_leader_rotation_step(
         raise Unknown(noun="bloc", id=bloc_id)
     rows = session.scalars(select(BlocYearRow).where(BlocYearRow.bloc_id == bloc_id))
     years, units = [from_row(row, BlocYear) for row in rows], read_unit_histories(session)
-    plan = blocs.get_or_derive_bloc_year(bloc_id, year, years, units, act.at.astimezone(HANOI).date())
+    plan = blocs.get_or_derive_bloc_year(bloc_id, year, years, units, to_local_date(act.at))
     leader_unit_id, deputy_unit_id = leaders
     requested = replace(
         plan,

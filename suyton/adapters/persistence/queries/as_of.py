@@ -44,7 +44,7 @@ from suyton.adapters.persistence.tables.cases import (
 )
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import Entry
-from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.calendar import end_of_day, to_local_date
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.past import PROPOSAL_TAGS, rewind_nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES
@@ -183,10 +183,10 @@ def derive_end_of_day_states(entries: Sequence[Entry]) -> Iterator[PastState]:
         return
     since, stage_since, proposed_at = date.min, entries[0].at, entries[0].at
     for entry, following in zip(entries, (*entries[1:], None), strict=True):
-        since = max(since, entry.at.astimezone(HANOI).date())
+        since = max(since, to_local_date(entry.at))
         stage_since = entry.at if entry.stage_from != entry.stage_to else stage_since
         proposed_at = entry.at if entry.tag in PROPOSAL_TAGS else proposed_at
-        until = following.at.astimezone(HANOI).date() if following else FAR_FUTURE
+        until = to_local_date(following.at) if following else FAR_FUTURE
         if until > since:
             yield PastState(since, until, entry, stage_since, proposed_at)
 

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
-from datetime import date, datetime, time, timedelta
+from datetime import date, datetime, timedelta
 from enum import StrEnum
 from typing import Any, cast
 
@@ -34,7 +34,7 @@ from suyton.adapters.persistence.tables.cases import (
 )
 from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page
 from suyton.domain.authority import Actor
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import start_of_day
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import Unknown
 from suyton.domain.names import fold_for_search
@@ -471,8 +471,8 @@ def _build_non_count_table_filters(filters: NominationFilter, row: type[Nominati
         wheres += [getattr(row, name).in_(all_) for name, all_ in line.narrows.items()]
     if filters.decided is not None:
         first, following = filters.decided[0], filters.decided[1] + timedelta(days=1)
-        wheres.append(row.decided_at >= datetime.combine(first, time(), HANOI))
-        wheres.append(row.decided_at < datetime.combine(following, time(), HANOI))
+        wheres.append(row.decided_at >= start_of_day(first))
+        wheres.append(row.decided_at < start_of_day(following))
     return wheres
 
 
@@ -487,7 +487,7 @@ def _build_officer_conditions(
 def build_credited_unit_column(units: UnitHistories, row: type[NominationRow]) -> ColumnElement[str]:
     """Build the SQL expression for the unit credited with an award: after a merger, the successor."""
     whens = [
-        (and_(row.unit_id == unit_id, row.decided_at >= datetime.combine(day, time(), HANOI)), to)
+        (and_(row.unit_id == unit_id, row.decided_at >= start_of_day(day)), to)
         for unit_id, day, to in reversed(units.successions)
     ]
     return case(*whens, else_=row.unit_id)

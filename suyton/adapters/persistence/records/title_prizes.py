@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
-from datetime import date, datetime, time
+from datetime import date
 
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.decisions.changes import list_changes_to_grants
 from suyton.adapters.persistence.records.record_links import map_person_ids, split_for_queries
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import start_of_day
 from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import get_decision_date
@@ -62,7 +62,7 @@ def list_titles_in_force(session: Session, day: date, *where: ColumnElement[bool
     """List the matching decisions of a day that grant a title, oldest first, without their cancelled names."""
     grants = select(DecisionRow.state).where(
         DecisionRow.kind == DecisionKind.GRANT,
-        DecisionRow.stage_since >= datetime.combine(day, time.min, HANOI),
+        DecisionRow.stage_since >= start_of_day(day),
         or_(DecisionRow.dated_on == day, DecisionRow.dated_on.is_(None)),
         *where,
     )

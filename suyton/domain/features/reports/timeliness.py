@@ -6,7 +6,7 @@ from datetime import date, datetime
 from itertools import pairwise
 from statistics import median_high
 
-from suyton.domain.calendar import HANOI, count_working_days
+from suyton.domain.calendar import count_working_days, to_local_date
 from suyton.domain.nomination.limits import compute_deadline, find_max_time_at_stage
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
@@ -69,7 +69,7 @@ def measure_award_processing_times(
 
 
 def _count_days_to_award(case: Nomination, arrivals: Arrivals) -> int:
-    proposed, awarded = (at.astimezone(HANOI).date() for at in (arrivals[0][1], case.decided_at or arrivals[-1][1]))
+    proposed, awarded = (to_local_date(at) for at in (arrivals[0][1], case.decided_at or arrivals[-1][1]))
     achieved_on = case.achieved_to or date(case.year, 12, 31)
     return max(0, (awarded - min(achieved_on, proposed)).days)
 
