@@ -26,10 +26,10 @@ MISSING_FIELD_MESSAGE = "Field required"
 """FastAPI's message for a missing field."""
 
 
-def require_form_file(fields: FormData, name: str = "file") -> UploadFile:
-    value = fields.get(name)
+def require_form_file(fields: FormData) -> UploadFile:
+    value = fields.get("file")
     if not isinstance(value, UploadFile):
-        raise ApiFault("request_invalid", **{f"body.{name}": MISSING_FIELD_MESSAGE})
+        raise ApiFault("request_invalid", **{"body.file": MISSING_FIELD_MESSAGE})
     return value
 
 

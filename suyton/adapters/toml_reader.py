@@ -92,6 +92,9 @@ class Section:
             for number, table in enumerate(value, 1)
         )
 
+    def get_optional_tables(self, name: str) -> tuple["Section", ...]:
+        return self.get_tables(name) if self.has_key(name) else ()
+
     def list_inner_tables(self, name: str) -> tuple["Section", ...]:
         """List the tables at a key, without marking it as read. Any other value has none."""
         value, path = self._values[name], self.format_key_path(name)
@@ -111,6 +114,9 @@ class Section:
         if len(set(value)) != len(value):
             self.raise_invalid_key(name, "names one twice", allowed)
         return tuple(value)
+
+    def get_optional_texts(self, name: str) -> tuple[str, ...]:
+        return self.get_texts(name) if self.has_key(name) else ()
 
     def get_positive_int(self, name: str) -> int:
         allowed = "a whole number from 1"

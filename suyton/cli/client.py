@@ -11,7 +11,6 @@ import tomllib
 from collections.abc import Callable, Mapping, Sequence
 from functools import wraps
 from getpass import getpass
-from hashlib import sha256
 from inspect import Parameter, signature
 from itertools import islice
 from pathlib import Path
@@ -24,6 +23,7 @@ from suyton.cli.base import FOLDER, LOCAL_URL, command, language_option
 from suyton.cli.terminal import Terminal
 from suyton.client.connection import Json, NoAnswer, Refused, ServiceConnection
 from suyton.client.operations import Suyton
+from suyton.domain.hashing import hash_text
 from suyton.wording import Language
 
 DONE, REFUSED, USAGE_ERROR = 0, 1, 2
@@ -235,7 +235,7 @@ def _submit_proposal(suyton: Suyton, terminal: Terminal, proposal: Json, *, agai
     _check_field_names(terminal, proposal, signature(suyton.nominations.propose).parameters)
     papers = [suyton.documents.store(file=file, kind=kind) for kind, file in proposal["dossier"]]
     fields = proposal | {"dossier": papers}
-    content_hash = sha256(json.dumps(fields, sort_keys=True, default=str).encode()).hexdigest()
+    content_hash = hash_text(json.dumps(fields, sort_keys=True, default=str))
     receipt = suyton.nominations.propose(**fields, key=str(uuid4()) if again else content_hash)
     nomination_id = receipt["chain"].partition(":")[2]
     stage = suyton.nominations.get(nomination_id)["stage"]

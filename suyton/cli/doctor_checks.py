@@ -140,12 +140,10 @@ class ServiceChecks(ExitStack):
             return RulePacks.load(overlay=choose_demo_overlay(find_demo_province_id(self._get_database())))
         return RulePacks.load(overlay=self._get_stores().province_overlay)
 
-    def _describe_troubles(
-        self, troubles: Iterable[Trouble], severity: Severity = Severity.WARNING
-    ) -> Iterator[Diagnosis]:
+    def _describe_troubles(self, troubles: Iterable[Trouble]) -> Iterator[Diagnosis]:
         for one in troubles:
             self._reported_troubles.add(one.code)
-            yield Diagnosis(severity, format_console_message(f"condition.{one.code}", **one.facts), one.named)
+            yield Diagnosis(Severity.WARNING, format_console_message(f"condition.{one.code}", **one.facts), one.named)
 
     # --- the checks ---
 

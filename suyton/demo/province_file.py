@@ -72,8 +72,8 @@ def read_province_file(file: Path) -> ProvinceFile:
             _require_allowed_value(section, "appointments", appointment.scope_id, scopes)
     _check_required_roles_held(root, province, officers)
     years = (_parse_bloc_year(section, bloc_ids, unit_ids) for section in root.get_tables("bloc_year"))
-    assignment_tables = root.get_tables("assignment") if root.has_key("assignment") else ()
-    later = root.get_tables("later_name") if root.has_key("later_name") else ()
+    assignment_tables = root.get_optional_tables("assignment")
+    later = root.get_optional_tables("later_name")
     file_ = ProvinceFile(
         initial_password=root.get_text("initial_password", ""),
         province=province,
@@ -147,7 +147,7 @@ def _parse_bloc_year(section: Section, bloc_ids: list[str], unit_ids: list[str])
 
 def _parse_council(section: Section, province_id: str, officers: tuple[Officer, ...]) -> Council:
     names = {officer.account.login: officer.account.name for officer in officers}
-    committee = section.get_texts("committee") if section.has_key("committee") else ()
+    committee = section.get_optional_texts("committee")
     for login in committee:
         _require_allowed_value(section, "committee", login, names)
     # Every seat votes, and voting requires the role of council member.

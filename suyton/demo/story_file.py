@@ -69,8 +69,6 @@ class NewspaperArticle:
     leader_unit_id: str
     deputy_unit_id: str
     outcomes: tuple[ReportedResult, ...]
-    wordings: tuple[str, ...]
-    """Every phrase taken from the article, word for word."""
 
 
 @dataclass(frozen=True)
@@ -102,14 +100,14 @@ def _parse_newspaper_article(section: Section) -> NewspaperArticle:
     for item in section.get_tables("outcome"):
         outcomes.append(ReportedResult(item.get_text("unit"), item.get_text("award"), item.get_text("wording")))
         item.check_all_keys_read()
-    bodies = tuple(section.get_text(f"{body}_wording") for body in ("bloc", "leader", "deputy"))
+    for body in ("bloc", "leader", "deputy"):
+        section.get_text(f"{body}_wording")  # the file must quote its source, though nothing shows the quotation
     article = NewspaperArticle(
         source=section.get_text("source"),
         members=section.get_positive_int("members"),
         leader_unit_id=section.get_text("leader"),
         deputy_unit_id=section.get_text("deputy"),
         outcomes=tuple(outcomes),
-        wordings=bodies + tuple(outcome.wording for outcome in outcomes),
     )
     section.check_all_keys_read()
     return article

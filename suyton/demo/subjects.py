@@ -52,15 +52,13 @@ def read_subjects() -> Subjects:
 
 
 def _parse_unit_subjects(section: Section) -> UnitSubjects:
-    def get_optional_texts(name: str) -> tuple[str, ...]:
-        return section.get_texts(name) if section.has_key(name) else ()
 
     unit = UnitSubjects(
         section.get_text("id"),
-        get_optional_texts("parts"),
-        get_optional_texts("villages"),
-        get_optional_texts("enterprises"),
-        get_optional_texts("deeds"),
+        section.get_optional_texts("parts"),
+        section.get_optional_texts("villages"),
+        section.get_optional_texts("enterprises"),
+        section.get_optional_texts("deeds"),
     )
     section.check_all_keys_read()
     return unit

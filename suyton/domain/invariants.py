@@ -3,9 +3,10 @@
 docs/invariants.md says where each is enforced and how a violation is repaired.
 """
 
-import hashlib
 from dataclasses import dataclass
 from enum import StrEnum
+
+from suyton.domain.hashing import hash_text
 
 RECORD_REPAIRED = "process:record:repaired"
 DECISION_REPAIRED = "process:decision:repaired"
@@ -83,7 +84,7 @@ class Violation:
     @property
     def code(self) -> str:
         """A short id by which an operator accepts this violation, and no other."""
-        return hashlib.sha256(f"{self.invariant} {self.subject} {self.detail}".encode()).hexdigest()[:10]
+        return hash_text(f"{self.invariant} {self.subject} {self.detail}")[:10]
 
     def __str__(self) -> str:
         found = f"{self.subject}: {self.invariant}: {self.detail}"

@@ -222,7 +222,7 @@ class RowFacts:
         values = self._split_detail(name, text, parts)
         if len(parts) == 1 and len(values) > 1:
             slot = next(slot for slot, part in described if part is parts[0])
-            copies = self._multiply(parts[0], len(values), name)
+            copies = self._copy_for_each_decision(parts[0], len(values))
             found = [
                 pair for one in found for pair in ([(slot, copy) for copy in copies] if one[1] is parts[0] else [one])
             ]
@@ -258,7 +258,7 @@ class RowFacts:
         lines = re.split(r"\n|[,;] ?", text)
         return lines if len(years) > 1 and not all(YEAR in part.texts for part in parts) else [text]
 
-    def _multiply(self, part: RowPart, count: int, name: str) -> list[RowPart]:
+    def _copy_for_each_decision(self, part: RowPart, count: int) -> list[RowPart]:
         """Copy a fact for each of its decisions, giving each copy one of its years if they are as many."""
         years = get_value(self._read_years(part.texts.get(YEAR, ""))).split(", ")
         if 1 < len(years) != count:

@@ -7,19 +7,20 @@ from datetime import date
 from functools import cache
 
 from api.features.list_import.context import ImportContext
+from api.features.list_import.localized import Localized
 from suyton.domain.names import fold_for_search
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.text.office_phrases import is_unit_name
 from suyton.domain.text.phrases import match_start, normalize_phrase
 from suyton.domain.text.readings import Read, Reading, get_value, read_as_guess
 from suyton.domain.units.organisation import Province, get_responsible_province
-from suyton.wording import LANGUAGES, Language, Wording
+from suyton.wording import Language, Wording
 
 _POSTS_LIKE_UNITS = r"cán bộ|(tổ|đội|trạm|hạt|chi cục|cục|viện) (trưởng|phó)|thanh tra viên|hộ (sinh|lý|tịch)|hội viên"
 
 
 @dataclass(frozen=True)
-class HistorySetting:
+class HistorySetting(Localized):
     """A province's names, units and awards, with the day and the user's language."""
 
     province: Province
@@ -32,16 +33,6 @@ class HistorySetting:
     today: date
     language: Language
     wording: Wording
-
-    @property
-    def languages(self) -> list[Language]:
-        return sorted(LANGUAGES, key=lambda language: language != self.language)
-
-    def say(self, key: str, /, **facts: object) -> str:
-        return self.wording.format_message(self.language, key, **facts)
-
-    def get_label(self, vocabulary: str, code: object) -> str:
-        return self.wording.get_label(self.language, vocabulary, str(code))
 
 
 def load_history_setting(ctx: ImportContext, province: Province) -> HistorySetting:

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from functools import cached_property
 
+from api.features.list_import.localized import Localized
 from api.services.acts.dispatcher import Acts
 from api.services.background.tasks import BulkActRunner
 from api.services.files import FileAccess
@@ -15,11 +16,11 @@ from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import to_local_date
 from suyton.ports import Rulebooks
-from suyton.wording import LANGUAGES, Language, Wording
+from suyton.wording import Language, Wording
 
 
 @dataclass
-class ImportContext:
+class ImportContext(Localized):
     """Who imports a list, when and in which language, and the services that the import needs."""
 
     actor: Actor
@@ -37,11 +38,6 @@ class ImportContext:
     @property
     def today(self) -> date:
         return to_local_date(self.now)
-
-    @property
-    def languages(self) -> list[Language]:
-        """All languages in which a list may be written, the user's first."""
-        return sorted(LANGUAGES, key=lambda language: language != self.language)
 
     @cached_property
     def name_lookup(self) -> DisplayNames:
@@ -64,9 +60,3 @@ class ImportContext:
     def get_staff_user_province_id(self) -> str:
         """Return the province in whose central offices the user works, or raise Unknown."""
         return get_staff_province_id(self.name_lookup.provinces_by_id.values(), self.actor, self.now)
-
-    def say(self, key: str, /, **facts: object) -> str:
-        return self.wording.format_message(self.language, key, **facts)
-
-    def get_label(self, vocabulary: str, code: object) -> str:
-        return self.wording.get_label(self.language, vocabulary, str(code))

@@ -98,7 +98,7 @@ def _parse_provider(section: Section) -> OpenIdProvider:
         client_secret=_read_client_secret(section),
         scope=section.get_text("scope", "openid profile"),
         login_claim=section.get_text("login_claim", ""),
-        offices=tuple(_parse_claimed_offices(section.get_tables("office") if section.has_key("office") else ())),
+        offices=tuple(_parse_claimed_offices(section.get_optional_tables("office"))),
     )
     section.check_all_keys_read()
     return provider

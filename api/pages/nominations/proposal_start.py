@@ -14,6 +14,7 @@ from api.services.queries.open_awards import AwardOpening
 from api.services.visibility import load_subject_record_and_log_read
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.procedure import drop_empty_values
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import (
     MatchOutcome,
@@ -49,7 +50,7 @@ class Nominee:
             "address": self.record.workplace if self.record else "",
             "same_as": self.id if self.record or self.namesakes else "",
         }
-        return {name: value for name, value in params.items() if value}
+        return drop_empty_values(params)
 
 
 def render_proposal_start(

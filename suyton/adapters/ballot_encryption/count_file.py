@@ -6,13 +6,13 @@ keeps its SHA-256 when a later version adds fields. docs/published-count.md spec
 
 import json
 from collections.abc import Iterator
-from hashlib import sha256
 from typing import Any, NoReturn
 
 from pydantic import TypeAdapter, ValidationError
 
 from suyton.domain.audit import to_canonical_json
 from suyton.domain.ballot.published import PublishedCount
+from suyton.domain.hashing import hash_text
 
 FORMATS = (1, 2)
 MEDIA_TYPE = "application/json"
@@ -37,7 +37,7 @@ def serialize_published_count(published: PublishedCount) -> str:
 
 def hash_count_text(text: str) -> str:
     """Return the hex SHA-256 of the UTF-8 text, as the audit log records it."""
-    return sha256(text.encode()).hexdigest()
+    return hash_text(text)
 
 
 def parse_count_bytes(content: bytes) -> PublishedCount:

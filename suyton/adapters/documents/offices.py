@@ -119,7 +119,7 @@ def read_office_file(province_id: str, templates_dir: Path | None = None) -> Iss
         carried_out_by=decisions.get_texts("carried_out_by"),
         copies_to=decisions.get_texts("copies_to"),
         listed_up_to=decisions.get_positive_int("listed_up_to"),
-        flags=decisions.get_texts("flags") if decisions.has_key("flags") else (),
+        flags=decisions.get_optional_texts("flags"),
         overprint=_parse_print_positions(root.get_table("overprint")),
         stock=_parse_preprinted_sheet_layout(root.get_table("stock")) if root.has_key("stock") else CertificateStock(),
     )
@@ -143,7 +143,7 @@ def _parse_issuing_body(section: Section) -> IssuingBody:
         symbol=section.get_text("symbol"),
         head=section.get_text("head"),
         head_name=section.get_text("head_name", ""),
-        parent=section.get_texts("parent") if section.has_key("parent") else (),
+        parent=section.get_optional_texts("parent"),
         address=section.get_text("address", ""),
         division=section.get_text("division", ""),
     )

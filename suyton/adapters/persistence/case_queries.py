@@ -6,7 +6,6 @@ from datetime import date, datetime
 
 from sqlalchemy import func, or_, select, tuple_
 from sqlalchemy.exc import SQLAlchemyError
-from sqlalchemy.orm import Session
 
 from suyton.adapters.features.reports.store import Statistics
 from suyton.adapters.persistence.cases.score_keeping import read_current_score_sheets
@@ -280,7 +279,7 @@ class CaseQueries(
     def get_ballot_view(self, ballot_id: str) -> BallotView:
         with self._transactions.open_read_session() as session:
             rows = [require_found(session.get(BallotRow, ballot_id), "ballot", ballot_id)]
-            return require_found(next(self._build_ballot_views(session, rows), None), "ballot", ballot_id)
+            return require_found(next(self._build_ballot_views(rows), None), "ballot", ballot_id)
 
     def list_ballot_views(self, owner_chain: str) -> tuple[BallotView, ...]:
         """List all ballots of a round or sitting, in the order in which they were opened."""
@@ -288,9 +287,9 @@ class CaseQueries(
             rows = session.scalars(
                 select(BallotRow).where(BallotRow.owner == owner_chain).order_by(BallotRow.opens_at, BallotRow.id)
             )
-            return tuple(self._build_ballot_views(session, rows.all()))
+            return tuple(self._build_ballot_views(rows.all()))
 
-    def _build_ballot_views(self, session: Session, rows: Iterable[BallotRow]) -> Iterator[BallotView]:
+    def _build_ballot_views(self, rows: Iterable[BallotRow]) -> Iterator[BallotView]:
         for row in rows:
             if self.day is None:
                 tally = row.tally if row.stage is BallotStage.COUNTED else None

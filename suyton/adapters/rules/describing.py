@@ -1,10 +1,11 @@
 """Describes provisions as a wording code with parameters, for pages, the JSON API and ``suyton rules``."""
 
-from suyton.adapters.rules.fingerprint import hash_text, serialize_pack
+from suyton.adapters.rules.fingerprint import serialize_pack
 from suyton.adapters.rules.pack import Pack
 from suyton.adapters.rules.provision import Provision
 from suyton.adapters.rules.quotation import find_cited_instrument
 from suyton.adapters.rules.tables import CALENDAR_DAY_LIMITS
+from suyton.domain.hashing import hash_text
 from suyton.domain.record.record import RatingLevel
 from suyton.domain.rules.allowance import Allowance
 from suyton.domain.rules.edition import Edition, Origin, Stated

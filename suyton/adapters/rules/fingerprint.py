@@ -2,11 +2,11 @@
 
 import json
 from dataclasses import MISSING, Field, fields, is_dataclass
-from hashlib import sha256
 
 from suyton.adapters.rules.pack import Pack
 from suyton.adapters.rules.provision import Provision
 from suyton.adapters.rules.tables import LAST_YEAR_UNTIL
+from suyton.domain.hashing import hash_text
 from suyton.domain.rules.edition import Origin
 from suyton.domain.rules.terms import BaseWage
 
@@ -27,10 +27,6 @@ UNHASHED_PATHS = {LAST_YEAR_UNTIL, "limit.issue_limit_working_days"}
 
 def hash_rule_pack(pack: Pack) -> str:
     return hash_text(serialize_pack(pack))
-
-
-def hash_text(text: str) -> str:
-    return sha256(text.encode()).hexdigest()
 
 
 def serialize_pack(pack: Pack) -> str:

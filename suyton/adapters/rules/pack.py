@@ -120,8 +120,8 @@ def _parse_pack_header(root: Section, folder: str) -> Pack:
         provisions={},
         version=head.get_positive_int("version") if head.has_key("version") else 1,
         based_on=head.get_text("based_on", ""),
-        without=head.get_texts("without") if head.has_key("without") else (),
-        amends=head.get_texts("amends") if head.has_key("amends") else (),
+        without=head.get_optional_texts("without"),
+        amends=head.get_optional_texts("amends"),
     )
     if pack.id != folder:
         head.raise_invalid_key("id", f"is {pack.id!r}", f"the name of its folder, {folder!r}")

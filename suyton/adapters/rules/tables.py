@@ -90,7 +90,7 @@ def parse_non_award_provisions(root: Section) -> ProvisionsByPath:
     found |= _parse_table_entries(root, "bloc_score_maximum", _parse_positive_int_value)
     if root.has_key("money"):
         money = root.get_table("money")
-        for wage in money.get_tables("base_wage") if money.has_key("base_wage") else ():
+        for wage in money.get_optional_tables("base_wage"):
             read = values.parse_base_wage(wage)
             found[f"money.base_wage.{read.valid_from}"] = read_provision(wage, read)
         if money.has_key("rounding"):

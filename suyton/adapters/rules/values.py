@@ -105,22 +105,22 @@ def parse_route(section: Section, name: str) -> Route:
 
 def parse_eligibility_condition(section: Section, condition_id: str) -> Condition:
     measure = parse_enum(section, "measure", Measure)
-    if measure in {Measure.SHARE, Measure.ATTESTED} and not _parse_optional_texts(section, "any_of"):
+    if measure in {Measure.SHARE, Measure.ATTESTED} and not section.get_optional_texts("any_of"):
         section.raise_invalid_key("any_of", "is missing or empty", "a list with the name of one fact")
     return Condition(
         condition_id,
         measure,
         read_citation(section),
-        any_of=_parse_optional_texts(section, "any_of"),
+        any_of=section.get_optional_texts("any_of"),
         years=section.get_positive_int("years") if section.has_key("years") else 1,
         count=section.get_positive_int("count") if section.has_key("count") else 1,
         at_least=parse_ratio(section, "at_least") if section.has_key("at_least") else None,
-        evidence=_parse_optional_texts(section, "evidence"),
-        held=tuple(map(_parse_required_prior_award, section.get_tables("held"))) if section.has_key("held") else (),
+        evidence=section.get_optional_texts("evidence"),
+        held=tuple(map(_parse_required_prior_award, section.get_optional_tables("held"))),
         kinds=_parse_enum_list(section, "kinds", CommendationKind) if section.has_key("kinds") else (),
         name_vi=section.get_text("name_vi", ""),
         name_en=section.get_text("name_en", ""),
-        formerly=_parse_optional_texts(section, "formerly"),
+        formerly=section.get_optional_texts("formerly"),
     )
 
 
@@ -132,7 +132,7 @@ def parse_award_ground(section: Section, ground_id: str) -> Ground:
         read_citation(section),
         _parse_enum_list(section, "kinds", CommendationKind),
         _parse_enum_list(section, "subjects", SubjectKind),
-        evidence=_parse_optional_texts(section, "evidence"),
+        evidence=section.get_optional_texts("evidence"),
     )
 
 
@@ -140,7 +140,7 @@ def parse_general_rule(section: Section, name: str) -> GeneralRule:
     return GeneralRule(
         GeneralRuleId(name),
         read_citation(section),
-        except_between=_parse_optional_texts(section, "except_between"),
+        except_between=section.get_optional_texts("except_between"),
         months_left=section.get_positive_int("months_left") if section.has_key("months_left") else 0,
     )
 
@@ -149,7 +149,7 @@ def _parse_required_prior_award(section: Section) -> Holding:
     counts = {
         name: section.get_positive_int(name) for name in ("times", "within", "before", "apart") if section.has_key(name)
     }
-    return Holding(section.get_text("award"), **counts, besides=_parse_optional_texts(section, "besides"))
+    return Holding(section.get_text("award"), **counts, besides=section.get_optional_texts("besides"))
 
 
 def parse_prize(section: Section, subject: str) -> Prize:
@@ -157,9 +157,7 @@ def parse_prize(section: Section, subject: str) -> Prize:
     if section.has_key("vnd") and not section.has_key("multiple"):
         return Prize(SubjectKind(subject), Decimal(0), read_citation(section), vnd=section.get_positive_int("vnd"))
     multiple = _parse_wage_multiple(section, "multiple", section.get_text("multiple"))
-    by_class = tuple(
-        _parse_wage_multiple(section, "by_class", one) for one in _parse_optional_texts(section, "by_class")
-    )
+    by_class = tuple(_parse_wage_multiple(section, "by_class", one) for one in section.get_optional_texts("by_class"))
     if len(by_class) not in {0, 3}:
         section.raise_invalid_key("by_class", f"has {len(by_class)}", "one for each of three classes")
     order = section.get_text("order", "")
@@ -231,7 +229,3 @@ def _parse_enum_list(section: Section, name: str, enum_type: type[TermT]) -> tup
     if not texts:
         section.raise_invalid_key(name, "is empty", f"one or more of {allowed}")
     return tuple(enum_type(text) for text in texts)
-
-
-def _parse_optional_texts(section: Section, name: str) -> tuple[str, ...]:
-    return section.get_texts(name) if section.has_key(name) else ()

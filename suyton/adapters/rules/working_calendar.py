@@ -83,7 +83,7 @@ def _list_weekday_holidays(years: range) -> Iterator[date]:
 
 def _parse_announced_days(root: Section, years: range) -> tuple[AnnouncedDay, ...]:
     found: list[AnnouncedDay] = []
-    for swap in root.get_tables("swap") if root.has_key("swap") else ():
+    for swap in root.get_optional_tables("swap"):
         off, worked = _parse_date_within_years(swap, "off", years), _parse_date_within_years(swap, "worked", years)
         if off.weekday() > FRIDAY:
             swap.raise_invalid_key("off", f"is {off}", "a day from Monday to Friday")
@@ -93,7 +93,7 @@ def _parse_announced_days(root: Section, years: range) -> tuple[AnnouncedDay, ..
         found.append(AnnouncedDay(off, False, f"thay cho {worked:%d/%m/%Y}", citation))
         found.append(AnnouncedDay(worked, True, f"thay cho {off:%d/%m/%Y}", citation))
     for kind in ("day_off", "day_worked"):
-        for table in root.get_tables(kind) if root.has_key(kind) else ():
+        for table in root.get_optional_tables(kind):
             day, name = _parse_date_within_years(table, "day", years), table.get_text("name")
             found.append(AnnouncedDay(day, kind == "day_worked", name, _parse_day_citation(table)))
     root.check_all_keys_read()

@@ -49,7 +49,7 @@ def load_yearly_report_layouts() -> Mapping[str, YearlyTable]:
 def _parse_report_row_or_column(section: Section, number: str) -> TableLine:
     def parse_enum_list(name: str, enum_type: type[TermT]) -> tuple[TermT, ...]:
         allowed = ", ".join(enum_type)
-        given = section.get_texts(name) if section.has_key(name) else ()
+        given = section.get_optional_texts(name)
         unknown = [one for one in given if one not in set(enum_type)]
         if unknown:
             section.raise_invalid_key(name, f"names {unknown[0]!r}", allowed)
@@ -59,7 +59,7 @@ def _parse_report_row_or_column(section: Section, number: str) -> TableLine:
         number,
         section.get_text("name_vi"),
         section.get_text("name_en"),
-        section.get_texts("award_id") if section.has_key("award_id") else (),
+        section.get_optional_texts("award_id"),
         parse_enum_list("kind", CommendationKind),
         parse_enum_list("subject_kind", SubjectKind),
         parse_enum_list("occupation", Occupation),

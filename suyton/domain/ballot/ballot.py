@@ -7,6 +7,7 @@ from enum import StrEnum
 
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
+from suyton.domain.procedure import drop_empty_values
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, Rulebook
 from suyton.domain.rules.terms import PaperForm, Recusal, TieRule
 
@@ -366,7 +367,7 @@ def build_meeting_audit_facts(meeting: Meeting | None) -> dict[str, str]:
     if meeting is None:
         return {}
     facts = {"place": meeting.place, "tellers": ", ".join(meeting.tellers)}
-    return {name: value for name, value in facts.items() if value}
+    return drop_empty_values(facts)
 
 
 @dataclass(frozen=True)

@@ -19,6 +19,7 @@ from suyton.domain.ballot.ballot import (
     split_paper_by_award,
     tally_grouped_choices,
 )
+from suyton.domain.ballot.box import leave_out_candidates
 from suyton.domain.calendar import HANOI, to_local_date
 from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Act, Scopes, drop_empty_values
@@ -187,7 +188,7 @@ def tally_paper_count(
         one.nomination_id: [Choice.YES] * one.yes + [Choice.NO] * one.no + [Choice.ABSTAIN] * one.abstain
         for one in count.votes
     }
-    counted = replace(ballot, slate=tuple(one for one in ballot.slate if one.nomination_id not in withdrawn_ids))
+    counted = leave_out_candidates(ballot, withdrawn_ids)
     return tally_grouped_choices(counted, count.ballot_papers + count.written_opinions, choices, ranking)
 
 

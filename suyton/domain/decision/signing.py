@@ -9,10 +9,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
-from hashlib import sha256
 
 from suyton.domain import errors
 from suyton.domain.decision.decision import NO_CORRECTIONS, Decision
+from suyton.domain.hashing import hash_text
 
 BATCH_HEARTBEAT_TIMEOUT = timedelta(seconds=60)
 """A running batch without a heartbeat for longer than this counts as interrupted."""
@@ -239,4 +239,4 @@ def hash_decision_content(decision: Decision) -> str:
     terms = decision.effective_on, decision.proposal, decision.copies_to, decision.explanation
     corrections = [one.corrected for one in decision.standing if one.corrected != NO_CORRECTIONS]
     content = repr((decision.kind.value, decision.award_id, decision.title, recipients, terms, *corrections))
-    return sha256(content.encode()).hexdigest()
+    return hash_text(content)

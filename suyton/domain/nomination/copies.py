@@ -1,9 +1,9 @@
 """Recognise a report or summary that also stands in another case. It is a hint, and never refuses anything."""
 
 from dataclasses import dataclass
-from hashlib import sha256
 
 from suyton.domain.documents import DocumentKind
+from suyton.domain.hashing import hash_text
 from suyton.domain.names import fold_for_search
 from suyton.domain.nomination.nomination import Nomination
 
@@ -22,7 +22,7 @@ def hash_summary(summary: str) -> str:
     """Hash a summary's words, without case, accents, punctuation and years; "" if it is too short to compare."""
     words = "".join(one if one.isalnum() else " " for one in fold_for_search(summary)).split()
     words = [one for one in words if not (len(one) == 4 and one.isdecimal() and one.startswith("20"))]
-    return sha256(" ".join(words).encode()).hexdigest()[:32] if len(words) >= MIN_SUMMARY_WORDS else ""
+    return hash_text(" ".join(words))[:32] if len(words) >= MIN_SUMMARY_WORDS else ""
 
 
 def list_report_hashes(case: Nomination) -> set[str]:

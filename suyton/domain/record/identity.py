@@ -5,10 +5,10 @@ from collections.abc import Collection, Container, Iterable
 from dataclasses import dataclass
 from datetime import date
 from enum import IntEnum, StrEnum
-from hashlib import sha256
 from itertools import count
 
 from suyton.domain.errors import BirthInvalid, ParticularUnfit
+from suyton.domain.hashing import hash_text
 from suyton.domain.names import canonicalize_name, is_same_name, strip_namesake_suffix
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.naming import can_subject_be_both_kinds
@@ -163,7 +163,7 @@ def build_new_record_id(identity: SubjectIdentity, taken_ids: Container[str], pr
     """
     parts = [identity.unit_id, *map(canonicalize_name, filter(None, (identity.name, identity.workplace)))]
     texts = ("/".join(parts) + (f"#{number}" if number else "") for number in count())
-    return next(id_ for text in texts if (id_ := prefix + sha256(text.encode()).hexdigest()[:12]) not in taken_ids)
+    return next(id_ for text in texts if (id_ := prefix + hash_text(text)[:12]) not in taken_ids)
 
 
 def build_new_record(

@@ -6,6 +6,7 @@ from datetime import datetime
 
 from suyton.domain.authority import Actor, Role
 from suyton.domain.errors import ListFact, MemberCame, NotASeat, StandInNotAppointed
+from suyton.domain.procedure import drop_empty_values
 from suyton.domain.sitting.state import Sitting
 
 
@@ -42,4 +43,4 @@ def build_guest_and_stand_in_facts(sitting: Sitting) -> dict[str, str]:
         "guests": "; ".join(guest.name for guest in sitting.guests),
         "stand_ins": "; ".join(f"{one.name} ({members[one.member_id]})" for one in sitting.standing_in),
     }
-    return {name: value for name, value in facts.items() if value}
+    return drop_empty_values(facts)

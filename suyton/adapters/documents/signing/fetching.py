@@ -37,6 +37,7 @@ from suyton.adapters.documents.signing.trust import (
 from suyton.adapters.lazy import httpx
 from suyton.domain.decision.revocation import FetchFailure, RevocationSource, SourceKind
 from suyton.domain.errors import CertificateUntrusted
+from suyton.domain.hashing import hash_text
 from suyton.ports.documents import RevocationStore
 
 TIMEOUT_SECONDS = {SourceKind.CRL: 30.0, SourceKind.OCSP: 10.0}
@@ -149,7 +150,7 @@ def _list_revocation_sources(
 
 
 def _hash_revocation_source_id(*parts: str) -> str:
-    return sha256(" ".join(parts).encode()).hexdigest()
+    return hash_text(" ".join(parts))
 
 
 async def _fetch_verified_revocation_data(

@@ -7,6 +7,7 @@ from typing import BinaryIO
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 from suyton.domain.calendar import HANOI
+from suyton.domain.hashing import hash_text
 
 CHUNK_BYTES = 1_000_000
 _BAGIT_DECLARATION = "BagIt-Version: 1.0\nTag-File-Character-Encoding: UTF-8\n"
@@ -49,7 +50,7 @@ def stream_bagit_zip(
             "bag-info.txt": "".join(f"{label}: {value}\n" for label, value in about.items()),
             "manifest-sha256.txt": _format_bagit_manifest(hashes),
         }
-        tag_hashes = {tag: sha256(text.encode()).hexdigest() for tag, text in tags.items()}
+        tag_hashes = {tag: hash_text(text) for tag, text in tags.items()}
         tags["tagmanifest-sha256.txt"] = _format_bagit_manifest(tag_hashes)
         for tag, text in tags.items():
             archive.writestr(_build_zip_entry(f"{name}/{tag}", None, at), text)

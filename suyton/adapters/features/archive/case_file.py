@@ -9,6 +9,7 @@ from typing import IO, BinaryIO, cast
 from zipfile import ZIP_DEFLATED, BadZipFile, ZipFile
 
 from suyton.domain.audit import GENESIS_HASH
+from suyton.domain.hashing import hash_text
 from suyton.transparency.notes import Verifier
 from suyton.transparency.proofs import Proof, ProvedEntry
 from suyton.transparency.tree import ProofFault
@@ -128,7 +129,7 @@ def _find_hash_chain_gaps(proofs: Mapping[int, Proof]) -> Iterator[CaseFileProbl
         length, end = ends.get(chain, (0, GENESIS_HASH))
         if (entry.sequence, entry.previous_hash) != (length + 1, end):
             yield CaseFileProblem("gap", {"case": chain, "line": length + 1})
-        ends[chain] = entry.sequence, sha256(proof.words.encode()).hexdigest()
+        ends[chain] = entry.sequence, hash_text(proof.words)
 
 
 def _find_attachment_problems(entries: Iterable[ProvedEntry], hashes: Mapping[str, str]) -> Iterator[CaseFileProblem]:

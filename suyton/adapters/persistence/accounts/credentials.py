@@ -27,6 +27,7 @@ from suyton.adapters.persistence.organisation.queries import read_provinces
 from suyton.adapters.persistence.tables.bodies import AccountRow, LinkedIdentityRow, PasskeyRow, SessionRow, TokenRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.errors import LinkUsed, Unknown
+from suyton.domain.hashing import hash_text
 
 
 @dataclass(frozen=True)
@@ -97,7 +98,7 @@ def generate_secret() -> str:
 
 
 def hash_secret(secret: str) -> str:
-    return hashlib.sha256(secret.encode()).hexdigest()
+    return hash_text(secret)
 
 
 class Credentials(Queries):

@@ -11,7 +11,7 @@ from suyton.domain.decision.procedure import PROCEDURE as DECISIONS
 from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.errors import Unsettled
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
+from suyton.domain.nomination.past import PROPOSAL_TAGS
 from suyton.domain.procedure import Step
 from suyton.domain.round import outcomes as round_outcomes
 from suyton.domain.round.bloc_round import BlocRound
@@ -22,11 +22,9 @@ from suyton.domain.sitting import outcomes as sitting_outcomes
 from suyton.domain.sitting.procedure import PROCEDURE as SITTINGS
 from suyton.domain.sitting.state import Sitting
 
-_PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
-
 
 def store_messages_of_nomination(session: Session, before: Nomination | None, step: Step[Nomination]) -> None:
-    if step.entry.tag in _PROPOSAL_TAGS and step.state.round_id:
+    if step.entry.tag in PROPOSAL_TAGS and step.state.round_id:
         # Wait for a report that is being written. It then either sees this proposal, or is seen by its workflow.
         session.execute(select(RoundRow.id).filter_by(id=step.state.round_id).with_for_update(read=True))
     if before is not None:

@@ -44,7 +44,9 @@ from suyton.domain.nomination.final_check import (
     may_repeat_an_award,
 )
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.past import PROPOSAL_TAGS
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.nomination.summary import APPRAISAL_TAGS
 from suyton.domain.procedure import Step
 from suyton.domain.record.linked_records import SubjectFile
 from suyton.domain.record.record import Finding
@@ -52,8 +54,6 @@ from suyton.domain.round.bloc_round import leads_bloc
 from suyton.domain.rules.terms import CommendationKind
 
 _GRANTED_STAGES = frozenset({NominationStage.AWARDED, NominationStage.FORWARDED})
-_PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
-_APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
 _PAPER_TAGS = list_audit_tags(NominationAct.RECORD_UNIT_DECISION, NominationAct.RECORD_HIGHER_DECISION)
 _PROGRESS_BY_DECISION_STAGE = {
     DecisionStage.IN_SIGNING: Progress.DRAFTED,
@@ -113,7 +113,7 @@ def check_nomination_step(session: Session, before: Nomination | None, step: Ste
     """Check a nomination's step after its record was updated. For an award, return what spoke against it as audit facts."""
     after, stage_before = step.state, before.stage if before else None
     uses = list_uses_to_check(session, before, step)
-    if step.entry.tag in _PROPOSAL_TAGS:
+    if step.entry.tag in PROPOSAL_TAGS:
         _check_case(session, after, Progress.PROPOSED, uses)
     elif appraisal.enters_reserving_stage(stage_before, after.stage) and not is_decided_elsewhere(step):
         _check_case(session, after, Progress.PASSED, uses)
@@ -282,7 +282,7 @@ def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
     if not checks:
         return []
     passes = select(EntryRow.chain, EntryRow.facts).where(
-        EntryRow.chain.in_([one.case.chain for one in checks]), EntryRow.tag.in_(_APPRAISAL_TAGS)
+        EntryRow.chain.in_([one.case.chain for one in checks]), EntryRow.tag.in_(APPRAISAL_TAGS)
     )
     facts = dict(session.execute(passes.order_by(EntryRow.id)).all())
     round_ids = {one.case.round_id for one in checks if not one.case.subject_id} - {""}
