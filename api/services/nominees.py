@@ -191,7 +191,7 @@ class NomineeFinder:
         candidates = self._candidates.list_for(identity)
         match = match_identity(identity, candidates)
         if identity.unit_id not in self._readable_unit_ids:
-            return NomineeMatch(replace(nominee.candidature, subject_id=self._choose_unreadable_record(identity)))
+            return NomineeMatch(replace(nominee.candidature, subject_id=self._choose_record_without_asking(identity)))
         as_new = replace(nominee.candidature, subject_id=build_new_record_id(identity, self._candidates.by_id))
         if match.outcome is MatchOutcome.NEW:
             for record in candidates:
@@ -203,8 +203,11 @@ class NomineeFinder:
         namesakes = people if identity.kind in NON_UNIT_SUBJECT_KINDS else match.records if is_in_doubt else ()
         return NomineeMatch(as_new, match.records, is_in_doubt, tuple(dict.fromkeys(namesakes)))
 
-    def _choose_unreadable_record(self, identity: SubjectIdentity) -> str:
-        """Choose a record without asking, which would reveal it. In doubt a new one, which the appraiser can join."""
+    def _choose_record_without_asking(self, identity: SubjectIdentity) -> str:
+        """Choose the record of a nominee in a unit whose records the user may not read.
+
+        Asking the user would reveal the records, so a doubtful match gets a new record, which the appraiser can join.
+        """
         match = match_identity(identity, self._candidates.list_for(identity))
         for record in match.records:
             has_same_details = (record.birth, record.staff_number) == (identity.birth, identity.staff_number)

@@ -5,7 +5,7 @@ from enum import StrEnum
 
 
 class ExceptionKind(StrEnum):
-    """A kind of departure from the ordinary procedure."""
+    """A way in which an act departed from the ordinary procedure, as auditors list them. It is not an error."""
 
     UNDONE = "undone"
     LATE = "late"

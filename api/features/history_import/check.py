@@ -1,4 +1,4 @@
-"""Reads a list of earlier awards and plans its import. For a long list, this runs in a process of its own."""
+"""Reads a list of earlier awards and plans its import. For a long spreadsheet, this runs in a process of its own."""
 
 import gzip
 from collections import Counter
@@ -33,7 +33,7 @@ LETTERHEAD_ROWS = 4
 
 
 class CheckStep(StrEnum):
-    """The steps of checking a list, in order."""
+    """The steps of checking a spreadsheet, in order."""
 
     OPENING = "opening"
     READING = "reading"
@@ -42,21 +42,21 @@ class CheckStep(StrEnum):
 
 @dataclass(frozen=True)
 class HistoryCheck:
-    """All that checking a list needs, besides the records in the database."""
+    """All that checking a spreadsheet needs, besides the records in the database."""
 
     setting: HistorySetting
     mapping: ListMapping
     saved: Mapping[str, SavedMapping]
-    """The corrections to earlier lists, by the unit whose lists they were."""
+    """The corrections to earlier spreadsheets, by the unit whose spreadsheets they were."""
     complete_years: range
     wanted_rows: RowFilter
     stored_batches: Sequence[bytes] | None = None
-    """The batches of an import with which to compare the list."""
+    """The batches of an import with which to compare the spreadsheet."""
 
 
 @dataclass(frozen=True)
 class CheckedHistory:
-    """A list's preview, and what is needed to import it."""
+    """A spreadsheet's preview, and what is needed to import it."""
 
     preview: ListPreview
     error_count: int

@@ -76,7 +76,7 @@ class HistoryFormat:
 
         return ListFormat(
             [*self._list_recipient_columns(), *self._list_fact_columns(), *self._list_decision_columns()],
-            self._refine,
+            self._apply_cross_field_rules,
             is_unused=lambda *_: True,  # the layout has found no fact
             has_doubtful_name=has_doubtful_name,
             is_long=True,
@@ -289,7 +289,7 @@ class HistoryFormat:
 
     # --- rules that involve several fields ---
 
-    def _refine(self, texts: dict[str, str], find_code: FindCode) -> Iterator[str]:
+    def _apply_cross_field_rules(self, texts: dict[str, str], find_code: FindCode) -> Iterator[str]:
         kind = self._refine_recipient(texts, find_code)
         yield from self._refine_workplace(texts, kind)
         self._refine_award(texts, kind, find_code)

@@ -25,7 +25,7 @@ def list_differences(
     """List, by name, the facts that only the import has and those that only today's reading has.
 
     Names with a row that still needs a choice are not compared. A record may have had its birth before the import, so
-    a birth that is not read today counts only if the list ``has_unread_dates``.
+    a birth that is not read today counts only if the spreadsheet ``has_unread_dates``.
     """
     before: defaultdict[str, list[tuple[Subject, str]]] = defaultdict(list)
     for change in stored:

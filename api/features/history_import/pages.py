@@ -50,7 +50,7 @@ def _check_is_standing_officer(ctx: PageContext) -> None:
 
 @router.get("")
 def show_history_upload_form(ctx: SignedIn, again: str = "", checking: str = "") -> Response:
-    """Show the form. ``again`` names an import whose file is read anew; ``checking`` waits for a long list."""
+    """Show the form. ``again`` names an import whose file is read anew; ``checking`` waits for a long spreadsheet."""
     _check_is_standing_officer(ctx)
     ctx.refusal = ctx.restore_form_draft()
     if again:
@@ -128,7 +128,7 @@ def _render_upload_page(ctx: PageContext, checked: CheckedHistory | CheckStep | 
 @router.post("")
 @accepts_uploads
 async def import_history(ctx: SignedIn) -> Response:
-    """Preview the list, or start its import once the preview is confirmed."""
+    """Preview the spreadsheet, or start its import once the preview is confirmed."""
     _check_is_standing_officer(ctx)
     ctx.about = ctx.get_label("act", ImportAct.START)
     checked: CheckedHistory | CheckStep | None = None

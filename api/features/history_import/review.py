@@ -50,7 +50,7 @@ class HistoryList:
         compare_with: HistoryImport | None = None,
         begin_step: Callable[[CheckStep], object] = lambda _: None,
     ) -> CheckedHistory:
-        """Read and check the list without changing anything. This blocks, for a long list up to two minutes."""
+        """Read and check the spreadsheet without changing anything. This may block for up to two minutes."""
         ctx, database = self._ctx, self._ctx.database
         saved = database.list_mappings.map_history_corrections(
             self._province.id, compare_with.id if compare_with else ""
@@ -74,14 +74,14 @@ class HistoryList:
         return check_history_list(check, worksheets, database.history_imports, begin_step)
 
     async def find_start_receipt(self, key: str) -> Receipt | None:
-        """Find the receipt of this import if it is sent again, which spares reading the list."""
+        """Find the receipt of this import if it is sent again, which spares reading the spreadsheet."""
         return await self._ctx.acts.history.find_start_receipt(self._ctx.actor, key, self.input_hash)
 
     async def start_import(self, checked: CheckedHistory, key: str, confirms: Collection[str] | None = None) -> Receipt:
         """Start the checked import, even one that adds nothing, and save its corrections for the unit's next list.
 
         Raises:
-            ListFaulty: the list has errors or open questions.
+            ListFaulty: the spreadsheet has errors or open questions.
             ListChanged: the import would do more or less than the preview with these ``confirms`` showed.
         """
         ctx, preview = self._ctx, checked.preview

@@ -37,7 +37,7 @@ RECORDS_PER_PAGE = 200
 
 
 def _prepare_list(ctx: Importer, body: HistoryListBody) -> tuple[HistoryList, HistoryImport | None]:
-    """Return the list, and the import whose file it is."""
+    """Return the spreadsheet, and the import whose file it is."""
     earlier = ctx.acts.history.get_visible_progress(ctx.visibility, body.again).case if body.again else None
     source = ListSource(earlier.file) if earlier else body.source
     return HistoryList(ctx, source, body.mapping.to_mapping(), body.complete_from, body.complete_to), earlier
@@ -48,7 +48,7 @@ def _prepare_list(ctx: Importer, body: HistoryListBody) -> tuple[HistoryList, Hi
     **build_route_openapi_args("Preview a list of earlier awards", PREVIEW_EXAMPLE, *_READING_PROBLEMS),
 )
 def preview_history_import(body: HistoryListBody, ctx: Importer) -> ListPreview:
-    """Show how the list is read, with a page of its rows, and count what it would add. This changes nothing."""
+    """Show how the spreadsheet is read, with a page of its rows, and count what it would add. This changes nothing."""
     listed, earlier = _prepare_list(ctx, body)
     return listed.check(RowFilter(body.show, body.find, body.page), earlier).preview
 

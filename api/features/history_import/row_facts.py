@@ -267,7 +267,10 @@ class RowFacts:
         return [RowPart(part.texts | year, dict(part.columns), set(part.guessed)) for year in own_years]
 
     def _choose_parts_of_decision(self, parts: list[RowPart]) -> list[RowPart]:
-        """Choose the awards that a row's one decision can have given: the province's, or a unit's own."""
+        """Choose which of a row's awards its decision number belongs to.
+
+        The number's suffix shows whether a higher authority or the unit itself issued the decision.
+        """
         numbers = (self._texts.get(c, "") for c, name in self._table.columns.items() if name == NUMBER)
         symbol = read_decision_symbol(split_decision(next(filter(None, numbers), "")).number).upper()
         if len(parts) < 2 or not symbol:
@@ -379,7 +382,7 @@ def _choose_award_text(heading: str, rest: str, piece: str, *, has_details: bool
 
 
 def _attach_initiatives(parts: list[RowPart]) -> list[RowPart]:
-    """Put a rating and an initiative into the entry of the row's first award of the same year."""
+    """Merge each part that has only a rating or an initiative into the row's first part for that year that lacks it."""
     joined: list[RowPart] = []
     for part in sorted(parts, key=lambda one: not one.texts[AWARD]):
         own = [name for name in FACTS if part.texts[name]]

@@ -1,4 +1,4 @@
-"""Keeps the checks of long lists running while their page shows the progress and reloads."""
+"""Keeps the checks of long spreadsheets running while their page shows the progress and reloads."""
 
 import threading
 import time

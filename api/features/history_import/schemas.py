@@ -54,7 +54,7 @@ class HistoryImportStatus:
     stage: ImportStage
     """The state of the import: running, finished, being undone or undone."""
     file_sha256: str
-    """The hash of the list, which each imported fact has as `imported_from`."""
+    """The hash of the spreadsheet, which each imported fact has as `imported_from`."""
     is_finished: bool
     """False while batches are being imported or undone."""
     batches_done: int

@@ -24,7 +24,7 @@ from suyton.domain.units.organisation import Province
 from suyton.ports import DocumentStore
 
 HISTORY_LIST = "history_list"
-"""The kind of paper of an uploaded list."""
+"""The kind of paper of an uploaded spreadsheet."""
 
 
 @dataclass
@@ -64,7 +64,7 @@ class HistoryImportActs:
     async def start_import(
         self, actor: Actor, key: str, input_hash: str, source: DocumentReference | str, batches: Sequence[bytes]
     ) -> Receipt:
-        """Start to import the planned batches. ``source`` is the list's file, or its pasted cells."""
+        """Start to import the planned batches. ``source`` is the spreadsheet's file, or its pasted cells."""
         import_id, act = _build_import_id_and_act(actor, key, input_hash)
 
         def record_import() -> Receipt:

@@ -27,7 +27,7 @@ MemberRows = Mapping[str, ListEntry]
 def plan_bloc_membership_changes(
     ctx: ImportContext, blocs: Mapping[str, MemberRows], units: UnitHistories, outcome: ListOutcome
 ) -> None:
-    """Add a step or an error for each bloc that changes. ``units`` includes the list's new ones."""
+    """Add a step or an error for each bloc that changes. ``units`` includes the spreadsheet's new ones."""
     year = find_year_to_plan(ctx.database.records, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
     stored = {one.bloc_id: one for one in ctx.database.units.list_bloc_years() if one.year == year}
     changed: list[tuple[BlocYear, list[str]]] = []

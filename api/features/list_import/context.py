@@ -21,7 +21,7 @@ from suyton.wording import Language, Wording
 
 @dataclass
 class ImportContext(Localized):
-    """Who imports a list, when and in which language, and the services that the import needs."""
+    """Who imports a spreadsheet, when and in which language, and the services that the import needs."""
 
     actor: Actor
     now: datetime

@@ -1,4 +1,4 @@
-"""Reads a list's source and mapping from the form of its preview (`parts/list_preview.html`).
+"""Reads a spreadsheet's source and mapping from the form of its preview (`parts/list_preview.html`).
 
 A browser sends every control, changed or not. Only what differs from the reader's guess becomes a
 correction, so that choosing another header row gives new guesses for the columns.
@@ -76,7 +76,7 @@ def _read_sheet_layout_corrections(form: Form, table_number: int) -> TableMappin
 
 
 def format_ranges(numbers: Iterable[int]) -> str:
-    """Write ascending numbers as `5-9 12-12`, so that a long list needs only one hidden field."""
+    """Write ascending numbers as `5-9 12-12`, so that a long spreadsheet needs only one hidden field."""
     runs = groupby(enumerate(numbers), lambda pair: pair[1] - pair[0])
     members = ([number for _, number in run] for _, run in runs)
     return " ".join(f"{run[0]}-{run[-1]}" for run in members)

@@ -197,7 +197,7 @@ async def run_import_steps(
 ) -> Receipt | BulkAct | None:
     """Run the import steps in order, in the background if there are many.
 
-    The plan has passed the rules of every step. After an interruption, the same list is planned
+    The plan has passed the rules of every step. After an interruption, the same spreadsheet is planned
     again without the steps that were done.
     """
     if sum(len(step.names) for step in steps) <= MAX_FOREGROUND_IMPORT:

@@ -1,4 +1,4 @@
-"""The preview of a list, as the page shows it and the API returns it. `preview_building` fills it."""
+"""The preview of a spreadsheet, as the page shows it and the API returns it. `preview_building` fills it."""
 
 from dataclasses import dataclass, field
 from enum import StrEnum
@@ -21,7 +21,7 @@ class RowState(StrEnum):
 
 @dataclass(frozen=True)
 class RowFilter:
-    """The state, search text and page number that select rows for a long list's preview."""
+    """The state, search text and page number that select rows for a long spreadsheet's preview."""
 
     state: RowState | None = None
     text: str = ""
@@ -54,7 +54,7 @@ class ColumnPreview:
     field: str
     guess: str
     is_remembered: bool = False
-    """True if `guess` is the field that the user chose for this heading in an earlier list."""
+    """True if `guess` is the field that the user chose for this heading in an earlier spreadsheet."""
     is_doubtful: bool = False
     """True if the heading has no accents, and matches the field in `guess` only when accents are ignored."""
     is_hidden: bool = False
@@ -72,7 +72,7 @@ class RowPreview:
     """The values as they will be stored, as labels by field. A row with two awards has two entries."""
     errors: list[str]
     original_name: str = ""
-    """The name as the list has it, if titles were taken off or it was changed otherwise."""
+    """The name as the spreadsheet has it, if titles were taken off or it was changed otherwise."""
     state: RowState = RowState.READY
     questions: list[list[int]] = field(default_factory=list)
     """For each entry, the positions in the preview's `questions` of those that concern it, from 0."""
@@ -86,7 +86,7 @@ class RowPreview:
 
 @dataclass(frozen=True)
 class TablePreview:
-    """A table. `reason` says why the reader proposes to skip it. Only a read one lists its rows."""
+    """A table. `reason` says why the reader proposes to skip it. Only a read one spreadsheets its rows."""
 
     table: int
     sheet: str
@@ -102,9 +102,9 @@ class TablePreview:
     lacks_formatting: bool = False
     """Whether only values could be read, so that hidden and struck-through rows are taken too."""
     more_taken: int = 0
-    """How many rows of a long list are taken besides those in `rows`."""
+    """How many rows of a long spreadsheet are taken besides those in `rows`."""
     more_skipped: int = 0
-    """How many rows of a long list are skipped besides those in `rows`."""
+    """How many rows of a long spreadsheet are skipped besides those in `rows`."""
 
 
 @dataclass(frozen=True)
@@ -123,7 +123,7 @@ class QuestionPreview:
     answer: str
     options: list[ListOption]
     is_remembered: bool = False
-    """Whether `guess` is the answer that was given for an earlier list."""
+    """Whether `guess` is the answer that was given for an earlier spreadsheet."""
 
 
 @dataclass(frozen=True)
@@ -136,7 +136,7 @@ class PlannedChange:
 
 @dataclass(frozen=True)
 class ListPreview:
-    """How a list is read, and what importing it would do."""
+    """How a spreadsheet is read, and what importing it would do."""
 
     tables: list[TablePreview]
     fields: list[FieldOption]
@@ -152,11 +152,11 @@ class ListPreview:
     confirms: list[str]
     is_ready: bool
     recipients: dict[str, int] = field(default_factory=dict)
-    """How many different `people`, `collectives` and `units` the list names."""
+    """How many different `people`, `collectives` and `units` the spreadsheet names."""
     row_counts: dict[RowState, int] = field(default_factory=dict)
     """The number of all rows in each state."""
     pages: int = 1
-    """How many pages the rows of a long list fill that fit `show` and `find`."""
+    """How many pages the rows of a long spreadsheet fill that fit `show` and `find`."""
     list_errors: list[str] = field(default_factory=list)
     """Those `errors` that concern no single row."""
     differences: list[PlannedChange] | None = None

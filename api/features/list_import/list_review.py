@@ -1,4 +1,4 @@
-"""Reads a list with the user's mapping, plans its import, and carries it out once confirmed."""
+"""Reads a spreadsheet with the user's mapping, plans its import, and carries it out once confirmed."""
 
 from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -35,7 +35,7 @@ class ListSource:
 
     @property
     def content_hash(self) -> str:
-        """Identifies the list to which row numbers and column letters refer."""
+        """Identifies the spreadsheet to which row numbers and column letters refer."""
         return hash_user_input(self.pasted.splitlines() or (self.file.sha256 if self.file else ""))[:16]
 
     def open(self, ctx: ImportContext) -> BinaryIO:
@@ -60,7 +60,7 @@ class RowResult:
 
 @dataclass(kw_only=True)
 class ListFindings:
-    """The errors, warnings and planned changes for a list's entries."""
+    """The errors, warnings and planned changes for a spreadsheet's entries."""
 
     faults: list[CellError] = field(default_factory=list)
     summary: Sequence[tuple[str, str]] = ()
@@ -93,14 +93,14 @@ class ListPlan(ListFindings):
     count_started: Callable[[str], int]
     """Counts the changes that an earlier request with this idempotency key has made or begun."""
     papers: Sequence[str] = ()
-    """The kinds of paper that must be sent with the list."""
+    """The kinds of paper that must be sent with the spreadsheet."""
     needs_reason: bool = False
-    """Whether the list goes over an allowance that a reason can excuse."""
+    """Whether the spreadsheet goes over an allowance that a reason can excuse."""
 
 
 @dataclass(frozen=True)
 class ListImport:
-    """One list that a user is about to import."""
+    """One spreadsheet that a user is about to import."""
 
     kind: str
     """`units`, `people` or `proposals`."""
@@ -114,7 +114,7 @@ class ListImport:
 
 @dataclass(frozen=True)
 class ListReview:
-    """A list as it was read, and the plan for it."""
+    """A spreadsheet as it was read, and the plan for it."""
 
     request: ListImport
     filled: FilledList
@@ -177,7 +177,7 @@ async def run_reviewed_import(
     ``previewed_hashes`` are the hashes of the preview that the user saw, if they saw one.
 
     Raises:
-        ListFaulty: the list has errors or open questions.
+        ListFaulty: the spreadsheet has errors or open questions.
         ListChanged: the import would do more or less than the preview showed.
         DossierIncomplete: papers are missing.
     """

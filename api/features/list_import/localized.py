@@ -1,4 +1,4 @@
-"""Messages and labels in the language of the user who imports a list."""
+"""Messages and labels in the language of the user who imports a spreadsheet."""
 
 from suyton.wording import LANGUAGES, Language, Wording
 
@@ -11,7 +11,7 @@ class Localized:
 
     @property
     def languages(self) -> list[Language]:
-        """All languages in which a list may be written, the user's first."""
+        """All languages in which a spreadsheet may be written, the user's first."""
         return sorted(LANGUAGES, key=lambda language: language != self.language)
 
     def say(self, key: str, /, **facts: object) -> str:

@@ -1,4 +1,4 @@
-"""The pages that import units and people from a list, after a preview that can be corrected."""
+"""The pages that import units and people from a spreadsheet, after a preview that can be corrected."""
 
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response

@@ -1,4 +1,4 @@
-"""Builds the preview of a list from its entries and from the findings about them."""
+"""Builds the preview of a spreadsheet from its entries and from the findings about them."""
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
@@ -36,7 +36,7 @@ MAX_OPTIONS_SHOWN = 20_000
 """Limits the options of all questions together. Further questions follow in the next preview."""
 OPTIONS_PER_TEXT_ANSWER = 20
 ROWS_PER_PAGE = 100
-"""Of a long list, the preview shows this many rows and distinct errors."""
+"""Of a long spreadsheet, the preview shows this many rows and distinct errors."""
 
 Origin = tuple[int, int]
 _NO_RESULT = RowResult()

@@ -1,4 +1,4 @@
-"""Arranges a list's preview as one table, in which each question stands in the first row that it concerns."""
+"""Arranges a spreadsheet's preview as one table, in which each question stands in the first row that it concerns."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -30,7 +30,7 @@ class ShownEntry:
 
 @dataclass(frozen=True)
 class ShownRow:
-    """A row of the list, with a line for each of its entries."""
+    """A row of the spreadsheet, with a line for each of its entries."""
 
     table: TablePreview
     row: RowPreview

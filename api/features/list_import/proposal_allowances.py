@@ -14,11 +14,11 @@ from suyton.domain.rules.allowance import IfExceeded
 
 @dataclass(frozen=True)
 class ListAllowances:
-    """What a list does to the allowances of its rows."""
+    """What a spreadsheet does to the allowances of its rows."""
 
     drafts: Sequence[Nomination]
     uses: dict[str, list[AllowanceUse]]
-    """By nomination id, with the whole list counted."""
+    """By nomination id, with the whole spreadsheet counted."""
     reason: AllowanceReason | None
 
     @classmethod
@@ -44,7 +44,7 @@ class ListAllowances:
         return any(use.excess_ids and use.pool.allowance.if_exceeded is not IfExceeded.REFUSE for use in taken)
 
     def find_reason(self, nomination_id: str) -> str:
-        """Return the list's reason if it exceeds an allowance of this row."""
+        """Return the spreadsheet's reason if it exceeds an allowance of this row."""
         is_needed = any(one.excess_ids for one in self.list_taken_uses(nomination_id))
         return self.reason.text if self.reason and is_needed else ""
 

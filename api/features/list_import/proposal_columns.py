@@ -61,7 +61,7 @@ _STAFF_NUMBER = "(mã( số)?|số hiệu) (cán bộ|công chức|viên chức|
 
 
 class ColumnContext(Protocol):
-    """A context that gives today's date and formats messages, for the columns that several kinds of list share."""
+    """A context that gives today's date and formats messages, for the columns that several imports share."""
 
     @property
     def today(self) -> date: ...

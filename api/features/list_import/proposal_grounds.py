@@ -21,7 +21,7 @@ class ListGrounds:
         self._ctx, self._answers, self._sent = ctx, answers, {paper.kind for paper in dossier}
         self._questions: dict[str, Question] = {}
         self.lacking_papers: dict[str, str] = {}
-        """The papers that a chosen ground needs and the list lacks, each with the ground's name."""
+        """The papers that a chosen ground needs and the spreadsheet lacks, each with the ground's name."""
 
     def choose_ground(
         self, result: RowResult, candidature: Candidature, record: SubjectRecord, rulebook: Rulebook

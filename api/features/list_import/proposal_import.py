@@ -78,7 +78,7 @@ ChooseGround = Callable[[Candidature, SubjectRecord, Rulebook], str]
 
 @dataclass(frozen=True)
 class BulkProposalOffer:
-    """The awards that a unit may propose in one list, for one year and kind of commendation."""
+    """The awards that a unit may propose in one spreadsheet, for one year and kind of commendation."""
 
     unit_id: str
     year: int
@@ -128,7 +128,7 @@ def list_bulk_proposal_options(ctx: ImportContext) -> tuple[BulkProposalOffer, .
 
 
 def find_bulk_proposal_option(ctx: ImportContext, unit_id: str, year: str, kind: str) -> BulkProposalOffer | None:
-    """Return the first offer that matches the arguments; an empty one matches any."""
+    """Find the first unit, year and kind for which the user may import proposals. An empty argument matches any."""
     fit = (
         one
         for one in list_bulk_proposal_options(ctx)
@@ -169,7 +169,7 @@ def _build_subject_template_row(ctx: ImportContext, subject: Subject) -> dict[st
 
 @dataclass(frozen=True)
 class SharedAchievement:
-    """The achievement and its period, which all proposals of a list share."""
+    """The achievement and its period, which all proposals of a spreadsheet share."""
 
     name: str = ""
     first_day: date | None = None
@@ -203,7 +203,7 @@ class ListedProposal:
     findings: tuple[str, ...] = ()
     """Why it is ineligible, or why eligibility is unknown."""
     label: str = ""
-    """The nominee's name, with what tells it from namesakes in the list; empty for the unit itself."""
+    """The nominee's name, with what tells it from namesakes in the spreadsheet; empty for the unit itself."""
     draft: Nomination | None = None
     """The case that it would open; None if it was already proposed."""
 
@@ -461,7 +461,7 @@ def _find_initiative_ids(ctx: ImportContext, candidature: Candidature, text: str
 
 
 def _derive_import_id(ctx: ImportContext, source: ListSource, mapping: ListMapping, key: str) -> str:
-    """Derive the id of the bulk act that imports this list under an idempotency key."""
+    """Derive the id of the bulk act that imports this spreadsheet under an idempotency key."""
     if source.pasted or mapping != ListMapping():  # the bulk act compares only its files
         key += f".{hash_user_input(source.content_hash, repr(mapping))[:16]}"
     return derive_bulk_act_id(ctx.actor.account_id, key)

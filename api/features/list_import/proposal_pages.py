@@ -1,4 +1,4 @@
-"""The page that proposes many people from one list."""
+"""The page that proposes many people from one spreadsheet."""
 
 from contextlib import suppress
 
@@ -105,7 +105,7 @@ def _render_upload_page(ctx: PageContext, offer: BulkProposalOffer, review: List
 @router.post("")
 @accepts_uploads
 async def import_proposal_spreadsheet(ctx: SignedIn) -> Response:
-    """Preview the uploaded list, and on confirmation submit all its proposals."""
+    """Preview the uploaded spreadsheet, and on confirmation submit all its proposals."""
     typed = await read_posted_form(ctx.request)
     params = (typed.get_text(one) for one in ("unit_id", "year", "kind"))
     offer = await run_in_threadpool(find_bulk_proposal_option, ctx.import_context, *params)

@@ -107,7 +107,10 @@ def preview_spreadsheet_import(list_kind: ListKind, body: ListBody, ctx: Importe
     ),
 )
 async def import_spreadsheet(list_kind: ListKind, body: ListBody, ctx: Importer, key: IdempotencyKey) -> ImportProgress:
-    """Import a list that has no errors. Corrected headings and answers are saved for the next."""
+    """Import a spreadsheet that has no errors.
+
+    The user's choices of columns and answers to the preview's questions are saved as defaults for later imports.
+    """
     request = await run_in_threadpool(_prepare_import, ctx, list_kind, body)
     review = await run_in_threadpool(dry_run_spreadsheet_import, ctx, request)
     progress = ImportProgress.from_result(await run_reviewed_import(ctx, review, key, body.confirms))

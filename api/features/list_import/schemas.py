@@ -40,7 +40,7 @@ class TableMappingBody(RequestBody):
 
 
 class ListMappingBody(RequestBody):
-    """Corrections to how a list is read."""
+    """The user's corrections to how the tables, columns and cell values of a spreadsheet are read."""
 
     tables: list[TableMappingBody] = Field(default_factory=list, max_length=1000)
     answers: dict[Id, dict[Text, Text]] = Field(
@@ -54,7 +54,7 @@ class ListMappingBody(RequestBody):
 
 
 class ListSourceBody(RequestBody):
-    """The fields that every kind of list has."""
+    """The fields that all import requests share: the spreadsheet, how to read it, and the confirmed preview."""
 
     file: Attachment | None = None
     pasted: Annotated[str, Field(max_length=200_000), CleanText] = Field(
@@ -80,7 +80,7 @@ class ListSourceBody(RequestBody):
 
 
 class ListBody(ListSourceBody):
-    """A list, as a stored `file` or as `pasted` cells, and how to read it."""
+    """A spreadsheet, as a stored `file` or as `pasted` cells, and how to read it."""
 
     model_config = build_example_config(
         "pasted",
@@ -108,7 +108,7 @@ class ImportProgress:
     id: str
     is_finished: bool
     done: list[str]
-    """The ids of the new nominations, or the numbers of the finished parts of another list."""
+    """The ids of the new nominations, or the numbers of the finished parts of another spreadsheet."""
     refused: dict[str, str]
     """Problem codes by the name that they concern."""
     left: int

@@ -23,7 +23,7 @@ from suyton.domain.units.changes import UNIT_MANAGER_ROLES
 
 @dataclass(frozen=True)
 class SetupImport:
-    """A kind of import: its template, how its lists are read, and how they are planned."""
+    """A kind of import: its template, how its spreadsheets are read, and how they are planned."""
 
     list_template_columns: Callable[[ImportContext], list[Column]]
     list_template_rows: Callable[[ImportContext], Iterable[Mapping[str, str]]]

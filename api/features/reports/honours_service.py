@@ -13,7 +13,7 @@ from suyton.adapters.persistence.transactions import Page
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import to_local_date
-from suyton.domain.record.award_names import find_award_id, index_awards_by_name, recognise_honours_by_index
+from suyton.domain.record.award_names import find_award_id, index_awards_by_name, resolve_award_ids_by_index
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.honoured import YearsHonoured, group_awards_by_year, move_honours_to_successors
 from suyton.domain.record.record import SubjectRecord
@@ -94,4 +94,4 @@ class HonourList:
     def _read(self, subjects: Iterable[Subject]) -> Iterator[SubjectRecord]:
         for some in split_for_queries(subjects):
             for record in self._records.read_honours(some, self._reader_units):
-                yield recognise_honours_by_index(record, self._award_ids_by_name)
+                yield resolve_award_ids_by_index(record, self._award_ids_by_name)

@@ -51,7 +51,7 @@ assignments_router = create_page_router("/assignments")
 def list_signing_assignments(ctx: SignedIn) -> Response:
     accounts = ctx.container.database.accounts
     chairing = ctx.actor.scopes(Role.CHAIRMAN, ctx.now)
-    entering = _list_provinces_to_record_signers(ctx)
+    entering = _list_provinces_allowing_paper_delegation(ctx)
     assignments = [
         one for province in ctx.name_lookup.provinces_by_id for one in accounts.list_signing_assignments(province)
     ]
@@ -72,7 +72,7 @@ def list_signing_assignments(ctx: SignedIn) -> Response:
     )
 
 
-def _list_provinces_to_record_signers(ctx: PageContext) -> tuple[str, ...]:
+def _list_provinces_allowing_paper_delegation(ctx: PageContext) -> tuple[str, ...]:
     """List the provinces where the user may record that the Chairman delegated signing on paper."""
     entering = assigning.PROCEDURE, assigning.AssignmentAct.ENTER, assigning.AssignmentStage.NEW
     return tuple(one.id for one in ctx.list_provinces_allowing_act(*entering))

@@ -401,7 +401,7 @@ def _list_next_action_links(
             sheet = f"{round_url}/sheets/{line.unit_id}"
             if line.unit_id in units:
                 yield RoundLink(sheet, act("submit_self_sheet"), line.self_score is None)
-            if line.checker in units and line.is_to_check:
+            if line.checker in units and line.awaits_cross_check:
                 yield RoundLink(sheet, ctx.say("page.round.check", unit=line.unit_name), True)
     if any(can_unit_still_propose(round_, unit) and ctx.name_lookup.is_unit_active(unit) for unit in units):
         yield RoundLink(f"{round_url}/proposal", act("propose"))
@@ -541,7 +541,7 @@ def _list_cross_checkable_units(ctx: PageContext, round_: BlocRound, checker_uni
         for line in round_.scores
         if line.self_score is not None and any(may_cross_check(line, unit) for unit in checker_unit_ids)
     ]
-    lines.sort(key=lambda line: (not line.is_to_check, line.checker not in checker_unit_ids))
+    lines.sort(key=lambda line: (not line.awaits_cross_check, line.checker not in checker_unit_ids))
     scored = partial(ctx.say, "page.round.scored")
     return [
         (line.unit_id, scored(unit=ctx.name_lookup.get_unit_name(line.unit_id), score=line.self_score))

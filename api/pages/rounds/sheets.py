@@ -123,7 +123,7 @@ def _list_exemplar_evidence(ctx: PageContext, round_: BlocRound, unit_id: str) -
 
 
 def _list_units_to_cross_check(round_: BlocRound, checker_unit_ids: Collection[str]) -> list[str]:
-    return [line.unit_id for line in round_.scores if line.checker in checker_unit_ids and line.is_to_check]
+    return [line.unit_id for line in round_.scores if line.checker in checker_unit_ids and line.awaits_cross_check]
 
 
 def _build_initial_sheet_lines(cells: Iterable[ScoreCell], uploaded_lines: Iterable[SheetLine]) -> dict[str, SheetLine]:

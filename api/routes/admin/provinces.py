@@ -44,7 +44,10 @@ provinces_router = create_json_router("/provinces", tags=["organisation"])
     **build_route_openapi_args("What is printed on a province's documents", examples.OFFICE, "unknown"),
 )
 def get_printed_office_details(province_id: str, caller: SignedIn, container: AppContainer) -> OfficeShown:
-    """Get the office details printed on papers. To change them, send all of ``own`` with the change applied."""
+    """Get the office details printed on papers.
+
+    An update replaces all of the province's settings, so copy ``own`` from this response, edit it and send it.
+    """
     check_is_province_staff(container.records.list_provinces(), caller.actor, province_id, caller.at)
     offices = container.papers.office_of
     return OfficeShown(offices(province_id).overridable_details, offices.get_document_settings(province_id).office)

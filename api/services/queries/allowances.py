@@ -71,7 +71,7 @@ def list_case_allowances(database: Database, visibility: Visibility, case: Nomin
 
 
 def list_uses_if_proposed(database: Database, drafts: Sequence[Nomination]) -> dict[str, list[AllowanceUse]]:
-    """Map each unsent nomination's id to its allowances' use, once all are proposed in this order."""
+    """Map each draft's id to how much of its allowances would be used if all drafts were proposed in this order."""
     proposed = [replace(one, stage=NominationStage.IN_BLOC) for one in drafts]
     return database.allowances.list_uses(proposed, are_pending=True)
 

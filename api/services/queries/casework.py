@@ -32,7 +32,7 @@ def get_casework_status(database: Database, case: Nomination, actor: Actor, at: 
 
 @dataclass(frozen=True)
 class CopyHint:
-    """Another case that shares a text with the one being appraised."""
+    """Another nomination with the same report or summary as the one being appraised, which may be a copy."""
 
     nomination_id: str
     """The other case."""

@@ -57,7 +57,7 @@ from suyton.adapters.persistence.organisation.units import Organisation, Units
 from suyton.adapters.persistence.queries.as_of import backfill_missing_history
 from suyton.adapters.persistence.queries.case_progress import ProgressQueries
 from suyton.adapters.persistence.queries.change_queries import ChangeQueries
-from suyton.adapters.persistence.queries.copies import Copies
+from suyton.adapters.persistence.queries.copies import DuplicateDossierQueries
 from suyton.adapters.persistence.queries.derived_columns import backfill_stale_columns
 from suyton.adapters.persistence.records.subject_records import SqlSubjectRecords
 from suyton.adapters.persistence.tables.audit_log import BackupRow
@@ -105,7 +105,7 @@ class Database:
         self.credentials = Credentials(transactions, passwords)
         self.callers = Callers(transactions)
         self.casework = Casework(transactions)
-        self.copies = Copies(transactions)
+        self.copies = DuplicateDossierQueries(transactions)
         self.passkeys = Passkeys(transactions)
         self.people = People(transactions)
         self.centres = ProvinceSettingsStore(transactions)

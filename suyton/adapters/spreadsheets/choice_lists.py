@@ -1,4 +1,4 @@
-"""Reads the rows of a list into entries.
+"""Reads the rows of a spreadsheet into entries.
 
 A text that is guessed or not understood becomes one question, however many rows have it.
 """
@@ -47,7 +47,7 @@ def read_spreadsheet_list(
 def read_list_from_worksheets(
     pages: Iterable[WorksheetPage], list_format: ListFormat, mapping: ListMapping, saved: SavedMapping
 ) -> FilledList:
-    """Read a list with the user's corrections. Raises FileUnusable if it has too many entries."""
+    """Read a spreadsheet with the user's corrections. Raises FileUnusable if it has too many entries."""
     builder = _EntryBuilder(list_format, mapping, saved)
     tables = find_tables(
         pages,
@@ -136,7 +136,7 @@ class _TableReader:
                 above = above if row.reason == "heading" else {}
                 continue
             cells, empty_entry = self._read_cells(row)
-            own = self._join_shared_texts(cells)
+            own = self._read_row_wide_fields(cells)
             is_numbered = min(row.cells) not in self._table.columns and has_row_number(row.cells)
             has_own_part = any(self._table.columns.get(column) in self._split_fields for column in cells)
             continues = above and has_own_part and not own[self._name] and not is_numbered  # the name is written once
@@ -180,7 +180,7 @@ class _TableReader:
     def _locate(self, column: int, row: SheetRow) -> str:
         return format_cell_reference(self._table.sheet, column, row.number)
 
-    def _join_shared_texts(self, cells: Mapping[int, str]) -> dict[str, str]:
+    def _read_row_wide_fields(self, cells: Mapping[int, str]) -> dict[str, str]:
         """Return the texts that all entries of a row share, by field id."""
         texts = dict.fromkeys(self._columns, "")
         for number, name in self._table.columns.items():
@@ -282,14 +282,14 @@ class _EntryBuilder:
         found = self._look_up(field_id, text, False)
         return found.value if isinstance(found, Question) else found
 
-    def _refine(self, texts: Mapping[str, str]) -> tuple[dict[str, str], set[str]]:
-        """Apply the rules that involve several fields; return the texts, and the fields that were guessed."""
+    def _apply_cross_field_rules(self, texts: Mapping[str, str]) -> tuple[dict[str, str], set[str]]:
+        """Return the adjusted texts, and the fields that were guessed."""
         refined = dict(texts)
         return refined, set(self._format.refine(refined, self._find_code) or ()) if self._format.refine else set()
 
     def build_entry_per_name(self, texts: dict[str, str], guessed: set[str], entry: ListEntry) -> Iterator[ListEntry]:
-        """Build the entries for the name in the list, or for each name that the user typed instead."""
-        original, (refined, also_guessed) = " ".join(texts[self._name].split()), self._refine(texts)
+        """Build the entries for the name in the spreadsheet, or for each name that the user typed instead."""
+        original, (refined, also_guessed) = " ".join(texts[self._name].split()), self._apply_cross_field_rules(texts)
         name, has_doubt = refined[self._name].replace("\n", " "), self._format.has_doubtful_name
         answer = normalize_text_keeping_lines(self._mapping.answers.get(self._name, {}).get(original, ""))
         is_doubtful = bool(name and has_doubt and has_doubt(refined, self._find_code))
@@ -312,7 +312,7 @@ class _EntryBuilder:
         else:
             for typed in (" ".join(part.split()) for part in answer.strip("; ").split(";")):
                 # What stood beside the name in its cell still applies.
-                retyped, also_guessed = self._refine(texts | {self._name: typed})
+                retyped, also_guessed = self._apply_cross_field_rules(texts | {self._name: typed})
                 retyped |= {one: text for one, text in refined.items() if one in retyped and not retyped[one]}
                 yield from self._build_entries(
                     texts, retyped | {self._name: strip_honorific(typed)}, guessed | also_guessed, entry

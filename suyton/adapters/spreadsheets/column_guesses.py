@@ -55,7 +55,7 @@ def guess_field_of_each_column(
     for heading in headings:
         if heading.has_choices:
             ticked = (c for c in samples if _is_tick_box_column(heading, header.texts.get(c, ()), samples[c]))
-            fields |= {c: heading.id for c in ticked if not _holds_own_dates(header, c, headings, samples[c])}
+            fields |= {c: heading.id for c in ticked if not _is_date_column(header, c, headings, samples[c])}
         if heading.clues.skips_earlier_years:
             columns = [c for c in fields if fields[c] == heading.id and c not in settled]
             fields |= dict.fromkeys(_find_earlier_year_columns(header, columns), IGNORED)
@@ -80,7 +80,7 @@ def _is_tick_box_column(heading: Heading, texts: Sequence[str], cells: Sequence[
     return is_marked and any(_is_value_of_field(heading, text) for text in names)
 
 
-def _holds_own_dates(header: Header, column: int, headings: Sequence[Heading], cells: Sequence[str]) -> bool:
+def _is_date_column(header: Header, column: int, headings: Sequence[Heading], cells: Sequence[str]) -> bool:
     """Return whether a column has years or dates because its own heading asks for them, and not as ticks."""
     own = (heading for heading in headings if heading.id == header.fields.get(column))
     is_own = any(rank[1] == 0 for heading in own for rank in rank_heading(heading, header.texts.get(column, ())))

@@ -119,7 +119,7 @@ def list_column_keys(texts: Mapping[int, tuple[str, ...]]) -> dict[int, str]:
 
 
 def find_remembered_fields(texts: Mapping[int, tuple[str, ...]], saved: Mapping[str, str]) -> dict[int, str]:
-    """Return the fields that were chosen for these headings in earlier lists."""
+    """Return the fields that were chosen for these headings in earlier spreadsheets."""
     if not saved:
         return {}
     # Up to version 1.1, keys had no accents and another separator.

@@ -1,4 +1,4 @@
-"""The columns of a kind of list, and what reading such a list gives: entries and questions."""
+"""The columns of a kind of spreadsheet, and what reading such a spreadsheet gives: entries and questions."""
 
 import dataclasses
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
@@ -133,7 +133,7 @@ class RowSplitter(Protocol):
 
 @dataclass(frozen=True)
 class ListFormat:
-    """The columns of one kind of list, and the rules that involve several of them."""
+    """The columns of one kind of spreadsheet, and the rules that involve several of them."""
 
     columns: Sequence[Column]
     refine: Callable[[dict[str, str], FindCode], Iterable[str] | None] | None = None
@@ -148,7 +148,7 @@ class ListFormat:
     has_doubtful_name: Callable[[Mapping[str, str], FindCode], bool] | None = None
     """Returns whether the user must confirm or retype the name in an entry's refined texts."""
     is_long: bool = False
-    """Whether the limits for long lists apply, and the preview shows the rows in pages."""
+    """Whether the limits for long spreadsheets apply, and the preview shows the rows in pages."""
     build_splitter: Callable[[Table], RowSplitter] | None = None
     """Without it, a row has an entry for each value of the field whose clues have `split`."""
     guess_more_columns: ColumnGuesser | None = None
@@ -169,7 +169,7 @@ class Question:
     field: str
     text: str
     guess: str
-    """The reader's guess, or the answer that was given for an earlier list."""
+    """The reader's guess, or the answer that was given for an earlier spreadsheet."""
     answer: str
     rows: int = 0
     is_name: bool = False
@@ -196,11 +196,11 @@ class ListEntry:
     """The cell reference of each column, including empty cells."""
     faults: list[CellError] = field(default_factory=list)
     lacking: Mapping[str, str] = field(default_factory=dict)
-    """The headings of the columns that its list does not have."""
+    """The headings of the columns that its spreadsheet does not have."""
     origin: tuple[int, int] = (0, 0)
     """The numbers of its table and its row. A row with two awards makes two entries."""
     original_name: str = ""
-    """The name as the list has it, if the reader or the user has changed it."""
+    """The name as the spreadsheet has it, if the reader or the user has changed it."""
     texts: Mapping[str, str] = field(default_factory=dict)
     """What the values were read from."""
     questions: list[Question] = field(default_factory=list)

@@ -1,4 +1,4 @@
-"""A user's corrections to how a list is read. Whatever they leave unset, the reader guesses."""
+"""A user's corrections to how a spreadsheet is read. Whatever they leave unset, the reader guesses."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -47,7 +47,7 @@ class ListMapping:
 
 @dataclass(frozen=True)
 class SavedMapping:
-    """The corrections to earlier lists that also apply to the next one."""
+    """The corrections to earlier spreadsheets that also apply to the next one."""
 
     columns: Mapping[str, str] = field(default_factory=dict)
     """Field ids by heading, as `headings.list_column_keys` writes it."""

@@ -83,7 +83,7 @@ class Table:
     """Whether hidden and struck-through rows could not be recognized in this file."""
     hidden_columns: Collection[int] = ()
     remembered_columns: Collection[int] = ()
-    """The columns whose guess is the user's choice for an earlier list."""
+    """The columns whose guess is the user's choice for an earlier spreadsheet."""
 
     @property
     def should_be_imported(self) -> bool:
@@ -110,10 +110,10 @@ def find_tables(
     splits_side_by_side: bool = False,
     guess_more_columns: ColumnGuesser | None = None,
 ) -> list[Table]:
-    """List the tables of all worksheets. ``saved`` gives field ids by heading, from earlier lists.
+    """Find the tables in all worksheets. ``saved`` maps headings to the field ids chosen in earlier imports.
 
-    The reader proposes to read the tables that have all needed fields, or awards; failing that, those with
-    names; failing that, the longest. Tables side by side are proposed together.
+    By default, the tables that have all required columns, or awards, are selected for import; failing that, those with
+    names; failing that, the longest. Tables side by side are selected together.
     """
     by_number = {mapping.table: mapping for mapping in mappings}
     tables: list[Table] = []

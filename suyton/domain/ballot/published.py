@@ -78,7 +78,11 @@ def build_published_count(
     opinions: tuple[Choices, ...],
     ranking: tuple[tuple[str, ...], ...],
 ) -> PublishedCount:
-    """Count the decrypted papers; split them by candidate if one would reveal its voter."""
+    """Count the decrypted ballot papers, and build the result for publication.
+
+    A recused voter's paper omits a candidate, which identifies the voter. A secret ballot with a recusal therefore
+    publishes each candidate's sorted votes instead of whole papers.
+    """
     votes = [*(paper.choices for paper in papers), *opinions]
     tally = tally_ballot(ballot, votes, ranking)
     # Released checkers read format 1, so the key of format 2 is published only if the result depends on it.

@@ -80,7 +80,7 @@ class ParentAct:
 
     @property
     def parent_id(self) -> str:
-        """The unit from which the role was inherited or, if it was not, a unit of the author's own."""
+        """The parent unit through which the author held the role; if they did not hold it, their own first unit."""
         held = self.author.held(Role.UNIT_OFFICER, self.act.unit_id, self.act.at)
         return held.inherited_from if held else self.author.scopes(Role.UNIT_OFFICER, self.act.at)[0]
 

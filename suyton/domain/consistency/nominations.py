@@ -182,7 +182,10 @@ def verify_council_voted_last(case: Nomination, entries: Sequence[Entry]) -> Ite
 
 
 def verify_scans_have_one_meaning(answers: Iterable[Entry]) -> Iterator[Violation]:
-    """Check the agencies' answers, oldest first, for a file that stands for two bodies or for opposite answers."""
+    """Report a scan that is attached to the answers of two different agencies, or to two opposite answers.
+
+    ``answers`` are audit entries, oldest first.
+    """
     uses: defaultdict[str, list[ScanUse]] = defaultdict(list)
     for entry, scan in ((one, file) for one in answers for file in one.attachments):
         use = ScanUse.from_entry(entry)

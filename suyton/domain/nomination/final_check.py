@@ -21,7 +21,7 @@ from suyton.domain.nomination.appraisal import Evidence, Reservation
 from suyton.domain.nomination.candidature import has_merit_year_just_begun
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.record.award_names import recognise_imported_awards
+from suyton.domain.record.award_names import resolve_imported_award_ids
 from suyton.domain.record.claim_facts import is_discipline_in_year
 from suyton.domain.record.record import Answer, Finding, Honour, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
@@ -269,7 +269,7 @@ def list_open_rivals(case: Nomination, nominee_cases: Iterable[Nomination]) -> I
 
 def list_repeated_honours(case: Nomination, record: SubjectRecord, rulebook: Rulebook | None) -> Iterator[Repeat]:
     """Yield the nominee's awards that this case would repeat, whether granted here, imported or declared."""
-    honours = recognise_imported_awards(record, rulebook.awards if rulebook else ()).honours
+    honours = resolve_imported_award_ids(record, rulebook.awards if rulebook else ()).honours
     own = next((one for one in honours if one.nomination_id == case.id and not one.cancelled), None)
     for honour in honours:
         if not honour.cancelled and honour.nomination_id != case.id:

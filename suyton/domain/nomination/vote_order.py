@@ -41,6 +41,6 @@ def find_earliest_council_day(case: Nomination, entries: Sequence[Entry]) -> Ear
 
 
 def get_day_of_vote(result: Entry) -> date:
-    """Return the day in the minutes, or the day on which a vote that was held here got this result."""
+    """Return the day of a vote: from the minutes if it was on paper, else from the audit entry of its result."""
     held_at = result.facts.get(PAPER_COUNT_FACT)
     return to_local_date(datetime.fromisoformat(held_at) if held_at else result.at)

@@ -27,17 +27,17 @@ def find_award_id(id_or_name: str, awards: AwardIdsByName) -> str:
     return awards.get(_canonicalize(id_or_name), id_or_name)
 
 
-def recognise_honour(honour: Honour, awards: AwardIdsByName) -> Honour:
+def resolve_honour_award_id(honour: Honour, awards: AwardIdsByName) -> Honour:
     award_id = find_award_id(honour.award_id, awards) if honour.imported_from else honour.award_id
     return honour if award_id == honour.award_id else replace(honour, award_id=award_id)
 
 
-def recognise_imported_awards(record: SubjectRecord, awards: Iterable[AwardRule]) -> SubjectRecord:
+def resolve_imported_award_ids(record: SubjectRecord, awards: Iterable[AwardRule]) -> SubjectRecord:
     if not any(honour.imported_from for honour in record.honours):
         return record
-    return recognise_honours_by_index(record, index_awards_by_name(awards))
+    return resolve_award_ids_by_index(record, index_awards_by_name(awards))
 
 
-def recognise_honours_by_index(record: SubjectRecord, awards: AwardIdsByName) -> SubjectRecord:
-    honours = tuple(recognise_honour(honour, awards) for honour in record.honours)
+def resolve_award_ids_by_index(record: SubjectRecord, awards: AwardIdsByName) -> SubjectRecord:
+    honours = tuple(resolve_honour_award_id(honour, awards) for honour in record.honours)
     return record if honours == record.honours else replace(record, honours=honours)

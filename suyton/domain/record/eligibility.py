@@ -5,7 +5,7 @@ Pure: equal records, claims and rulebooks give equal verdicts, whatever the orde
 
 from collections.abc import Callable, Iterator
 
-from suyton.domain.record.award_names import recognise_imported_awards
+from suyton.domain.record.award_names import resolve_imported_award_ids
 from suyton.domain.record.claim_facts import (
     ANOTHER_ACHIEVEMENT,
     ClaimFacts,
@@ -61,7 +61,7 @@ def judge_eligibility(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -
         AwardUnknown: the rulebook has no such award.
     """
     award = rulebook.award(claim.award_id)
-    record = recognise_imported_awards(record, rulebook.awards)
+    record = resolve_imported_award_ids(record, rulebook.awards)
     claim_facts = ClaimFacts(record, claim, rulebook)
     findings = [_judge_subject_kind(record, award), *_judge_general_rules(claim_facts)]
     findings += [

@@ -80,19 +80,24 @@ _build_award_key = lru_cache(1024)(canonicalize_award_name)
 
 def is_same_award(one: Honour, other: Honour) -> bool:
     """Return whether two honours with the same `build_fact_key` come from one decision, or nothing tells them apart."""
-    if one.decided_on and other.decided_on and one.decided_on != other.decided_on and not _share_number(one, other):
+    if (
+        one.decided_on
+        and other.decided_on
+        and one.decided_on != other.decided_on
+        and not _have_same_decision_number(one, other)
+    ):
         return False
     has_same_name = _build_award_key(one.award_id) == _build_award_key(other.award_id)
     if _split_number(one.decision_number)[0] and _split_number(other.decision_number)[0]:
         # Two orders of one decision differ by name, unless one has only the id that all orders share.
         is_named_alike = has_same_name or build_fact_key(one) in {one.award_id, other.award_id}
-        return is_named_alike and _share_number(one, other) and _share_year(one, other)
+        return is_named_alike and _have_same_decision_number(one, other) and _share_year(one, other)
     deeds = {one.achievement_id, other.achievement_id} - {""}
     is_listed = bool(one.imported_from or other.imported_from)  # a list seldom says for what an award was given
     return has_same_name and one.year == other.year and len(deeds) < 2 and (one.kind is other.kind or is_listed)
 
 
-def _share_number(one: Honour, other: Honour) -> bool:
+def _have_same_decision_number(one: Honour, other: Honour) -> bool:
     (digits, symbol), (other_digits, other_symbol) = map(_split_number, (one.decision_number, other.decision_number))
     return digits == other_digits != "" and (symbol.startswith(other_symbol) or other_symbol.startswith(symbol))
 

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
 
-from suyton.domain.record.award_names import index_awards_by_name, recognise_honours_by_index
+from suyton.domain.record.award_names import index_awards_by_name, resolve_award_ids_by_index
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Claim, Finding, SubjectRecord
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -69,7 +69,7 @@ class ProspectFinder:
 
     def list_prospects(self, record: SubjectRecord) -> tuple[Prospect, ...]:
         """List the year's awards that the subject does not have yet, and qualifies for so far or lacks one fact."""
-        record = recognise_honours_by_index(record, self._award_ids_by_name)
+        record = resolve_award_ids_by_index(record, self._award_ids_by_name)
         held = {(one.year, one.award_id) for one in record.honours if not one.cancelled}
         held |= {(one.year, one.level.value) for one in record.ratings}
         nearest: dict[str, Prospect] = {}

@@ -10,7 +10,7 @@ from asn1crypto import x509
 
 from suyton.adapters.documents.signing.certificates import require_unrevoked_path
 from suyton.adapters.documents.signing.revocation_lists import is_dated_ahead
-from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot, find_list_signer, get_common_name
+from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot, find_crl_signer, get_common_name
 from suyton.domain.decision.revocation import CRL_REFRESH_INTERVAL, SourceKind
 from suyton.domain.errors import CertificateRevoked, CertificateUntrusted
 
@@ -59,9 +59,7 @@ def iter_authorities(trust: TrustFolder) -> Iterator[Authority]:
     sources = [one for one in trust.list_fetched_sources() if one.kind is SourceKind.CRL]
     for authority in trusted.authorities:
         name, ocsp_to = get_common_name(authority.subject), trusted.find_next_ocsp_expiry(authority.subject)
-        own = [
-            one for one in trusted.crls if not is_dated_ahead(one.this_update) and find_list_signer(one, [authority])
-        ]
+        own = [one for one in trusted.crls if not is_dated_ahead(one.this_update) and find_crl_signer(one, [authority])]
         base = max((one for one in own if not one.is_delta), key=lambda one: one.this_update, default=None)
         lacks_delta = base and base.names_delta and not ocsp_to and not any(one.completes(base, now) for one in own)
         yield Authority(

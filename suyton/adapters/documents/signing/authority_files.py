@@ -13,7 +13,7 @@ from suyton.adapters.documents.signing.trust import (
     CRLS,
     INTERMEDIATES,
     ROOTS,
-    find_list_signer,
+    find_crl_signer,
     get_common_name,
     identify_signer,
     parse_certificate,
@@ -47,7 +47,7 @@ def split_authority_file(content: bytes, file: str, known: Sequence[x509.Certifi
         authorities = [one for one in certificates if one.ca]
         parts = [
             *map(_describe_authority, authorities),
-            *(_describe_list(one, [*authorities, *known]) for one in lists),
+            *(_describe_crl(one, [*authorities, *known]) for one in lists),
         ]
     except (ValueError, TypeError, LookupError) as error:
         raise AuthorityUnreadable(file=file) from error
@@ -65,10 +65,10 @@ def _describe_authority(certificate: x509.Certificate) -> AuthorityFile:
     return AuthorityFile(certificate.dump(), place, get_common_name(certificate.subject), certificate.not_valid_after)
 
 
-def _describe_list(listed: RevocationList, authorities: Sequence[x509.Certificate]) -> AuthorityFile:
+def _describe_crl(listed: RevocationList, authorities: Sequence[x509.Certificate]) -> AuthorityFile:
     """Place a list so that those of one issuer, key, scope and kind share the part before the dot, and sort by age."""
     # Only the signature tells the key. Without a known signer a list is a series of its own, and replaces none.
-    signer = find_list_signer(listed, authorities)
+    signer = find_crl_signer(listed, authorities)
     series = f"{identify_signer(signer)} {listed.is_delta} ".encode() + listed.scope if signer else listed.der
     place = f"{CRLS}/{sha256(series).hexdigest()[:16]}.{listed.this_update:%Y%m%d%H%M%S}-{listed.number:040x}.crl"
     return AuthorityFile(listed.der, place, get_common_name(listed.issuer), listed.next_update)

@@ -31,7 +31,7 @@ from suyton.adapters.documents.signing.revocation_memory import remember_revocat
 from suyton.adapters.documents.signing.trust import (
     TrustFolder,
     TrustSnapshot,
-    find_list_signer,
+    find_crl_signer,
     get_common_name,
 )
 from suyton.adapters.lazy import httpx
@@ -134,7 +134,7 @@ def _list_revocation_sources(
     authority, fingerprint = get_common_name(issuer.subject), compute_fingerprint(certificate)
     points = [*(certificate.crl_distribution_points_value or ()), *(certificate.freshest_crl_value or ())]
     for listed in trusted.crls:
-        if listed.names_delta and find_list_signer(listed, [issuer]):
+        if listed.names_delta and find_crl_signer(listed, [issuer]):
             points += listed.build_excerpt().freshest_crl_value
     for names in (one["distribution_point"] for one in points):
         for name in names.chosen if names and names.name == "full_name" else ():
@@ -203,7 +203,7 @@ async def _download_revocation_data(source: RevocationSource, ocsp_request: byte
 
 def _verify_crl(target: _FetchTarget, content: bytes) -> RevocationSource:
     parsed = parse_crl_cached(content)
-    if not find_list_signer(parsed, [target.issuer]):
+    if not find_crl_signer(parsed, [target.issuer]):
         raise _FetchFailed(FetchFailure.NOT_SIGNED)
     valid_to = _require_unexpired_valid_to(parsed.this_update, parsed.next_update)
     return replace(target.source, issued_at=parsed.this_update, valid_to=valid_to)

@@ -21,7 +21,7 @@ from suyton.adapters.documents.signing.revocation_lists import (
     read_ocsp_answer,
     to_crl_entries,
 )
-from suyton.adapters.documents.signing.trust import TrustSnapshot, find_list_signer, get_common_name, identify_signer
+from suyton.adapters.documents.signing.trust import TrustSnapshot, find_crl_signer, get_common_name, identify_signer
 from suyton.domain.errors import CertificateRevoked, CertificateUntrusted
 
 _HOLD, _REMOVED = "certificate_hold", "remove_from_crl"
@@ -48,7 +48,7 @@ async def require_unrevoked(
         if await check.is_known_good(at):
             continue
         if certificate is chain[-1] or any(get_declared_revinfo(certificate)):
-            raise make_untrusted_error(chain[-1], check.explain_unusable_lists(at), certificate.issuer)
+            raise make_untrusted_error(chain[-1], check.explain_unusable_crls(at), certificate.issuer)
 
 
 def is_unrevoked(
@@ -71,7 +71,7 @@ class _Revocation:
 
 
 @dataclass(frozen=True)
-class _UpdatedList:
+class _MergedCrl:
     """A base list with its delta list applied, reduced to one certificate's entry."""
 
     base: RevocationList
@@ -93,18 +93,18 @@ class _CertificateCheck:
     async def is_known_good(self, at: datetime) -> bool:
         """Return whether a current source covers the certificate; raise CertificateRevoked."""
         revocations = [one for one in self._iter_revocations() if one.revoked_at <= at and one.reason != _REMOVED]
-        lists = list(self._iter_updated_lists(at))
+        lists = list(self._merge_base_and_delta_crls(at))
         for one in revocations:
             if one.reason != _HOLD or not await self._is_lifted(one):
                 raise self._make_revoked_error(one.revoked_at)
         if revocations:  # all are lifted holds, which an earlier list may still have
             lists = [one for one in lists if not one.entry or _read_entry(one.entry)[1] != _HOLD]
-        if await self._is_cleared_by_lists(lists, at):
+        if await self._is_cleared_by_crls(lists, at):
             return True
         ends = (one.revoked_at or one.valid_to for one, _ in self.trusted.list_ocsp_answers(self.certificate))
         return any(until and at <= until for until in ends)
 
-    def explain_unusable_lists(self, at: datetime) -> str:
+    def explain_unusable_crls(self, at: datetime) -> str:
         named = [one for one in self.lists if one.issuer == self.certificate.issuer and not one.is_delta]
         bases = [one for one in named if self._is_own(one)]
         if not bases:
@@ -116,7 +116,7 @@ class _CertificateCheck:
 
     def _is_own(self, listed: RevocationList) -> bool:
         """Return whether the key that issued the certificate signed the list. pyHanko accepts any key of that name."""
-        return find_list_signer(listed, [self.issuer]) is not None
+        return find_crl_signer(listed, [self.issuer]) is not None
 
     def _iter_revocations(self) -> Iterator[_Revocation]:
         serial, signer = get_serial_bytes(self.certificate), identify_signer(self.issuer)
@@ -138,10 +138,10 @@ class _CertificateCheck:
                 return True  # if it has a hold too, that one is judged by itself
         # Judge as of the hold, so that it stays lifted after the later list has expired.
         at = max(hold.issued_at, hold.revoked_at) + timedelta(seconds=1)
-        later = (one for one in self._iter_updated_lists(at) if one.issued_at > hold.issued_at)
-        return await self._is_cleared_by_lists([one for one in later if self._is_own(one.base)], at)
+        later = (one for one in self._merge_base_and_delta_crls(at) if one.issued_at > hold.issued_at)
+        return await self._is_cleared_by_crls([one for one in later if self._is_own(one.base)], at)
 
-    def _iter_updated_lists(self, at: datetime) -> Iterator[_UpdatedList]:
+    def _merge_base_and_delta_crls(self, at: datetime) -> Iterator[_MergedCrl]:
         """Apply to each base list its latest delta list (RFC 5280, 5.2.4), wherever that one is named."""
         for base in self.lists:
             is_of_namesake = base.issuer == self.certificate.issuer and not self._is_own(base)
@@ -150,7 +150,7 @@ class _CertificateCheck:
             deltas = (one for one in self._list_deltas(base) if one.can_update(base))
             latest = max(deltas, key=lambda one: (one.this_update, one.number), default=base)
             entry = latest.find_entry(self.certificate) or base.find_entry(self.certificate)
-            yield _UpdatedList(base, latest.this_update, entry)
+            yield _MergedCrl(base, latest.this_update, entry)
 
     def _lacks_delta(self, base: RevocationList, at: datetime) -> bool:
         if not (base.names_delta or self.certificate.freshest_crl_value):
@@ -159,10 +159,10 @@ class _CertificateCheck:
 
     def _list_deltas(self, base: RevocationList) -> list[RevocationList]:
         deltas = [one for one in self.lists if one.is_delta and (one.issuer, one.scope) == (base.issuer, base.scope)]
-        signer = find_list_signer(base, [*self.others, *self.trusted.authorities]) if deltas else None
-        return [one for one in deltas if signer and find_list_signer(one, [signer])]
+        signer = find_crl_signer(base, [*self.others, *self.trusted.authorities]) if deltas else None
+        return [one for one in deltas if signer and find_crl_signer(one, [signer])]
 
-    async def _is_cleared_by_lists(self, lists: Iterable[_UpdatedList], at: datetime) -> bool:
+    async def _is_cleared_by_crls(self, lists: Iterable[_MergedCrl], at: datetime) -> bool:
         context = self.trusted.build_crl_context(at, self.others, [(one.base, one.entry) for one in lists])
         try:
             await verify_crl(self.certificate, self.path, context, use_deltas=False)

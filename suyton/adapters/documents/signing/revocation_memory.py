@@ -7,7 +7,7 @@ from asn1crypto import x509
 
 from suyton.adapters.documents.signing.certificates import parse_x509_certificates
 from suyton.adapters.documents.signing.revocation_lists import SignedEntries, read_ocsp_answer, to_crl_entries
-from suyton.adapters.documents.signing.trust import TrustSnapshot, find_list_signer, identify_signer
+from suyton.adapters.documents.signing.trust import TrustSnapshot, find_crl_signer, identify_signer
 from suyton.domain.decision.revocation import SeenRevocations
 from suyton.ports.documents import RevocationStore
 
@@ -32,7 +32,7 @@ def remember_revocations(trusted: TrustSnapshot, store: RevocationStore, files: 
 def _iter_verified_entries(trusted: TrustSnapshot, signers: Sequence[x509.Certificate]) -> Iterator[SignedEntries]:
     for listed in trusted.crls:
         # An indirect list's serial numbers belong to other issuers than its signer.
-        if not listed.is_indirect and (signer := find_list_signer(listed, signers)):
+        if not listed.is_indirect and (signer := find_crl_signer(listed, signers)):
             yield SignedEntries(identify_signer(signer), listed.this_update, listed.entries)
     for answer in map(read_ocsp_answer, trusted.responses):
         asked = answer["cert_id"]

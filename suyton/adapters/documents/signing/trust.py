@@ -93,7 +93,7 @@ class SignatureVerifier(DefaultSignatureValidator):
             raise InvalidSignature from None
 
 
-def find_list_signer(listed: RevocationList, authorities: Iterable[x509.Certificate]) -> x509.Certificate | None:
+def find_crl_signer(listed: RevocationList, authorities: Iterable[x509.Certificate]) -> x509.Certificate | None:
     """Return the first of these authorities that has the name of the list's issuer and the key that signed it."""
     return next(
         (one for one in authorities if one.subject == listed.issuer and _is_signed_with(listed, one.public_key)), None

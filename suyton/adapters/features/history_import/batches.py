@@ -134,9 +134,9 @@ def _build_fact_columns(
 
 
 def undo_batch(session: Session, case: HistoryImport, batch: int, at: datetime) -> BatchCounts:
-    """Strike a batch's facts and reopen its years, except what other imports list too.
+    """Remove the facts that a batch added and reopen the years that it closed, unless another import has them too.
 
-    Delete the records that nothing but undone imports needs.
+    A record that an import created is deleted if only undone imports refer to it.
     """
     lock_people(session)
     own_ids = session.scalars(select(ImportedRecordRow.subject_id).filter_by(import_id=case.id, batch=batch)).all()

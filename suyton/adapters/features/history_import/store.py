@@ -53,7 +53,7 @@ from suyton.domain.features.history_import.plan import (
     split_into_batches,
 )
 from suyton.domain.procedure import Act
-from suyton.domain.record.award_names import index_awards_by_name, recognise_honour
+from suyton.domain.record.award_names import index_awards_by_name, resolve_honour_award_id
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.record import FactKind, Honour
 from suyton.domain.rules.rulebook import AwardRule
@@ -98,11 +98,11 @@ class SqlHistoryImports(Queries):
             person_ids = map_person_ids(session, stored)
         index = index_awards_by_name(awards)
 
-        def recognise_fact(fact: RecordedFact) -> RecordedFact:
-            content = recognise_honour(fact.content, index) if isinstance(fact.content, Honour) else fact.content
+        def resolve_fact_award_id(fact: RecordedFact) -> RecordedFact:
+            content = resolve_honour_award_id(fact.content, index) if isinstance(fact.content, Honour) else fact.content
             return fact if content is fact.content else replace(fact, content=content)
 
-        recognised = {subject_id: list(map(recognise_fact, facts)) for subject_id, facts in recorded.items()}
+        recognised = {subject_id: list(map(resolve_fact_award_id, facts)) for subject_id, facts in recorded.items()}
         return plan_history_import(rows, matches, recognised, closed, complete_years, person_ids)
 
     def start_import(

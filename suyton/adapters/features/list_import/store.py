@@ -1,4 +1,4 @@
-"""Stores how a unit or a province corrected the reading of its lists."""
+"""Stores how a unit or a province corrected the reading of its spreadsheets."""
 
 from collections.abc import Mapping
 from itertools import islice

@@ -10,7 +10,7 @@ from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.queries.tasks import build_recipient_filter
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow
-from suyton.adapters.persistence.tables.personal import BookmarkRow, BulkActRow, NoticesSeenRow, RecordReaderRow
+from suyton.adapters.persistence.tables.personal import BookmarkRow, BulkActRow, DisciplineAccessLogRow, NoticesSeenRow
 from suyton.adapters.persistence.transactions import Queries, require_found
 from suyton.domain.authority import Actor
 from suyton.domain.bulk_acts import BulkAct
@@ -95,16 +95,16 @@ class UserDataStore(Queries):
         """Record, once a day, that a user read the subject's disciplinary measures."""
         read = {"subject_id": subject_id, "account_id": account_id, "day": day}
         with self._transactions.open_read_session() as session:
-            if session.get(RecordReaderRow, read):
+            if session.get(DisciplineAccessLogRow, read):
                 return
         with self._transactions.open_write_session() as session:
-            insert_if_absent(session, RecordReaderRow, **read)
+            insert_if_absent(session, DisciplineAccessLogRow, **read)
 
     def list_discipline_record_readers(self, subject_id: str) -> tuple[tuple[date, str], ...]:
         """List who read this subject's disciplinary measures, by day, latest first."""
-        found = select(RecordReaderRow.day, RecordReaderRow.account_id)
-        of_subject = found.where(RecordReaderRow.subject_id == subject_id)
-        rows = self._list_rows(of_subject.order_by(RecordReaderRow.day.desc()).limit(MAX_READERS_LISTED))
+        found = select(DisciplineAccessLogRow.day, DisciplineAccessLogRow.account_id)
+        of_subject = found.where(DisciplineAccessLogRow.subject_id == subject_id)
+        rows = self._list_rows(of_subject.order_by(DisciplineAccessLogRow.day.desc()).limit(MAX_READERS_LISTED))
         return tuple((day, account_id) for day, account_id in rows)
 
     # --- notices ----------------------------------------------------------------------------------

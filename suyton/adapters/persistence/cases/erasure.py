@@ -21,7 +21,7 @@ from suyton.adapters.persistence.tables.cases import NominationRow, StateBeforeR
 from suyton.adapters.persistence.tables.documents import DocumentUseRow, UploadRow
 from suyton.adapters.persistence.tables.exemplars import IS_EXEMPLAR_FORGOTTEN, ExemplarRow
 from suyton.adapters.persistence.tables.history_imports import IS_IMPORT_IN_FORCE, HistoryImportRow, ImportedRecordRow
-from suyton.adapters.persistence.tables.personal import BulkActRow, RecordReaderRow
+from suyton.adapters.persistence.tables.personal import BulkActRow, DisciplineAccessLogRow
 from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Step
@@ -129,7 +129,7 @@ def _delete_subject_record(session: Session, id_: str, step: Step[Nomination]) -
     """Delete a record of a dossier's subject. Its files are destroyed with the dossier's."""
     chain = f"subject:{id_}"
     unit_id = session.scalar(select(SubjectRow.unit_id).filter_by(id=id_)) or step.state.record_unit_id
-    for row in (FactRow, ClosedYearRow, RecordReaderRow, ImportedRecordRow):
+    for row in (FactRow, ClosedYearRow, DisciplineAccessLogRow, ImportedRecordRow):
         session.execute(delete(row).where(row.subject_id == id_))
     session.execute(delete(SubjectRow).where(SubjectRow.id == id_))
     uses = DocumentUseRow.chain == chain

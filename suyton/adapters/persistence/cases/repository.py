@@ -128,7 +128,7 @@ class SqlCaseRepository(Queries):
                 check_undo_keeps_corrections(session, stored, after)
             release_nomination_reservations(session, before, after)
             sync_subject_with_nomination(session, stored, step)
-            writer.add_facts(check_nomination_step(session, stored, step))
+            writer.add_to_audit_entry(check_nomination_step(session, stored, step))
             if after.destroyed_at is not None:
                 erase_dossier_personal_data(session, step)
             if after.last_act is not None:

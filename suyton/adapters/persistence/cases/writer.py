@@ -66,7 +66,7 @@ class CaseWriter(Generic[CaseT]):
         if self._stored and self._stored["has_messages"]:
             take_message(self._session, self._head.chain, self._step.entry.key)
 
-    def add_facts(self, facts: Mapping[str, str]) -> None:
+    def add_to_audit_entry(self, facts: Mapping[str, str]) -> None:
         """Add to the audit entry what only this transaction could find out."""
         entry = self._step.entry
         self._step = Step(self._step.state, replace(entry, facts={**entry.facts, **facts}))

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.audit.log import lock_audit_chains
 from suyton.adapters.persistence.cases.messages import store_messages
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
-from suyton.adapters.persistence.queries.placing import ListCase, load_list
+from suyton.adapters.persistence.queries.placing import ListCase, load_round_sitting_or_decision
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, ReservationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.messages import MessageRow, PendingUpgradeRow
@@ -44,7 +44,10 @@ class PendingUpgrades(Queries):
             session.execute(delete(PendingUpgradeRow).filter_by(name=name))
 
     def store_unsent_messages_once(self) -> None:
-        """Store what the old workers had not delivered, in one transaction. Another worker waits for it."""
+        """Store the messages between cases that the previous release's workers had not delivered.
+
+        This runs once per database: a second worker waits for the first one's transaction, then does nothing.
+        """
         with self._transactions.open_write_session() as session:
             if session.connection().execute(delete(PendingUpgradeRow).filter_by(name=STORE_UNSENT_MESSAGES)).rowcount:
                 _store_unsent_messages(session, session.scalars(_LISTS_THAT_MAY_OWE).all())
@@ -58,7 +61,7 @@ class PendingUpgrades(Queries):
 def _store_unsent_messages(session: Session, chains: Iterable[str]) -> None:
     for chain in sorted(chains):
         lock_audit_chains(session, [chain])
-        if case := load_list(session, chain):
+        if case := load_round_sitting_or_decision(session, chain):
             new = [one for one in _list_unsent_messages(session, case) if not _is_known(session, one)]
             store_messages(session, new, case.stage_since)
 

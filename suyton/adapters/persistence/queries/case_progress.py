@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from sqlalchemy import bindparam, exists, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.queries.placing import ListCase, load_list, read_placing_progress
+from suyton.adapters.persistence.queries.placing import ListCase, load_round_sitting_or_decision, read_placing_progress
 from suyton.adapters.persistence.tables.ballots import BallotRow, RollRow
 from suyton.adapters.persistence.tables.cases import (
     CaseRow,
@@ -79,13 +79,13 @@ class ProgressQueries(Queries):
     def is_count_due(self, chain: str) -> bool:
         """Return whether the case has a vote that waits only for its workflow, and for no person."""
         with self._transactions.open_read_session() as session:
-            case = load_list(session, chain)
+            case = load_round_sitting_or_decision(session, chain)
             return case is not None and _is_count_due(session, case)
 
     def count_pending_effects(self, chain: str) -> int:
         """Count what a round, sitting or decision is about to do: count its ballot, and update a short list."""
         with self._transactions.open_read_session() as session:
-            case = load_list(session, chain)
+            case = load_round_sitting_or_decision(session, chain)
             return _count_pending_effects(session, case) if case else 0
 
     def count_pending_effects_of_votes(self, ballot_id: str) -> int:

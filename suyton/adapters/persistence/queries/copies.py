@@ -34,7 +34,7 @@ def select_possible_copies(case: Nomination, visibility: Visibility) -> Select[N
     )
 
 
-class Copies(Queries):
+class DuplicateDossierQueries(Queries):
     def list_possible_copies(self, case: Nomination, visibility: Visibility) -> list[PossibleCopy]:
         others = self._list_values(select_possible_copies(case, visibility))
         return [found for other in others if (found := find_possible_copy(case, other))]

@@ -13,7 +13,7 @@ from suyton.domain.sitting.state import Sitting
 ListCase = BlocRound | Sitting | Decision
 
 
-def load_list(session: Session, chain: str) -> ListCase | None:
+def load_round_sitting_or_decision(session: Session, chain: str) -> ListCase | None:
     """Load a round, sitting or decision; return None for a nomination, or a case that is not stored."""
     case_type, _, case_id = chain.partition(":")
     if case_type == "nomination":
@@ -24,7 +24,7 @@ def load_list(session: Session, chain: str) -> ListCase | None:
 
 
 def get_nomination_update_progress(session: Session, chain: str) -> PlacingProgress:
-    case = load_list(session, chain)
+    case = load_round_sitting_or_decision(session, chain)
     return read_placing_progress(session, case) if case else PlacingProgress(0, 0)
 
 

@@ -66,7 +66,7 @@ class MailOutageRow(Base):
     reason: Mapped[str]
 
 
-class RecordReaderRow(Base):
+class DisciplineAccessLogRow(Base):
     """A day on which a user read a disciplinary measure of another unit or its people."""
 
     __tablename__ = "record_readers"

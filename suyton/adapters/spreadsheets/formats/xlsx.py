@@ -95,7 +95,7 @@ def _read_styles(root: Element) -> dict[str, _Style]:
 
 
 def _list_style_parts(root: Element, name: str) -> Iterator[Element]:
-    """Yield the fonts or formats of a list. Of one that is given in several versions, take the fallback."""
+    """Yield the children of a stylesheet element such as ``fonts``, taking the fallback of any alternate content."""
     for part in root.iterfind(f"{{*}}{name}/*"):
         versions = part.findall("*/*") if part.tag.endswith("}AlternateContent") else []
         yield versions[-1] if versions else part

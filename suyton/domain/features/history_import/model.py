@@ -35,7 +35,7 @@ _STANDING, _PROCESS = (Role.STANDING_OFFICER,), (Role.PROCESS,)
 STARTED, UNDO_STARTED = "standing:history:started", "standing:history:undone"
 ADDED_TO_RECORD, REMOVED_FROM_RECORD = "process:history:added", "process:history:removed"
 PER_RECORD_TAGS = (ADDED_TO_RECORD, REMOVED_FROM_RECORD)
-"""A long list writes thousands of these entries, so webhooks send them only to receivers that select them."""
+"""A long spreadsheet writes thousands of these entries, so webhooks send them only to receivers that select them."""
 
 PROCEDURE: Procedure[ImportAct, ImportStage] = Procedure(
     "history_import",
@@ -99,7 +99,7 @@ class HistoryImport:
     province_id: str
     standing_body_id: str
     file: DocumentReference
-    """The list as it was sent."""
+    """The spreadsheet as it was sent."""
     batches: tuple[str, ...]
     """The hashes of the stored documents that hold the planned changes, in order."""
     started_by: str

@@ -41,7 +41,7 @@ _ROWS_PER_RECORD = 4
 
 @dataclass(frozen=True, slots=True)
 class HistoryRow:
-    """One row of a list. If it is about a unit itself, `is_unit` is set and the identity has that unit's id."""
+    """One row of a spreadsheet. If it is about a unit itself, `is_unit` is set and the identity has that unit's id."""
 
     identity: SubjectIdentity
     facts: tuple[ListedFact, ...]
@@ -50,7 +50,10 @@ class HistoryRow:
 
 @dataclass(frozen=True)
 class Overlap:
-    """What a list says about a record, and an earlier import has added. It becomes this list's if that one is undone."""
+    """What this import says about a record, but an earlier import has already added.
+
+    If the earlier import is undone, it stays and belongs to this one.
+    """
 
     facts: tuple[ListedFact, ...] = ()
     closed_years: tuple[int, ...] = ()
@@ -137,7 +140,7 @@ def match_rows_to_records(
 
 
 def _find_contested_record_ids(identities: Iterable[SubjectIdentity], candidates: Candidates) -> set[str]:
-    """Find the records that lack the birth or staff number by which the list tells two people apart."""
+    """Find the records that lack the birth or staff number by which the spreadsheet tells two people apart."""
     claims: defaultdict[str, list[SubjectIdentity]] = defaultdict(list)
     for identity in identities:
         match = match_identity(identity, candidates.list_for(identity))
@@ -182,7 +185,7 @@ def _has_exactly_these_details(record: Subject, identity: SubjectIdentity) -> bo
 
 
 class KnownFacts:
-    """The facts of one person, to which a list can add nothing twice."""
+    """The facts of one person, to which a spreadsheet can add nothing twice."""
 
     def __init__(self, recorded: Iterable[RecordedFact]) -> None:
         """Index the facts that count. Pass none of an undone import, since those may be imported again."""
