@@ -1,4 +1,4 @@
-"""The columns of a kind of spreadsheet, and what reading such a spreadsheet gives: entries and questions."""
+"""The columns of a kind of spreadsheet, and what reading it gives: entries and questions."""
 
 import dataclasses
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence

@@ -12,7 +12,6 @@ from pyhanko_certvalidator.path import ValidationPath
 from pyhanko_certvalidator.revinfo.validate_crl import verify_crl
 from pyhanko_certvalidator.util import get_declared_revinfo
 
-from suyton.adapters.documents.signing.certificates import make_untrusted_error
 from suyton.adapters.documents.signing.revocation_lists import (
     RevocationList,
     get_serial_bytes,
@@ -48,7 +47,12 @@ async def require_unrevoked(
         if await check.is_known_good(at):
             continue
         if certificate is chain[-1] or any(get_declared_revinfo(certificate)):
-            raise make_untrusted_error(chain[-1], check.explain_unusable_crls(at), certificate.issuer)
+            raise CertificateUntrusted(
+                subject=get_common_name(chain[-1].subject),
+                issuer=get_common_name(chain[-1].issuer),
+                cause=check.explain_unusable_crls(at),
+                authority=get_common_name(certificate.issuer),
+            )
 
 
 def is_unrevoked(
