@@ -2,13 +2,13 @@
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from datetime import UTC, datetime, time
+from datetime import UTC, datetime
 from pathlib import Path
 
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.toml_reader import Section
 from suyton.domain.authority import Appointment, Assignment, Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import start_of_day
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.organisation import POSTS, Bloc, BlocYear, Council, Province, Seat, Unit, UnitName
 from suyton.domain.units.province_settings import REQUIRED_ROLES
@@ -72,8 +72,8 @@ def read_province_file(file: Path) -> ProvinceFile:
             _require_allowed_value(section, "appointments", appointment.scope_id, scopes)
     _check_required_roles_held(root, province, officers)
     years = (_parse_bloc_year(section, bloc_ids, unit_ids) for section in root.get_tables("bloc_year"))
-    assignment_tables = root.get_tables("assignment") if root.has_key("assignment") else ()
-    later = root.get_tables("later_name") if root.has_key("later_name") else ()
+    assignment_tables = root.get_optional_tables("assignment")
+    later = root.get_optional_tables("later_name")
     file_ = ProvinceFile(
         initial_password=root.get_text("initial_password", ""),
         province=province,
@@ -147,7 +147,7 @@ def _parse_bloc_year(section: Section, bloc_ids: list[str], unit_ids: list[str])
 
 def _parse_council(section: Section, province_id: str, officers: tuple[Officer, ...]) -> Council:
     names = {officer.account.login: officer.account.name for officer in officers}
-    committee = section.get_texts("committee") if section.has_key("committee") else ()
+    committee = section.get_optional_texts("committee")
     for login in committee:
         _require_allowed_value(section, "committee", login, names)
     # Every seat votes, and voting requires the role of council member.
@@ -220,7 +220,7 @@ def _parse_period_end(section: Section) -> datetime | None:
 
 
 def _parse_date_as_midnight(section: Section, key: str) -> datetime:
-    return datetime.combine(section.get_date(key), time(), HANOI).astimezone(UTC)
+    return start_of_day(section.get_date(key)).astimezone(UTC)
 
 
 def _parse_choice(section: Section, key: str, allowed: Iterable[str]) -> str:

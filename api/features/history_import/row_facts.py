@@ -222,7 +222,7 @@ class RowFacts:
         values = self._split_detail(name, text, parts)
         if len(parts) == 1 and len(values) > 1:
             slot = next(slot for slot, part in described if part is parts[0])
-            copies = self._multiply(parts[0], len(values), name)
+            copies = self._copy_for_each_decision(parts[0], len(values))
             found = [
                 pair for one in found for pair in ([(slot, copy) for copy in copies] if one[1] is parts[0] else [one])
             ]
@@ -258,7 +258,7 @@ class RowFacts:
         lines = re.split(r"\n|[,;] ?", text)
         return lines if len(years) > 1 and not all(YEAR in part.texts for part in parts) else [text]
 
-    def _multiply(self, part: RowPart, count: int, name: str) -> list[RowPart]:
+    def _copy_for_each_decision(self, part: RowPart, count: int) -> list[RowPart]:
         """Copy a fact for each of its decisions, giving each copy one of its years if they are as many."""
         years = get_value(self._read_years(part.texts.get(YEAR, ""))).split(", ")
         if 1 < len(years) != count:
@@ -267,7 +267,10 @@ class RowFacts:
         return [RowPart(part.texts | year, dict(part.columns), set(part.guessed)) for year in own_years]
 
     def _choose_parts_of_decision(self, parts: list[RowPart]) -> list[RowPart]:
-        """Choose the awards that a row's one decision can have given: the province's, or a unit's own."""
+        """Choose which of a row's awards its decision number belongs to.
+
+        The number's suffix shows whether a higher authority or the unit itself issued the decision.
+        """
         numbers = (self._texts.get(c, "") for c, name in self._table.columns.items() if name == NUMBER)
         symbol = read_decision_symbol(split_decision(next(filter(None, numbers), "")).number).upper()
         if len(parts) < 2 or not symbol:
@@ -379,7 +382,7 @@ def _choose_award_text(heading: str, rest: str, piece: str, *, has_details: bool
 
 
 def _attach_initiatives(parts: list[RowPart]) -> list[RowPart]:
-    """Put a rating and an initiative into the entry of the row's first award of the same year."""
+    """Merge each part that has only a rating or an initiative into the row's first part for that year that lacks it."""
     joined: list[RowPart] = []
     for part in sorted(parts, key=lambda one: not one.texts[AWARD]):
         own = [name for name in FACTS if part.texts[name]]

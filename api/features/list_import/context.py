@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from functools import cached_property
 
+from api.features.list_import.localized import Localized
 from api.services.acts.dispatcher import Acts
 from api.services.background.tasks import BulkActRunner
 from api.services.files import FileAccess
@@ -13,14 +14,14 @@ from api.services.visibility import compute_visibility, get_staff_province_id, g
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Actor
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.ports import Rulebooks
-from suyton.wording import LANGUAGES, Language, Wording
+from suyton.wording import Language, Wording
 
 
 @dataclass
-class ImportContext:
-    """Who imports a list, when and in which language, and the services that the import needs."""
+class ImportContext(Localized):
+    """Who imports a spreadsheet, when and in which language, and the services that the import needs."""
 
     actor: Actor
     now: datetime
@@ -36,12 +37,7 @@ class ImportContext:
 
     @property
     def today(self) -> date:
-        return self.now.astimezone(HANOI).date()
-
-    @property
-    def languages(self) -> list[Language]:
-        """All languages in which a list may be written, the user's first."""
-        return sorted(LANGUAGES, key=lambda language: language != self.language)
+        return to_local_date(self.now)
 
     @cached_property
     def name_lookup(self) -> DisplayNames:
@@ -64,9 +60,3 @@ class ImportContext:
     def get_staff_user_province_id(self) -> str:
         """Return the province in whose central offices the user works, or raise Unknown."""
         return get_staff_province_id(self.name_lookup.provinces_by_id.values(), self.actor, self.now)
-
-    def say(self, key: str, /, **facts: object) -> str:
-        return self.wording.format_message(self.language, key, **facts)
-
-    def get_label(self, vocabulary: str, code: object) -> str:
-        return self.wording.get_label(self.language, vocabulary, str(code))
