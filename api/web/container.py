@@ -207,7 +207,7 @@ def _build_acts(
     trust: TrustFolder,
 ) -> tuple[Acts, tuple[PeriodicTask, ...]]:
     """Build the services that perform acts, and the background tasks that they wake."""
-    relay = TurnoutRelay(database.signal_queue, client, repairs.restart_if_lost)
+    relay = TurnoutRelay(database.outbox, client, repairs.restart_if_lost)
     subscription_starter = SubscriptionStarter(database.subscriptions, client)
     triggers = relay.trigger_run_now, subscription_starter.trigger_run_now
     binder = CertificateBinder(trust, database.certificates, database.revocations)

@@ -54,7 +54,7 @@ class QuickRoute(APIRoute):
             return object.__getattribute__(self, name)
 
     def _build(self) -> None:
-        """Let FastAPI set all other attributes, unless it has done so."""
+        """Run the constructor of FastAPI's route, once."""
         with _BUILD_LOCK:
             if self._arguments:
                 (endpoint, options), self._arguments = self._arguments, None

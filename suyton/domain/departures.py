@@ -34,7 +34,7 @@ class Departure:
     def if_fact(self, fact: str, *values: str) -> "Departure":
         return replace(self, fact=fact, values=values)
 
-    def if_at(self, *stages: str) -> "Departure":
+    def only_at_stages(self, *stages: str) -> "Departure":
         return replace(self, stages=stages)
 
 

@@ -18,7 +18,8 @@ class Traffic(client.Interceptor, worker.Interceptor):
 
     def __init__(self) -> None:
         self.stirred: set[str] = set()
-        self._under_way: set[object] = set()
+        self._under_way: dict[object, workflow.Info] = {}
+        """The sender of each message that has no answer yet."""
         self.held_senders: list[str] = []
         self._signals_left = math.inf
         self._holds_one_sender = False
@@ -47,6 +48,7 @@ class Traffic(client.Interceptor, worker.Interceptor):
         while self._under_way or self.stirred:
             if not self.stirred:
                 await asyncio.sleep(0.01)
+                await self._forget_closed_senders(temporal)
                 continue
             workflow_id = self.stirred.pop()
             run = (await temporal.get_workflow_handle(workflow_id).describe()).raw_description
@@ -54,17 +56,25 @@ class Traffic(client.Interceptor, worker.Interceptor):
                 self.stirred.add(workflow_id)
                 await asyncio.sleep(0.01)
 
+    async def _forget_closed_senders(self, temporal: client.Client) -> None:
+        """Stop waiting for a terminated run. A query replays it up to its last signal, which gets no answer."""
+        for sender in {one.run_id: one for one in self._under_way.copy().values()}.values():
+            run = await temporal.get_workflow_handle(sender.workflow_id, run_id=sender.run_id).describe()
+            if run.status is not client.WorkflowExecutionStatus.RUNNING:
+                for token in [token for token, one in self._under_way.copy().items() if one.run_id == sender.run_id]:
+                    self._under_way.pop(token, None)
+
     async def follow(self, receiver: str, sending: Awaitable):
         """Note a workflow's message to another. The answer gives its sender work too."""
         token, sender = object(), workflow.info().workflow_id
-        self._under_way.add(token)
+        self._under_way[token] = workflow.info()
         try:
             answer = await sending
             self.stirred.add(receiver)
             return answer
         finally:
             self.stirred.add(sender)
-            self._under_way.discard(token)
+            self._under_way.pop(token, None)
 
     def intercept_client(self, following):
         stirred = self.stirred

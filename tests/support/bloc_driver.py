@@ -104,7 +104,7 @@ class BlocDriver(CaseDriver):
     async def cast_votes(self, voters: Sequence[Actor], chosen: Sequence[str]) -> None:
         """Have each voter say yes to those chosen, and signal the turnout to the workflow."""
         for voter in voters:
-            owned = self.database.signal_queue.list_pending_updates(100)
+            owned = self.database.outbox.list_pending_updates(100)
             assert not owned, "every turnout so far was relayed"
             ballot_id = self._find_open_ballot(voter)
             slate = self.database.records.get_ballot_view(ballot_id).ballot.slate
@@ -127,13 +127,13 @@ class BlocDriver(CaseDriver):
         """Cast a paper, and signal the workflow as the API's relay does."""
         key = f"paper-{voter.account_id}"
         self.database.box.cast(ballot_id, voter, choices, key, await self.now())
-        for pending in self.database.signal_queue.list_pending_updates(100):
+        for pending in self.database.outbox.list_pending_updates(100):
             turnout = pending.turnout
             handle = self.client.get_workflow_handle(pending.workflow_id)
             owner = BlocRoundWorkflow if pending.workflow_id.startswith("round:") else SittingWorkflow
             cast = VotesCast(turnout.ballot_id, turnout.cast, turnout.roll)
             await handle.signal(owner.votes_cast, cast)
-            self.database.signal_queue.delete_sent_updates([pending.id])
+            self.database.outbox.delete_sent_updates([pending.id])
 
     async def report_round(self, key: str = "") -> Receipt:
         request = ReportRound(self.leader, remark="Báo cáo của khối")

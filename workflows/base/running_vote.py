@@ -56,7 +56,7 @@ class RunningVote:
             raise Reloaded
 
     def unless_reloaded(self, transition: Transition[T]) -> Transition[T]:
-        """Keep a result that was decided on one state from being recorded on a reloaded one."""
+        """Wrap a transition so that it raises `Reloaded` if the run has reloaded since the station began."""
 
         def apply(act: Act) -> Step[T]:
             self.check_not_reloaded()

@@ -7,7 +7,7 @@ from functools import partial
 
 from starlette.responses import Response
 
-from api.features.reports.exceptions_service import find_exceptions
+from api.features.reports.exceptions_service import find_procedure_departures
 from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time, truncate_export
@@ -44,7 +44,7 @@ class ExceptionRow:
 def show_exceptions(ctx: SignedIn, cursor: str = "", question: str = "") -> Response:
     """Show the exceptions of an award year or of the last twelve months, newest first, with the count of each kind."""
     filters, kind = _parse_filter(ctx), _parse_kind(ctx)
-    found = find_exceptions(ctx.container.database, filters)
+    found = find_procedure_departures(ctx.container.database, filters)
     page = found.load_page(kind, cursor)
     return ctx.render_page(
         "features/reports/exceptions.html",
@@ -62,7 +62,7 @@ def show_exceptions(ctx: SignedIn, cursor: str = "", question: str = "") -> Resp
 @router.get("/exceptions.{kind}")
 def export_exceptions(kind: FileKind, ctx: SignedIn) -> Response:
     filters = _parse_filter(ctx)
-    rows = _build_export_rows(ctx, find_exceptions(ctx.container.database, filters), kind)
+    rows = _build_export_rows(ctx, find_procedure_departures(ctx.container.database, filters), kind)
     title = f"ngoai-le-{filters.year}"
     return export_rows_as_file(ctx, kind, title, EXPORT_COLUMNS, truncate_export(ctx, rows), "exception_column")
 

@@ -5,7 +5,7 @@ from typing import Annotated
 
 from fastapi import Depends, Query
 
-from api.features.reports.exceptions_service import find_exceptions
+from api.features.reports.exceptions_service import find_procedure_departures
 from api.routes.query_params import CallerVisibility, RequestedPage
 from api.schemas import examples
 from api.schemas.responses import Listed
@@ -71,11 +71,11 @@ def list_exceptions(
 
     A missed deadline is listed in every year in which the step was overdue.
     """
-    found = find_exceptions(container.database, filters, [kind] if kind else ExceptionKind)
+    found = find_procedure_departures(container.database, filters, [kind] if kind else ExceptionKind)
     return Listed.from_page(found.load_page(kind, page.cursor, page.limit))
 
 
 @router.get("/counts", **build_route_openapi_args("Count a year's exceptions", _COUNTS, "not_authorised"))
 def count_exceptions(filters: RequestedExceptions, container: AppContainer) -> ExceptionCounts:
     """Count the exceptions of each kind. For auditors and the other central offices."""
-    return ExceptionCounts(filters.year, find_exceptions(container.database, filters).count_by_kind())
+    return ExceptionCounts(filters.year, find_procedure_departures(container.database, filters).count_by_kind())

@@ -11,7 +11,7 @@ from suyton.domain.departures import ExceptionKind
 from suyton.domain.errors import NotAuthorised
 
 
-def find_exceptions(
+def find_procedure_departures(
     database: Database, filters: ExceptionFilter, kinds: Iterable[ExceptionKind] = ExceptionKind
 ) -> YearExceptions:
     """Find the exceptions of the provinces where the reader is central staff; raise NotAuthorised if there is none."""
@@ -21,4 +21,4 @@ def find_exceptions(
     if not visibility.everything:  # leave out what the reader sees through a unit of another province
         unit_ids = tuple(sorted(database.records.list_unit_ids(visibility.province_ids)))
         visibility = Visibility(everything=False, unit_ids=unit_ids, province_ids=visibility.province_ids)
-    return database.exceptions.find_exceptions(replace(filters, visible_to=visibility), kinds)
+    return database.exceptions.find_procedure_departures(replace(filters, visible_to=visibility), kinds)

@@ -254,7 +254,7 @@ class PageContext(PageFormatter):
         return self.container.database.personal.read_bookmarks_and_unseen_count(self.actor, self.now)
 
     def find_officer_names(self, nomination_ids: Iterable[str]) -> dict[str, str]:
-        """Map the assigned ones of these nominations to their officers' names, for the central offices and today."""
+        """Map nomination ids to their officers' names; empty for a past day, or unless the user is provincial staff."""
         if self.on or not self.visibility.is_provincial_staff:
             return {}
         found = self.container.database.casework.find_officers(list(nomination_ids), self.now)

@@ -159,7 +159,7 @@ def verify_day_of_receipt(case: Nomination, entries: Sequence[Entry]) -> Iterato
     if entry is None or receipt.LIMIT_FROM_FACT in entry.facts:
         return
     beginning = receipt.read_beginning(case, entries)
-    limit_from = to_local_date(receipt.get_limit_start(case, beginning))
+    limit_from = to_local_date(receipt.get_appraisal_period_start(case, beginning))
     if extract_own_suffix(case.pack_id) != extract_own_suffix(beginning.pack_id):
         detail = f"its day of receipt moved it from {beginning.pack_id} to {case.pack_id}, whose own rules may differ"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, _choose_remedy(case, remedies.REENTER_RECEIPT))

@@ -64,9 +64,6 @@ LISTING_STAGES = {
 }
 """For each kind of list: the stage required, the stage reached, and the act in between."""
 AWARD_CHANGING_ACTS = frozenset({NominationAct.CORRECT, NominationAct.CANCEL})
-ENTRY_ANNULMENT_ACTS = frozenset(
-    {NominationAct.UNDO_DECISION, NominationAct.UNDO_CORRECTION, NominationAct.UNDO_CANCELLATION}
-)
 
 
 # --- lists ---------------------------------------------------------------------------------------

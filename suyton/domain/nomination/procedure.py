@@ -378,12 +378,12 @@ PROCEDURE: Procedure[NominationAct, NominationStage] = Procedure(
         define_transition(
             Act.RECORD_HIGHER_DECISION, at=HIGHER_ANSWER_STAGES, to=Stage.AWARDED, by=_OFFICE,
             tag="office:higher_decision:granted", undone_by=Act.RECORD_HIGHER_REFUSAL,
-            departure=(ON_PAPER, CORRECTION.if_at(Stage.AWARDED, Stage.NOT_GRANTED)),
+            departure=(ON_PAPER, CORRECTION.only_at_stages(Stage.AWARDED, Stage.NOT_GRANTED)),
         ),
         define_transition(
             Act.RECORD_HIGHER_REFUSAL, at=HIGHER_ANSWER_STAGES, to=Stage.NOT_GRANTED, by=_OFFICE,
             tag="office:higher_decision:refused", needs_reason=True, undone_by=Act.RECORD_HIGHER_DECISION,
-            departure=(ON_PAPER, CORRECTION.if_at(Stage.AWARDED, Stage.NOT_GRANTED)),
+            departure=(ON_PAPER, CORRECTION.only_at_stages(Stage.AWARDED, Stage.NOT_GRANTED)),
         ),
         define_transition(
             Act.CORRECT, at={Stage.AWARDED}, by=_PROCESS,

@@ -56,7 +56,7 @@ def read_beginning(case: Nomination, entries: Sequence[Entry]) -> Beginning:
     return Beginning(case.pack_id, case.pack_sha256, ground_id, arrived_at)
 
 
-def get_limit_start(case: Nomination, beginning: Beginning) -> datetime:
+def get_appraisal_period_start(case: Nomination, beginning: Beginning) -> datetime:
     """Return when the appraisal's limit began: on the day of receipt, unless the case has come back since."""
     return case.received_at if case.received_at and case.stage_since == beginning.arrived_at else case.stage_since
 

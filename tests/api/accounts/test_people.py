@@ -7,9 +7,8 @@ import pytest
 
 from suyton.__main__ import run
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import HANOI, start_of_day
 from suyton.domain.names import slugify_name
-from suyton.domain.person import start_of_day
 from tests.api.callers import API, ApiClient, code, sign_in_client
 
 LAN = {

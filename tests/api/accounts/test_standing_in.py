@@ -3,8 +3,7 @@
 from datetime import UTC, datetime, timedelta
 
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
-from suyton.domain.person import start_of_day
+from suyton.domain.calendar import HANOI, start_of_day
 from tests.api.callers import ApiClient, Json, code, sign_in_client
 
 TODAY = datetime.now(UTC).astimezone(HANOI).date()

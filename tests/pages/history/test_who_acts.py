@@ -6,7 +6,7 @@ from decimal import Decimal
 
 import pytest
 
-from api.features.reports.exceptions_service import find_exceptions
+from api.features.reports.exceptions_service import find_procedure_departures
 from api.services.visibility import log_discipline_read
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
@@ -48,7 +48,7 @@ def as_in_1_1(there, login):
 def list_exceptions(there, kind):
     now = there.act(None).at
     years = {now.astimezone(HANOI).year, (now - timedelta(days=1)).astimezone(HANOI).year}
-    found = (find_exceptions(there.database, ExceptionFilter(year, now, EVERYTHING)) for year in years)
+    found = (find_procedure_departures(there.database, ExceptionFilter(year, now, EVERYTHING)) for year in years)
     return [one for year in found for one in year.load_page(None, limit=500).items if one.kind == kind]
 
 

@@ -126,7 +126,7 @@ class YearExceptions(Queries):
 
 
 class ExceptionQueries(Queries):
-    def find_exceptions(self, filters: ExceptionFilter, kinds: Iterable[ExceptionKind]) -> YearExceptions:
+    def find_procedure_departures(self, filters: ExceptionFilter, kinds: Iterable[ExceptionKind]) -> YearExceptions:
         since, before = filters.compute_time_range()
         cases = HistoryFilter(
             visible_to=filters.visible_to,

@@ -7,7 +7,7 @@ from typing import Annotated
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.authority import Assignment, Role
-from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.calendar import end_of_day, to_local_date
 from suyton.domain.decision.annulment import revert_entry_to_draft
 from suyton.domain.decision.decision import (
     AnnulmentRequest,
@@ -68,7 +68,7 @@ class OnPaper(OnDecision):
 
     def enter(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         """Record the paper's details, after checking that its signer had authority on its date."""
-        if self.signed_on > act.at.astimezone(HANOI).date():
+        if self.signed_on > to_local_date(act.at):
             raise errors.DayAhead(day=f"{self.signed_on:%d/%m/%Y}")
         signer = self.signer or Signer(case.signer_id, case.signer_name, case.signer_role)
         check_role_may_sign(signer.role, case.award_id, rulebook)

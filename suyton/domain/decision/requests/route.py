@@ -5,7 +5,7 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.authority import Assignment
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision import decision as drafting
 from suyton.domain.decision.decision import (
     Decision,
@@ -176,7 +176,7 @@ class Number(OnDecision):
         {FINAL_CHECK_REFUSALS}"""
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        dated_on = act.at.astimezone(HANOI).date()
+        dated_on = to_local_date(act.at)
         number = format_decision_number(self.number, case.symbol) if self.number else ""
         after = with_first_golden_number(replace(case, dated_on=dated_on, number=number), self.golden_number)
         return Change(after, {"dated_on": dated_on.isoformat()})

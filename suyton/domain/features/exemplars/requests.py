@@ -2,12 +2,12 @@
 
 from collections.abc import Iterable
 from dataclasses import field, replace
-from datetime import date, datetime
+from datetime import date
 
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.calendar import end_of_day, to_local_date
 from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, example_file
 from suyton.domain.features.exemplars.lifecycle import erase_exemplar_content
 from suyton.domain.features.exemplars.model import (
@@ -138,7 +138,7 @@ class PublishExemplar(OnExemplar):
             raise errors.ExemplarChanged()
         if case.withdrawn and not self.remark.strip():
             raise errors.ConsentWithdrawn(names=errors.ListFact(case.withdrawn, "; "))
-        return Change(replace(case, published_on=case.published_on or _to_local_date(act.at)))
+        return Change(replace(case, published_on=case.published_on or to_local_date(act.at)))
 
 
 class OnUptake(OnExemplar):
@@ -173,7 +173,7 @@ class ConfirmUptake(OnUptake):
         if uptake.reached is None:
             raise errors.UptakeUnreported()
         if self.is_confirmed:
-            day = uptake.confirmed_on or _to_local_date(act.at)
+            day = uptake.confirmed_on or to_local_date(act.at)
             after = replace(uptake, standing=UptakeStanding.CONFIRMED, confirmed_on=day)
             return self.replace_unit_uptake(case, after, reached=str(uptake.reached))
         if not self.reason.strip():
@@ -282,10 +282,10 @@ class TakeUpExemplar(OnUptake):
         if self.unit_id == case.unit_id:
             raise errors.OwnExemplar()
         self.check_uptake_unconfirmed(case)
-        if self.until < _to_local_date(act.at):
+        if self.until < to_local_date(act.at):
             raise errors.DayPassed(day=self.until.isoformat())
         earlier = case.uptakes.get(self.unit_id)
-        begun_on = earlier.begun_on if earlier else _to_local_date(act.at)
+        begun_on = earlier.begun_on if earlier else to_local_date(act.at)
         remind_at = compute_reminder_time(end_of_day(self.until), rulebook) or act.at
         uptake = Uptake(begun_on, self.until, self.before, self.aim, remind_at)
         return self.replace_unit_uptake(case, uptake, ends_on=self.until.isoformat())
@@ -303,10 +303,6 @@ class GiveUpExemplar(OnUptake):
         case.get_unit_uptake(self.unit_id)
         self.check_uptake_unconfirmed(case)
         return self.replace_unit_uptake(case, None)
-
-
-def _to_local_date(at: datetime) -> date:
-    return at.astimezone(HANOI).date()
 
 
 REQUESTS = find_requests(globals(), OnExemplar, exclude=OpenExemplar)

@@ -7,7 +7,7 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI, deadline_in_working_days, end_of_day
+from suyton.domain.calendar import deadline_in_working_days, end_of_day, to_local_date
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.nomination import opinions, receipt
 from suyton.domain.nomination.incidents import (
@@ -329,15 +329,15 @@ class SetDayOfReceipt(OnNomination):
         after = receipt.with_day_of_receipt(after, self.received_on, self.rules or rulebook)
         facts = {"day_of_receipt": self.received_on.isoformat()}
         if case.received_at:
-            facts["day_of_receipt_before"] = case.received_at.astimezone(HANOI).date().isoformat()
+            facts["day_of_receipt_before"] = to_local_date(case.received_at).isoformat()
         if after.pack_sha256 != case.pack_sha256:
             facts |= {"rule_pack": after.pack_id, "rule_pack_before": case.pack_id, "rules_sha256": after.pack_sha256}
         if case.ground_id and not after.ground_id:
             facts["ground_before"] = case.ground_id
         if self.beginning:
-            since = receipt.get_limit_start(after, self.beginning)
+            since = receipt.get_appraisal_period_start(after, self.beginning)
             after = after.with_clock(recompute_clock(after, since, self.rules or rulebook))
-            facts[receipt.LIMIT_FROM_FACT] = since.astimezone(HANOI).date().isoformat()
+            facts[receipt.LIMIT_FROM_FACT] = to_local_date(since).isoformat()
         return Change(after, facts)
 
     def build_notice_facts(self, case: Nomination) -> Mapping[str, str]:

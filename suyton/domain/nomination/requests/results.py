@@ -6,7 +6,7 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import HANOI, to_local_date
 from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.nomination.incidents import Complaint, HoldConclusion, Recovery
 from suyton.domain.nomination.limits import complaint_answer_deadline, pause_clock, start_stage_clock
@@ -26,7 +26,7 @@ from suyton.domain.rules.rulebook import Rulebook
 
 
 def _check_date_not_in_future(day: date, at: datetime) -> None:
-    if day > at.astimezone(HANOI).date():
+    if day > to_local_date(at):
         raise errors.DayAhead(day=f"{day:%d/%m/%Y}")
 
 

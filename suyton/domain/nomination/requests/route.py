@@ -6,7 +6,7 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
 from suyton.domain.merit import check_merit_length, normalize_merit
 from suyton.domain.nomination import appraisal, opinions
@@ -74,7 +74,7 @@ class PassAppraisal(OnNomination):
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         late = case.lateness
         if late is not None and not late.waived_by:
-            raise errors.LateUnwaived(last_day=late.last_day.astimezone(HANOI).date().isoformat())
+            raise errors.LateUnwaived(last_day=to_local_date(late.last_day).isoformat())
         opinions.check_opinions_and_objections_settled(case, act.at, is_after_council=False)
         if self.judgement is None:
             return Change(case)

@@ -5,7 +5,7 @@ from datetime import date, datetime
 from typing import Annotated
 
 from suyton.domain import errors
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import to_local_date
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.appraisal import Judgement
@@ -111,6 +111,6 @@ class DestroyDossier(OnNomination):
         if self.keep_until is None:
             raise errors.KeptForGood()
         until = max(self.keep_until, case.kept_until or self.keep_until)
-        if act.at.astimezone(HANOI).date() <= until:
+        if to_local_date(act.at) <= until:
             raise errors.StillKept(until=f"{until:%d/%m/%Y}")
         return Change(without_personal_data(case, act.at))

@@ -86,7 +86,7 @@ def test_the_last_update_in_the_outbox_has_the_whole_turnout(database):
         [partial(database.box.cast, BALLOT.id, officer(voter.id), YES, f"{voter.id}:k", NOW) for voter in BALLOT.roll]
     )
     assert errors == []
-    turnouts = [update.turnout.cast for update in database.signal_queue.list_pending_updates(100)]
+    turnouts = [update.turnout.cast for update in database.outbox.list_pending_updates(100)]
     assert turnouts == list(range(1, len(BALLOT.roll) + 1))
 
 

@@ -7,7 +7,7 @@ from urllib.parse import parse_qsl, urlsplit
 import pytest
 from sqlalchemy.orm import Session
 
-from api.features.reports.exceptions_service import find_exceptions
+from api.features.reports.exceptions_service import find_procedure_departures
 from suyton.adapters.features.reports.case_names import read_case_names
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
@@ -67,7 +67,7 @@ def record_exceptions(there, round_):
 
 
 def list_late(there, now, *, year=YEAR, visibility=EVERYTHING, unit_id=""):
-    found = find_exceptions(there.database, ExceptionFilter(year, now, visibility, unit_id))
+    found = find_procedure_departures(there.database, ExceptionFilter(year, now, visibility, unit_id))
     return found.load_page(ExceptionKind.LATE, limit=500).items
 
 
@@ -91,7 +91,7 @@ def test_postgresql_finds_the_same(postgres_url, tmp_path):
         record_exceptions(there, there.round("vhxh", 2023, "truong-khoi"))
         late = list_late(there, on(20), visibility=Visibility(everything=False, province_ids=("bac-kan",)))
         assert set(map_missed_deadlines(late)) == {UNDONE, AFTER_HOURS, OVERDUE}
-        found = find_exceptions(database, ExceptionFilter(YEAR, on(20), EVERYTHING))
+        found = find_procedure_departures(database, ExceptionFilter(YEAR, on(20), EVERYTHING))
         acts = [(one.kind, bool(one.undone_by)) for one in found.load_page(None).items if one.entry]
         assert acts == [("undone", False), ("substitute", True), ("against_record", True), ("undone", False)]
         assert [one.source for one in late].count("late_dossier") == 1
@@ -123,13 +123,13 @@ def test_a_reader_sees_only_their_province_even_with_a_unit_in_another(populated
     assert list_late(populated, on(20), visibility=own) == list_late(populated, on(20))
     elsewhere = Visibility(everything=False, unit_ids=(UNDONE,), round_ids=("2023.vhxh",), province_ids=("cao-bang",))
     for unit_id in ("", IN_TIME):
-        found = find_exceptions(populated.database, ExceptionFilter(YEAR, on(20), elsewhere, unit_id))
+        found = find_procedure_departures(populated.database, ExceptionFilter(YEAR, on(20), elsewhere, unit_id))
         assert not any(found.count_by_kind().values())
     assert set(map_missed_deadlines(list_late(populated, on(20), unit_id=OVERDUE))) == {OVERDUE}
 
 
 def test_pages_hold_every_exception_once_and_cost_the_same_number_of_queries(populated):
-    found = find_exceptions(populated.database, ExceptionFilter(YEAR, on(20), EVERYTHING))
+    found = find_procedure_departures(populated.database, ExceptionFilter(YEAR, on(20), EVERYTHING))
     with sent_to(populated.database.engine) as for_all:
         whole = found.load_page(None, limit=500).items
     with sent_to(populated.database.engine) as for_one:
@@ -148,7 +148,7 @@ def test_more_cases_cost_no_more_queries(there):
 
     def count_queries():
         with sent_to(there.database.engine) as sent:
-            find_exceptions(there.database, filters)
+            find_procedure_departures(there.database, filters)
         return len(sent)
 
     count_queries()  # fills the cache of rulebooks
@@ -265,7 +265,7 @@ def test_an_act_is_listed_under_the_kinds_that_it_declares(there, tag, stage, fa
     request = Withdraw(there.actor(UNDONE), "Rút")
     step = request.validate_and_apply(case, replace(there.act(request.actor, "Rút"), at=on(1)), there.rulebook)
     there.record_and_reload(replace(step, entry=replace(step.entry, tag=tag, stage_from=stage, facts=facts)))
-    found = find_exceptions(there.database, ExceptionFilter(YEAR, on(2), EVERYTHING)).load_page(None).items
+    found = find_procedure_departures(there.database, ExceptionFilter(YEAR, on(2), EVERYTHING)).load_page(None).items
     listed = [one for one in found if one.entry]
     assert {one.kind for one in listed} == kinds
     assert all(one.details == facts and one.name == case.honoured_name for one in listed)
