@@ -39,8 +39,8 @@ class FakeTemporal:
         self._workflow = workflow_id
         return self
 
-    async def signal(self, name: str, cast_: Any, **_: Any) -> None:
-        assert name == "votes_cast"
+    async def signal(self, signal, cast_: Any, **_: Any) -> None:
+        assert signal.__name__ == "votes_cast"
         if self.status is not None:
             raise RPCError("away", self.status, b"")
         self.told.append((self._workflow, cast_.cast))
@@ -94,8 +94,8 @@ async def test_a_sitting_is_signalled_once_who_has_left_and_who_is_back():
         def get_workflow_handle(self, _: str) -> "Sitting":
             return self
 
-        async def signal(self, name: str, left: VotersLeft, **_: Any) -> None:
-            heard.append((name, left.account_ids))
+        async def signal(self, signal, left: VotersLeft, **_: Any) -> None:
+            heard.append((signal.__name__, left.account_ids))
 
     watch = DepartureWatch(cast(CaseQueries, members), cast(Client, Sitting()))
     for _ in range(2):

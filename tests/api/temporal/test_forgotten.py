@@ -19,6 +19,7 @@ from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.transactions import Page
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import SYSTEM_ACTOR
+from workflows.base.recovery import RecoverableWorkflow
 from workflows.messages import UnknownAct
 
 NOW = datetime(2023, 12, 1, 8, tzinfo=UTC)
@@ -65,8 +66,8 @@ class FakeTemporal:
         if self._at not in self.known:
             raise RPCError("update not found", RPCStatusCode.NOT_FOUND, b"")
 
-    async def signal(self, name: str, unknown: UnknownAct, **_: Any) -> None:
-        assert name == "look_up"
+    async def signal(self, signal, unknown: UnknownAct, **_: Any) -> None:
+        assert signal is RecoverableWorkflow.catch_up
         if self._at in self.over:
             raise RPCError("workflow over", RPCStatusCode.NOT_FOUND, b"")
         self.told.append(f"{self._at} {unknown.key}")

@@ -33,7 +33,7 @@ def proposed(populated, monkeypatch):
     """The proposed cases by idempotency key, stored as their workflow would."""
     cases = {}
 
-    async def store_once(_opener, sent_act, _workflow, build_case):
+    async def store_once(_opener, sent_act, build_case):
         if sent_act.key not in cases:
             act = replace(populated.act(sent_act.request.actor, "", PAPER), key=f"{UNIT}:{sent_act.key}")
             cases[sent_act.key] = draft = build_case().nomination

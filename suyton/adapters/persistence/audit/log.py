@@ -5,6 +5,7 @@ from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import lru_cache
+from operator import attrgetter
 from typing import cast
 
 from sqlalchemy import Executable, Table, bindparam, delete, insert, literal, select, update
@@ -281,18 +282,29 @@ _DELETE_USER_TASK = delete(TaskRow).where(
 )
 
 
+_identify_task = attrgetter("act", "role", "scope_id", "account_id")
+
+
 def replace_tasks(session: Session, subject: str, tasks: Iterable[Task]) -> None:
-    """Replace all tasks of ``subject``. An existing task keeps its ``since``, so its age is not reset."""
-    stored = session.execute(_FIND_TASKS, {"subject": subject})
-    rows = {(row.act, row.role, row.scope_id, row.account_id): row for row in stored}
-    new, moved = [], []
+    """Replace all tasks of ``subject``. An existing task keeps its ``since``, so its age is not reset.
+
+    Tasks of one office to do one act, such as to close two consultations, are stored as one with the earliest deadline.
+    """
+    stored = session.execute(_FIND_TASKS, {"subject": subject}).all()
+    rows = {_identify_task(row): row for row in stored}
+    wanted: dict[object, Task] = {}
     for task in tasks:
-        row = rows.pop((task.act, task.role, task.scope_id, task.account_id), None)
-        if row is None:
+        kept = wanted.setdefault(_identify_task(task), task)
+        if task.until and task.until < (kept.until or task.until):
+            wanted[_identify_task(task)] = task
+    new, moved = [], []
+    for key, task in wanted.items():
+        if key not in rows:
             new.append(task)
-        elif (row.until, row.title) != (task.until, task.title):
-            moved.append({"task": row.id, "until": task.until, "title": task.title})
-    done = [{"task": row.id} for row in rows.values()]
+        elif (rows[key].until, rows[key].title) != (task.until, task.title):
+            moved.append({"task": rows[key].id, "until": task.until, "title": task.title})
+    kept_ids = {row.id for key, row in rows.items() if key in wanted}
+    done = [{"task": row.id} for row in stored if row.id not in kept_ids]
     # Insert first: otherwise SQLite would reuse the ids of the deleted tasks.
     insert_tasks(session, new)
     for statement, values in ((_UPDATE_TASK, moved), (_DELETE_TASK, done)):

@@ -2,8 +2,12 @@
 
 from dataclasses import replace
 
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import insert_tasks, replace_tasks
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.task import Task
 from suyton.ports import Notice
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import LONG_AGO, NOW, act, later, officer, someone
@@ -29,6 +33,22 @@ def test_who_has_waited_goes_on_waiting_since_then(database):
     scores = [task for task in database.records.list_case_tasks(step.state.chain) if task.act == "submit_self_score"]
     assert [(task.scope_id, task.since) for task in scores] == [("u0", NOW), ("u2", NOW)]
     assert {task.until for task in scores} == {later(days=20)}
+
+
+def test_two_tasks_of_one_office_to_do_one_act_are_one_task_with_the_earlier_deadline(database):
+    first = Task("nomination:n", "close_consultation", Role.STANDING_OFFICER, "so-noi-vu", NOW, later(days=1))
+    second = replace(first, until=later(days=2))
+
+    def store(*tasks):
+        with Session(database.engine) as session, session.begin():
+            replace_tasks(session, first.subject, tasks)
+        return database.records.list_case_tasks(first.subject)
+
+    with Session(database.engine) as session, session.begin():
+        insert_tasks(session, [first, second, second])  # as an earlier release left them
+    assert store(second, first) == (first,)
+    assert store(second) == (second,)
+    assert store() == ()
 
 
 def test_a_person_sees_what_waits_for_their_live_capacities(database):
