@@ -42,7 +42,7 @@ RELEASED_NAMES = {
     "progress": "known",
     "resume": "say_again",
 }
-"""By current name. Temporal knows a workflow, signal or query by its released name."""
+"""By current name. Temporal knows the workflows, signals and queries among them by their released names."""
 _UPDATES_WITH_RELEASED_VALIDATOR = (
     "destroy_dossier open_hold pass_appraisal propose refuse set_day_of_receipt take_back withdraw"
 )

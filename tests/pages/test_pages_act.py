@@ -186,6 +186,14 @@ async def test_papers_are_stored_and_kept_when_the_form_comes_back(clerk, record
     assert {f"paper:{paper.kind}" for paper in papers} == set(kinds) - {"paper:evidence"}  # that goes with the facts
 
 
+async def test_a_field_for_several_files_offers_and_keeps_them_all(clerk, recorded):
+    form = (await open_as(clerk, "so-noi-vu", f"/nominations/{APPRAISED}")).form("pass_appraisal")
+    assert re.search(r'name="paper:appraisal"[^>]* multiple', (await clerk.get(f"/nominations/{APPRAISED}")).text)
+    files = [("paper:appraisal", (name, pdf(name), "application/pdf")) for name in ("a.pdf", "b.pdf")]
+    await send(clerk, form, {"remark": "Đã đối chiếu"}, files)
+    assert [one.name for one in recorded.last[-1].papers] == ["a.pdf", "b.pdf"]
+
+
 async def test_an_act_that_asks_for_no_papers_takes_none(clerk, recorded):
     """One route serves many acts; an upload is read only if the act has a field for it."""
     page = await open_as(clerk, "ban-dan-toc", f"/nominations/{FLAG}")

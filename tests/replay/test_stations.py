@@ -25,9 +25,10 @@ WITH_COMMANDS = [
 
 WITH_STATUS_ONLY = [
     ("awarded.2-nomination", "its bloc to endorse"),
+    ("awarded.2-nomination", "its bloc's leader to report"),
     ("decided-by-the-unit.1-nomination", "the head of its unit"),
     ("opinions-after-the-council.2-nomination", "the written opinions"),
-    ("cancelled.6-nomination", "certificate and prize"),
+    ("cancelled.6-nomination", "the standing body to recover"),
     ("awarded.1-round", "the leader to open the ballot"),
     ("tie-broken-in-the-bloc.1-round", "the leader to break the tie"),
     ("awarded.1-round", "the leader to report"),

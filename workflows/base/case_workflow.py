@@ -54,7 +54,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
         self._due_at: DueAt[T] = no_deadline
         self._deadline_moved_at: datetime | None = None
         self._pending_acts = 0
-        self._announced: T | None = None
+        self._announced_state: T | None = None
         """The last closed state whose notices are known to be written."""
 
     @property
@@ -152,7 +152,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
         receipt, after = await self.save_step(step, self._notices.list_for_act(cause, step.state))
         if receipt.sequence == step.state.revision:
             if after.is_closed:
-                self._announced = after
+                self._announced_state = after
             if self._due_at(after) != self.find_due_at():
                 self._deadline_moved_at = step.entry.at
         return receipt, after
@@ -220,6 +220,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
         """Wait until an act changes the case's stage or deadline. A deadline itself never changes the case.
 
         `whom` says who has to do what, for the status. `remind` is called before the deadline and `if_overdue` after it.
+        Like every wait below, it continues as new if the history grows long.
         """
         self._publish_wait(whom, due_at)
         at_start = (self._state.stage, due_at(self._state))

@@ -2,10 +2,9 @@
 
 import asyncio
 from abc import abstractmethod
-from collections.abc import Callable, Coroutine, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from functools import wraps
-from typing import Any, ClassVar, TypeVar
+from typing import Any, ClassVar
 
 from temporalio import workflow
 from temporalio.exceptions import WorkflowAlreadyStartedError
@@ -31,22 +30,6 @@ from workflows.base.timers import Callback, do_nothing
 from workflows.messages import AnyCase, NominationCase
 from workflows.nomination import NominationWorkflow
 
-W = TypeVar("W", bound="NominationListWorkflow[Any]")
-R = TypeVar("R", bound=Request[Any])
-Update = Callable[[W, R], Coroutine[Any, Any, Receipt]]
-
-
-def after_earlier_signals(update: Update[W, R]) -> Update[W, R]:
-    """Make a new act wait until the signals of a long list's earlier acts are sent."""
-
-    @wraps(update)
-    async def wait_and_handle(self: W, request: R) -> Receipt:
-        if not self._case.has_receipt(build_user_act(request).key):
-            await self._signal_queue.wait_until_sent()
-        return await update(self, request)
-
-    return wait_and_handle
-
 
 class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
     """Signals to its nominations the messages that each of its acts has stored, and takes their withdrawals."""
@@ -63,8 +46,13 @@ class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
         patches.deprecate_at_start(is_list=True)
         self._stores_messages = workflow.patched(patches.STORES_MESSAGES)
 
-    @after_earlier_signals
+    async def _wait_for_earlier_signals(self, request: Request[T]) -> None:
+        """Hold a new act back until the signals of a long list's earlier acts are sent. Every update begins with this."""
+        if not self._case.has_receipt(build_user_act(request).key):
+            await self._signal_queue.wait_until_sent()
+
     async def _handle_derived_update(self, request: Request[T]) -> Receipt:
+        await self._wait_for_earlier_signals(request)
         return await self._record_act(request)
 
     async def _record_act(self, request: Request[T], before_write: Callback = do_nothing) -> Receipt:

@@ -24,7 +24,7 @@ class HeartbeatActivityOptions(TypedDict):
 
 
 LOCAL_ACTIVITY_OPTIONS = LocalActivityOptions(
-    # One transaction takes milliseconds; a lock may queue for some seconds.
+    # A transaction takes milliseconds and a PDF about a second; a lock may queue for some seconds.
     start_to_close_timeout=timedelta(seconds=10),
     # After this, assume that the database is unavailable: release the workflow task and fall back
     # to a regular activity.
@@ -38,7 +38,7 @@ RETRY_FOREVER_OPTIONS = RegularActivityOptions(
     # The act was accepted and must be written eventually; only a refusal stops the retries.
     retry_policy=RetryPolicy(initial_interval=timedelta(seconds=1), maximum_interval=timedelta(minutes=1)),
 )
-"""For the same activities once their local attempts have failed, as during a database outage."""
+"""For the same activities once their local attempts have failed, as in an outage, and for the batches of an import."""
 
 SLOW_ACTIVITY_OPTIONS = RegularActivityOptions(
     # A report runs for about 20 seconds, plus the portal's responses for the last dossier.
@@ -78,7 +78,7 @@ SIGNALS_AT_ONCE = 20
 """A long list signals this many nominations at a time, so that other cases get their turn."""
 
 COUNT_RETRY_INTERVAL = timedelta(minutes=15)
-"""The retry interval of a count. Votes stay unreadable until someone restores the key folder."""
+"""The retry interval of a count that waits for an operator: to restore the key folder, or to settle lost acts."""
 
 COUNT_WITHIN = timedelta(days=1)
 """How long a count is retried. After that the ballot's key counts as lost, and the body votes again."""

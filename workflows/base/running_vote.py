@@ -30,8 +30,8 @@ from workflows.messages import VotesCast
 class RunningVote:
     """Runs the activities on a case's current ballot box.
 
-    A result must rest only on stored facts. So each activity carries the case's revision, and the database refuses it if
-    that is stale. And a station that began before a reload gets `Reloaded`, and decides again.
+    A result must rest only on stored facts. So closing, changing and counting a box carry the case's revision (`owner`), and
+    the database refuses them if that is stale. And a station that began before a reload gets `Reloaded`, and decides again.
     """
 
     def __init__(
@@ -104,8 +104,8 @@ class RunningVote:
     async def read_turnout(self) -> Turnout:
         return await call_activity(BallotActivities.read_turnout, self._case.state.ballot_id)
 
-    async def move_closing_time(self, until: datetime, key: str) -> None:
-        """Move the box's closing time. Refused once the box is closed."""
+    async def move_closing_time(self, until: datetime | None, key: str) -> None:
+        """Move the box's closing time, which is refused once it is closed. With None, only confirm the revision."""
         act = BoxAct(self._case.state.ballot_id, key, workflow.now(), until, self.owner)
         await call_activity(BallotActivities.extend_box, act)
 
