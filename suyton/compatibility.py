@@ -71,13 +71,18 @@ MODULES_WITH_RELEASED_NAMES = {
     *(f"activities.{one}" for one in ("ballots", "cases", "documents", "subject_records", "verification")),
     *(f"activities.features.{one}" for one in ("email", "exemplars", "portal")),
     *(f"suyton.domain.{one}" for one in ("errors", "nomination.list_acts", "notices", "request")),
-    *("suyton.adapters.persistence.database", "suyton.ports"),
+    *("suyton.adapters.persistence.cases.repository", "suyton.adapters.persistence.database", "suyton.ports"),
     *(f"suyton.ports.{one}" for one in ("events", "mail", "repositories")),
     *(f"workflows.{one}" for one in ("bloc_round", "decision", "features.email", "messages", "nomination", "sitting")),
 }
 RELEASED_MEMBERS = {
     "Database": {"cases": "register", "progress": "registered"},
     "Notice": {"message_facts": "told"},
+    "SqlCaseRepository": {
+        "list_nomination_ids": "list_nominated",
+        "load_nominations": "nominations_named",
+        "notify": "tell",
+    },
     "Request": {
         "apply_change": "on",
         "apply_sheets": "filled",

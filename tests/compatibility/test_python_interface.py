@@ -13,6 +13,7 @@ from pathlib import Path
 from pkgutil import resolve_name
 
 import pytest
+from temporalio import activity, workflow
 
 from suyton.client import Suyton
 from suyton.compatibility import MOVED_MODULES
@@ -89,3 +90,22 @@ def test_the_released_methods_of_a_request_still_work():
 
 def test_the_client_keeps_its_released_methods():
     assert {"answer", "by_password", "close", "send"} <= set(dir(Suyton))
+
+
+def test_temporal_knows_each_released_activity_workflow_signal_and_query_by_its_released_name():
+    definitions = {"activities": [activity._Definition.from_callable]}
+    definitions["workflows"] = [workflow._SignalDefinition.from_fn, workflow._QueryDefinition.from_fn]
+    names = {}
+    for path in (line.split()[0] for line in read_lines("parameters-4.txt")):
+        for find in definitions.get(path.partition(".")[0], ()):
+            if "." in path.partition(":")[2] and (found := find(resolve_name(path))):
+                names[path] = found.name
+        if path.endswith("Workflow.run"):
+            names[path.removesuffix(".run")] = workflow._Definition.must_from_run_fn(resolve_name(path)).name
+    assert {"say_again", "known", "verify_book", "CouncilSessionWorkflow"} <= set(names.values())
+    assert {path: name for path, name in names.items() if not path.endswith((f".{name}", f":{name}"))} == {}
+
+
+def test_a_database_keeps_the_released_names_of_its_parts(sqlite_database):
+    assert sqlite_database.register.nominations_named == sqlite_database.cases.load_nominations
+    assert sqlite_database.registered is sqlite_database.progress
