@@ -285,6 +285,12 @@ def test_every_notice_says_a_whole_sentence():
     assert written == {f"notice.{notice.code}" for notice in sent}
 
 
+def test_a_consulted_agency_is_told_neither_the_reason_of_a_hold_nor_the_answer_to_a_complaint():
+    notices = [one for one in nomination_notices() if one.role is Role.AGENCY_OFFICER]
+    assert {"agency_asked", "nomination_reminder"} <= {one.code for one in notices}
+    assert [one.code for one in notices if {CASE.reason, CASE.complaint.answer} & {*one.facts.values()}] == []
+
+
 def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
     order = "“Huân chương Lao động” hạng Ba"
     facts = {"unit": "Bà Hạnh", "award": "state_order", "number": "9/QĐ-CTN"}

@@ -57,6 +57,10 @@ class NominationNotices(Notices[Nomination]):
         if code:
             yield self._build_for_unit(code, drop_empty_values({"number": number, "reason": act.reason}), act.key)
 
+    def _build(self, code: str, role: Role, scope_id: str, facts: Mapping[str, str] = NO_FACTS, **key: str) -> Notice:
+        hidden = {"reason": "", "answer": ""} if role is Role.AGENCY_OFFICER else {}  # as on the case's page
+        return super()._build(code, role, scope_id, {**hidden, **facts}, **key)
+
     def _build_for_unit(self, code: str, facts: Mapping[str, str] = NO_FACTS, occasion: str = "") -> Notice:
         return self._build(code, Role.UNIT_OFFICER, self.case.unit_id, facts, occasion=occasion)
 
