@@ -88,7 +88,7 @@ class Site:
 def site(monkeypatch, visitor, populated, app):
     site = Site(visitor, populated, app.state.container)
 
-    async def start(_self, sent_act, _workflow, build_case):
+    async def start(_self, sent_act, build_case):
         case = build_case()
         return site.store(case.nomination, sent_act.request, sent_act.id, case.rulebook)
 

@@ -20,7 +20,7 @@ HEADINGS = "Họ và tên\tChức vụ\tHình thức\tThành tích"
 
 @pytest.fixture(autouse=True)
 def store_proposals_without_temporal(monkeypatch, populated):
-    async def record(_self, sent_act, _workflow, build_case):
+    async def record(_self, sent_act, build_case):
         case, request = build_case(), sent_act.request
         act = request.to_act(sent_act.id, populated.now)
         return populated.database.cases.record_nomination(

@@ -59,7 +59,7 @@ class Office:
 
 @pytest.fixture
 async def office(app, populated, monkeypatch):
-    async def store_as_its_workflow_would(_opener, sent_act, _workflow, build_case):
+    async def store_as_its_workflow_would(_opener, sent_act, build_case):
         draft, request = build_case().nomination, sent_act.request
         populated.moved(draft, NominationAct.PROPOSE, populated.act(request.actor, "", PAPER))
         return example_receipt(draft.chain, "unit:nomination:proposed", "in_appraisal")
