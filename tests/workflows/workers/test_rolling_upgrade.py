@@ -7,7 +7,10 @@ from temporalio import workflow
 
 from suyton.domain.signals import LIST_SIGNALS
 from tests.fixtures.offices import build_office, running_worker, terminate_workflows
+from workflows.bloc_round import BlocRoundWorkflow
+from workflows.decision import DecisionWorkflow
 from workflows.nomination import NominationWorkflow
+from workflows.sitting import SittingWorkflow
 
 
 @asynccontextmanager
@@ -26,6 +29,8 @@ def old_lists():
     with pytest.MonkeyPatch.context() as patch:
         for act in LIST_SIGNALS:
             patch.setitem(LIST_SIGNALS, act, "hear")
+        for cls in (BlocRoundWorkflow, SittingWorkflow, DecisionWorkflow):
+            patch.setattr(cls, "_route_signals", {})
         yield
 
 
