@@ -103,11 +103,10 @@ RELEASED_MEMBERS = {
 def add_released_names(module: dict[str, Any], names: Mapping[str, str] = RELEASED_NAMES) -> None:
     """Add to a module's namespace, and to its classes, the released name of whatever was renamed."""
     module.update({released: module[current] for current, released in names.items() if current in module})
-    for owner in RELEASED_MEMBERS.keys() & module.keys():
-        for current, released in (
-            RELEASED_MEMBERS[owner].items() if module[owner].__module__ == module["__name__"] else ()
-        ):
-            setattr(module[owner], released, property(attrgetter(current)))
+    for owner, members in RELEASED_MEMBERS.items():
+        if owner in module and module[owner].__module__ == module["__name__"]:
+            for current, released in members.items():
+                setattr(module[owner], released, property(attrgetter(current)))
 
 
 def _find_current_path(name: str) -> str | None:

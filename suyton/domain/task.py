@@ -1,7 +1,9 @@
 """Open tasks, with their assignee and deadline. Always derived from a case's state."""
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime
+from operator import attrgetter
 
 from suyton.domain.authority import Role
 from suyton.domain.nomination.procedure import PROCEDURE
@@ -38,3 +40,17 @@ class Task:
     def piece(self) -> "tuple[str, str] | Task":
         """The key by which tasks are counted: those that one paper settles count as one."""
         return (self.act, self.scope_id) if self.act in SETTLED_TOGETHER else self
+
+
+identify_task = attrgetter("act", "role", "scope_id", "account_id")
+"""Returns what tells a task, or its stored row, from the other tasks of its case."""
+
+
+def merge_alike_tasks(tasks: Iterable[Task]) -> dict[object, Task]:
+    """Map a case's tasks by `identify_task`. Of alike ones, such as to close two consultations, keep the earliest due."""
+    merged: dict[object, Task] = {}
+    for task in tasks:
+        kept = merged.setdefault(identify_task(task), task)
+        if task.until and kept.until and task.until < kept.until:
+            merged[identify_task(task)] = task
+    return merged

@@ -244,6 +244,6 @@ def _map_votes_by_candidate(ballot: Ballot, count: PaperCount) -> dict[str, Pape
     return votes
 
 
-def list_pending_ballot_ids(counts: PaperCounts) -> dict[str, str]:
+def map_pending_ballot_ids(counts: PaperCounts) -> dict[str, str]:
     """Map the ballot id of the pending count, if any, to the name of whoever entered it."""
     return {pending.ballot_id: pending.entered_by_name} if (pending := find_pending_count(counts)) else {}

@@ -27,7 +27,7 @@ from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.rules.edition import extract_own_suffix
 from suyton.domain.rules.terms import CommendationKind, Station
 from suyton.domain.signals import find_awaited_chain
-from suyton.domain.task import Task
+from suyton.domain.task import Task, identify_task
 
 
 @dataclass(frozen=True)
@@ -69,9 +69,7 @@ def verify_nomination_tasks(case: Nomination, stored: Collection[Task]) -> Itera
 
 
 def verify_stored_tasks(chain: str, expected_tasks: Collection[Task], stored: Collection[Task]) -> Iterator[Violation]:
-    expected, found = (
-        {(one.act, one.role, one.scope_id, one.account_id) for one in some} for some in (expected_tasks, stored)
-    )
+    expected, found = set(map(identify_task, expected_tasks)), set(map(identify_task, stored))
     if differing := sorted({act for act, *_ in expected ^ found}):
         detail = f"its task list is wrong about {', '.join(differing)}"
         yield Violation(Invariant.NO_DEAD_END, chain, detail, remedies.REPAIR_DATA)

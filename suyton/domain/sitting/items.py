@@ -45,8 +45,7 @@ def can_add_items(sitting: Sitting) -> bool:
     """Return whether the agenda is still open: no ballot on the whole list, and no written opinion yet."""
     if sitting.stage is SittingStage.CONVENED:
         return True
-    by_item = is_item_by_item(sitting)
-    return by_item and not sitting.opinions
+    return is_item_by_item(sitting) and not sitting.opinions
 
 
 def add_agenda_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:

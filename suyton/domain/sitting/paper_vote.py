@@ -9,8 +9,9 @@ from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import Ballot
 from suyton.domain.ballot.paper_count import PaperCount, check_paper_count
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import Unreturned, VoteBy
+from suyton.domain.rules.terms import Unreturned
 from suyton.domain.sitting.ballot import build_council_ballot, list_council_ballot_rules
+from suyton.domain.sitting.items import is_item_by_item
 from suyton.domain.sitting.people import record_attendance
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.sitting import compute_attendance_quorum
@@ -57,5 +58,4 @@ def check_council_paper_count(sitting: Sitting, count: PaperCount, rulebook: Rul
         raise errors.QuorumLost(present=len(sitting.roll), quorum=needed)
     if count.written_opinions > len(sitting.absent):
         raise errors.MorePapersThanVoters(papers=count.written_opinions, voters=len(sitting.absent))
-    is_item_by_item = sitting.vote_by is VoteBy.ITEM_BY_ITEM and sitting.second is None
-    check_paper_count(build_paper_ballot(sitting, count, rulebook), count, is_item_by_item=is_item_by_item)
+    check_paper_count(build_paper_ballot(sitting, count, rulebook), count, is_item_by_item=is_item_by_item(sitting))

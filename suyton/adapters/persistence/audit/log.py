@@ -5,7 +5,6 @@ from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import lru_cache
-from operator import attrgetter
 from typing import cast
 
 from sqlalchemy import Executable, Table, bindparam, delete, insert, literal, select, update
@@ -32,7 +31,7 @@ from suyton.domain.audit import (
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused
 from suyton.domain.procedure import Act
-from suyton.domain.task import Task
+from suyton.domain.task import Task, identify_task, merge_alike_tasks
 from suyton.ports import Notice
 
 
@@ -282,21 +281,10 @@ _DELETE_USER_TASK = delete(TaskRow).where(
 )
 
 
-_identify_task = attrgetter("act", "role", "scope_id", "account_id")
-
-
 def replace_tasks(session: Session, subject: str, tasks: Iterable[Task]) -> None:
-    """Replace all tasks of ``subject``. An existing task keeps its ``since``, so its age is not reset.
-
-    Tasks of one office to do one act, such as to close two consultations, are stored as one with the earliest deadline.
-    """
+    """Replace all tasks of ``subject``. An existing task keeps its ``since``, so its age is not reset."""
     stored = session.execute(_FIND_TASKS, {"subject": subject}).all()
-    rows = {_identify_task(row): row for row in stored}
-    wanted: dict[object, Task] = {}
-    for task in tasks:
-        kept = wanted.setdefault(_identify_task(task), task)
-        if task.until and task.until < (kept.until or task.until):
-            wanted[_identify_task(task)] = task
+    rows, wanted = {identify_task(row): row for row in stored}, merge_alike_tasks(tasks)
     new, moved = [], []
     for key, task in wanted.items():
         if key not in rows:

@@ -341,7 +341,7 @@ class ConfirmPaperCount(OnSitting):
 
     @classmethod
     def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
-        return paper_count.list_pending_ballot_ids(case.paper_counts)
+        return paper_count.map_pending_ballot_ids(case.paper_counts)
 
     def check_before_accepting(self, case: Sitting, at: datetime) -> None:
         pending = paper_count.get_pending_count(case.paper_counts, self.ballot_id)
@@ -369,7 +369,7 @@ class RefusePaperCount(OnSitting):
 
     @classmethod
     def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
-        return paper_count.list_pending_ballot_ids(case.paper_counts)
+        return paper_count.map_pending_ballot_ids(case.paper_counts)
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         pending = paper_count.get_pending_count(case.paper_counts, self.ballot_id)
