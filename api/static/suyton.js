@@ -2,6 +2,7 @@
 // what stands there is bound.
 import "./drafts.js";
 import "./live.js";
+import "./marks.js";
 
 // Tells the server that back.js will run, so that no page needs to be stored (api/pages/base/back_button.py).
 document.cookie = "suyton_scripted=1; path=/; samesite=lax";
@@ -73,7 +74,8 @@ function bind() {
     const isTheirs = key === "Enter" ? event.target.matches("a, button, summary") : false;
     if (!act || (!held && (isTheirs || isTyping(event.target)))) return;
     event.preventDefault();
-    act();
+    // A key that is held may move through a list, but must not act again on the page that follows.
+    if (!event.repeat || act === acts.up || act === acts.down) act();
   });
 }
 

@@ -166,10 +166,6 @@ def _find_own_pending_roll_entry(ctx: PageContext, view: BallotView) -> Voter | 
         return None
 
 
-def parse_vote_for_blank_lines(form: Form) -> Choice | None:
-    return form.parse_choice("rest", Choice) if form.get_text("rest") else None
-
-
 def build_blank_vote_line_errors(form: Form, paper_sections: Iterable[BallotPaperSection]) -> FormErrors:
     choices = parse_vote_choices(form)
     blank = [one for part in paper_sections for one in part.candidates if part.is_choice_missing(one, choices)]
@@ -186,7 +182,7 @@ async def cast_ballot_paper(ballot_id: str, ctx: SignedIn, form: Form) -> AnyRec
         raise FormError("paper_unread")
     try:
         return await ctx.container.acts.votes.cast_vote(
-            ctx.actor, form.idempotency_key, ballot_id, parse_vote_choices(form), parse_vote_for_blank_lines(form)
+            ctx.actor, form.idempotency_key, ballot_id, parse_vote_choices(form)
         )
     except PaperIncomplete:
         ballot = (await run_in_threadpool(_get_visible_ballot, ctx, ballot_id)).ballot
