@@ -23,6 +23,7 @@ from pathlib import Path
 import psycopg
 import pytest
 from psycopg import sql
+from temporalio.client import WorkflowExecutionStatus
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.migrating import migrate_schema
@@ -74,17 +75,27 @@ def withdraw_from_council(url: str, archive_name: str) -> None:
         assert unit.nominations.get(case)["stage"] == "withdrawn"
 
 
-def read_run_ids(home, *, only_open=False):
-    """Read the latest run id of each case's workflow from the database of a stopped Temporal server."""
+def read_open_run_ids(home):
+    """Read the run id of each open case's workflow from the database of a stopped Temporal server."""
     completed = 3  # WORKFLOW_EXECUTION_STATE_COMPLETED
     with closing(sqlite3.connect(home / "temporal.db")) as temporal:
         rows = temporal.execute("SELECT workflow_id, hex(run_id), state FROM current_executions").fetchall()
     return {
         workflow_id: run_id
         for workflow_id, run_id, state in rows
-        if workflow_id.startswith(("nomination:", "round:", "sitting:", "decision:"))
-        and not (only_open and state == completed)
+        if workflow_id.startswith(("nomination:", "round:", "sitting:", "decision:")) and state != completed
     }
+
+
+def read_unbroken_run_ids(home):
+    """Read the runs that still run or have completed.
+
+    A completed run need not be its case's last: a message that is delivered again starts a short one after it.
+    """
+    query = "SELECT upper(replace(run_id, '-', '')) FROM executions_visibility WHERE status IN (?, ?)"
+    with closing(sqlite3.connect(home / "temporal.db")) as temporal:
+        rows = temporal.execute(query, (WorkflowExecutionStatus.RUNNING, WorkflowExecutionStatus.COMPLETED))
+        return {run_id for (run_id,) in rows}
 
 
 def kill_upgrade_halfway(started, command, home, open_runs):
@@ -96,7 +107,7 @@ def kill_upgrade_halfway(started, command, home, open_runs):
         assert time.monotonic() < give_up_at, started.log("killed")
         time.sleep(0.02)
     started.kill("killed")
-    runs = read_run_ids(home, only_open=True)
+    runs = read_open_run_ids(home)
     restarted = {case: run_id for case, run_id in runs.items() if run_id != open_runs.get(case)}
     assert 0 < len(restarted) < len(runs)
     return restarted
@@ -124,7 +135,7 @@ def assert_candidate_taken_off_is_not_endorsed(staff):
 
 @pytest.mark.parametrize("archive_name", DEMOS)
 def test_what_a_release_began_is_finished(archive_name, home, tmp_path):
-    port, open_runs = find_free_port(), read_run_ids(home, only_open=True)
+    port, open_runs = find_free_port(), read_open_run_ids(home)
     assert f"nomination:{CASES_IN_COUNCIL[archive_name][1]}" in open_runs
     with processes(tmp_path, {}) as started:
         command = suyton("serve", "--var", str(home), "--port", str(port), "--no-story")
@@ -147,8 +158,8 @@ def test_what_a_release_began_is_finished(archive_name, home, tmp_path):
                 assert_candidate_taken_off_is_not_endorsed(staff)
         os.kill(serving.pid, signal.SIGINT)
         assert serving.wait(20) == 0
-        runs = read_run_ids(home)
-        assert [case for case, run_id in kept_runs.items() if runs.get(case) != run_id] == []
+        unbroken = read_unbroken_run_ids(home)
+        assert [case for case, run_id in kept_runs.items() if run_id not in unbroken] == []
         verified = started.run("verify", "--var", str(home))
         assert verified.returncode == 0, verified.stdout
         checked = started.run("verify", "invariants", "--var", str(home))
