@@ -5,7 +5,13 @@ from dataclasses import dataclass, field
 from datetime import date, datetime
 from enum import StrEnum
 
-from suyton.domain.audit import IN_PLACE_OF_FACT, INHERITED_FROM_FACT, UNMET_CONDITIONS_FACT, SealedEntry
+from suyton.domain.audit import (
+    IN_PLACE_OF_FACT,
+    INHERITED_FROM_FACT,
+    OPEN_DOSSIERS_FACT,
+    UNMET_CONDITIONS_FACT,
+    SealedEntry,
+)
 from suyton.domain.case_types import PROCEDURES
 from suyton.domain.departures import CORRECTION, Departure, ExceptionKind
 from suyton.domain.event import EVENT_TYPES
@@ -61,7 +67,7 @@ EXCEPTION_RULES: Mapping[ExceptionKind, ExceptionRule] = {
         )
     ),
     ExceptionKind.BY_PARENT: ExceptionRule((INHERITED_FROM_FACT,), shown_facts=(INHERITED_FROM_FACT,)),
-    ExceptionKind.SKIPPED: ExceptionRule(shown_facts=("agency",)),
+    ExceptionKind.SKIPPED: ExceptionRule((OPEN_DOSSIERS_FACT,), shown_facts=("agency", OPEN_DOSSIERS_FACT)),
 }
 
 

@@ -278,16 +278,19 @@ async def submit_act_form(
     name: str,
     render_form: ShowPage,
     redirect_to: str = "",
+    check: Callable[[Request[Any]], None] | None = None,
 ) -> Response:
     """Submit the posted form as the act `name` on the case `type:id`.
 
-    Redirect to the case's page by default.
+    Redirect to the case's page by default. `check` runs in a thread, and may raise FormError.
     """
     kind = get_request_class_or_404(requests, name)
 
     async def review_and_submit_act(form: Form) -> AnyReceipt:
         papers = await store_uploaded_files(ctx, form)
         request = parse_act_request(form, kind, ctx.actor, papers).with_input_hash()
+        if check:
+            await run_in_threadpool(check, request)
         await require_review_confirmed(ctx, form, lambda: Review(_describe_next_stage_and_notice(ctx, case, request)))
         is_strict = kind.act in UNDO_ACTS or kind.is_reviewed_on_own_page or form.is_review_confirmation
         seen = parse_count_or_none(form.get_text("seen")) if is_strict else None

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from datetime import datetime
 from functools import partial
 from typing import Any
 
@@ -17,9 +18,10 @@ from api.pages.base.act_forms import (
     build_unit_choice,
     submit_act_form,
 )
-from api.pages.base.case_page import ProgressStep, Tab, build_progress_steps
+from api.pages.base.case_page import ProgressStep, StepStatus, Tab, build_progress_steps
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.formatting import Options
+from api.pages.base.forms import FormError
 from api.pages.base.grouping import group_by
 from api.pages.rounds.aims import build_registration_form_options, list_unit_award_targets
 from api.pages.rounds.ballots import (
@@ -43,15 +45,22 @@ from suyton.domain.ballot.ballot import split_paper_by_award as paper_parts
 from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.ballot.published import Revealing
 from suyton.domain.ballot.ties import needs_second_ballot
+from suyton.domain.calendar import deadline_in_working_days
 from suyton.domain.nomination import incidents
 from suyton.domain.nomination.explanation import explain_vote_rules
 from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import may_undo_last_act
+from suyton.domain.request import Request
 from suyton.domain.round import requests as of_round
 from suyton.domain.round import score_table
-from suyton.domain.round.ballot import SlateExclusion, find_ballot_exclusion_reason, preview_bloc_ballot
+from suyton.domain.round.ballot import (
+    SlateExclusion,
+    find_ballot_exclusion_reason,
+    list_open_dossiers,
+    preview_bloc_ballot,
+)
 from suyton.domain.round.bloc_round import BlocRound, build_award_ballot_rule, build_role_scopes, count_leading_places
 from suyton.domain.round.parents import limit_actor_to_round
 from suyton.domain.round.plan import list_yearly_unit_merit_awards
@@ -154,11 +163,10 @@ def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts
         build_round_header_variables(ctx, round_),
         list_own_member_units(ctx, round_),
     )
-    filters = NominationFilter(round_id=round_.id, on=ctx.on)
-    nominations = tuple(iterate_all_items(partial(records.list_nominations, filters)))
+    nominations = _list_round_nominations(ctx, round_)
     awaiting_revote = [one for one in nominations if one.stage is NominationStage.AWAITING_FRESH_BALLOT]
     acts = tuple(one for one in head["acts"] if _is_act_applicable(one, round_, awaiting_revote))
-    forms = _build_round_act_forms(ctx, round_, acts, units, awaiting_revote)
+    forms = _build_round_act_forms(ctx, round_, acts, units, nominations)
     cases = [round_.chain, *([f"ballot:{round_.ballot_id}"] if round_.ballot_id else [])]
     cases += [one.chain for one in awaiting_revote]
     own_tasks = () if ctx.on else ctx.list_tasks_for_same_acts(*cases)
@@ -172,13 +180,30 @@ def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts
         **facts,
         slate=group_candidates_by_award(ctx, round_, nominations),
         first=first,
-        scores_awaited=count_scores_awaited(round_, ctx.now) if RoundAct.ADOPT_SCORES in acts else 0,
+        adoption_notes=[*list_adoption_notes(ctx, round_)] if RoundAct.ADOPT_SCORES in acts else [],
         forms=[one for one in forms if one is not first],
         ways_on=[*_list_next_action_links(ctx, round_, acts, units), *_list_paper_count_links(ctx, round_, acts)],
         review=_build_ballot_preview(ctx, round_, acts, nominations),
         secrecy=_build_secrecy_warning(ctx, round_, acts, nominations),
         awaited=[one for case in cases for one in records.list_case_tasks(case) if one not in own_tasks],
     )
+
+
+def _list_round_nominations(ctx: PageContext, round_: BlocRound) -> tuple[Nomination, ...]:
+    filters = NominationFilter(round_id=round_.id, on=ctx.on)
+    return tuple(iterate_all_items(partial(ctx.queries_as_of_day.list_nominations, filters)))
+
+
+def list_adoption_notes(ctx: PageContext, round_: BlocRound) -> Iterator[str]:
+    """Say what the adoption of the scores waits for, or would do without."""
+    if count_scores_awaited(round_, ctx.now):
+        yield ctx.say("page.round.scores_awaited")
+    elif unchecked := _count_unchecked_scores(round_):
+        yield ctx.say("page.round.checks_missing", count=unchecked)
+
+
+def _count_unchecked_scores(round_: BlocRound) -> int:
+    return sum(line.self_score is not None and line.cross_score is None for line in round_.scores)
 
 
 FRESH_BALLOT_ACT = NominationAct.PLACE_ON_FRESH_BALLOT
@@ -252,7 +277,11 @@ def build_round_progress_steps(
         ("report", last.get("bloc:round:reported", ""), ctx.say("page.round.way.to_report")),
     )
     steps = ((ctx.get_label("round_step", name), done, awaited) for name, done, awaited in texts)
-    return list(build_progress_steps(steps, current_step, is_late=is_late))
+    built = list(build_progress_steps(steps, current_step, is_late=is_late))
+    for index, count in ((1, self_scored), (2, checked)):
+        if index < current_step and count < unit_count:  # the bloc went on without them
+            built[index] = replace(built[index], standing=StepStatus.TO_COME)
+    return built
 
 
 def _get_current_scoring_step(self_scored_count: int, cross_checked_count: int, unit_count: int) -> int:
@@ -406,7 +435,8 @@ def _list_next_action_links(
     if any(can_unit_still_propose(round_, unit) and ctx.name_lookup.is_unit_active(unit) for unit in units):
         yield RoundLink(f"{round_url}/proposal", act("propose"))
     if RoundAct.ADOPT_SCORES in acts and not count_scores_awaited(round_, ctx.now):
-        yield RoundLink(f"{round_url}/scores#decide", act("adopt_scores"), True)
+        is_due = not _count_unchecked_scores(round_) or round_.scores_due_at <= ctx.now
+        yield RoundLink(f"{round_url}/scores#decide", act("adopt_scores"), is_due)
 
 
 def _list_paper_count_links(ctx: PageContext, round_: BlocRound, acts: tuple[RoundAct, ...]) -> Iterator[RoundLink]:
@@ -436,13 +466,27 @@ def list_own_cross_checker_units(ctx: PageContext, round_: BlocRound, units: tup
     return [u for u in represented if RoundAct.CROSS_CHECK_SCORE in list_allowed_round_acts(ctx, round_, u)]
 
 
-def _list_revote_reasons(ctx: PageContext, round_: BlocRound, awaiting_revote: Iterable[Nomination]) -> Iterator[str]:
+def _describe_open_dossiers(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> list[str]:
+    rulebook = find_case_rulebook(ctx, round_)
+    return [
+        ctx.say("page.round.open_dossier", unit=one.unit_name, award=one.award_id, until=one.clock.due_at)
+        for one in (list_open_dossiers(round_, nominations, rulebook, ctx.now) if rulebook else ())
+    ]
+
+
+def _suggest_closing_time(ctx: PageContext, round_: BlocRound) -> datetime | None:
+    """Suggest the end of the next working day. A ballot closes earlier once everybody has voted."""
+    rulebook = find_case_rulebook(ctx, round_)
+    return deadline_in_working_days(ctx.now, 1, rulebook) if rulebook else None
+
+
+def _list_revote_reasons(ctx: PageContext, round_: BlocRound, nominations: Iterable[Nomination]) -> Iterator[str]:
     if round_.second is not None and round_.second.void:
         yield ctx.translate_stored_reason(round_.second.void)
     elif round_.stage is RoundStage.ADOPTED and round_.ballots_held:
         missed = round_.tally and incidents.format_quorum_missed_reason(round_.tally)
         yield ctx.translate_stored_reason(missed or incidents.UNCOUNTED)
-    if names := "; ".join(one.title for one in awaiting_revote):
+    if names := "; ".join(one.title for one in nominations if one.stage is NominationStage.AWAITING_FRESH_BALLOT):
         yield ctx.say("page.round.afresh", names=names)
 
 
@@ -451,9 +495,9 @@ def _build_round_act_forms(
     round_: BlocRound,
     acts: tuple[RoundAct, ...],
     own_unit_ids: tuple[str, ...],
-    awaiting_revote: Sequence[Nomination],
+    nominations: Sequence[Nomination],
 ) -> list[ActForm]:
-    say = ctx.say
+    say, open_dossiers = ctx.say, _describe_open_dossiers(ctx, round_, nominations)
     registering = [u for u in own_unit_ids if RoundAct.REGISTER in list_allowed_round_acts(ctx, round_, u)]
     scoring = [u for u in own_unit_ids if RoundAct.SUBMIT_SELF_SCORE in list_allowed_round_acts(ctx, round_, u)]
     checking = list_own_cross_checker_units(ctx, round_, own_unit_ids)
@@ -472,8 +516,14 @@ def _build_round_act_forms(
         of_round.DisputeCheck: _build_dispute_form_options(ctx, round_, scoring),
         of_round.ExtendScoring: FormOptions(defaults={"until": round_.scores_due_at}),
         of_round.OpenBallot: FormOptions(
-            defaults={"place": meeting.place, "tellers": "\n".join(meeting.tellers)},
-            lead=[*_list_revote_reasons(ctx, round_, awaiting_revote)],
+            defaults={
+                "closes_at": _suggest_closing_time(ctx, round_),
+                "place": meeting.place,
+                "tellers": "\n".join(meeting.tellers),
+            },
+            lead=[*_list_revote_reasons(ctx, round_, nominations), *open_dossiers],
+            required={"reason": True},
+            hidden=[] if open_dossiers else ["reason"],
             reveals=True,
         ),
         of_round.ExtendBallot: FormOptions(defaults={"until": round_.ballot_closes_at}),
@@ -485,7 +535,7 @@ def _build_round_act_forms(
                 ),
                 FileField("ballot_minutes", draft=written.get(RoundPaper.VOTE_COUNT_RECORD, "")),
             ],
-            lead=[say(unsettled)] if unsettled else [],
+            lead=[say(unsettled), *open_dossiers] if unsettled else [],
         ),
         of_round.BreakTie: build_tie_break_form_options(ctx, tied),
         of_round.HoldSecondBallot: build_second_ballot_form_options(ctx, tied, round_.second),
@@ -552,5 +602,14 @@ def _list_cross_checkable_units(ctx: PageContext, round_: BlocRound, checker_uni
 @router.post("/{round_id}/acts/{name}")
 @allow_uploads_for(ROUND_PAGE_REQUESTS)
 async def do_round_act(round_id: str, name: str, ctx: SignedIn) -> Response:
+    def require_reason(request: Request[Any]) -> None:
+        """Only the page insists on it: programs that were written without this field must keep working."""
+        if isinstance(request, of_round.OpenBallot) and not request.reason:
+            round_ = ctx.get_visible_round(round_id)
+            if round_.stage is RoundStage.ADOPTED and _describe_open_dossiers(
+                ctx, round_, _list_round_nominations(ctx, round_)
+            ):
+                raise FormError("missing", "reason")
+
     redisplay = partial(show_round, round_id, ctx)
-    return await submit_act_form(ctx, f"round:{round_id}", ROUND_PAGE_REQUESTS, name, redisplay)
+    return await submit_act_form(ctx, f"round:{round_id}", ROUND_PAGE_REQUESTS, name, redisplay, check=require_reason)

@@ -29,7 +29,7 @@ from suyton.domain.round.score_table import (
     SheetLine,
     compute_unit_ranks,
 )
-from suyton.domain.round.scores import TOTAL_CRITERION_CODE
+from suyton.domain.round.scores import TOTAL_CRITERION_CODE, count_scores_awaited
 from suyton.domain.round.sheets import AdoptSheets
 
 router = create_page_router("/rounds/{round_id}")
@@ -164,6 +164,8 @@ def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
         rulebook=rulebook,
         awards_of_leaders=list_awards_of_leaders(ctx, round_),
         may_adopt=may_adopt,
+        scores_awaited=count_scores_awaited(round_, ctx.now),
+        adoption_notes=[*rounds.list_adoption_notes(ctx, round_)] if may_adopt else [],
         places=_list_differing_and_added_cells(grid, ctx.submitted_form) if may_adopt else grid.differing_cells,
     )
 

@@ -43,6 +43,7 @@ class RoundNotices(Notices[BlocRound]):
                 yield from self._build_for_units("scoring_opened")
             case requests.OpenBallot() | requests.HoldSecondBallot():
                 yield from self._build_for_units("ballot_opened")
+                yield from self._build_for_returned_dossiers(cause)
             case requests.EnterPaperCount() | requests.RefusePaperCount() as entry:
                 yield from self._build_for_paper_count(before.paper_counts, self.case.paper_counts, entry)
             case Tally(cast=cast, electorate=electorate):
@@ -58,6 +59,15 @@ class RoundNotices(Notices[BlocRound]):
             yield self._build_for_leader(*describe_tie(self.case.tally))
         if self.case.is_closed and not before.is_closed:
             yield from self.list_reported()
+
+    def _build_for_returned_dossiers(self, opening: Request[BlocRound]) -> Iterator[Notice]:
+        """Tell each unit whose returned dossier has missed the ballot."""
+        if isinstance(opening, requests.OpenBallot) and self.case.second is None:
+            for one in opening.nominations or ():
+                if one.is_returned_by_bloc:
+                    facts = {"unit": one.honoured_name, "award": one.award_id, "reason": opening.reason}
+                    facts |= {} if opening.reason else {"variant": "unexplained"}
+                    yield self._build("ballot_missed", Role.UNIT_OFFICER, one.unit_id, facts, variant=one.id)
 
     def _build_for_scoring_act(self, request: Request[BlocRound]) -> Iterator[Notice]:
         match request:

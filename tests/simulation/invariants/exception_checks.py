@@ -4,6 +4,7 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
+from tests.factories.blanks import MERIT
 from tests.simulation.checks import Finding, Turn
 from tests.simulation.invariants.actor_checks import is_done_by_parent
 from tests.simulation.invariants.award_checks import Irregular
@@ -40,9 +41,21 @@ class ExceptionChecks:
         step = turn.step
         if step.move in _DEPARTURES or (step.move == "nomination.answer_complaint" and step.body["upheld"]):
             yield step.move, self._view.find_entry(turn.answer)
+        if step.move == "round.open_ballot" and self._has_left_out_open_dossier(turn):
+            yield "a vote without a dossier that may still be mended", self._view.find_entry(turn.answer)
         for entry in self._view.entries:
             if is_done_by_parent(entry, self._offices):
                 yield "a parent's act for its child", entry
+
+    def _has_left_out_open_dossier(self, turn: Turn) -> bool:
+        """Look only at awards for which a unit of any rank may stand."""
+        round_ = self._view.states[turn.answer["chain"]]
+        return round_.second is None and any(
+            chain.startswith(f"nomination:{round_.id}.")
+            and (one.stage, one.returned_from, one.award_id) == ("returned", "in_bloc", MERIT)
+            and (one.clock.due_at or turn.step.at) > turn.step.at
+            for chain, one in self._view.states.items()
+        )
 
     async def _is_award_listed(self, case, year: int) -> bool:
         """Return whether there is a row besides that for an appraisal with open questions."""

@@ -1,5 +1,6 @@
 """The acts that move a nomination along its route."""
 
+from collections.abc import Mapping
 from dataclasses import field, replace
 from datetime import datetime
 from typing import Annotated
@@ -169,3 +170,6 @@ class ReturnForSupplement(OnNomination):
         papers = tuple(dict.fromkeys(filter(None, named)))
         facts = {"to_bring": ", ".join(papers)} if papers else {}
         return Change(replace(case, to_bring=papers), facts)
+
+    def build_notice_facts(self, case: Nomination) -> Mapping[str, str]:
+        return {**super().build_notice_facts(case), **({"variant": "bloc"} if case.is_returned_by_bloc else {})}

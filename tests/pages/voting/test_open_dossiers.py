@@ -1,0 +1,103 @@
+"""A bloc that votes while a returned dossier may still be mended: who is told, and what is recorded."""
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from suyton.domain.authority import Role
+from suyton.domain.nomination.notices import NominationNotices
+from suyton.domain.nomination.requests import ReturnForSupplement
+from suyton.domain.round.ballot import list_open_dossiers
+from suyton.domain.round.notices import RoundNotices
+from suyton.domain.round.requests import OpenBallot
+from suyton.wording.wording import Wording
+from tests.factories.blanks import MERIT
+from tests.factories.databases import settle
+from tests.factories.registrar import Registrar
+from tests.fixtures.province import rule_packs
+from tests.pages.page_reading import read_page, send
+from tests.pages.signing_in import open_as
+from tests.support.in_process import build_app
+
+LEADER = "truong-khoi"
+
+
+@pytest.fixture
+def there(sqlite_database):
+    settle(sqlite_database)
+    return Registrar(sqlite_database, rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
+
+
+@pytest.fixture
+async def app(there, tmp_path):
+    return await build_app(there.database, tmp_path)
+
+
+@pytest.fixture
+def round_(there):
+    return there.scored(there.round("vhxh", 2023, LEADER), LEADER)
+
+
+@pytest.fixture
+def returning(there):
+    return ReturnForSupplement(there.actor(LEADER), "Thiếu biên bản")
+
+
+@pytest.fixture
+def cases(there, round_, returning):
+    """A nomination that is ready, and one that the bloc has returned."""
+    ready, second = (there.proposed(round_, unit, MERIT) for unit in ("so-y-te", "so-van-hoa"))
+    return ready, there.done(second, returning)
+
+
+def tell(notice):
+    return Wording.load().format_message("en", f"notice.{notice.code}", **notice.message_facts)
+
+
+def test_the_unit_is_told_beforehand_that_its_bloc_may_vote_earlier(there, cases, returning):
+    notices = NominationNotices(cases[1], there.now, Role.STANDING_OFFICER)
+    (notice,) = notices.list_for_act(returning, cases[1])
+    assert "The bloc may vote earlier" in tell(notice)
+
+
+def test_a_dossier_is_open_until_its_deadline(there, round_, cases):
+    due_at = cases[1].clock.due_at
+    assert list_open_dossiers(round_, cases, there.rulebook, due_at) == cases[1:]
+    assert list_open_dossiers(round_, cases, there.rulebook, due_at + timedelta(seconds=1)) == ()
+
+
+async def test_the_leader_sees_the_open_dossier_and_must_say_why_the_bloc_goes_on(round_, cases, clerk, recorded):
+    page = await open_as(clerk, LEADER, f"/rounds/{round_.id}")
+    assert f"{cases[1].unit_name} được bổ sung hồ sơ" in page.words
+    refused = await send(clerk, page.form("open_ballot"), {})
+    assert (refused.status_code, recorded.last) == (422, ())
+
+    await send(clerk, read_page(refused.text).form("open_ballot"), {"reason": "Hội nghị đã định ngày"})
+    assert recorded.last[1].reason == "Hội nghị đã định ngày"
+
+
+async def test_without_an_open_dossier_the_form_can_be_sent_as_it_is(there, round_, clerk, recorded):
+    there.proposed(round_, "so-y-te", MERIT)
+    page = await open_as(clerk, LEADER, f"/rounds/{round_.id}")
+    await send(clerk, page.form("open_ballot"), {})
+    assert recorded.last[1].closes_at > datetime.now(UTC)
+
+
+@pytest.mark.parametrize("reason", ["Hội nghị đã định ngày", ""])
+async def test_going_on_is_an_exception_and_the_unit_is_told(there, round_, cases, visitor, reason):
+    opening = OpenBallot(there.actor(LEADER), there.now + timedelta(days=1), nominations=cases, reason=reason)
+    opened = there.done(round_, opening)
+
+    page = await open_as(visitor, "kiem-toan", "/exceptions?kind=skipped")
+    assert f"không được đưa lên phiếu: {cases[1].unit_name}" in page.words
+    assert reason in page.words
+    (told,) = (
+        one for one in RoundNotices(round_, there.now).list_for_act(opening, opened) if one.code == "ballot_missed"
+    )
+    assert told.scope_id == "so-van-hoa"
+    assert tell(told).endswith(f"Reason: {reason}" if reason else "when the bloc reports.")
+
+
+async def test_a_vote_on_every_dossier_is_no_exception(there, round_, cases, visitor):
+    there.done(round_, OpenBallot(there.actor(LEADER), there.now + timedelta(days=1), nominations=cases[:1]))
+    assert "không được đưa lên phiếu" not in (await open_as(visitor, "kiem-toan", "/exceptions?kind=skipped")).words
