@@ -97,7 +97,8 @@ async def test_every_role_does_its_main_task(browser, site, width, language, nam
             assert (await member.act(f"/ballots/{sitting.ballot_id}/papers", {"choices": {case: "yes"}})).is_success
     async with signed_in(VOTER) as member:
         await member.click()
-        await member.page.locator("a.rest").click()
+        await member.page.locator('.pick [value="yes"]').check()
+        await member.page.locator(MAIN_BUTTON).click()
         await member.click("main button.sent")
     await wait_for_stage(site, case, NominationStage.AWAITING_DECISION)
     async with signed_in("so-noi-vu") as drafter:

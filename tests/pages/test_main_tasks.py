@@ -1,7 +1,7 @@
 """The main tasks in a real browser, from each user's home page, with every click counted.
 
-``docs/main-tasks.md`` gives the same numbers. Typing and choosing a file do not count as clicks. All but the clerk's
-hour are done without JavaScript.
+``docs/main-tasks.md`` gives the same numbers. Typing and choosing a file do not count as clicks. Most are done without
+JavaScript.
 """
 
 import asyncio
@@ -168,33 +168,35 @@ async def test_attendance_with_two_absent_is_recorded_in_4_clicks(browser, site)
     assert mouse.clicks == 4
 
 
-async def test_a_council_member_agrees_to_all_but_two_in_5_taps(browser, site):
+async def test_a_council_member_agrees_to_all_but_two_in_6_taps(browser, site):
     cases = [await appraised(site, unit, "movement", "Ma Thị Sen") for unit in ("so-y-te", "so-giao-duc", "so-van-hoa")]
     everyone = [f"uy-vien-{number:02}" for number in range(1, 16)]
     convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": cases}
     sitting = await done(site, "thu-ky", "/sittings", convened | {"meets_at": in_days(0.01)})
     opened = {"present": everyone, "closes_at": in_days(1)}
     await done(site, "thu-ky", f"/sittings/{sitting}/presence", opened)
-    async with hand(browser, site.base_url, everyone[2]) as member:
+    async with hand(browser, site.base_url, everyone[2], script=True) as member:
         mouse = Mouse(member)
         await mouse.click(member.page.locator(f'main a[href*="{sitting}"]'))
         for case in cases[:2]:
             await mouse.tick(member.page.locator(f'[name="choice:{case}"][value="no"]'))
-        await mouse.tick(member.page.locator("a.rest"))
+        await mouse.tick(member.page.locator("button.rest"))
+        await mouse.tick(member.page.get_by_role("link", name="Xem lại phiếu"))
         await mouse.click(member.page.locator("main button.sent"))
         await member.assert_sees("Đã ghi nhận")
-    assert mouse.clicks == 5
+    assert mouse.clicks == 6
 
 
-async def test_a_dossier_refused_by_mistake_is_brought_back_in_2_clicks(browser, site):
+async def test_a_dossier_refused_by_mistake_is_brought_back_in_3_clicks(browser, site):
     (case,) = await proposed(site, "so-tu-phap", "movement", ["Nông Văn Lành"])
     await done(site, "so-noi-vu", f"/nominations/{case}/refusal", {"reason": "Nhầm hồ sơ"})
     async with hand(browser, site.base_url, "so-noi-vu") as clerk:
         mouse = Mouse(clerk)
+        await mouse.tick(clerk.page.locator(".me > summary"))
         await mouse.click(clerk.page.get_by_role("link", name="Việc vừa làm"))
         row = clerk.page.get_by_role("row", name="Nông Văn Lành")
         await mouse.click(row.get_by_role("button", name="Rút lại"))
-    assert mouse.clicks == 2
+    assert mouse.clicks == 3
     assert site.database.records.get_nomination(case).stage is NominationStage.IN_APPRAISAL
     # The clerk's desk is left empty for the next test.
     await done(site, "so-tu-phap", f"/nominations/{case}/withdrawal", {"reason": "Để năm sau"})

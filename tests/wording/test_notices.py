@@ -147,10 +147,12 @@ def round_notices() -> list[Notice]:
     opened = replace(round_, last_act=LastAct("open_ballot", Role.BLOC_LEADER, ""))
     plain = (
         *(on_round.LaunchYear, on_round.OpenScoring, AdoptScoreTable, on_round.AssignChecks),
-        *(on_round.OpenBallot, on_round.TakeBackRoundAct),
+        on_round.TakeBackRoundAct,
     )
     leader, pending = someone(Role.BLOC_LEADER), prepare_case(on_round.RefusePaperCount, round_)
+    returned = replace(CASE, stage=NominationStage.RETURNED, returned_from=NominationStage.IN_BLOC)
     return [
+        *after(about, *(on_round.OpenBallot(leader, NOW, nominations=(returned,), reason=one) for one in ("", "Gấp"))),
         *about.list_for_act(some(on_round.EnterPaperCount), pending),
         *after(about, some(on_round.RefusePaperCount), before=pending),
         *after(about, *map(some, plain), tally(LineResult.CARRIED), before=opened),
