@@ -230,6 +230,12 @@ async def test_the_auditor_finds_a_late_dossier_and_an_undone_act(reader):
         assert (await asyncio.to_thread(reader.fetch_json, "kiem-toan", "/exceptions", kind=kind))["items"], kind
 
 
+async def test_only_one_case_passed_its_appraisal_unproven(reader):
+    found = await asyncio.to_thread(reader.fetch_json, "kiem-toan", "/exceptions", kind="against_record")
+    (exception,) = found["items"]
+    assert "2024.noi-chinh.thanh-tra." in json.dumps(exception)
+
+
 async def test_opening_the_second_round_again_does_nothing(played):
     before = played.database.records.list_chain_entries("round:2024.vhxh")
     lines: list[str] = []

@@ -1,0 +1,32 @@
+"""Proves the conditions of an award on a demo unit's record. All of this is invented."""
+
+from suyton.client import Json
+from suyton.demo.player import StoryPlayer
+from suyton.demo.stories.council_story import STANDING_OFFICER
+
+ATTESTATIONS_BY_AWARD = {
+    "provincial_emulation_flag": ("targets_exceeded", "outstanding_in_province", "united_and_clean"),
+    "provincial_certificate_of_merit": ("contribution", "conduct", "unity"),
+}
+CONFIRMATION = "Giấy xác nhận giả định của Suy Tôn. Tài liệu minh họa, không có giá trị pháp lý.\n"
+
+
+def prove_conditions(player: StoryPlayer, unit_id: str, award_id: str, year: int) -> None:
+    """Let the unit declare what its record lacks for the award, and the standing body confirm it."""
+    path, unit = f"/subjects/{unit_id}", player.site.get_or_sign_in_user(unit_id)
+    wanted = ATTESTATIONS_BY_AWARD[award_id]
+
+    def list_attestations() -> dict[str, Json]:
+        facts = (one for one in unit.fetch_json(path)["facts"] if one["kind"] == "attestation")
+        return {one["content"]["what"]: one for one in facts if one["content"]["year"] == year}
+
+    if missing := sorted({*wanted} - list_attestations().keys()):
+        evidence = unit.upload_document("giay-xac-nhan.txt", "evidence", CONFIRMATION)
+        for what in missing:
+            body = {"kind": "attestation", "content": {"year": year, "what": what}, "evidence": evidence}
+            message = f"Khai: {player.translate_term('attestation', what)}"
+            player.perform_act(unit_id, f"{path}/facts", f"{unit_id}:{year}:{what}", body, message)
+    for what, fact in list_attestations().items():
+        if what in wanted and fact["standing"] == "declared":
+            message = f"Xác nhận: {player.translate_term('attestation', what)}"
+            player.perform_act(STANDING_OFFICER, f"{path}/facts/{fact['id']}/confirm", fact["id"], {}, message)
