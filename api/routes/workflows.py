@@ -5,7 +5,6 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Annotated
-from urllib.parse import quote
 
 from fastapi import Path
 from starlette.concurrency import run_in_threadpool
@@ -99,10 +98,9 @@ def _add_workflow_status_route(case_type: str, find_case: Callable[[CaseQueries,
         """Get the workflow's own view: its stage, deadline, pending tasks and last act."""
         case = await run_in_threadpool(find_case, container.records, visibility, case_id)
         workflow = await describe_case_workflow(container.client, container.records, case)
-        page, namespace = container.settings.temporal_ui_url, container.client.namespace
         is_auditor = await run_in_threadpool(may_read_temporal_histories, container.records, caller.actor, caller.at)
-        if page and is_auditor:
-            return replace(workflow, temporal_url=f"{page}/namespaces/{namespace}/workflows/{quote(case.chain, '')}")
+        if is_auditor and (url := container.build_workflow_url(case.chain)):
+            return replace(workflow, temporal_url=url)
         return workflow
 
     documented = build_route_openapi_args(f"How the workflow of a {case_type} runs", _EXAMPLE, "unknown", "engine_away")

@@ -5,6 +5,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Annotated, Self, cast
+from urllib.parse import quote
 
 from fastapi import Depends, Request
 from jinja2 import Environment
@@ -149,6 +150,11 @@ class Container:
     @property
     def records(self) -> CaseQueries:
         return self.database.records
+
+    def build_workflow_url(self, workflow_id: str) -> str:
+        """Build a workflow's URL in Temporal's Web UI; empty if none is configured."""
+        page = self.settings.temporal_ui_url
+        return f"{page}/namespaces/{self.client.namespace}/workflows/{quote(workflow_id, '')}" if page else ""
 
     async def store_upload(self, file: UploadFile, kind: str, account_id: str, at: datetime) -> DocumentReference:
         upload_log, given = (self.database.handed_in, (file.file, file.filename or "", file.size or 0))

@@ -1,6 +1,34 @@
-"""The password and accounts of a built-in demonstration. Only `suyton serve` creates one."""
+"""The password, accounts and tours of a built-in demonstration. Only `suyton serve` creates one."""
 
+from collections.abc import Iterable
 from dataclasses import dataclass
+from typing import Protocol
+
+from suyton.domain.task import Task
+
+
+@dataclass(frozen=True)
+class Tour:
+    """A unit's way to an award through its bloc. A bloc votes once a year, so it has one tour a year."""
+
+    bloc_id: str
+    unit_id: str
+    voter_logins: tuple[str, ...]
+    """The peer unit and the council member as whom the visitor votes. A unit's id is also its officer's login."""
+
+
+class Colleagues(Protocol):
+    """The demonstration's other people, who act through the JSON API. They raise what `suyton.client` raises."""
+
+    def get_opening_key(self, bloc_id: str, year: int) -> str:
+        """Return the idempotency key with which they open a tour's round."""
+        ...
+
+    def perform_tasks(self, unit_id: str, award_id: str, year: int, tasks: Iterable[Task]) -> None:
+        """Perform each task of this nominee's tour before reading the next, for one caller at a time."""
+        ...
+
+    def render_paper(self, unit_id: str, kind: str, year: int, achievement: str) -> bytes: ...
 
 
 @dataclass(frozen=True)
@@ -9,3 +37,7 @@ class Demonstration:
     """The public password of every account, which is also the PIN of every signing key."""
     logins: tuple[str, ...]
     """One account for each role, in the order in which a case comes to them."""
+    province_id: str = ""
+    tours: tuple[Tour, ...] = ()
+    """In the order in which visitors take them."""
+    colleagues: Colleagues | None = None

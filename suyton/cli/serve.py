@@ -25,7 +25,7 @@ from api.services.temporal.full_repair import repair_all
 from api.services.temporal.upgrade import RunningCaseUpgrade
 from api.services.years import get_year_under_review
 from api.web.container import Container
-from api.web.demonstration import Demonstration
+from api.web.demonstration import Demonstration, Tour
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.documents.store import FolderStore
@@ -45,9 +45,10 @@ from suyton.cli.service_settings import forget_embedded_settings, share_embedded
 from suyton.cli.temporal_server import TemporalServer
 from suyton.client import NoAnswer
 from suyton.demo import earlier_years, province, signing, subject_records
+from suyton.demo.colleagues import DemoColleagues
 from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
-from suyton.demo.tour import FEATURED_LOGINS, DemoTour, Stopped, format_page_urls
+from suyton.demo.tour import FEATURED_LOGINS, SUBMITS, VOTES, DemoTour, Stopped, format_page_urls
 from suyton.domain.calendar import HANOI
 from suyton.process import KEEP_ALIVE_SECONDS, CannotStart, StateFolder, check_port_free
 from suyton.settings import Settings, SettingsFault
@@ -151,7 +152,7 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
             paperwork=paperwork,
             rulebooks=rulebooks,
             client=client,
-            demonstration=describe_demonstration(demonstration),
+            demonstration=describe_demonstration(demonstration, options.base_url),
         )
         server = await _start_api(stack, app, options)
         pages = _build_page_urls(options, temporal, is_encrypted=keys is not None)
@@ -233,11 +234,18 @@ def migrate_and_seed_database(database: Database, store: FolderStore, demo_id: s
     return rulebooks
 
 
-def describe_demonstration(demo_province_id: str) -> Demonstration | None:
+def describe_demonstration(demo_province_id: str, base_url: str) -> Demonstration | None:
     if not demo_province_id:
         return None
-    password = read_province_file(province.DEMO_PROVINCE_FILES[demo_province_id]).initial_password
-    return Demonstration(password, FEATURED_LOGINS)
+    file = read_province_file(province.DEMO_PROVINCE_FILES[demo_province_id])
+    members = {one.bloc_id: one.member_unit_ids for one in file.bloc_years}
+    # The README's examples need the small blocs, so those come last.
+    blocs = sorted(members, key=lambda one: (SUBMITS not in members[one], -len(members[one])))
+    units = {one: sorted(members[one], key=lambda unit_id: unit_id != SUBMITS) for one in blocs}
+    tours = tuple(Tour(bloc_id, nominee, (peer, VOTES)) for bloc_id, (nominee, peer, *_) in units.items())
+    return Demonstration(
+        file.initial_password, FEATURED_LOGINS, demo_province_id, tours, DemoColleagues(base_url, file)
+    )
 
 
 def _create_demo_signing_keys(database: Database, instance: StateFolder, demo_province_id: str) -> None:

@@ -15,8 +15,8 @@ from suyton.demo.story import STORY_FILES, play_and_compare_story
 from suyton.demo.story_file import Story, read_story
 from suyton.wording import Language, Wording
 
-SUBMITS, SIGNS, AUDITS = "so-van-hoa", "pho-chu-tich", "kiem-toan"
-FEATURED_LOGINS = (SUBMITS, "pho-khoi", "so-noi-vu", "thu-ky", "uy-vien-01", SIGNS, RECORDS_CLERK, AUDITS)
+SUBMITS, VOTES, SIGNS, AUDITS = "so-van-hoa", "uy-vien-01", "pho-chu-tich", "kiem-toan"
+FEATURED_LOGINS = (SUBMITS, "pho-khoi", "so-noi-vu", "thu-ky", VOTES, SIGNS, RECORDS_CLERK, AUDITS)
 """Logins worth a look, in the order in which a case comes to them."""
 
 SUGGESTED_ACTIONS = {

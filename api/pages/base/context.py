@@ -24,7 +24,7 @@ from api.features.list_import.context import ImportContext
 from api.pages.base.back_button import allow_going_back
 from api.pages.base.case_page import QueuePosition, find_queue_position
 from api.pages.base.case_titles import CaseTitles, find_case_chain_in_audit_fact
-from api.pages.base.demo_guide import DemoStep, find_demo_step
+from api.pages.base.demo_guide import TourProgress, find_tour_under_way
 from api.pages.base.formatting import PageFormatter
 from api.pages.base.forms import (
     RECEIPT_COOKIE,
@@ -240,14 +240,13 @@ class PageContext(PageFormatter):
         return build_menu(self.actor, waiting, self.now)
 
     @cached_property
-    def next_demo_step(self) -> DemoStep | None:
-        demonstration = self.container.demonstration
-        return find_demo_step(self.container, demonstration.logins, self.actor, self.now) if demonstration else None
+    def demo_tour(self) -> TourProgress | None:
+        return find_tour_under_way(self.container, self.now)
 
     @property
     def is_on_demo_tour(self) -> bool:
-        """True on the pages of the case that a demonstration's visitor follows. They lead to no other case."""
-        return self.next_demo_step is not None and self.next_demo_step.chain == self.case_chain
+        """True on the pages of the cases that a demonstration's visitor follows. They lead to no other case."""
+        return self.demo_tour is not None and self.demo_tour.includes(self.case_chain)
 
     @cached_property
     def sidebar_data(self) -> Sidebar:

@@ -1,22 +1,47 @@
-"""Guides a visitor through a demonstration: the roles to sign in as, and the next step of their nomination."""
+"""Guides a visitor through a demonstration: the roles to sign in as, and the steps of the tour.
+
+A tour's progress is derived from its cases, so every browser sees the same step. The guide reads more than the user
+may, which tells nothing new: the password of every account is public.
+"""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from urllib.parse import quote
+from functools import cached_property
 
-from api.services.queries.explanations import list_nomination_and_parent_tasks
+from api.services.queries.explanations import IN_ROUND_STAGES, list_nomination_and_parent_tasks
+from api.services.years import get_year_under_review
 from api.web.container import Container
+from api.web.demonstration import Demonstration, Tour
 from api.web.templating import build_case_url, build_task_url
-from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
-from suyton.domain.authority import Actor, Role
-from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
+from suyton.domain.authority import Role, build_bloc_year_scope
+from suyton.domain.calendar import to_local_date
+from suyton.domain.nomination.nomination import Nomination, build_nomination_id
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.round.bloc_round import BlocRound, build_round_id
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.task import Task
 
+AWARD_ID = "provincial_certificate_of_merit"
+STEPS = ("unit", "bloc", "appraisal", "council", "signature", "issue", "history")
 GUIDE_STAYS = timedelta(minutes=5)
 """How long after a case has ended the guide still leads to its history."""
+
+COLLEAGUES_STEP_BY_ACT = {
+    "open_round": "unit",
+    "submit_self_score": "bloc",
+    "cross_check_score": "bloc",
+    "adopt_scores": "bloc",
+    "open_ballot": "bloc",
+    "report_round": "appraisal",
+    "place_on_agenda": "council",
+    "record_presence": "council",
+    "place_on_decision": "signature",
+}
+"""What the other people do besides voting, in order, and the visitor's step for which they do it."""
+VISITORS_STEP_BY_ACT = {"pass_appraisal": "appraisal", "sign": "signature", "issue": "issue"}
 
 
 @dataclass(frozen=True)
@@ -24,17 +49,6 @@ class DemoRole:
     login: str
     acts: tuple[str, ...]
     """The acts that wait for it."""
-
-
-@dataclass(frozen=True)
-class DemoStep:
-    chain: str
-    nominee: str
-    act: str
-    """Empty once the case has ended."""
-    role: Role
-    account: Account
-    address: str
 
 
 def list_demo_roles(container: Container, logins: tuple[str, ...], now: datetime) -> Iterator[DemoRole]:
@@ -45,48 +59,116 @@ def list_demo_roles(container: Container, logins: tuple[str, ...], now: datetime
         yield DemoRole(login, tuple(dict.fromkeys(one.act for one in tasks)))
 
 
-def find_demo_step(container: Container, logins: tuple[str, ...], user: Actor, now: datetime) -> DemoStep | None:
-    """Find the next step of the demo unit's latest nomination. For a closed case, it is to read the history.
+@dataclass(frozen=True)
+class TourStep:
+    name: str
+    """One of `STEPS`; empty if the visitor has left the route, for example by returning the dossier."""
+    login: str = ""
+    """The account as which the visitor acts; empty while the other people must act first."""
+    address: str = ""
+    task: Task | None = None
 
-    It reads more than the user may, which tells nothing new: the password of every account is public.
-    """
-    records, accounts = container.records, {one.login: one for one in container.database.accounts.list_accounts()}
-    if not {logins[0], logins[-1]} <= accounts.keys():
-        return None
-    sent = HistoryFilter(account_id=accounts[logins[0]].id, tags=tuple(list_audit_tags(NominationAct.PROPOSE)))
-    last = next(iter(records.list_audit_entries(sent, limit=1).items), None)
-    if last is None:
-        return None
-    case = records.get_nomination(last.entry.chain.removeprefix("nomination:"))
-    if case.round_id:  # one of the story's, or one that needs a whole bloc's votes
-        return None
-    if case.is_closed and now - case.stage_since > GUIDE_STAYS:
-        return None
-    if case.is_closed:
-        return DemoStep(
-            case.chain,
-            case.honoured_name,
-            "",
-            Role.AUDITOR,
-            accounts[logins[-1]],
-            f"{build_case_url(case.chain)}/history",
+    @property
+    def number(self) -> int:
+        return STEPS.index(self.name) + 1
+
+
+@dataclass(frozen=True)
+class TourProgress:
+    """A tour as it stood when it was loaded."""
+
+    container: Container
+    demonstration: Demonstration
+    tour: Tour
+    year: int
+    now: datetime
+    round: BlocRound | None
+    case: Nomination | None
+
+    @property
+    def is_over(self) -> bool:
+        return self.case.is_closed if self.case else bool(self.round and self.round.stage is not RoundStage.SCORING)
+
+    @property
+    def workflow_id(self) -> str:
+        """The workflow that runs the current step."""
+        case = self.case
+        if case is None or (self.round and case.stage in IN_ROUND_STAGES):
+            return self.round.chain if self.round else ""
+        if case.stage is NominationStage.IN_COUNCIL:
+            return f"sitting:{case.sitting_id}"
+        return f"decision:{case.decision_id}" if case.stage is NominationStage.IN_SIGNING else case.chain
+
+    @property
+    def workflow_url(self) -> str:
+        return self.container.build_workflow_url(self.workflow_id)
+
+    def includes(self, chain: str) -> bool:
+        """Return whether this is the tour's nomination, or its round, sitting, decision or one of their ballots."""
+        case, case_id = self.case, chain.partition(":")[2]
+        own = {case.id, case.round_id, case.sitting_id, case.decision_id} - {""} if case else set()
+        return (case_id.rpartition(".")[0] if chain.startswith("ballot:") else case_id) in own
+
+    @cached_property
+    def step(self) -> TourStep:
+        tour, case = self.tour, self.case
+        if self.round is None:
+            scope = build_bloc_year_scope(tour.bloc_id, self.year)
+            return TourStep("unit", task=Task("", "open_round", Role.BLOC_LEADER, scope, self.now))
+        if case is None:
+            return TourStep("unit", tour.unit_id, "/demo/proposal")
+        history = TourStep("history", self.demonstration.logins[-1], f"{build_case_url(case.chain)}/history")
+        if case.is_closed:
+            return history
+        tasks = [
+            one for one in list_nomination_and_parent_tasks(self.container.records, case, EVERYTHING) if one.blocks
+        ]
+        if case.stage is NominationStage.RETURNED:  # the bloc must not go on without it
+            tasks = [one for one in tasks if one.subject == case.chain]
+        for act, name in COLLEAGUES_STEP_BY_ACT.items():
+            if task := next((one for one in tasks if one.act == act), None):
+                return TourStep(name, task=task)
+        if votes := [one for one in tasks if one.act == "cast"]:
+            name = "council" if case.stage is NominationStage.IN_COUNCIL else "bloc"
+            visitors = set(tour.voter_logins)
+            if task := next((one for one in votes if (one.account_id or one.scope_id) not in visitors), None):
+                return TourStep(name, task=task)
+            return TourStep(name, votes[0].account_id or votes[0].scope_id, build_task_url(votes[0]), votes[0])
+        steps = (
+            TourStep(VISITORS_STEP_BY_ACT.get(task.act, ""), login, build_task_url(task), task)
+            for task in tasks
+            for login in self._list_task_holders(task)
         )
-    steps = [
-        DemoStep(case.chain, case.honoured_name, task.act, task.role, account, _build_step_url(task, case.id))
-        for task in list_nomination_and_parent_tasks(records, case, EVERYTHING)
-        for account in _list_task_holders(container, task, now)
-    ]
-    return min(steps, key=lambda one: one.account.id != user.account_id, default=None)
+        return next(steps, TourStep("", history.login, build_case_url(case.chain)))
+
+    def _list_task_holders(self, task: Task) -> list[str]:
+        accounts = self.container.database.accounts
+        if task.account_id:
+            return [accounts.get_account(task.account_id).login]
+        return [account.login for account, _ in accounts.list_role_holders({task.role}, task.scope_id, self.now)]
 
 
-def _build_step_url(task: Task, nomination_id: str) -> str:
-    """Build the task's URL, for a draft decision with only this nomination ticked."""
-    url = build_task_url(task)
-    return f"{url}?nomination_id={quote(nomination_id)}" if task.act == NominationAct.PLACE_ON_DECISION else url
+def list_tours(container: Container, now: datetime) -> Iterator[TourProgress]:
+    """Yield this year's tours, except in a bloc whose round somebody else has opened."""
+    demonstration, records = container.demonstration, container.records
+    if demonstration is None or demonstration.colleagues is None:
+        return
+    year = get_year_under_review(container.rulebooks.in_force(demonstration.province_id), to_local_date(now))
+    rounds = records.find_rounds_by_id(build_round_id(one.bloc_id, year) for one in demonstration.tours)
+    for tour in demonstration.tours:
+        round_, case = rounds.get(build_round_id(tour.bloc_id, year)), None
+        if round_ is not None:
+            (opening,) = records.list_audit_entries(HistoryFilter(chain=round_.chain), limit=1).items
+            if not opening.entry.key.endswith(demonstration.colleagues.get_opening_key(tour.bloc_id, year)):
+                continue
+            case_id = build_nomination_id(round_.id, tour.unit_id, AWARD_ID)
+            case = records.find_nominations_by_id([case_id]).get(case_id)
+        yield TourProgress(container, demonstration, tour, year, now, round_, case)
 
 
-def _list_task_holders(container: Container, task: Task, now: datetime) -> list[Account]:
-    accounts = container.database.accounts
-    if task.account_id:
-        return [accounts.get_account(task.account_id)]
-    return [account for account, _ in accounts.list_role_holders({task.role}, task.scope_id, now)]
+def find_tour_under_way(container: Container, now: datetime) -> TourProgress | None:
+    """Find the tour that began last, until a few minutes after its end."""
+    last = next(reversed([one for one in list_tours(container, now) if one.round]), None)
+    if last and last.is_over and not (last.case and now - last.case.stage_since <= GUIDE_STAYS):
+        return None
+    return last

@@ -1,64 +1,127 @@
-"""The front page of a built-in demonstration, and the sample proposal with which its tour begins."""
+"""The front page of a built-in demonstration, and the button that leads through its tour."""
 
+from collections.abc import Iterator
+from datetime import UTC, datetime
 from io import BytesIO
 
 from fastapi import HTTPException, UploadFile
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
+from api.errors import SignInRefused
+from api.pages.accounts.sign_in import complete_sign_in, is_cross_site_form
 from api.pages.base.context import AnyContext, PageContext, SignedIn
-from api.pages.base.demo_guide import list_demo_roles
+from api.pages.base.demo_guide import AWARD_ID, STEPS, TourProgress, TourStep, list_demo_roles, list_tours
 from api.pages.nominations.proposals import build_draft_url
+from api.web.auth.identity import authenticate_with_password
+from api.web.container import Container
+from api.web.demonstration import Colleagues, Demonstration
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
+from suyton.client import NoAnswer, Refused
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.candidature import Candidature
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.task import Task
 
 router = create_page_router()
 
-AWARD_ID = "provincial_certificate_of_merit"
-"""For a sudden deed it has the shortest route to a signature: no bloc and no council."""
 DRAFT_ID = "demo"
-SAMPLE = {
-    "subject_kind": "individual",
-    "occupation": "worker",
-    "achievement": "Cứu người trong lũ",
-    "summary": "Đã bơi ra cứu hai trẻ em bị lũ cuốn. (Swam out and saved two children from a flood.)",
-}
+SUMMARY = "Đưa toàn bộ thủ tục hành chính lên mạng; thời gian chờ giảm từ 15 ngày còn 4 ngày."
 
 
 @router.get("/demo")
 def show_demo_front_page(ctx: AnyContext) -> Response:
-    demonstration = ctx.container.demonstration
-    if demonstration is None:
+    return _render_front_page(ctx)
+
+
+def _render_front_page(ctx: PageContext, fault: str = "") -> Response:
+    tours = list(list_tours(ctx.container, ctx.now))
+    return ctx.render_page(
+        "demo.html",
+        roles=list(list_demo_roles(ctx.container, _get_demonstration(ctx).logins, ctx.now)),
+        has_story=_get_demonstration(ctx).province_id == "bac-kan",
+        steps=STEPS,
+        open_tour=next((one for one in tours if not one.is_over), None),
+        last_tour=next((one for one in reversed(tours) if one.case and one.is_over), None),
+        fault=fault,
+    )
+
+
+def _get_demonstration(ctx: PageContext) -> Demonstration:
+    if ctx.container.demonstration is None:
         raise HTTPException(404)
-    roles = list(list_demo_roles(ctx.container, demonstration.logins, ctx.now))
-    return ctx.render_page("demo.html", roles=roles)
+    return ctx.container.demonstration
+
+
+@router.post("/demo/tours/{bloc_id}")
+async def continue_tour(bloc_id: str, ctx: AnyContext) -> Response:
+    """Let the other people act until it is the visitor's turn, then sign the visitor in for that step."""
+    demonstration = _get_demonstration(ctx)
+    if is_cross_site_form(ctx):
+        return RedirectResponse("/demo", 303)
+    try:
+        step = await run_in_threadpool(_let_colleagues_act, ctx.container, bloc_id)
+        if not (step and step.login):
+            return RedirectResponse("/demo", 303)
+        account = await authenticate_with_password(ctx.request, step.login, demonstration.password, ctx.now)
+    except Refused as refusal:
+        return await run_in_threadpool(_render_front_page, ctx, refusal.sentence)
+    except NoAnswer as error:
+        return await run_in_threadpool(_render_front_page, ctx, str(error))
+    except SignInRefused:
+        return await run_in_threadpool(_render_front_page, ctx, ctx.say("fault.not_signed_in"))
+    return await run_in_threadpool(complete_sign_in, ctx, account, step.address)
+
+
+def _load_tour(container: Container, bloc_id: str) -> TourProgress | None:
+    return next((one for one in list_tours(container, datetime.now(UTC)) if one.tour.bloc_id == bloc_id), None)
+
+
+def _let_colleagues_act(container: Container, bloc_id: str) -> TourStep | None:
+    """Return the step that follows their acts; None if the bloc has no tour."""
+
+    def list_their_tasks() -> Iterator[Task]:
+        done = set()
+        while (progress := _load_tour(container, bloc_id)) and (task := progress.step.task) and not progress.step.login:
+            if (name := (task.act, task.scope_id, task.account_id)) in done:
+                return  # doing it again would not help
+            done.add(name)
+            yield task
+
+    if (first := _load_tour(container, bloc_id)) and (colleagues := first.demonstration.colleagues):
+        colleagues.perform_tasks(first.tour.unit_id, AWARD_ID, first.year, list_their_tasks())
+    last = _load_tour(container, bloc_id)
+    return last.step if last else None
 
 
 @router.get("/demo/proposal")
 async def begin_sample_proposal(ctx: SignedIn) -> Response:
-    """Save a draft that lacks only the nominee's name, so that a visitor needs no files, and open it."""
-    demonstration = ctx.container.demonstration
-    # A unit's login is its id.
-    if demonstration is None or not ctx.actor.holds(Role.UNIT_OFFICER, demonstration.logins[0], ctx.now):
-        raise HTTPException(404)
-    candidature = Candidature(demonstration.logins[0], AWARD_ID, ctx.today.year, kind=CommendationKind.SUDDEN)
+    """Save a complete draft, so that a visitor needs no files, and open it."""
+    colleagues = _get_demonstration(ctx).colleagues
+    progress = await run_in_threadpool(lambda: ctx.demo_tour)
+    if not (colleagues and progress and progress.round) or progress.case:
+        return RedirectResponse("/demo", 303)
+    unit_id = progress.tour.unit_id
+    if not ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now):
+        return RedirectResponse("/demo", 303)
+    candidature = Candidature(unit_id, AWARD_ID, progress.year)
     rules = await run_in_threadpool(ctx.container.rulebooks.in_force, ctx.province_id)
-    award = rules.select_rulebook_for_case(candidature.kind, candidature.year, ctx.today).award(AWARD_ID)
-    papers = [await _store_sample_paper(ctx, kind) for kind in award.papers(candidature.kind, "")]
-    url = build_draft_url(None, candidature, DRAFT_ID)
-    typed = (*SAMPLE.items(), ("draft_id", DRAFT_ID), ("year", str(candidature.year)), ("kind", candidature.kind.value))
+    kinds = rules.select_rulebook_for_year(progress.year).award(AWARD_ID).papers(candidature.kind, "")
+    papers = [await _store_sample_paper(ctx, colleagues, candidature, kind) for kind in kinds]
+    url = build_draft_url(progress.round, candidature, DRAFT_ID)
+    typed = (("summary", SUMMARY), ("draft_id", DRAFT_ID))
     draft = FormDraft(
         ctx.actor.account_id, url, "propose", ctx.get_label("award_short", AWARD_ID), typed, tuple(papers), ctx.now
     )
     await run_in_threadpool(ctx.container.database.form_drafts.save_draft, draft)
-    return RedirectResponse(f"{url}&subject_kind={SAMPLE['subject_kind']}", 303)
+    return RedirectResponse(url, 303)
 
 
-async def _store_sample_paper(ctx: PageContext, kind: str) -> DocumentReference:
-    text = f"{ctx.container.papers.get_vietnamese_label('paper', kind)} (minh họa).\n{SAMPLE['summary']}\n".encode()
-    upload = UploadFile(BytesIO(text), size=len(text), filename=f"{kind}.txt")
+async def _store_sample_paper(
+    ctx: PageContext, colleagues: Colleagues, candidature: Candidature, kind: str
+) -> DocumentReference:
+    pdf = await run_in_threadpool(colleagues.render_paper, candidature.unit_id, kind, candidature.year, SUMMARY)
+    name = f"{ctx.container.papers.get_vietnamese_label('paper', kind)} {candidature.year}.pdf"
+    upload = UploadFile(BytesIO(pdf), size=len(pdf), filename=name)
     return await ctx.container.store_upload(upload, kind, ctx.actor.account_id, ctx.now)

@@ -8,24 +8,20 @@ import pytest
 from suyton.cli.serve import describe_demonstration
 from suyton.demo import keys
 from suyton.demo.province import DEMO_PROVINCE_FILES
-from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.rules.terms import CommendationKind, Station
 from tests.architecture.source import PRODUCT, sources
 from tests.factories.blanks import MERIT
-from tests.factories.registrar import PAPER
 from tests.fixtures.province import PASSWORD
-from tests.pages.page_reading import open_page, read_page, without_papers
+from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
 
 IN_A_ROUND = f"2023.vhxh.so-van-hoa.{MERIT}"
 IN_APPRAISAL = f"/nominations/{IN_A_ROUND}"
-SHORT_ROUTE = (Station.APPRAISAL, Station.DECISION)
 
 
 @pytest.fixture
 def demonstration(app):
     usual = app.state.container
-    app.state.container = replace(usual, demonstration=describe_demonstration("bac-kan"))
+    app.state.container = replace(usual, demonstration=describe_demonstration("bac-kan", ""))
     yield
     app.state.container = usual
 
@@ -33,6 +29,7 @@ def demonstration(app):
 async def test_another_installation_offers_no_front_page_and_prints_no_password(visitor):
     assert (await visitor.get("/")).headers["location"] == "/sign-in"
     assert (await visitor.get("/demo")).status_code == 404
+    assert (await visitor.post("/demo/tours/vhxh")).status_code == 404
     await open_as(visitor, "pho-chu-tich", "/tasks")
     for url in ("/signing?decision_id=d-1", IN_APPRAISAL):
         assert PASSWORD not in (await visitor.get(url)).text
@@ -46,8 +43,8 @@ def test_only_suyton_serve_declares_a_demonstration_and_only_for_its_own_provinc
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "Demonstration"
     }
     assert declaring == {"suyton/cli/serve.py"}
-    assert describe_demonstration("") is None
-    assert {describe_demonstration(one).password for one in DEMO_PROVINCE_FILES} == {keys.PASSWORD}
+    assert describe_demonstration("", "") is None
+    assert {describe_demonstration(one, "").password for one in DEMO_PROVINCE_FILES} == {keys.PASSWORD}
 
 
 @pytest.mark.usefixtures("demonstration")
@@ -59,23 +56,7 @@ async def test_each_button_of_the_front_page_signs_in_as_its_role(visitor):
     assert len({one.value("login") for one in buttons}) == 8
     for button in buttons:
         answer = await visitor.post("/sign-in", data=button.given, follow_redirects=True)
-        assert (answer.status_code, answer.url.path in {"/tasks", "/proposals"}) == (200, True)
-
-
-@pytest.mark.usefixtures("demonstration")
-async def test_every_page_leads_to_the_next_step_of_the_visitors_nomination(visitor, populated):
-    assert "Bước tiếp theo" not in (await open_as(visitor, "so-van-hoa", "/rules")).words
-    sudden = {"id": "sudden-1", "round_id": "", "kind": CommendationKind.SUDDEN, "route": SHORT_ROUTE}
-    draft = replace(
-        populated.database.records.get_nomination(IN_A_ROUND), stage=NominationStage.NEW, revision=0, **sudden
-    )
-    populated.moved(draft, NominationAct.PROPOSE, populated.act(populated.actor("so-van-hoa"), "", PAPER))
-    (button,) = (one for one in (await open_as(visitor, "so-van-hoa", "/rules")).forms if one.action == "/sign-in")
-    step = "/nominations/sudden-1"
-    assert (button.value("login"), button.value("next")) == ("so-noi-vu", step)
-    own = await open_as(visitor, "so-noi-vu", "/rules")
-    assert step in own.links
-    assert "/sign-in" not in {one.action for one in own.forms}
+        assert (answer.status_code, answer.url.path) == (200, "/tasks")
 
 
 @pytest.mark.usefixtures("demonstration")
@@ -89,9 +70,12 @@ async def test_the_sample_proposal_exists_only_in_a_demonstration(visitor):
 
 
 @pytest.mark.usefixtures("demonstration")
-async def test_the_sample_proposal_lacks_only_a_name(visitor):
+async def test_the_sample_proposal_leads_to_the_front_page_before_a_tour_has_begun(visitor):
     await open_as(visitor, "so-van-hoa", "/tasks")
-    form = read_page((await visitor.get("/demo/proposal", follow_redirects=True)).text).form("propose")
-    typed = without_papers(form.untouched) | {"subject_name": "John Smith", "review": "first"}
-    answer = await visitor.post(form.action, data=typed)
-    assert (answer.status_code, "last-look" in answer.text) == (200, True)
+    assert (await visitor.get("/demo/proposal")).headers["location"] == "/demo"
+
+
+@pytest.mark.usefixtures("demonstration")
+async def test_another_site_cannot_press_the_tours_button(visitor):
+    answer = await visitor.post("/demo/tours/vhxh", headers={"sec-fetch-site": "cross-site"})
+    assert (answer.headers["location"], "set-cookie" in answer.headers) == ("/demo", False)

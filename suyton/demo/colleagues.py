@@ -1,0 +1,89 @@
+"""The demonstration's other people, who do their part of a visitor's tour through the JSON API."""
+
+from collections.abc import Iterable
+from dataclasses import asdict
+from datetime import timedelta
+from threading import Lock
+
+from suyton.client import Json
+from suyton.demo.conditions import prove_conditions
+from suyton.demo.phases import Phase
+from suyton.demo.player import StoryPlayer, format_time_from_now
+from suyton.demo.proposals import open_round_with_cross_checks
+from suyton.demo.province_file import ProvinceFile
+from suyton.demo.site import Site
+from suyton.demo.staff import TASK_HANDLERS, Staff, TaskHandler, build_task_case_path, draft_decision
+from suyton.demo.unit_papers import UnitPaper, get_officers_unit, render_unit_paper
+from suyton.domain.authority import BLOC_ROLES, Role, extract_bloc_id
+from suyton.domain.task import Task
+from suyton.wording import Wording
+
+SITTING_LEAD_TIME = timedelta(seconds=15)
+"""A sitting must be convened for a future time, and opened on that day."""
+VOTING_TIME = timedelta(days=1)
+
+
+class DemoColleagues:
+    def __init__(self, base_url: str, province: ProvinceFile) -> None:
+        self._base_url = base_url
+        self._province = province
+        self._lock = Lock()
+
+    def get_opening_key(self, bloc_id: str, year: int) -> str:
+        return f"story:tour-{year}:/rounds:{bloc_id}"
+
+    def perform_tasks(self, unit_id: str, award_id: str, year: int, tasks: Iterable[Task]) -> None:
+        # The second click of a double click waits here, and then finds the tasks done.
+        with self._lock, Site(self._base_url, self._province.initial_password) as site:
+            staff = None
+            for task in tasks:
+                staff = staff or Staff(StoryPlayer(site, f"tour-{year}", lambda line: None), self._province, year)
+                if task.act == "open_round":
+                    prove_conditions(staff.player, unit_id, award_id, year)
+                    open_round_with_cross_checks(staff, extract_bloc_id(task.scope_id))
+                else:
+                    _TASK_HANDLERS[task.act](staff, _find_login(staff, task), asdict(task))
+
+    def render_paper(self, unit_id: str, kind: str, year: int, achievement: str) -> bytes:
+        unit, title = get_officers_unit(self._province, unit_id), Wording.load().get_label("vi", "paper", kind)
+        return render_unit_paper(self._province, unit, UnitPaper(kind, title, year, achievement, unit.name))
+
+
+def _find_login(staff: Staff, task: Task) -> str:
+    if task.role in BLOC_ROLES:
+        return staff.get_unit_officer_login(staff.fetch_case(task.subject)["leader_unit_id"])
+    return task.account_id or staff.province.get_role_holder_login(task.role, task.scope_id)
+
+
+def _vote_yes(staff: Staff, login: str, task: Json) -> None:
+    staff.perform_act(login, f"{build_task_case_path(task)}/papers", {"choices": {}, "rest": "yes"})
+
+
+def _convene_sitting(staff: Staff, login: str, task: Json) -> None:
+    body = {
+        "council_id": staff.province.council.id,
+        "meets_at": format_time_from_now(SITTING_LEAD_TIME),
+        "nomination_ids": [task["subject"].removeprefix("nomination:")],
+    }
+    staff.perform_act(staff.province.get_role_holder_login(Role.COUNCIL_SECRETARY), "/sittings", body)
+
+
+def _open_sitting(staff: Staff, login: str, task: Json) -> None:
+    present = [seat["account_id"] for seat in staff.fetch_case(task["subject"])["seats"]]
+    body = {"present": present, "closes_at": format_time_from_now(VOTING_TIME)}
+    staff.perform_act(login, f"{build_task_case_path(task)}/presence", body)
+
+
+def _draft_decision(staff: Staff, login: str, task: Json) -> None:
+    case = staff.fetch_case(task["subject"])
+    draft_decision(staff, case["award_id"], [case["id"]])
+
+
+_TASK_HANDLERS: dict[str, TaskHandler] = {
+    **TASK_HANDLERS[Phase.PROPOSALS],
+    **TASK_HANDLERS[Phase.VOTING],
+    "cast": _vote_yes,
+    "place_on_agenda": _convene_sitting,
+    "record_presence": _open_sitting,
+    "place_on_decision": _draft_decision,
+}
