@@ -18,14 +18,14 @@ class Tour:
 
 
 class Colleagues(Protocol):
-    """The demonstration's other people, who act through the JSON API. They raise what `suyton.client` raises."""
+    """The demonstration's other people, who act through the JSON API."""
 
     def get_opening_key(self, bloc_id: str, year: int) -> str:
         """Return the idempotency key with which they open a tour's round."""
         ...
 
-    def perform_tasks(self, unit_id: str, award_id: str, year: int, tasks: Iterable[Task]) -> None:
-        """Perform each task of this nominee's tour before reading the next, for one caller at a time."""
+    def perform_tasks(self, unit_id: str, award_id: str, year: int, tasks: Iterable[Task]) -> str:
+        """Perform each task before reading the next, for one caller at a time; return why one failed, if any did."""
         ...
 
     def render_paper(self, unit_id: str, kind: str, year: int, achievement: str) -> bytes: ...

@@ -5,7 +5,7 @@ from dataclasses import asdict
 from datetime import timedelta
 from threading import Lock
 
-from suyton.client import Json
+from suyton.client import Json, NoAnswer, Refused
 from suyton.demo.conditions import prove_conditions
 from suyton.demo.phases import Phase
 from suyton.demo.player import StoryPlayer, format_time_from_now
@@ -32,21 +32,31 @@ class DemoColleagues:
     def get_opening_key(self, bloc_id: str, year: int) -> str:
         return f"story:tour-{year}:/rounds:{bloc_id}"
 
-    def perform_tasks(self, unit_id: str, award_id: str, year: int, tasks: Iterable[Task]) -> None:
+    def perform_tasks(self, unit_id: str, award_id: str, year: int, tasks: Iterable[Task]) -> str:
         # The second click of a double click waits here, and then finds the tasks done.
         with self._lock, Site(self._base_url, self._province.initial_password) as site:
             staff = None
-            for task in tasks:
-                staff = staff or Staff(StoryPlayer(site, f"tour-{year}", lambda line: None), self._province, year)
-                if task.act == "open_round":
-                    prove_conditions(staff.player, unit_id, award_id, year)
-                    open_round_with_cross_checks(staff, extract_bloc_id(task.scope_id))
-                else:
-                    _TASK_HANDLERS[task.act](staff, _find_login(staff, task), asdict(task))
+            try:
+                for task in tasks:
+                    staff = staff or Staff(StoryPlayer(site, f"tour-{year}", lambda line: None), self._province, year)
+                    _perform_task(staff, unit_id, award_id, task)
+            except Refused as refusal:
+                return refusal.sentence or str(refusal)
+            except NoAnswer as error:
+                return str(error)
+        return ""
 
     def render_paper(self, unit_id: str, kind: str, year: int, achievement: str) -> bytes:
         unit, title = get_officers_unit(self._province, unit_id), Wording.load().get_label("vi", "paper", kind)
         return render_unit_paper(self._province, unit, UnitPaper(kind, title, year, achievement, unit.name))
+
+
+def _perform_task(staff: Staff, unit_id: str, award_id: str, task: Task) -> None:
+    if task.act == "open_round":
+        prove_conditions(staff.player, unit_id, award_id, staff.year)
+        open_round_with_cross_checks(staff, extract_bloc_id(task.scope_id))
+    else:
+        _TASK_HANDLERS[task.act](staff, _find_login(staff, task), asdict(task))
 
 
 def _find_login(staff: Staff, task: Task) -> str:

@@ -18,11 +18,10 @@ from api.web.container import Container
 from api.web.demonstration import Colleagues, Demonstration
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
-from suyton.client import NoAnswer, Refused
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.candidature import Candidature
-from suyton.domain.task import Task
+from suyton.domain.task import Task, identify_task
 
 router = create_page_router()
 
@@ -60,15 +59,13 @@ async def continue_tour(bloc_id: str, ctx: AnyContext) -> Response:
     demonstration = _get_demonstration(ctx)
     if is_cross_site_form(ctx):
         return RedirectResponse("/demo", 303)
+    if fault := await run_in_threadpool(_let_colleagues_act, ctx.container, bloc_id):
+        return await run_in_threadpool(_render_front_page, ctx, fault)
+    step = await run_in_threadpool(_find_step, ctx.container, bloc_id)
+    if not (step and step.login):
+        return RedirectResponse("/demo", 303)
     try:
-        step = await run_in_threadpool(_let_colleagues_act, ctx.container, bloc_id)
-        if not (step and step.login):
-            return RedirectResponse("/demo", 303)
         account = await authenticate_with_password(ctx.request, step.login, demonstration.password, ctx.now)
-    except Refused as refusal:
-        return await run_in_threadpool(_render_front_page, ctx, refusal.sentence)
-    except NoAnswer as error:
-        return await run_in_threadpool(_render_front_page, ctx, str(error))
     except SignInRefused:
         return await run_in_threadpool(_render_front_page, ctx, ctx.say("fault.not_signed_in"))
     return await run_in_threadpool(complete_sign_in, ctx, account, step.address)
@@ -78,21 +75,26 @@ def _load_tour(container: Container, bloc_id: str) -> TourProgress | None:
     return next((one for one in list_tours(container, datetime.now(UTC)) if one.tour.bloc_id == bloc_id), None)
 
 
-def _let_colleagues_act(container: Container, bloc_id: str) -> TourStep | None:
-    """Return the step that follows their acts; None if the bloc has no tour."""
+def _find_step(container: Container, bloc_id: str) -> TourStep | None:
+    progress = _load_tour(container, bloc_id)
+    return progress.step if progress else None
+
+
+def _let_colleagues_act(container: Container, bloc_id: str) -> str:
+    """Return why they could not do their part; empty if they did."""
 
     def list_their_tasks() -> Iterator[Task]:
         done = set()
-        while (progress := _load_tour(container, bloc_id)) and (task := progress.step.task) and not progress.step.login:
-            if (name := (task.act, task.scope_id, task.account_id)) in done:
+        while (step := _find_step(container, bloc_id)) and step.task and not step.login:
+            if (name := identify_task(step.task)) in done:
                 return  # doing it again would not help
             done.add(name)
-            yield task
+            yield step.task
 
-    if (first := _load_tour(container, bloc_id)) and (colleagues := first.demonstration.colleagues):
-        colleagues.perform_tasks(first.tour.unit_id, AWARD_ID, first.year, list_their_tasks())
-    last = _load_tour(container, bloc_id)
-    return last.step if last else None
+    progress = _load_tour(container, bloc_id)
+    if not (progress and (colleagues := progress.demonstration.colleagues)):
+        return ""
+    return colleagues.perform_tasks(progress.tour.unit_id, AWARD_ID, progress.year, list_their_tasks())
 
 
 @router.get("/demo/proposal")
