@@ -90,6 +90,8 @@ async def test_every_role_does_its_main_task(browser, site, width, language, nam
         await secretary.click('main a.button[href="/sittings/new"]')
         await secretary.fill(meets_at=f"{await choose_time_later_today():%Y-%m-%dT%H:%M}")
         await secretary.click()
+        for box in await secretary.page.locator('[name="present"]').all():
+            await box.check()
         await secretary.click("#record_presence button.main")
     sitting = site.database.records.get_sitting(site.database.records.get_nomination(case).sitting_id)
     for login in OTHER_VOTERS:

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta
+from datetime import timedelta
 from decimal import Decimal
 from functools import partial
 
@@ -34,7 +34,6 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     CaseListRow,
     CaseOrder,
     NominationFilter,
-    StageCount,
     sort_urgent_first,
 )
 from suyton.adapters.persistence.queries.todos import Todo, TodoCategory
@@ -84,7 +83,6 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
     first = parse_count_or_none(params.get("from", "")) or 0
     tasks, urgent = _list_queued_tasks(ctx, first, PAGE_SIZE), _list_queued_tasks(ctx, 0, 1) if first else ()
     remaining = sum(n for one, n in sorts.items() if one.matches_filter(task_filter)) - first - len(tasks)
-    stages = _count_cases_by_stage_group(ctx)
     is_secretary = bool(ctx.actor.scopes(Role.COUNCIL_SECRETARY, ctx.now))
     return ctx.render_page(
         "home/office.html",
@@ -97,9 +95,7 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
         further=ctx.build_url_with_params(**{"from": first + PAGE_SIZE}) if remaining > 0 else "",
         left=remaining,
         urgent=next((one for one in urgent or tasks if not one.agencies), None),
-        stages=stages,
-        may_convene=any(one.name == "to_council" and one.cases for one in stages)
-        and bool(list_convenable_provinces(ctx)),
+        may_convene=bool(list_convenable_provinces(ctx)) and _is_any_case_awaiting_council(ctx),
         order=parse_sort_order(params, CaseOrder.DUE),
         ticked=params.getlist("nomination_id"),
         acts=list_allowed_bulk_acts(ctx),
@@ -196,48 +192,9 @@ def _group_tasks_by_urgency(ctx: PageContext, tasks: Sequence[Todo]) -> Iterator
     yield from (TodoGroup(name, tuple(ones)) for name, ones in groups.items() if ones)
 
 
-@dataclass(frozen=True)
-class StationCount:
-    """Case counts at a station (a group of stages), and when its oldest case arrived."""
-
-    name: str
-    cases: int
-    late: int
-    oldest: datetime | None
-    address: str
-
-
-def _count_cases_by_stage_group(ctx: PageContext) -> list[StationCount]:
-    """Count open cases by station, and the forwarded and awarded cases of one year.
-
-    That year is the first working year with cases, or else the latest year with any.
-    """
-    records = ctx.container.records
-    years_with_cases = records.get_visible_year_range(ctx.visibility)
-    year = next(
-        (one for one in (*ctx.open_award_years, *reversed(years_with_cases)) if one in years_with_cases), ctx.year
-    )
-    ended = (*STAGES_BY_STATION["forwarded"], *STAGES_BY_STATION["honoured"])
-    of_year = NominationFilter(year=year, stages=ended, visible_to=ctx.visibility)
-    found = {
-        **records.count_cases_by_stage(NominationFilter(is_open=True, visible_to=ctx.visibility), ctx.now),
-        **records.count_cases_by_stage(of_year, ctx.now),
-    }
-    return [
-        _sum_stage_counts(name, [found[s] for s in stages if s in found], year)
-        for name, stages in STAGES_BY_STATION.items()
-    ]
-
-
-def _sum_stage_counts(station_name: str, counts: Sequence[StageCount], year: int) -> StationCount:
-    year_query = "" if station_name in OPEN_STATIONS else f"&year={year}"
-    return StationCount(
-        station_name,
-        sum(one.cases for one in counts),
-        sum(one.late for one in counts),
-        min((one.oldest for one in counts if one.oldest), default=None),
-        f"/nominations?stage={station_name}{year_query}",
-    )
+def _is_any_case_awaiting_council(ctx: PageContext) -> bool:
+    awaiting = NominationFilter(stages=STAGES_BY_STATION["to_council"], visible_to=ctx.visibility)
+    return bool(ctx.container.records.list_nomination_rows(awaiting, limit=1).items)
 
 
 @dataclass(frozen=True)

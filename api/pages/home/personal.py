@@ -39,11 +39,16 @@ def delete_bookmark(link_id: int, ctx: SignedIn, form: Form) -> None:
 
 
 @router.get("/notices")
-def list_notices(ctx: SignedIn, cursor: str = "") -> Response:
-    """List the user's notices; opening the first page marks them as seen."""
+def list_notices(ctx: SignedIn, cursor: str = "", new_after: float | None = None) -> Response:
+    """List the user's notices; opening the first page marks them as seen.
+
+    The link to the next page therefore carries `new_after`, the timestamp of the visit before.
+    """
     personal, account_id = ctx.container.database.personal, ctx.actor.account_id
-    seen_at = personal.find_notices_seen_at(account_id)
+    if new_after is None:
+        seen_at = personal.find_notices_seen_at(account_id)
+        new_after = seen_at.timestamp() if seen_at else 0
     if not cursor:
         personal.mark_notices_seen(account_id, ctx.now)
     notices = ctx.container.records.list_notices(ctx.actor, ctx.now, cursor)
-    return ctx.render_page("notices.html", notices=notices, seen_at=seen_at)
+    return ctx.render_page("notices.html", notices=notices, new_after=new_after)

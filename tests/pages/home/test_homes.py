@@ -10,6 +10,7 @@ import pytest
 from openpyxl import load_workbook
 
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
+from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.requests import Consult
 from suyton.domain.units.organisation import UnitName
 from tests.pages.page_reading import open_page
@@ -138,6 +139,23 @@ async def test_notices_are_new_until_they_are_looked_at(visitor, populated):
     assert 'class="new"' in (await visitor.get("/notices")).text
     assert "Thông báo, 1 mới" not in (await visitor.get("/tasks")).text
     assert 'class="new"' not in (await visitor.get("/notices")).text
+
+
+async def test_new_notices_are_marked_on_the_second_page_too(visitor, populated):
+    await open_as(visitor, "ban-dan-toc", "/notices")
+    case = populated.database.records.get_nomination(FLAG_OF_UNIT)
+    later = replace(populated, now=datetime.now(UTC))
+    for _ in range(54):
+        later.send_notice(case, "nomination_returned", reason="Thiếu dấu")
+    (further,) = (link for link in (await open_page(visitor, "/notices")).links if link.startswith("/notices?cursor="))
+    second = (await visitor.get(further)).text
+    assert second.count('class="new"') == second.count("Thiếu dấu") > 0
+
+
+async def test_a_units_home_names_the_day_by_which_a_step_is_due(visitor, populated):
+    due_at = populated.database.records.list_case_tasks(f"nomination:{WAITS_FOR_OFFICE}")[0].until.astimezone(HANOI)
+    words = (await open_as(visitor, "so-van-hoa", "/tasks")).words
+    assert re.search(f", hạn 0?{due_at.day}/0?{due_at.month}", words)
 
 
 async def test_what_waits_for_an_agency_is_not_asked_of_the_office(visitor, populated):

@@ -1,5 +1,6 @@
 """A sitting as its secretary and the room see it: who is there, what is open, what came of it."""
 
+import re
 from datetime import timedelta
 
 import pytest
@@ -39,14 +40,27 @@ async def test_those_ticked_are_present(clerk, recorded, populated, ticks):
     assert recorded.last == ("s-3", expected)
 
 
-async def test_nothing_needs_to_be_typed_where_all_are_present(clerk, recorded):
-    """The form comes filled in, so that it is sent as it is."""
+async def test_attendance_starts_unticked_and_needs_only_the_ticks(clerk, recorded):
     form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("record_presence")
-    given = form.untouched
-    assert (await clerk.post(form.action, data=given)).status_code == 303
+    assert not form.untouched.get("present")
+    assert (await clerk.post(form.action, data=form.untouched | TICKED)).status_code == 303
     _, request = recorded.last
-    assert len(request.present) == 15
     assert request.closes_at < request.postpone_to
+
+
+@pytest.mark.usefixtures("recorded")
+async def test_a_sitting_is_not_postponed_because_nobody_was_ticked(clerk):
+    form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("record_presence")
+    answer = await clerk.post(form.action, data=form.untouched | {"present": []})
+    assert (answer.status_code, "Chưa đánh dấu ai có mặt" in answer.text) == (422, True)
+
+
+async def test_a_sitting_is_named_by_its_subject(visitor, populated):
+    (item,) = populated.database.records.get_sitting("s-3").agenda
+    await sign_in(visitor, "thu-ky")
+    assert re.search(f"<h1>[^<]*{item.unit_name}</h1>", (await visitor.get("/sittings/s-3")).text)
+    for url, fragment in (("/tasks", ""), ("/tasks", "#record_presence"), ("/sittings", "")):
+        assert re.search(f'href="/sittings/s-3{fragment}">[^<]*{item.unit_name}</a>', (await visitor.get(url)).text)
 
 
 @pytest.mark.parametrize("asked", ["", f"?nomination_id={WAITING}"])
@@ -75,6 +89,13 @@ async def test_the_wall_display_reloads_until_all_is_counted(visitor):
     assert live.headers["refresh"] == "15"
     assert "Đang chờ 13/13 thành viên" in read_page(live.text).text
     assert "refresh" not in (await visitor.get("/sittings/s-6/wall")).headers
+
+
+async def test_a_sitting_says_what_its_count_waits_for(visitor, populated):
+    meeting, waits = populated.database.records.get_sitting("s-1"), "Phiếu được kiểm khi nhận thêm 1 ý kiến"
+    assert waits not in (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
+    populated.cast(meeting.ballot_id, meeting.agenda, meeting.present)
+    assert waits in (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
 
 
 async def test_a_task_at_a_sitting_says_which_one(populated):
