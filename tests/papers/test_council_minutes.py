@@ -2,8 +2,10 @@
 
 from dataclasses import replace
 from datetime import timedelta
+from io import BytesIO
 
 import pytest
+from pypdf import PdfReader
 
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentKind
@@ -32,6 +34,16 @@ def read_minutes(sitting, *entries):
     return by_pypdf(render_paper(content, DocumentKind.COUNCIL_MINUTES).pdf)
 
 
+def test_a_short_table_of_votes_stays_on_one_page():
+    content = build_council_minutes(SITTING, OFFICE, AWARDS, SittingTimeline(), SECRETARIES)
+    line = content["lines"][0]
+    content["lines"] = [line | {"name": f"Dòng {name}"} for name in "ABC"]
+    for lines in range(22, 34, 2):  # moves the table across the end of a page
+        pdf = render_paper(content | {"place": "Phòng họp\n" * lines}, DocumentKind.COUNCIL_MINUTES).pdf
+        pages = [squeezed(page.extract_text()) for page in PdfReader(BytesIO(pdf)).pages]
+        assert sum(squeezed("Phát ra") in page for page in pages) == 1, lines
+
+
 def test_an_early_opening_a_late_arrival_and_an_added_item_are_on_record():
     entries = (
         entry("item:added", -90, added="2: n-2"),
@@ -40,7 +52,7 @@ def test_an_early_opening_a_late_arrival_and_an_added_item_are_on_record():
     )
     found = read_minutes(SITTING, *entries)
     for words in (
-        "Thời gian: 07 giờ 10 phút, ngày 26 tháng 12 năm 2023 (triệu tập lúc 08 giờ 00 phút",
+        "Thời gian: 07 giờ 10 phút, ngày 26 tháng 12 năm 2023 (dự kiến họp lúc 08 giờ 00 phút",
         "Có mặt sau khi khai mạc (ghi nhận lúc 07 giờ 20 phút, ngày 26 tháng 12 năm 2023): Trần Ngọc Ẩn.",
         "bổ sung vào chương trình sau khi triệu tập: - Sở Y tế: lúc 06 giờ 30 phút",
     ):

@@ -9,7 +9,7 @@
 #title-block("BIÊN BẢN", "Họp " + facts.council + "\nxét, đề nghị khen thưởng")
 
 #section-title("I. THỜI GIAN, ĐỊA ĐIỂM, THÀNH PHẦN")
-#para("1. Thời gian: " + facts.held + if facts.convened != "" { " (triệu tập lúc " + facts.convened + ")" } + ".")
+#para("1. Thời gian: " + facts.held + if facts.convened != "" { " (dự kiến họp lúc " + facts.convened + ")" } + ".")
 #told-or-blank("2. Địa điểm", facts.place)
 #para("3. Chủ trì: " + named(there.chair))
 #if there.secretary.len() > 0 { para("Thư ký: " + there.secretary.map(one => one.name).join("; ") + ".") } else { blank-line("Thư ký") }

@@ -55,6 +55,9 @@
 // Where a line has its number on an agenda, that one stands before it.
 #let unopened-words = "Không đủ số người bỏ phiếu theo quy định nên phiếu được hủy, không mở và không kiểm."
 
+// A short table moves to the next page whole.
+#let vote-listing(columns, rows, ..style) = block(breakable: rows.len() > 4, listing(columns, rows, ..style))
+
 // Every figure of every candidate; a share is the votes in favour of N. Papers and written opinions
 // together make the votes.
 #let count-table(lines) = {
@@ -86,7 +89,7 @@
     one.yes + "/" + one.of + "\n" + one.percent + "%\ncần " + one.needed,
   )
   keep-with-next(par(emph("Bảng số phiếu của từng trường hợp:")))
-  listing(columns, lines.enumerate().map(((nth, one)) => row(nth, one)), size: 11pt)
+  vote-listing(columns, lines.enumerate().map(((nth, one)) => row(nth, one)), size: 11pt)
 }
 
 // What the table leaves out, where there is any of it.
@@ -100,7 +103,7 @@
   }
 }
 
-#let result-table(lines) = listing(
+#let result-table(lines) = vote-listing(
   (
     (title: "TT", width: 8, align: "center"),
     (title: "Tập thể, cá nhân, hộ gia đình"),
