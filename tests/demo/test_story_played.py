@@ -102,12 +102,12 @@ class Reader(StoryPlayer):
 
     def __init__(self, service: Site) -> None:
         super().__init__(service, STORY.id, lambda line: None)
-        self._pages: dict[tuple[str, str], Json] = {}
+        self._pages: dict[tuple[object, ...], Json] = {}
 
     def fetch_json(self, login: str, path: str, **wanted: str | int) -> Json:
-        if (login, path) not in self._pages:
-            self._pages[login, path] = super().fetch_json(login, path, **wanted)
-        return self._pages[login, path]
+        if (key := (login, path, *wanted.items())) not in self._pages:
+            self._pages[key] = super().fetch_json(login, path, **wanted)
+        return self._pages[key]
 
 
 @pytest.fixture(scope="module")
