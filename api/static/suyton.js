@@ -25,7 +25,8 @@ function step(by) {
 }
 
 function tickAll() {
-  const boxes = rows().map(tickOf).filter((box) => box && !box.disabled);
+  const present = [...document.querySelectorAll(".attendance .roll-call input")];
+  const boxes = present.length ? present : rows().map(tickOf).filter((box) => box && !box.disabled);
   const on = boxes.some((box) => !box.checked);
   for (const box of boxes) if (box.checked !== on) box.click();
 }

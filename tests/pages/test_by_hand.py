@@ -134,8 +134,8 @@ async def convene(browser: Browser, site: str) -> str:
         form = secretary.page.locator("form#record_presence")
         await form.locator("summary").first.click()
         team = {"place": "Phòng họp số 1", "tellers": "Lê Văn Xem"}
-        for absent in ABSENT:
-            await form.locator(f'[value="{absent}"]').uncheck()
+        for box in await form.locator('[name="present"]').all():
+            await box.set_checked(await box.get_attribute("value") not in ABSENT)
         await secretary.send(form, team)
         await secretary.assert_sees("Đang bỏ phiếu", "Chưa gửi ý kiến")
         await secretary.open(f"{url}/people")

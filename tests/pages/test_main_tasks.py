@@ -154,18 +154,19 @@ async def test_a_sitting_is_convened_in_2_clicks(browser, site):
     assert mouse.clicks == 2
 
 
-async def test_attendance_with_two_absent_is_recorded_in_4_clicks(browser, site):
+async def test_attendance_with_two_absent_is_recorded_in_5_clicks(browser, site):
     case = await appraised(site, "so-giao-duc", "movement", "Lý Văn Minh")
     convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": [case]}
     sitting = await done(site, "thu-ky", "/sittings", convened | {"meets_at": in_days(0.01)})
-    async with hand(browser, site.base_url, "thu-ky") as secretary:
+    async with hand(browser, site.base_url, "thu-ky", script=True) as secretary:
         mouse = Mouse(secretary)
         await mouse.click(secretary.page.locator(f'main a[href*="{sitting}#"]'))
+        await mouse.tick(secretary.page.get_by_role("button", name="Đánh dấu tất cả"))
         for absent in ("uy-vien-07", "uy-vien-11"):
             await mouse.tick(secretary.page.locator(f'[name="present"][value="{absent}"]'))
         await mouse.button("Ghi thành viên có mặt và mở bỏ phiếu")
         await secretary.assert_sees("Đang bỏ phiếu", "Có mặt 13/15")
-    assert mouse.clicks == 4
+    assert mouse.clicks == 5
 
 
 async def test_a_council_member_agrees_to_all_but_two_in_5_taps(browser, site):
