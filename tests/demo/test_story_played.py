@@ -102,12 +102,12 @@ class Reader(StoryPlayer):
 
     def __init__(self, service: Site) -> None:
         super().__init__(service, STORY.id, lambda line: None)
-        self._pages: dict[tuple[str, str], Json] = {}
+        self._pages: dict[tuple[object, ...], Json] = {}
 
     def fetch_json(self, login: str, path: str, **wanted: str | int) -> Json:
-        if (login, path) not in self._pages:
-            self._pages[login, path] = super().fetch_json(login, path, **wanted)
-        return self._pages[login, path]
+        if (key := (login, path, *wanted.items())) not in self._pages:
+            self._pages[key] = super().fetch_json(login, path, **wanted)
+        return self._pages[key]
 
 
 @pytest.fixture(scope="module")
@@ -228,6 +228,12 @@ async def test_the_leader_of_the_first_round_is_asked_for_nothing_in_the_second(
 async def test_the_auditor_finds_a_late_dossier_and_an_undone_act(reader):
     for kind in ("late", "undone"):
         assert (await asyncio.to_thread(reader.fetch_json, "kiem-toan", "/exceptions", kind=kind))["items"], kind
+
+
+async def test_only_one_case_passed_its_appraisal_unproven(reader):
+    found = await asyncio.to_thread(reader.fetch_json, "kiem-toan", "/exceptions", kind="against_record")
+    (exception,) = found["items"]
+    assert "2024.noi-chinh.thanh-tra." in json.dumps(exception)
 
 
 async def test_opening_the_second_round_again_does_nothing(played):
