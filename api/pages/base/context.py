@@ -29,6 +29,7 @@ from api.pages.base.formatting import PageFormatter
 from api.pages.base.forms import (
     RECEIPT_COOKIE,
     RECEIPT_SECONDS,
+    VOTE_REVEALING_ACTS,
     AnyReceipt,
     Form,
     RedisplayedForm,
@@ -55,7 +56,7 @@ from api.web.auth.identity import get_request_language, identify_user_by_session
 from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import Container, get_app_container
 from api.web.templating import build_case_url, parse_case_from_path
-from suyton.adapters.persistence.accounts.form_drafts import FormDraft
+from suyton.adapters.persistence.accounts.form_drafts import DraftEdit, DraftRevision, FormDraft
 from suyton.adapters.persistence.accounts.personal import Bookmark, Sidebar
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter, Visibility
@@ -95,7 +96,8 @@ class PageContext(PageFormatter):
     _near: dict[tuple[str, ...], tuple[Task, ...]] = field(default_factory=dict)
     about: str = ""
     saved_at: datetime | None = None
-    """When the restored form draft was saved, if one is shown."""
+    """When the draft that this request restored or saved was saved."""
+    _restores_drafts: bool = False
     refusal: RedisplayedForm | None = None
     """A submitted form that was not carried out and is rendered again."""
 
@@ -327,9 +329,27 @@ class PageContext(PageFormatter):
     def saved_form_drafts(self) -> tuple[FormDraft, ...]:
         return self.container.database.form_drafts.list_drafts(self.actor.account_id, self.now)
 
+    @cached_property
+    def _page_drafts(self) -> tuple[FormDraft, ...]:
+        """This page's drafts, read once so that a form's revision is that of the content that it shows."""
+        return self.container.database.form_drafts.list_drafts(self.actor.account_id, self.now, self.form_draft_path)
+
+    def is_autosaved(self, act: str) -> bool:
+        """Return whether this page would restore a draft of the act's form."""
+        return self._restores_drafts and act not in VOTE_REVEALING_ACTS
+
+    def get_submitted_draft_edit(self, act: str) -> DraftEdit | None:
+        return self.submitted_form.draft_edit if self.submitted_form.act_name == act else None
+
+    def build_draft_edit(self, act: str) -> DraftEdit:
+        """Build the revisions for an autosaved form: those that it was submitted with, or those of a new tab."""
+        if edit := self.get_submitted_draft_edit(act):
+            return replace(edit, saving=replace(edit.saving, save_number=edit.saving.save_number + 1))
+        loaded = next((one.revision for one in self._page_drafts if one.act == act), DraftRevision())
+        return DraftEdit(loaded, DraftRevision(uuid4().hex, 1))
+
     def restore_form_draft(self) -> RedisplayedForm | None:
-        drafts = self.container.database.form_drafts
-        found = next(iter(drafts.list_drafts(self.actor.account_id, self.now, self.form_draft_path)), None)
+        found = next(iter(self._page_drafts), None)
         if found is None:
             return None
         self.saved_at = found.saved_at
@@ -404,7 +424,8 @@ class PageContext(PageFormatter):
         form that is filled in again counts as a new act.
         """
         receipt_cookie, refusal = self.request.cookies.get(RECEIPT_COOKIE, ""), self.refusal
-        if refusal is None and self.case_chain and facts.get("forms"):
+        self._restores_drafts = bool(self.case_chain and facts.get("forms"))
+        if refusal is None and self._restores_drafts:
             refusal = self.restore_form_draft()
         elif refusal is not None and refusal.review is not None and refusal.review.said:
             template = refusal.review.page
@@ -484,8 +505,10 @@ class SignInNeeded(Exception):
     def return_url(self) -> str:
         path = self.ctx.request.url.path
         page, is_act, _ = path.partition("/acts/")
-        if self.ctx.request.method == "GET" or is_act:
+        if is_act:
             return page
+        if self.ctx.request.method == "GET":
+            return self.ctx.current_url
         return self._then or build_case_url(self.ctx.case_chain) or "/"
 
 

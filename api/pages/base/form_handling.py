@@ -4,6 +4,7 @@ import inspect
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from functools import partial
+from http import HTTPStatus
 from typing import Any, TypeVar
 from urllib.parse import quote
 
@@ -19,6 +20,7 @@ from api.pages.base.forms import (
     PAPER_FIELD_PREFIX,
     AnyReceipt,
     ConfirmationNeeded,
+    DraftOutdated,
     FieldError,
     Form,
     FormError,
@@ -29,7 +31,7 @@ from api.pages.base.forms import (
     to_safe_local_path,
 )
 from api.web.middleware.request_metrics import note_error_code_for_request_log
-from suyton.adapters.persistence.accounts.form_drafts import FormDraft
+from suyton.adapters.persistence.accounts.form_drafts import DraftRevision, FormDraft
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, DossierIncomplete, KeyNeeded
@@ -39,6 +41,13 @@ ResultT = TypeVar("ResultT")
 
 
 ShowPage = Callable[..., Response]
+
+SAVE_BUTTONS = frozenset({"keep", "overwrite"})
+"""Values of the field `review` that save the draft and redirect to it; `overwrite` also replaces a newer draft."""
+AUTOSAVES = frozenset({"look", "autosave"})
+"""Values of `review` that save the draft and stay: `look` answers with the page, `autosave` without content."""
+DRAFT_HEADER = "Draft-Location"
+"""Tells `drafts.js` that the draft was saved, and under which URL. No status does: the sign-in page has 200 too."""
 
 
 def form_route(
@@ -84,10 +93,13 @@ async def handle_submitted_form(
     form = await read_posted_form(ctx.request)
     try:
         answer = await _run_form_handler(ctx, form, handler, redirect_to)
-        if isinstance(answer, Response):
-            return answer
-        ctx.refusal = answer
-        return await run_in_threadpool(render_form)
+        is_saved = ctx.saved_at is not None  # rendering may restore a draft, which sets it too
+        if not isinstance(answer, Response):
+            ctx.refusal = answer
+            answer = await run_in_threadpool(render_form)
+        if is_saved:
+            answer.headers[DRAFT_HEADER] = quote(ctx.form_draft_path, safe="/?&=%+")
+        return answer
     finally:
         await form.fields.close()
 
@@ -100,10 +112,8 @@ async def _run_form_handler(
 ) -> Response | RedisplayedForm:
     try:
         form.check_csrf_and_text_limits(ctx.csrf)
-        if form.get_text("review") == "keep":
-            await store_uploaded_files(ctx, form)
-            await run_in_threadpool(save_form_draft, ctx, form)
-            return ctx.redirect_with_receipt(to_safe_local_path(ctx.query_params.get("then", ctx.form_draft_path)))
+        if form.get_text("review") in SAVE_BUTTONS | AUTOSAVES:
+            return await _save_draft_with_uploads(ctx, form)
         if newer_entry := await run_in_threadpool(_find_concurrent_change, ctx, form):
             await store_uploaded_files(ctx, form)  # so that the user need not upload them again
             raise FormError("case_moved", **ctx.format_entry_act_and_time(newer_entry))
@@ -116,7 +126,11 @@ async def _run_form_handler(
     except FormError as exc:
         note_error_code_for_request_log(ctx.request, exc.code)
         errors = tuple(FieldError(ctx.format_form_error(one), one.field) for one in exc.all_errors)
-        return RedisplayedForm(errors[0].sentence, form, 422, papers=tuple(form.stored), faults=errors)
+        is_outdated = isinstance(exc, DraftOutdated)
+        status = 409 if is_outdated else 422
+        return RedisplayedForm(
+            errors[0].sentence, form, status, papers=tuple(form.stored), faults=errors, is_draft_outdated=is_outdated
+        )
     except KeyNeeded:
         with suppress(FormError):  # save a draft, to restore after the passkey prompt
             await run_in_threadpool(save_form_draft, ctx, form)
@@ -129,38 +143,62 @@ async def _run_form_handler(
         sentence, errors = await run_in_threadpool(_format_refusal_and_field_errors, ctx, error, form)
         return RedisplayedForm(sentence, form, status, key, tuple(form.stored), errors)
     forget = ctx.container.database.form_drafts.delete_draft
-    await run_in_threadpool(forget, ctx.actor.account_id, ctx.form_draft_path, form.act_name)
+    await run_in_threadpool(forget, ctx.actor.account_id, ctx.form_draft_path, form.act_name, form.draft_edit)
     receipt = done if isinstance(done, AnyReceipt) else None
     if onward := form.get_text("onward"):
         return ctx.redirect_with_receipt(to_safe_local_path(onward), receipt)
     return ctx.redirect_with_receipt(redirect_to if isinstance(redirect_to, str) else redirect_to(done), receipt)
 
 
+async def _save_draft_with_uploads(ctx: PageContext, form: Form) -> Response:
+    """Save the draft, also if one of its files is refused; raise ConfirmationNeeded to show the form again."""
+    try:
+        await store_uploaded_files(ctx, form)
+    except DomainError:
+        await run_in_threadpool(save_form_draft, ctx, form)
+        raise
+    await run_in_threadpool(save_form_draft, ctx, form)
+    if form.get_text("review") == "look":
+        raise ConfirmationNeeded
+    if form.get_text("review") == "autosave":
+        return Response(status_code=HTTPStatus.NO_CONTENT)
+    return ctx.redirect_with_receipt(to_safe_local_path(ctx.query_params.get("then", ctx.form_draft_path)))
+
+
 async def store_uploaded_files(ctx: PageContext, form: Form) -> tuple[DocumentReference, ...]:
-    """Store the form's uploads and return them with the files stored by an earlier attempt at the form."""
+    """Store the form's uploads and return them with the files stored by an earlier attempt at the form.
+
+    If files are refused, store all the others and then raise the first refusal.
+    """
     form.stored[:] = form.previously_stored_files
-    uploaded: list[DocumentReference] = []
+    growing_kinds = set(form.get_all_values("adds_to"))
     for kind, upload in form.uploads_with_paper_kind:
         try:
             paper = await ctx.container.store_upload(upload, kind, ctx.actor.account_id, ctx.now)
         except DomainError as refusal:
             refusal.concerns = (f"{PAPER_FIELD_PREFIX}{kind}",)
-            raise
-        # The files that are chosen now replace those of the same kind from an earlier attempt.
-        form.stored[:] = [kept for kept in form.stored if kept.kind != kind or kept in uploaded]
-        form.stored.append(paper)
-        uploaded.append(paper)
+            form.refused_uploads.append(refusal)
+            continue
+        if kind not in growing_kinds:
+            form.stored[:] = [kept for kept in form.stored if kept.kind != kind]
+            growing_kinds.add(kind)
+        if paper not in form.stored:
+            form.stored.append(paper)
+    if form.refused_uploads:
+        raise form.refused_uploads[0]
     return tuple(form.stored)
 
 
 def save_form_draft(ctx: PageContext, form: Form) -> None:
-    """Save the form as a draft unless it holds a secret or a vote; raise FormError if it is too long."""
+    """Save the form as a draft unless it holds a secret or a vote; raise FormError if it is too long or outdated."""
     if form.has_secret_or_vote or not form.act_name:
         return
     typed = tuple(form.user_entered_values)
     length = sum(len(name) + len(value) for name, value in typed)
     if length > MAX_DRAFT_CHARS or len(ctx.form_draft_path + form.act_name) > MAX_STORED_URL_CHARS:
         raise FormError("draft_too_long")
+    edit = form.draft_edit
+    revision = edit.saving if edit else DraftRevision()
     draft = FormDraft(
         ctx.actor.account_id,
         ctx.form_draft_path,
@@ -169,8 +207,13 @@ def save_form_draft(ctx: PageContext, form: Form) -> None:
         typed,
         tuple(form.stored),
         ctx.now,
+        revision.tab_id,
+        revision.save_number,
     )
-    ctx.container.database.form_drafts.save_draft(draft)
+    if not ctx.container.database.form_drafts.save_draft(
+        draft, None if form.get_text("review") == "overwrite" else edit
+    ):
+        raise DraftOutdated
     ctx.saved_at = ctx.now
 
 
@@ -189,6 +232,8 @@ def _format_refusal_and_field_errors(
     ctx: PageContext, error: DomainError, form: Form
 ) -> tuple[str, tuple[FieldError, ...]]:
     sentence = ctx.format_domain_error(error)
+    if error in form.refused_uploads:
+        return sentence, tuple(FieldError(ctx.format_domain_error(one), *one.concerns) for one in form.refused_uploads)
     if isinstance(error, DossierIncomplete):
         # A paper that was chosen and is still missing is one that the dossier already had.
         chosen = {one.kind for one in form.stored}

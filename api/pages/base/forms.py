@@ -21,11 +21,13 @@ from api.web.auth.identity import get_request_language
 from api.web.middleware.body_limit import MAX_ANONYMOUS_FIELDS, MOST_FIELDS, is_upload_route
 from api.web.openapi import KEY_LENGTH
 from api.web.templating import build_case_url
+from suyton.adapters.persistence.accounts.form_drafts import DraftEdit, DraftRevision
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published import CAST_TAG
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import DomainError
 from suyton.domain.event import UNDO_ACT_BY_TAG
 from suyton.domain.names import fix_all_caps, has_visible_text, normalize_typed_text
 from suyton.domain.sitting.procedure import SittingAct
@@ -37,8 +39,13 @@ MAX_FILES = 1000
 """More than any form has file fields; size limits are in `api/web/middleware/body_limit.py`."""
 
 PAPER_FIELD_PREFIX = "paper:"
-"""A file field is named `paper:<kind>`; files stored by an earlier attempt come in the field `kept`."""
-CONTROL_FIELDS = frozenset({"csrf", "act", "key", "kept", "review", "seen", "onward", "confirms"})
+"""A file field is named `paper:<kind>`; files stored by an earlier attempt come in the field `kept`.
+
+New files replace those of their kind, unless the field `adds_to` names the kind.
+"""
+CONTROL_FIELDS = frozenset(
+    {"csrf", "act", "key", "kept", "adds_to", "review", "seen", "onward", "confirms", "draft_loaded", "draft_revision"}
+)
 """Control fields that the page adds to a form and the user does not fill in."""
 SECRET_FIELDS = frozenset({"secret", "password", "again"})
 PASTED_TABLE_FIELD = "pasted"
@@ -82,6 +89,13 @@ class FormErrors(FormError):
         return self._faults
 
 
+class DraftOutdated(FormError):
+    """Another tab has saved this form's draft since this tab loaded it."""
+
+    def __init__(self) -> None:
+        super().__init__("draft_outdated")
+
+
 def check_not_all_caps(name: str, field: str = "", *, is_person: bool = False) -> None:
     better = fix_all_caps(name, is_person=is_person)
     if better != name:
@@ -110,6 +124,7 @@ class Form:
     stored: list[DocumentReference] = field(default_factory=list)
     """The uploads stored so far; a browser cannot refill a file input."""
     language: Language = "vi"
+    refused_uploads: list[DomainError] = field(default_factory=list)
 
     def check_csrf_and_text_limits(self, csrf: str) -> None:
         """Raise `FormError` if the CSRF token is wrong or a text is too long or unprintable."""
@@ -133,6 +148,12 @@ class Form:
     @property
     def act_name(self) -> str:
         return self.get_text("act")
+
+    @property
+    def draft_edit(self) -> DraftEdit | None:
+        """The revisions of an autosaved form; None for any other form."""
+        loaded, saving = (_parse_draft_revision(self.get_text(name)) for name in ("draft_loaded", "draft_revision"))
+        return DraftEdit(loaded, saving) if loaded and saving else None
 
     @property
     def idempotency_key(self) -> str:
@@ -334,6 +355,11 @@ def _replace_unprintable_chars(text: str) -> str:
     return UNPRINTABLE.sub("�", normalize_typed_text(text))
 
 
+def _parse_draft_revision(text: str) -> DraftRevision | None:
+    found = re.fullmatch(r"(\w{0,32})\.(\d{1,9})", text, re.ASCII)
+    return DraftRevision(found[1], int(found[2])) if found else None
+
+
 def _parse_document_reference(value: str) -> DocumentReference:
     return check_document_reference(DocumentReference(**json.loads(value)))
 
@@ -424,6 +450,7 @@ class RedisplayedForm:
     """All errors, where `sentence` does not cover them."""
     review: Review | None = None
     """Set if there is no error and the user only has to confirm."""
+    is_draft_outdated: bool = False
 
     def get_submitted_value(self, act: str, name: str, default: str) -> str:
         if self.form.act_name != act or name not in self.form.fields:
@@ -436,7 +463,7 @@ class RedisplayedForm:
     def get_field_error(self, act: str, name: str) -> str:
         if self.form.act_name != act:
             return ""
-        return next((one.sentence for one in self.faults if one.field == name), "")
+        return " ".join(dict.fromkeys(one.sentence for one in self.faults if one.field == name))
 
 
 def to_safe_local_path(url: str) -> str:

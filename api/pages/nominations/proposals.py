@@ -13,10 +13,9 @@ from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import handle_submitted_form, save_form_draft, store_uploaded_files
+from api.pages.base.form_handling import handle_submitted_form, store_uploaded_files
 from api.pages.base.forms import (
     AnyReceipt,
-    ConfirmationNeeded,
     Form,
     RedisplayedForm,
     read_fields_collecting_errors,
@@ -150,11 +149,18 @@ def _render_form_with_saved_draft(
     draft_id = ctx.query_params.get("draft_id", "")
     if not draft_id and (form.get_text("subject_kind") or candidature.achievement_id):
         draft_id = _choose_draft_id(ctx, round_, candidature, is_nominee_chosen=bool(form.get_text("subject_kind")))
+    elif not draft_id and not round_ and not _has_draft_without_id(ctx, candidature):
+        draft_id = token_hex(6)  # anybody may be named in it; in a round the nominee is the unit
     _set_form_draft_url_and_title(ctx, round_, candidature, draft_id)
     ctx.refusal = ctx.restore_form_draft()
     if ctx.refusal:
         candidature = parse_candidature(ctx, ctx.submitted_form, round_, unit_id, award_id)
     return _render_proposal_form(ctx, round_, candidature, draft_id)
+
+
+def _has_draft_without_id(ctx: PageContext, candidature: Candidature) -> bool:
+    """Return whether an earlier release saved a draft under the form's own URL."""
+    return any(draft.place == build_draft_url(None, candidature, "") for draft in ctx.saved_form_drafts)
 
 
 def _choose_draft_id(
@@ -331,12 +337,6 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
     async def validate_and_propose(form: Form) -> AnyReceipt:
         uploads = await store_uploaded_files(ctx, form)
         papers = tuple(one for one in uploads if one.kind != proposal_facts.EVIDENCE_PAPER)
-        if form.get_text("review") == "look":
-            await run_in_threadpool(save_form_draft, ctx, form)
-            if old_draft_url != ctx.form_draft_path:
-                drafts = ctx.container.database.form_drafts
-                await run_in_threadpool(drafts.delete_draft, ctx.actor.account_id, old_draft_url, form.act_name)
-            raise ConfirmationNeeded
         is_sudden = candidature.kind is CommendationKind.SUDDEN
         readers: dict[str, Callable[[], Any]] = {
             "subject_name": lambda: check_subject_name(ctx, round_, candidature, form),
@@ -366,12 +366,16 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
             evidence=proposal_facts.choose_evidence(uploads),
         )
 
-    return await handle_submitted_form(
+    response = await handle_submitted_form(
         ctx,
         validate_and_propose,
         redirect_to=build_case_url(f"nomination:{candidature.nomination_id}"),
         render_form=partial(_render_proposal_form, ctx, round_, candidature, draft_id),
     )
+    if ctx.saved_at and old_draft_url != ctx.form_draft_path:
+        delete = ctx.container.database.form_drafts.delete_draft
+        await run_in_threadpool(delete, ctx.actor.account_id, old_draft_url, posted.act_name, posted.draft_edit)
+    return response
 
 
 def _set_form_draft_url_and_title(

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from sqlalchemy import delete, select, update
+from sqlalchemy import ColumnElement, and_, delete, or_, select, true, update
 
 from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.mapping import dataclass_to_columns
@@ -17,6 +17,28 @@ MAX_DRAFTS_PER_ACCOUNT = 50
 
 
 @dataclass(frozen=True)
+class DraftRevision:
+    """One save of a draft: the browser tab that made it, and which of that tab's saves it was."""
+
+    tab_id: str = ""
+    save_number: int = 0
+
+    def __str__(self) -> str:
+        return f"{self.tab_id}.{self.save_number}"
+
+
+@dataclass(frozen=True)
+class DraftEdit:
+    """The revision that a tab loaded, and the one that it saves now.
+
+    The tab may replace what it loaded and its own earlier saves, so a save whose answer was lost causes no conflict.
+    """
+
+    loaded: DraftRevision
+    saving: DraftRevision
+
+
+@dataclass(frozen=True)
 class FormDraft:
     account_id: str
     place: str
@@ -26,28 +48,41 @@ class FormDraft:
     typed: FormFieldValues
     papers: tuple[DocumentReference, ...]
     saved_at: datetime
+    tab_id: str = ""
+    save_number: int = 0
+
+    @property
+    def revision(self) -> DraftRevision:
+        return DraftRevision(self.tab_id, self.save_number)
 
 
 class FormDrafts(Queries):
     """Stores form drafts. Only their author can read them."""
 
-    def save_draft(self, draft: FormDraft) -> None:
-        """Save a draft over the previous one, and delete expired drafts of all accounts."""
+    def save_draft(self, draft: FormDraft, edit: DraftEdit | None = None) -> bool:
+        """Save a draft over the previous one, and delete expired drafts of all accounts.
+
+        Return False, and leave the previous draft, if it is newer than `edit`.
+        """
         with self._transactions.open_write_session() as session:
             session.execute(delete(FormDraftRow).where(FormDraftRow.saved_at < draft.saved_at - DRAFT_RETENTION))
             values = dataclass_to_columns(draft, FormDraftRow)
             if not insert_if_absent(session, FormDraftRow, **values):
                 of_form = {name: values.pop(name) for name in ("account_id", "place", "act")}
-                session.execute(update(FormDraftRow).filter_by(**of_form).values(**values))
+                replacing = update(FormDraftRow).filter_by(**of_form).where(_is_known_to(edit)).values(**values)
+                if session.execute(replacing.returning(FormDraftRow.act)).first() is None:
+                    return False
             own = FormDraftRow.account_id == draft.account_id
             newest = select(FormDraftRow.saved_at).where(own).order_by(FormDraftRow.saved_at.desc())
             too_many = FormDraftRow.saved_at <= newest.offset(MAX_DRAFTS_PER_ACCOUNT).limit(1).scalar_subquery()
             session.execute(delete(FormDraftRow).where(own, too_many))
+            return True
 
-    def delete_draft(self, account_id: str, page_url: str, act: str) -> None:
+    def delete_draft(self, account_id: str, page_url: str, act: str, edit: DraftEdit | None = None) -> None:
+        """Delete a draft, unless it is newer than `edit`."""
         of_form = {"account_id": account_id, "place": page_url, "act": act}
         with self._transactions.open_write_session() as session:
-            session.execute(delete(FormDraftRow).filter_by(**of_form))
+            session.execute(delete(FormDraftRow).filter_by(**of_form).where(_is_known_to(edit)))
 
     def list_drafts(self, account_id: str, now: datetime, page_url: str = "") -> tuple[FormDraft, ...]:
         """List a person's drafts on one page, or all of them, the latest first."""
@@ -57,3 +92,12 @@ class FormDrafts(Queries):
         if page_url:
             query = query.where(FormDraftRow.place == page_url)
         return self._list_as_dataclasses(FormDraft, query.order_by(FormDraftRow.saved_at.desc()))
+
+
+def _is_known_to(edit: DraftEdit | None) -> ColumnElement[bool]:
+    if edit is None:
+        return true()
+    return or_(
+        and_(FormDraftRow.tab_id == edit.loaded.tab_id, FormDraftRow.save_number == edit.loaded.save_number),
+        and_(FormDraftRow.tab_id == edit.saving.tab_id, FormDraftRow.save_number <= edit.saving.save_number),
+    )

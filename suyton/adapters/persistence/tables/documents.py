@@ -53,3 +53,5 @@ class FormDraftRow(Base):
     typed: Mapped[FormFieldValues] = mapped_column(Structured(FormFieldValues))
     papers: Mapped[tuple[DocumentReference, ...]] = mapped_column(Structured(tuple[DocumentReference, ...]))
     saved_at: Mapped[datetime] = mapped_column(index=True)
+    tab_id: Mapped[str] = mapped_column(server_default="")
+    save_number: Mapped[int] = mapped_column(server_default="0")

@@ -1,8 +1,15 @@
 """An unfinished form is saved for its author alone, until it is submitted or expires."""
 
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
-from suyton.adapters.persistence.accounts.form_drafts import DRAFT_RETENTION, MAX_DRAFTS_PER_ACCOUNT, FormDraft
+from suyton.adapters.persistence.accounts.form_drafts import (
+    DRAFT_RETENTION,
+    MAX_DRAFTS_PER_ACCOUNT,
+    DraftEdit,
+    DraftRevision,
+    FormDraft,
+)
 from suyton.domain.documents import DocumentReference
 
 NOW = datetime(2026, 12, 17, 10, tzinfo=UTC)
@@ -49,3 +56,22 @@ def test_of_very_many_the_oldest_go(database):
     newest = [f"/nominations/{number}" for number in reversed(range(2, MAX_DRAFTS_PER_ACCOUNT + 2))]
     assert [one.place for one in form_drafts.list_drafts("so-y-te", NOW)] == newest
     assert len(form_drafts.list_drafts("so-tu-phap", NOW)) == 1
+
+
+def test_a_tab_replaces_only_what_it_loaded_and_its_own_earlier_saves(database):
+    form_drafts = database.form_drafts
+
+    def save(loaded: DraftRevision, tab_id: str, number: int) -> bool:
+        saved = replace(draft(), tab_id=tab_id, save_number=number)
+        return bool(form_drafts.save_draft(saved, DraftEdit(loaded, saved.revision)))
+
+    nothing = DraftRevision()
+    assert [save(nothing, "a", number) for number in (1, 3, 2, 3)] == [True, True, False, True]
+    assert [save(loaded, "b", 1) for loaded in (nothing, DraftRevision("a", 1), DraftRevision("a", 3))] == [
+        False,
+        False,
+        True,
+    ]
+    assert not save(nothing, "a", 4)
+    form_drafts.delete_draft("so-y-te", "/nominations/a", "resubmit", DraftEdit(nothing, DraftRevision("a", 4)))
+    assert [one.revision for one in form_drafts.list_drafts("so-y-te", NOW)] == [DraftRevision("b", 1)]

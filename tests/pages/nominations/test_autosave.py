@@ -1,0 +1,189 @@
+"""A proposal is filled in on a slow line, offline and in two tabs, and nothing is lost."""
+
+import asyncio
+from collections.abc import AsyncIterator
+from datetime import UTC, datetime
+
+import pytest
+from playwright.async_api import Browser, Page, Route, expect
+
+from suyton.domain.nomination.requests import ReturnForSupplement
+from tests.factories.blanks import MERIT
+from tests.fixtures.browser import PATIENCE_MS, window
+from tests.pages.page_reading import open_page, read_page, send, without_papers
+from tests.pages.signing_in import enter, open_as, sign_in
+from tests.support.not_run import needs_chromium
+from tests.support.papers.plain_papers import pdf
+
+UNIT = "ban-dan-toc"
+FORM = f"/proposals?unit_id={UNIT}&award_id={MERIT}&kind=sudden"
+PERSON = f"{FORM}&subject_kind=individual&subject_name=Lò Thị Mơ"
+REPORT, LETTER = "paper:achievement_report", "paper:submission_letter"
+LATENCY_SECONDS = 2
+
+
+@pytest.fixture(autouse=True)
+def list_drafts(populated):
+    """Start without drafts, and return a function that lists the unit's."""
+    drafts = populated.database.form_drafts
+    for one in drafts.list_drafts(UNIT, datetime.now(UTC)):
+        drafts.delete_draft(UNIT, one.place, one.act)
+    return lambda: drafts.list_drafts(UNIT, datetime.now(UTC))
+
+
+@pytest.fixture
+async def page(browser: Browser, site: str) -> AsyncIterator[Page]:
+    async with window(browser, site, script=True) as opened:
+        await enter(opened, UNIT)
+        await opened.goto(PERSON)
+        yield opened
+
+
+async def type_into(page: Page, name: str, text: str) -> None:
+    await page.locator(f"#propose [name={name}]").fill(text)
+    await page.locator(f"#propose [name={name}]").blur()
+
+
+async def wait_for_status(page: Page, text: str) -> None:
+    await expect(page.locator("main form [role=status]")).to_contain_text(text, timeout=PATIENCE_MS)
+
+
+async def choose_files(page: Page, field: str, **contents: bytes) -> None:
+    files = [{"name": f"{name}.pdf", "mimeType": "application/pdf", "buffer": one} for name, one in contents.items()]
+    await page.locator(f'[name="{field}"]').set_input_files(files)  # type: ignore[arg-type]
+
+
+@needs_chromium
+async def test_a_late_answer_replaces_nothing_that_was_entered_since(page, list_drafts):
+    posts: asyncio.Queue[None] = asyncio.Queue()
+
+    async def delay(route: Route) -> None:
+        posts.put_nowait(None)
+        await asyncio.sleep(LATENCY_SECONDS)
+        await route.continue_()
+
+    await page.route("**/proposals", delay)
+    await page.locator("[name=occupation]").select_option("worker")
+    await posts.get()
+    await type_into(page, "post", "Bác sĩ")
+    await type_into(page, "achievement", "Cứu người")
+    await wait_for_status(page, "Đang lưu")
+    await wait_for_status(page, "Đã lưu nháp")
+    entered = {"occupation": "worker", "post": "Bác sĩ", "achievement": "Cứu người"}
+    assert {name: await page.locator(f"[name={name}]").input_value() for name in entered} == entered
+    assert entered.items() <= dict(list_drafts()[0].typed).items()
+    assert "Cứu người" in await page.locator("[name=merit]").input_value(), "the last answer is shown"
+
+
+@needs_chromium
+async def test_offline_the_page_says_so_warns_before_leaving_and_saves_later(page, list_drafts):
+    await page.locator("[name=summary]").click()  # a browser warns only somebody who has used the page
+    await type_into(page, "summary", "Bản đầu")
+    await wait_for_status(page, "Đã lưu nháp")
+    await page.context.set_offline(True)
+    await type_into(page, "summary", "Bản sau")
+    await choose_files(page, REPORT, report=pdf())
+    await wait_for_status(page, "Chưa lưu được")
+    async with page.expect_event("dialog") as warning:
+        await page.close(run_before_unload=True)
+    assert (await warning.value).type == "beforeunload"
+    await (await warning.value).dismiss()
+
+    await page.context.set_offline(False)
+    await wait_for_status(page, "Đã lưu nháp")
+    (draft,) = list_drafts()
+    assert (dict(draft.typed)["summary"], [one.name for one in draft.papers]) == ("Bản sau", ["report.pdf"])
+
+
+@needs_chromium
+async def test_a_save_whose_answer_is_lost_is_no_conflict_and_a_lost_session_is_no_save(page, list_drafts):
+    async def lose_answer(route: Route) -> None:
+        await route.fetch()
+        await route.abort()
+
+    await page.route("**/proposals", lose_answer, times=1)
+    await type_into(page, "summary", "Bản đầu")
+    await wait_for_status(page, "Chưa lưu được")
+    await type_into(page, "summary", "Bản sau")
+    await wait_for_status(page, "Đã lưu nháp")
+
+    await page.context.clear_cookies()
+    await type_into(page, "summary", "Bản cuối")
+    await wait_for_status(page, "Chưa lưu được")
+    assert dict(list_drafts()[0].typed)["summary"] == "Bản sau"
+    await page.get_by_role("button", name="Lưu lại").click()
+    assert "summary" in await page.locator("[name=unsent]").input_value()
+
+
+@needs_chromium
+async def test_an_older_tab_replaces_a_newer_draft_only_when_told_to(page, list_drafts):
+    await type_into(page, "summary", "Bản đầu")
+    await wait_for_status(page, "Đã lưu nháp")
+    newer = await page.context.new_page()
+    await newer.goto(page.url)
+    await type_into(newer, "summary", "Bản sau")
+    await choose_files(newer, REPORT, report=pdf())
+    await wait_for_status(newer, "Đã lưu nháp")
+    saved = list_drafts()
+
+    await type_into(page, "post", "Bác sĩ")
+    await wait_for_status(page, "đã được sửa ở thẻ khác")
+    assert list_drafts() == saved
+    await page.get_by_role("button", name="Thay bằng bản này").click()
+    await wait_for_status(page, "Đã lưu nháp")
+    assert {"summary": "Bản đầu", "post": "Bác sĩ"}.items() <= dict(list_drafts()[0].typed).items()
+
+
+@needs_chromium
+async def test_files_are_saved_when_chosen_and_a_refused_one_drops_no_other(page, list_drafts):
+    await choose_files(page, REPORT, empty=b"", first=pdf())
+    await wait_for_status(page, "Đã lưu nháp")
+    await type_into(page, "summary", "Cứu ba người")
+    await wait_for_status(page, "Đã lưu nháp")
+    await expect(page.locator("#papers")).to_contain_text("Không nhận “empty.pdf”")
+    await choose_files(page, REPORT, second=pdf() + b"\n", third=pdf() + b"\n\n")
+    await page.get_by_label("second.pdf").uncheck()
+    await wait_for_status(page, "Đã lưu nháp")
+    assert [one.name for one in list_drafts()[0].papers] == ["first.pdf", "third.pdf"]
+    await page.reload()
+    await expect(page.locator("#papers [name=kept]")).to_have_count(2)
+
+
+async def test_two_forms_without_a_nominee_have_a_draft_each(visitor, list_drafts):
+    await sign_in(visitor, UNIT)
+    forms = {name: (await open_page(visitor, FORM)).form("propose") for name in ("Khoa Nhi", "Khoa Sản")}
+    for name, form in forms.items():
+        await send(visitor, form, {"subject_name": name, "review": "look"})
+    reopened = [(await open_page(visitor, one.place)).form("propose") for one in list_drafts()]
+    assert {form.value("subject_name") for form in reopened} == set(forms)
+
+
+async def test_a_draft_that_an_earlier_release_saved_without_an_id_is_restored(visitor, list_drafts):
+    form = (await open_as(visitor, UNIT, FORM)).form("propose")
+    earlier = {"draft_id": "", "draft_loaded": "", "draft_revision": ""}
+    await send(visitor, form, earlier | {"subject_name": "Khoa Nhi", "review": "keep"})
+    form = (await open_page(visitor, list_drafts()[0].place)).form("propose")
+    assert form.value("subject_name") == "Khoa Nhi"
+    assert (await send(visitor, form, {"review": "keep"})).status_code == 303
+
+
+async def test_a_returned_dossier_keeps_its_good_files_and_refuses_an_older_tab(visitor, populated):
+    case = populated.proposed(populated.database.records.get_round("2024.vhxh"), "so-y-te", MERIT)
+    asked = tuple(field.removeprefix("paper:") for field in (LETTER, REPORT))
+    populated.done(case, ReturnForSupplement(populated.actor("pho-khoi"), "Thiếu số liệu", asked))
+    url = f"/nominations/{case.id}"
+    await sign_in(visitor, "so-y-te")
+    older, newer = [(await open_page(visitor, url)).form("resubmit") for _ in range(2)]
+    files = [(LETTER, ("a.pdf", b"")), (REPORT, ("b.pdf", pdf())), (REPORT, ("c.pdf", pdf() + b"\n"))]
+    files.append((REPORT, ("d.pdf", b"")))
+    answer = await visitor.post(newer.action, data=without_papers(newer.untouched) | {"review": "keep"}, files=files)
+    assert all(f"Không nhận “{name}”" in read_page(answer.text).form("resubmit").text for name in ("a.pdf", "d.pdf"))
+
+    assert (await send(visitor, older, {"review": "keep"})).status_code == 409
+    assert len((await open_page(visitor, url)).form("resubmit").untouched["kept"]) == 2
+
+
+async def test_signing_in_returns_to_the_whole_link(visitor):
+    link = "/history?act=signed&since=2026-12-01&q=a%26b"
+    page = read_page((await visitor.get(link, follow_redirects=True)).text)
+    assert next(form for form in page.forms if form.action == "/sign-in").value("next") == link
