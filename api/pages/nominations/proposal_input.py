@@ -44,9 +44,11 @@ from suyton.domain.nomination.candidature import (
 from suyton.domain.nomination.nomination import check_dossier_complete
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.record.identity import check_personal_details, describe_record, format_birth
-from suyton.domain.record.record import Fact
+from suyton.domain.record.record import Answer, Fact
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule
+
+_SENDING_ADVICE = {Answer.CANNOT_TELL: "page.proposal.may_send", Answer.NOT_ELIGIBLE: "page.proposal.will_fail"}
 
 
 def validate_and_build_review(
@@ -100,10 +102,11 @@ def _list_review_rows(
         yield ctx.get_label("field", "merit"), candidature.merit or requirements.standard_merit
     for fact in facts.values():
         yield ctx.say("page.declare.declared"), proposal_facts.describe_fact(ctx, fact)
-    if answer := requirements.facts.answer_if_confirmed:
-        yield ctx.say("page.declare.if_confirmed"), ctx.get_label("answer", answer)
-    else:
-        yield ctx.say("page.proposal.verdict"), ctx.get_label("answer", requirements.eligibility.answer)
+    if_confirmed = requirements.facts.answer_if_confirmed
+    answer = if_confirmed or requirements.eligibility.answer
+    advice = [ctx.say(_SENDING_ADVICE[answer])] if answer in _SENDING_ADVICE else []
+    label = ctx.say("page.declare.if_confirmed" if if_confirmed else "page.proposal.verdict")
+    yield label, ". ".join([ctx.get_label("answer", answer), *advice])
     if requirements.prize_vnd:
         yield ctx.say("page.proposal.prize"), ctx.say("page.proposal.vnd", vnd=requirements.prize_vnd)
     yield ctx.say("page.proposal.goes_to"), get_first_reviewing_body_name(ctx, round_, requirements)

@@ -10,7 +10,7 @@ from api.pages.base.context import PageContext
 from api.pages.base.forms import find_choice
 from api.services.queries.award_suggestions import AwardSuggestion, list_award_suggestions
 from api.services.queries.finding_text import format_finding, format_what_would_change_finding
-from api.services.queries.open_awards import AwardOpening
+from api.services.queries.open_awards import AwardOpening, list_awards_open_to_unit_kind
 from api.services.visibility import load_subject_record_and_log_read
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination.candidature import Candidature
@@ -84,6 +84,9 @@ def render_proposal_start(
         build_form_url=build_form_url,
         format_year=partial(format_opening_year, ctx),
         suggestions=_suggest_awards(ctx, openings, chosen, nominee) if chosen and nominee and is_answered else None,
+        awaiting_bloc=_list_awards_awaiting_bloc(ctx, openings, chosen)
+        if chosen and nominee and not nominee.id
+        else [],
         list_missing=lambda suggestion: list(_format_missing_facts(ctx, suggestion)),
     )
 
@@ -142,7 +145,21 @@ def _suggest_awards(
     candidature = Candidature(
         unit_id, "", occasion.year, kind=occasion.kind, subject_kind=nominee.kind, subject_id=nominee.id
     )
-    return list_award_suggestions(container.records, container.rulebooks, openings, candidature, record, ctx.today)
+    unit_kind = ctx.name_lookup.unit_histories.get_history(unit_id).kind
+    return list_award_suggestions(
+        container.records, container.rulebooks, openings, candidature, record, unit_kind, ctx.today
+    )
+
+
+def _list_awards_awaiting_bloc(ctx: PageContext, openings: Sequence[AwardOpening], occasion: AwardOpening) -> list[str]:
+    """List the awards that the unit gets only through its bloc, if that takes no nominations for this year."""
+    unit_id = occasion.unit_id
+    if any(one.round and (one.unit_id, one.year) == (unit_id, occasion.year) for one in openings):
+        return []
+    rules = ctx.container.rulebooks.in_force(ctx.container.records.get_province_of_unit(unit_id).id)
+    rulebook = rules.select_rulebook_for_case(occasion.kind, occasion.year, ctx.today)
+    unit_kind = ctx.name_lookup.unit_histories.get_history(unit_id).kind
+    return [one.id for one in list_awards_open_to_unit_kind(unit_kind, rulebook, occasion.kind, in_bloc=True)]
 
 
 def _format_missing_facts(ctx: PageContext, suggestion: AwardSuggestion) -> Iterator[str]:

@@ -11,9 +11,10 @@ from suyton.domain.errors import UnitsAlone
 from suyton.domain.nomination.candidature import Candidature, route_begins_in_bloc
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Claim, SubjectRecord
-from suyton.domain.record.suggestions import AwardFit, suggest_awards
+from suyton.domain.record.suggestions import AwardFit, suggest_awards, suits_nominee
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.terms import UnitKind
 from suyton.ports import Rulebooks
 
 
@@ -31,6 +32,7 @@ def list_award_suggestions(
     openings: Iterable[AwardOpening],
     nominee: Candidature,
     record: SubjectRecord,
+    unit_kind: UnitKind | None,
     today: date,
 ) -> list[AwardSuggestion]:
     """Suggest open awards for a candidature that has none yet, except those it is already proposed for."""
@@ -40,6 +42,7 @@ def list_award_suggestions(
         if (opening.unit_id, opening.year, opening.kind) == (nominee.unit_id, nominee.year, nominee.kind)
         for rule in opening.awards
         if _is_route_open(nominee, rule, opening)
+        and suits_nominee(rule, unit_kind, is_within_unit=nominee.is_within_unit)
     }
     existing = records.find_nominations_by_id([candidature.nomination_id for candidature, _, _ in options.values()])
     taken = {

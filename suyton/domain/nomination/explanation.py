@@ -196,7 +196,9 @@ def _get_station_status(nomination: Nomination, index: int, passed_count: int) -
 
 def _explain_case_dates(nomination: Nomination) -> tuple[ExplanationLine, ...]:
     first, last = nomination.achieved_from, nomination.achieved_to
-    if first is None or last is None:
+    if nomination.is_undated_deed:
+        achieved = build_explanation_line("achieved_undated", year=str(nomination.year))
+    elif first is None or last is None:
         achieved = build_explanation_line("achieved_year", year=str(nomination.year))
     elif first == last:
         achieved = build_explanation_line("achieved_day", day=first.isoformat())

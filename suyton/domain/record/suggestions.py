@@ -7,9 +7,9 @@ from itertools import groupby
 from suyton.domain.record.eligibility import judge_eligibility, parse_needed_fact_code
 from suyton.domain.record.record import Answer, Claim, Finding, SubjectRecord
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, Station
+from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, Station, UnitKind
 
-MAX_SUGGESTIONS = 4
+HAMLET_MINUTES = "hamlet_minutes"
 
 _GENERAL_RULE_IDS = frozenset(GeneralRuleId)
 
@@ -24,11 +24,30 @@ class AwardFit:
     rank: tuple[int, ...]
     """Lower is better; see `_rank_claim`."""
 
+    @property
+    def is_remote(self) -> bool:
+        """Whether it is a long shot, or the record lacks a fact of an earlier year."""
+        return any(self.rank[:2])
+
 
 def suggest_awards(record: SubjectRecord, claims: Iterable[tuple[Claim, Rulebook]]) -> list[AwardFit]:
-    """Return the best few of the claims, each on its best ground. Among equals the given order holds."""
+    """Return the claims that the record does not rule out, best first, each on its best ground.
+
+    Among equals the given order holds.
+    """
     fits = (_choose_ground(record, claim, rulebook) for claim, rulebook in claims)
-    return sorted(filter(None, fits), key=lambda fit: fit.rank)[:MAX_SUGGESTIONS]
+    return sorted(filter(None, fits), key=lambda fit: fit.rank)
+
+
+def suits_nominee(award: AwardRule, unit_kind: UnitKind | None, *, is_within_unit: bool) -> bool:
+    """Return whether an award is meant for a unit of this kind itself, or for somebody within it.
+
+    A record does not say whether a collective is a hamlet. But an award whose conditions a hamlet's meeting confirms
+    goes to a hamlet or one of its households, which lie within a commune. And no unit of the province is a foreigner.
+    """
+    if any(HAMLET_MINUTES in one.evidence for one in award.requirements):
+        return is_within_unit and unit_kind in {UnitKind.COMMUNE, None}
+    return is_within_unit or not award.requires(Measure.FOREIGNER)
 
 
 def list_missing_facts(findings: Iterable[Finding]) -> list[tuple[str, ...]]:

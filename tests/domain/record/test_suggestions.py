@@ -4,8 +4,8 @@ from dataclasses import replace
 from datetime import date
 
 from suyton.domain.record.record import Claim, Discipline, Honour
-from suyton.domain.record.suggestions import list_missing_facts, suggest_awards
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.record.suggestions import list_missing_facts, suggest_awards, suits_nominee
+from suyton.domain.rules.terms import CommendationKind, UnitKind
 from tests.domain.eligibility_cases import record
 from tests.domain.record.test_prospects import CERTIFICATE, FIGHTER, GRASSROOTS, RULES, TWICE
 
@@ -16,7 +16,7 @@ def suggest(given, kind=CommendationKind.MERIT, rules=RULES):
 
 
 def test_an_empty_record_gets_awards_that_need_no_past():
-    assert list(suggest(record())) == [CERTIFICATE, "letter_of_praise", GRASSROOTS, "advanced_worker"]
+    assert list(suggest(record()))[:4] == [CERTIFICATE, "letter_of_praise", GRASSROOTS, "advanced_worker"]
     assert list_missing_facts(suggest(record())[GRASSROOTS].open_findings) == [("rating:2024",)]
     assert next(iter(suggest(record(), CommendationKind.SUDDEN))) == CERTIFICATE
 
@@ -43,3 +43,16 @@ def test_an_award_is_suggested_by_its_rules_whatever_its_id():
 def test_a_movement_is_the_ground_only_if_it_was_asked_for():
     assert suggest(record())[CERTIFICATE].claim.ground_id == "person_achievements"
     assert suggest(record(), CommendationKind.MOVEMENT)[CERTIFICATE].claim.ground_id == "person_movement"
+
+
+def test_no_award_is_cut_off_and_those_that_need_a_past_are_remote():
+    fits = suggest(record())
+    assert (fits[CERTIFICATE].is_remote, fits[FIGHTER].is_remote) == (False, True)
+
+
+def test_a_hamlets_title_suits_only_a_nominee_within_a_commune():
+    hamlet = RULES.award("cultural_village")
+    assert suits_nominee(hamlet, UnitKind.COMMUNE, is_within_unit=True)
+    assert not suits_nominee(hamlet, UnitKind.COMMUNE, is_within_unit=False)
+    assert not suits_nominee(hamlet, UnitKind.DEPARTMENT, is_within_unit=True)
+    assert suits_nominee(RULES.award(CERTIFICATE), UnitKind.DEPARTMENT, is_within_unit=False)

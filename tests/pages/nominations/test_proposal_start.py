@@ -17,6 +17,7 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import Resubmit
 from suyton.domain.procedure import Act
 from suyton.papers.merits import format_merit_citation
+from suyton.papers.submission_letter import format_achievement_period
 from tests.api.callers import MERIT, code, sign_in_client
 from tests.factories.registrar import PAPER
 from tests.pages.page_reading import open_page, read_page, without_papers
@@ -170,3 +171,29 @@ async def test_changing_the_award_keeps_the_nominee_the_text_and_the_files(visit
     assert {name: moved.value(name) for name in wanted} == wanted
     assert TYPED["summary"] in answer.text
     assert "a.pdf" in answer.text
+
+
+async def test_a_unit_is_offered_no_hamlets_title_and_told_what_waits_for_its_bloc(visitor):
+    start = await open_as(visitor, UNIT, "/proposals")
+    occasion = next(one for form in start.forms for one in form.fields.get("occasion", ()) if "merit" in one)
+    html = (await visitor.get("/proposals", params={"occasion": occasion})).text
+    fitting = html.partition('id="fitting"')[2].partition("</section>")[0]
+    assert "award_id=advanced_labour_collective" in fitting
+    assert "cultural_village" not in fitting
+    assert re.search("Chỉ xét qua khối thi đua.*Bằng khen", fitting)
+
+
+async def test_no_verdict_is_given_before_a_name(visitor):
+    url = f"/proposals?unit_id={UNIT}&award_id={MERIT}&kind=sudden&subject_kind=individual"
+    assert "Chưa đủ căn cứ để kết luận" not in (await open_as(visitor, UNIT, url)).words
+    assert "Chưa đủ căn cứ để kết luận" in (await open_page(visitor, f"{url}&subject_name=Lò Văn Tên")).words
+
+
+async def test_an_unclear_rescue_may_be_sent_and_is_not_dated_to_the_whole_year(visitor, proposed):
+    form = (await open_page(visitor, await find_form_url(visitor, "Lò Văn Ngày"))).form("propose")
+    review = read_page((await send_form(visitor, form, {})).text)
+    assert "Chưa đủ căn cứ để kết luận. Có thể gửi ngay." in review.words
+    await visitor.post(form.action, data=review.form("propose").fields)
+    (case,) = proposed.values()
+    assert format_achievement_period(case) == ""
+    assert "đơn vị không ghi ngày" in (await open_page(visitor, f"/nominations/{case.id}")).words
