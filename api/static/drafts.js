@@ -56,8 +56,8 @@ function autosave(form) {
       savedEdits = sentEdits;
       showUploads(uploads, answer.page);
       if (form.dataset.kept === "look") moveTo(answer.draftUrl);
-      // An answer to older input is not shown: the next one will be.
-      if (edits === sentEdits) follow(answer.page);
+      // An answer to older input is not shown: the next one will be. Nor is a refusal, which unfolds every section.
+      if (edits === sentEdits && answer.status === 200) follow(answer.page);
       show(false, edits === sentEdits ? status.dataset.saved.replace("{}", answer.time) : status.dataset.saving);
     }
     if (edits > sentEdits) saveAfter(0);

@@ -35,6 +35,7 @@ from api.pages.base.forms import (
     read_posted_form,
 )
 from api.pages.base.reviews import is_repeated_confirmation, require_review_confirmed
+from api.pages.decisions.signing_trials import can_test_signing_certificate
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.schemas.people import LinkShown
 from api.services.queries.history_search import matches_search_query
@@ -290,6 +291,7 @@ def show_own_account(ctx: SignedIn) -> Response:
             timedelta(minutes=ctx.container.settings.session_idle_minutes),
         ),
         tokens=credentials.list_api_tokens(account_id),
+        may_try_signing=can_test_signing_certificate(ctx),
         away=person.list_unexpired_substitutes(ctx.now),
         forms=build_fillable_act_forms(ctx, [EnterAbsence, *own], offers)
         if _has_role_allowing_stand_in(person, ctx)

@@ -1,7 +1,7 @@
 """The page on which the standing body drafts a decision."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Annotated
 
@@ -13,9 +13,12 @@ from api.pages.base.act_forms import parse_case_opening_request
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.formatting import Options
-from api.pages.base.forms import AnyReceipt, Form
+from api.pages.base.forms import AnyReceipt, Form, Review
 from api.pages.base.grouping import group_by
 from api.pages.base.nomination_filter import list_cases_with_selected
+from api.pages.base.reviews import require_review_confirmed
+from api.services.papers.of_decisions import render_unsent_decision_pdf
+from api.services.papers.previews import PdfPreview, build_inline_preview
 from api.services.shared_rules import list_case_rules
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.queries.nomination_queries import (
@@ -36,6 +39,8 @@ from suyton.papers.decision import format_grant_title
 from suyton.papers.years import format_shared_award_year
 
 router = create_page_router("/decisions")
+
+MAX_PICTURED_PAGES = 3
 
 
 def list_provinces_user_may_draft_in(ctx: PageContext) -> tuple[Province, ...]:
@@ -152,6 +157,21 @@ def list_ready_and_barred_signers(ctx: PageContext, provinces: tuple[Province, .
     return SignerChoices(ready, tuple(barred))
 
 
+@dataclass(frozen=True)
+class DraftReview(Review):
+    paper: PdfPreview | None = None
+
+
+def _build_draft_review(ctx: PageContext, form: Form, opening: Granting) -> DraftReview:
+    decision = ctx.container.acts.openings.preview_decision(ctx.actor, opening)
+    said = ((ctx.say("page.decisions.signer"), decision.signer_name),)
+    review = DraftReview(said, "decision/draft_review.html", (decision.title, decision.recipients))
+    if review.content_hash in form.get_all_values("confirms"):
+        return review  # it will not be shown again
+    pdf = render_unsent_decision_pdf(ctx.container.papers, decision)
+    return replace(review, paper=build_inline_preview(pdf, MAX_PICTURED_PAGES))
+
+
 def _redisplay_draft_form(ctx: PageContext) -> Response:
     return show_draft_form(
         ctx, ctx.get_form_or_query_value("award_id"), sent_back=ctx.get_form_or_query_value("sent_back")
@@ -165,4 +185,5 @@ async def draft_decision(ctx: SignedIn, form: Form) -> AnyReceipt:
     if title == form.get_text("standard_title"):  # not reworded, so it follows the cases that are ticked now
         title = await run_in_threadpool(_build_default_grant_title, ctx, ticked) or title
     opening = parse_case_opening_request(form, Granting, title=title, nomination_ids=ticked, sent_back=before)
+    await require_review_confirmed(ctx, form, partial(_build_draft_review, ctx, form, opening))
     return await ctx.container.acts.openings.open_case(ctx.actor, form.idempotency_key, opening)

@@ -26,7 +26,6 @@ from api.services.queries.briefings import load_briefings
 from api.services.visibility import (
     check_visible,
     get_own_signing_batch,
-    list_own_signing_certificates,
     may_read_decision,
 )
 from api.web.routing import create_page_router
@@ -44,7 +43,6 @@ from suyton.domain.decision.signing import (
     SigningBatch,
     hash_decision_content,
 )
-from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.task import Task
 
 router = create_page_router("/signing")
@@ -104,7 +102,6 @@ def show_signing_page(ctx: PasskeyConfirmed, act: str = "", decision_id: str = "
         else "",
         signing=signing,
         others=[] if current else _list_decision_todos(ctx),
-        may_try=signing.has_certificate if signing else _can_test_signing_certificate(ctx),
         returning=build_act_form(ctx, SendBack) if batch_act is BatchAct.SIGN else None,
         briefings=_load_briefings(ctx, batch_act, [current] if current else []),
         batches=ctx.container.database.signing_batches.list_latest_batches(ctx.actor.account_id),
@@ -121,12 +118,6 @@ def show_signing_batch_review(ctx: PasskeyConfirmed, act: BatchAct = BatchAct.SI
     unusual = {id_ for id_, one in briefings.items() if one.unusual_counts}
     taken.sort(key=lambda one: (one.decision.id not in unusual, one.is_read))
     return ctx.render_page("signing/all.html", act=act, taken=taken, briefings=briefings)
-
-
-def _can_test_signing_certificate(ctx: PageContext) -> bool:
-    mode = ctx.container.papers.office_of.get_document_settings(ctx.province_id).signing.mode
-    own = list_own_signing_certificates(ctx.container.database.certificates, ctx.actor, ctx.now)
-    return bool(own) and mode is not SigningMode.PAPER
 
 
 def _list_decision_todos(ctx: PageContext) -> list[Todo]:

@@ -12,8 +12,15 @@ from api.web.files import build_file_response
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
 from suyton.domain.decision.certificates import BoundCertificate
+from suyton.domain.decision.signing_mode import SigningMode
 
 router = create_page_router("/signing/test")
+
+
+def can_test_signing_certificate(ctx: PageContext) -> bool:
+    if not list_own_signing_certificates(ctx.container.database.certificates, ctx.actor, ctx.now):
+        return False
+    return ctx.container.papers.office_of.get_document_settings(ctx.province_id).signing.mode is not SigningMode.PAPER
 
 
 @router.get("")

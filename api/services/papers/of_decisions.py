@@ -185,6 +185,11 @@ def render_decision_pdf(
     return sources.render_pdf(DocumentKind(paper.value), content, decision.stage_since, decision_id)
 
 
+def render_unsent_decision_pdf(sources: PaperSources, decision: Decision) -> bytes:
+    """Render a decision that is not stored yet, for its drafter."""
+    return _render_draft_pdf(sources, decision, is_printed=False, is_download=False).content
+
+
 def _render_draft_pdf(
     sources: PaperSources, decision: Decision, *, is_printed: bool, is_download: bool
 ) -> RenderedFile:

@@ -22,8 +22,8 @@ def build_paper_preview(pdf: bytes, url: str) -> PdfPreview:
     return PdfPreview(url, extract_page_texts(pdf), sha256(pdf).hexdigest())
 
 
-def build_inline_preview(pdf: bytes) -> PdfPreview:
-    """Build a preview with inline page images, for a PDF that has no URL."""
+def build_inline_preview(pdf: bytes, max_pictures: int | None = None) -> PdfPreview:
+    """Build a preview with inline page images, for a PDF that has no URL. Pages beyond the limit are only text."""
     preview = build_paper_preview(pdf, "")
-    pages = (render_page_png(pdf, page) or b"" for page in range(1, len(preview.pages) + 1))
+    pages = (render_page_png(pdf, page) or b"" for page in range(1, len(preview.pages[:max_pictures]) + 1))
     return replace(preview, pictures=tuple(f"data:image/png;base64,{b64encode(one).decode()}" for one in pages))

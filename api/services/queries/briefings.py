@@ -55,6 +55,6 @@ def load_briefings(
             is_prize_reduced=recipient.paid_before_vnd > 0,
         )
         summary = summaries[case.id]
-        return RecipientBriefing(recipient, label, summary.votes, unusual, summary.needs_vote)
+        return RecipientBriefing(recipient, label, summary.votes, unusual, summary.needs_vote, summary.results)
 
     return {one.id: Briefing(tuple(map(brief_on_recipient, one.standing))) for one in decisions}

@@ -69,6 +69,8 @@ class RecipientBriefing:
     """Those of the case's summary."""
     unusual: tuple[UnusualFact, ...] = ()
     needs_vote: bool = True
+    results: str = ""
+    """The achievement in the unit's own words."""
 
 
 @dataclass(frozen=True)

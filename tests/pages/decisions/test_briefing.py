@@ -184,3 +184,9 @@ async def test_the_card_misses_no_vote_on_a_route_without_one(visitor, monkeypat
 
     monkeypatch.setattr(briefings, "load_case_summaries", load_without_votes)
     assert "không phải qua bỏ phiếu" in (await open_as(visitor, SIGNER, "/signing?decision_id=d-1")).words
+
+
+async def test_the_card_gives_the_results_in_the_units_own_words(visitor, populated):
+    (recipient,) = populated.database.records.get_decision("d-1").standing
+    change_state(populated, NominationRow, recipient.nomination_id, summary="Thêm 6 xã đạt chuẩn.")
+    assert "Thêm 6 xã đạt chuẩn." in (await open_as(visitor, SIGNER, "/signing?decision_id=d-1")).words

@@ -61,8 +61,11 @@ async def test_only_what_its_reader_says_is_read(clerk, populated):
     answer = await send(clerk, form, {"secret": ""})
     assert answer.status_code == 422
     assert read_page(answer.text).headings == ["Ký 2 văn bản"]
-    await send(clerk, page.form("leave"), {"is_left": "yes"})
-    assert "xem lại trước" not in (await open_page(clerk, "/signing")).text
+    assert "leave" not in page.acts
+    await clerk.post("/signing/papers/d-1/leaving", data={"csrf": form.value("csrf"), "is_left": "yes"})
+    page = await open_page(clerk, "/signing")
+    assert "xem lại trước" not in page.text
+    assert page.form("leave").action == "/signing/papers/d-1/leaving", "it can be included again"
 
 
 async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(clerk):

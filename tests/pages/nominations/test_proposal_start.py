@@ -196,4 +196,4 @@ async def test_an_unclear_rescue_may_be_sent_and_is_not_dated_to_the_whole_year(
     await visitor.post(form.action, data=review.form("propose").fields)
     (case,) = proposed.values()
     assert format_achievement_period(case) == ""
-    assert "đơn vị không ghi ngày" in (await open_page(visitor, f"/nominations/{case.id}")).words
+    assert "đơn vị không ghi ngày" in (await open_page(visitor, f"/nominations/{case.id}/history")).words
