@@ -186,8 +186,8 @@ def render_decision_pdf(
 
 
 def render_unsent_decision_pdf(sources: PaperSources, decision: Decision) -> bytes:
-    """Render a decision that is not stored yet, for its drafter."""
-    return _render_draft_pdf(sources, decision, is_printed=False, is_download=False).content
+    """Render a decision that is not stored yet, without a verification code: sending it draws another one."""
+    return _render_draft_pdf(sources, replace(decision, code=""), is_printed=False, is_download=False).content
 
 
 def _render_draft_pdf(

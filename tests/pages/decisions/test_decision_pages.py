@@ -79,3 +79,4 @@ async def test_the_drafter_reads_the_decision_before_it_is_sent(visitor, populat
     review = read_page((await visitor.post(form.action, data=form.untouched | typed)).text).form("draft")
     assert all(words in review.text for words in ("ỦY BAN NHÂN DÂN", "Lò Văn Đọc", "Trình ký"))
     assert review.value("confirms")
+    assert "Mã tra cứu" not in review.text
