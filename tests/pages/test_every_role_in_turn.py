@@ -4,6 +4,7 @@ Each person starts on their home page and follows its main button or first task.
 """
 
 import asyncio
+import re
 from contextlib import asynccontextmanager
 from datetime import datetime, timedelta
 
@@ -62,7 +63,8 @@ class Person:
         await self.click()
         await self.fill(secret=SECRET)
         await self.click("button[value=this]")
-        await expect(self.page.locator("main tbody .dot.good")).to_be_visible(timeout=30_000)
+        done = re.compile("^(Đã ký|Signed)$|^Đã ban hành \\d|is issued$")
+        await expect(self.page.locator("main h1")).to_have_text(done, timeout=30_000)
 
 
 @pytest.mark.parametrize(
@@ -104,6 +106,7 @@ async def test_every_role_does_its_main_task(browser, site, width, language, nam
         await drafter.click('main tbody a[href="/decisions/new"]')
         await drafter.page.select_option("[name=signer_id]", "pho-chu-tich")
         await drafter.click()
+        await drafter.click("form.last-look button.main")
     for login in ("pho-chu-tich", "van-thu"):
         async with signed_in(login) as person:
             await person.confirm_with_pin()
