@@ -12,7 +12,6 @@ from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time, truncate_export
 from api.pages.base.forms import parse_year
-from api.pages.history.questions import find_unused_parts
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.web.routing import create_page_router
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, ExceptionPeriod, YearExceptions
@@ -52,7 +51,6 @@ def show_exceptions(ctx: SignedIn, cursor: str = "", question: str = "") -> Resp
         year=filters.year if filters.period is ExceptionPeriod.AWARD_YEAR else None,
         kind=kind,
         question=question[:MAX_SEARCH_LENGTH],
-        unused=find_unused_parts(ctx, question[:MAX_SEARCH_LENGTH]),
         counts=found.count_by_kind(),
         rows=_build_rows(ctx, page.items),
         further=ctx.build_url_with_params(cursor=page.next_cursor) if page.next_cursor else "",

@@ -1,4 +1,4 @@
-"""The audit log page. Its filters are query parameters, which a question in plain words can set."""
+"""The audit log page. Its filters are query parameters, which a question can set."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -15,17 +15,17 @@ from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time, truncate_export
 from api.pages.base.form_handling import form_route
+from api.pages.base.formatting import Options
 from api.pages.base.forms import Form, parse_year
 from api.pages.history.answers import Topic, list_most_honoured, load_cases_answer, load_log_status
 from api.pages.history.questions import (
     DATE_PARAMS,
     SIGNING_ACTIONS,
     TAGS_BY_ACTION,
-    build_answer_url,
-    convert_question_to_filters,
+    QuestionReading,
     describe_filters,
-    find_unused_parts,
     parse_filter_time,
+    read_question,
 )
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
@@ -65,9 +65,11 @@ CASE_TYPES = (
 def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     """Show the filtered audit log, newest first; a question `q` redirects to its filters."""
     if question := " ".join(q.split())[:MAX_SEARCH_LENGTH]:
-        return RedirectResponse(build_answer_url(ctx, question, convert_question_to_filters(ctx, question)), 303)
+        return RedirectResponse(read_question(ctx, question).url, 303)
     params = ctx.query_params
     question = params.get("question", "")[:MAX_SEARCH_LENGTH]
+    if question and (reading := read_question(ctx, question)).is_declined:
+        return _render_declined(ctx, question, reading)
     if params.get("ask") in tuple(Topic):
         return _render_topic(ctx, Topic(params["ask"]), question)
     filters = _parse_audit_filter(ctx)
@@ -81,7 +83,6 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         answer=summary,
         cases=load_cases_answer(ctx),
         asked=params,
-        unused=find_unused_parts(ctx, question),
         chips=tuple(_list_active_filter_chips(ctx, params)),
         offered=_suggest_filter_chips(ctx, params),
         turned=ctx.build_url_with_params(order="" if oldest_first else "oldest"),
@@ -89,11 +90,29 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         called=CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in entries}),
         undo_links=ctx.container.database.exceptions.find_undo_links(entries),
         broken={one.hash for one in found.items if not has_valid_entry_hash(one)},
-        nouns=CASE_TYPES,
-        deeds=tuple(TAGS_BY_ACTION),
-        tags=ctx.list_vocabulary_codes("tag"),
-        stages=ctx.list_vocabulary_codes("stage.office"),
+        choices=_map_filter_choices(ctx),
     )
+
+
+def _map_filter_choices(ctx: PageContext) -> dict[str, Options]:
+    return {
+        "unit_id": ctx.unit_choices,
+        "award_id": ctx.award_choices,
+        "account_id": ctx.person_choices,
+        "act": ctx.build_select_options("deed", TAGS_BY_ACTION),
+        "tag": ctx.build_select_options("tag", ctx.list_vocabulary_codes("tag")),
+        "stage": ctx.build_select_options("stage.office", ctx.list_vocabulary_codes("stage.office")),
+        "noun": ctx.build_select_options("noun", CASE_TYPES),
+        "bloc_id": ctx.bloc_choices,
+    }
+
+
+def _render_declined(ctx: PageContext, question: str, reading: QuestionReading) -> Response:
+    """Offer the filters with the names that were understood. An unknown word may change any date, so none is set."""
+    choices = _map_filter_choices(ctx)
+    understood = {"act": reading.filters.get("about", ""), **reading.filters}
+    chosen = {name: value for name, value in understood.items() if name in choices}
+    return ctx.render_page("history_declined.html", question=question, reading=reading, choices=choices, chosen=chosen)
 
 
 def _render_topic(ctx: PageContext, topic: Topic, question: str = "") -> Response:
@@ -104,7 +123,6 @@ def _render_topic(ctx: PageContext, topic: Topic, question: str = "") -> Respons
         refresh=REFRESH_SECONDS if log and log.is_checking else 0,
         topic=topic,
         question=question,
-        unused=find_unused_parts(ctx, question),
         chips=tuple(_list_active_filter_chips(ctx, ctx.query_params)) if is_ranking else (),
         found=list_most_honoured(ctx) if is_ranking else log,
     )
@@ -219,7 +237,7 @@ def _suggest_filter_chips(ctx: PageContext, params: QueryParams) -> tuple[Filter
     if params.get("act") == "returned" and not params.get("to_bring"):
         papers = ctx.container.records.count_returns_by_missing_paper(_parse_audit_filter(ctx)).most_common()
         return tuple(
-            FilterChip(ctx.get_label("paper", one), ctx.build_url_with_params(to_bring=one), count)
+            FilterChip(ctx.get_label("paper", one), ctx.build_url_with_params(to_bring=one, question=""), count)
             for one, count in papers
         )
     if params.get("act") or params.get("tag"):
@@ -231,7 +249,7 @@ def _suggest_filter_chips(ctx: PageContext, params: QueryParams) -> tuple[Filter
     return tuple(
         FilterChip(
             ctx.get_label("deed", action),
-            ctx.build_url_with_params(act=action, about=""),
+            ctx.build_url_with_params(act=action, about="", question=""),
             _count_entries_of_action(action, signed if action in SIGNING_ACTIONS else tags),
         )
         for action in SUGGESTED_ACTIONS

@@ -1,11 +1,10 @@
-"""Turns an auditor's question into the URL of the page that answers it, and says what the answer leaves out."""
+"""Turns an auditor's question into the URL of the page that answers it, or says why none does."""
 
 import re
 import unicodedata
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import date, datetime
-from functools import partial
 from urllib.parse import urlencode
 
 from api.pages.base.case_titles import CaseTitles
@@ -17,7 +16,6 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.decision.signatures import SIGNATURE_TAGS
 from suyton.domain.departures import ExceptionKind
-from suyton.domain.procedure import drop_empty_values
 from suyton.domain.text.short_forms import ALIASES_BY_CODE
 from suyton.wording import LANGUAGES
 
@@ -54,50 +52,50 @@ _QUESTION_PARTICLE = re.compile(r"\b(kh[oô]ng|ch[uư]a)\W*$", re.IGNORECASE)
 DATE_PARAMS = ("since", "until", "before")
 
 
-def convert_question_to_filters(ctx: PageContext, question: str) -> dict[str, str]:
-    return {
-        name: value for name, value in _convert_question_to_url_params(_parse_search_question(ctx, question)) if value
-    }
-
-
 @dataclass(frozen=True)
-class UnusedParts:
-    """The parts of a question that its answer does not take into account."""
+class QuestionReading:
+    """What a question asks for. It is answered only if every word is understood and one page has every filter."""
 
+    filters: Mapping[str, str]
+    url: str
+    """The page that answers the question, or that declines it."""
     unknown_words: tuple[str, ...] = ()
-    filters: tuple[str, ...] = ()
+    unused_filters: tuple[str, ...] = ()
     """The filters, in words, that were understood but that the answering page does not have."""
 
-
-def find_unused_parts(ctx: PageContext, question: str) -> UnusedParts:
-    """Compare a question with the query parameters of the page that answers it."""
-    if not question:
-        return UnusedParts()
-    parsed, params = _parse_search_question(ctx, question), ctx.query_params
-    unused = {name: value for name, value in _convert_question_to_url_params(parsed) if value != params.get(name)}
-    kind = unused.pop("exception", "")
-    action = unused.pop("about", "") or unused.get("act", "")
-    unused["act"] = "" if action == "awarded" and params.get("ask") == Topic.MOST else action
-    filters = [*describe_filters(ctx, unused).values()]
-    if kind and ctx.request.url.path != "/exceptions" and not params.keys() & {"act", "about", "ask"}:
-        filters.append(ctx.say("page.exceptions.title") if kind == "all" else ctx.get_label("exception", kind))
-    return UnusedParts(_list_unknown_words(ctx, parsed), tuple(filters))
+    @property
+    def is_declined(self) -> bool:
+        return bool(self.unknown_words or self.unused_filters or not self.filters)
 
 
-def _list_unknown_words(ctx: PageContext, parsed: ParsedQuestion) -> tuple[str, ...]:
-    """List the words that were not understood, except the filler words of any language."""
-    lists = (ctx.container.wording.format_message(language, "page.history.passed_over") for language in LANGUAGES)
-    fillers = {word for words in lists for word in words.replace(",", "").split()}
-    return tuple(phrase for phrase in parsed.unknown if not fillers.issuperset(phrase.lower().split()))
+def read_question(ctx: PageContext, question: str) -> QuestionReading:
+    parsed = _parse_search_question(ctx, question)
+    filters = {name: value for name, value in _convert_question_to_url_params(parsed) if value}
+    path, params, unused = _choose_answering_page(ctx, filters)
+    declined_url = f"/history?{urlencode({'question': question})}"
+    reading = QuestionReading(filters, declined_url, parsed.unknown, _describe_unused_filters(ctx, unused))
+    if reading.is_declined:
+        return reading
+    return replace(reading, url=f"{path}?{urlencode({**params, 'question': question})}")
+
+
+def _describe_unused_filters(ctx: PageContext, unused: Mapping[str, str]) -> tuple[str, ...]:
+    described = [*describe_filters(ctx, {"act": unused.get("about", ""), **unused}).values()]
+    if kind := unused.get("exception"):
+        described.append(ctx.say("page.exceptions.title") if kind == "all" else ctx.get_label("exception", kind))
+    return tuple(described)
 
 
 def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:
     """Parse a question; a number that matches no single decision counts as an unknown word."""
     question = _QUESTION_PARTICLE.sub("", unicodedata.normalize("NFC", question))
-    stop_words = ctx.say("page.history.passed_over").split(", ")
-    parse = partial(
-        parse_audit_search_query, question, partial_fields=("unit_id",), stop_words=stop_words, today=ctx.today
-    )
+    fillers = [ctx.container.wording.format_message(one, "page.history.passed_over").split(", ") for one in LANGUAGES]
+
+    def parse(names: Mapping[str, Names]) -> ParsedQuestion:
+        """Parse with the fillers of the language that leaves the least unknown."""
+        readings = (parse_audit_search_query(question, names, ("unit_id",), one, ctx.today) for one in fillers)
+        return min(readings, key=lambda one: len(" ".join(one.unknown)))
+
     known = dict(_map_search_terms_by_filter(ctx))
     parsed = parse(known)
     if parsed.unknown and parsed.meant.get("act") in SIGNING_ACTIONS:
@@ -105,8 +103,6 @@ def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:
         parsed = parse(known)
     if honoured := _find_recipients_in_question(ctx, parsed):
         parsed = parse({**known, "honoured": honoured})
-    if not parsed.number and (digits := next(filter(str.isdecimal, parsed.unknown), "")):
-        parsed = replace(parsed, number=digits, unknown=tuple(one for one in parsed.unknown if one != digits))
     if not parsed.number:
         return parsed
     year = parsed.since.year if parsed.since else parsed.year
@@ -146,31 +142,34 @@ def _find_recipients_in_question(ctx: PageContext, parsed: ParsedQuestion) -> li
     ]
 
 
-def build_answer_url(ctx: PageContext, question: str, filters: Mapping[str, str]) -> str:
-    """Build the URL of the page that answers a question: the exceptions if it asks for some, else the audit log."""
-    params = dict(filters)
-    if params.get("ask") == Topic.ALTERED and "chain" in params:  # asked of one decision, it means a correction
-        params = {"chain": params["chain"], "exception": ExceptionKind.CORRECTED}
-    if topic := params.get("ask"):
-        used = ("unit_id", "award_id", "year") if topic == Topic.MOST else ()
-        chosen = {name: params.get(name, "") for name in ("ask", *used)}
-        return f"/history?{urlencode({**drop_empty_values(chosen), 'question': question})}"
-    kind, action = params.pop("exception", ""), params.get("act") or params.get("about")
-    # In “returned to be corrected” and “who signed on paper”, the other action is what is asked for.
-    if (kind == ExceptionKind.CORRECTED and action) or (kind == ExceptionKind.ON_PAPER and action in SIGNING_ACTIONS):
-        kind = ""
-    has_other_filters = params.keys() - {"year", "unit_id", "act", "about"}
-    needs_audit_log = "chain" in params or (kind in TAGS_BY_ACTION and has_other_filters)
+def _choose_answering_page(ctx: PageContext, filters: Mapping[str, str]) -> tuple[str, dict[str, str], dict[str, str]]:
+    """Return the path and query of the page that answers these filters best, and the filters that it lacks."""
+    rest = dict(filters)
+
+    def take(*names: str) -> dict[str, str]:
+        return {name: rest.pop(name) for name in names if name in rest}
+
+    if rest.get("ask") == Topic.ALTERED and "chain" in rest:  # asked of one decision, it means a correction
+        del rest["ask"]
+        rest.setdefault("exception", ExceptionKind.CORRECTED)
+    kind, action = rest.get("exception", ""), rest.get("act") or rest.get("about")
+    if rest.get("ask") == Topic.MOST:
+        if action == "awarded":
+            take("act", "about")
+        return "/history", take("ask", "unit_id", "award_id", "year"), rest
+    if "ask" in rest:
+        return "/history", take("ask"), rest
+    has_other_filters = rest.keys() - {"exception", "year", "unit_id", "act", "about"}
+    needs_audit_log = "chain" in rest or (kind in TAGS_BY_ACTION and has_other_filters)
     if kind and ctx.visibility.is_provincial_staff and not needs_audit_log:
-        chosen = {name: params.get(name, "") for name in ("year", "unit_id")}
-        chosen = {"kind": "" if kind == "all" else kind, **chosen}
-        return f"/exceptions?{urlencode({**drop_empty_values(chosen), 'question': question})}"
-    if kind == ExceptionKind.LATE and not params:
-        return "/nominations?only=late"
-    if kind in TAGS_BY_ACTION:
-        params = {name: value for name, value in params.items() if name not in {"act", "about"}}
-        params["about" if "chain" in params else "act"] = kind
-    return f"/history?{urlencode({**params, 'question': question})}"
+        del rest["exception"]
+        return "/exceptions", ({} if kind == "all" else {"kind": kind}) | take("year", "unit_id"), rest
+    if rest == {"exception": ExceptionKind.LATE}:
+        return "/nominations", {"only": "late"}, {}
+    if kind in TAGS_BY_ACTION and not action:
+        rest["about" if "chain" in rest else "act"] = rest.pop("exception")
+    unused = take("exception")
+    return "/history", rest, unused
 
 
 def _convert_question_to_url_params(parsed: ParsedQuestion) -> Iterator[tuple[str, str]]:

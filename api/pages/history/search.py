@@ -4,7 +4,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.context import SignedIn
 from api.pages.base.grouping import group_by
-from api.pages.history.questions import build_answer_url, convert_question_to_filters
+from api.pages.history.questions import read_question
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.queries.history_search import extract_first_year, split_off_decision_number
 from api.web.routing import create_page_router
@@ -25,7 +25,7 @@ def show_search_results(ctx: SignedIn, q: str = "") -> Response:
     if len(exact) == 1:
         return RedirectResponse(build_case_url(exact[0].subject), 303)
     found = records.search_everything(text, ctx.visibility, MAX_RESULTS) if text else ()
-    if text and not found and (question := convert_question_to_filters(ctx, text)):
-        return RedirectResponse(build_answer_url(ctx, text, question), 303)
+    if text and not found and (reading := read_question(ctx, text)).filters:
+        return RedirectResponse(reading.url, 303)
     groups = group_by(found, lambda one: one.noun)
     return ctx.render_page("search.html", q=text, groups=groups, most=MAX_RESULTS, found=found)

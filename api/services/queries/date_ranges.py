@@ -20,6 +20,8 @@ class Period:
     span: DateRange
     start: int
     end: int
+    lacks_year: bool
+    """True for a month, quarter or half year that names no year itself."""
 
 
 def find_periods(text: str, today: date, year: int = 0) -> Iterator[Period]:
@@ -28,7 +30,8 @@ def find_periods(text: str, today: date, year: int = 0) -> Iterator[Period]:
         kind = str(match.lastgroup)
         year_match = next(re.finditer(r"(?:19|20)\d\d$", match[0]), None)
         in_year = int(year_match[0]) if year_match and kind in _KINDS_WITH_YEAR else year
-        yield Period(_PERIOD_PARSERS[kind](match[0], today, in_year), *match.span())
+        span = _PERIOD_PARSERS[kind](match[0], today, in_year)
+        yield Period(span, match.start(), match.end(), kind in _KINDS_WITH_YEAR and not year_match)
 
 
 def encode_date_range_token(first: date, last: date) -> str:
@@ -47,13 +50,14 @@ _ROMAN = {"i": 1, "ii": 2, "iii": 3, "iv": 4}
 _PERIOD_PATTERNS = {
     "marked": r"d\d{8}d\d{8}",
     "day": r"hom nay|hom qua|hom kia|today|yesterday",
-    "week": r"tuan (?:nay|truoc|qua)|(?:this|last) week",
-    "this_month": r"thang (?:nay|truoc|qua)|(?:this|last) month",
-    "this_quarter": r"quy (?:nay|truoc|qua)|(?:this|last) quarter",
+    "week": r"tuan (?:nay|truoc)|(?:this|last) week",
+    "this_month": r"thang (?:nay|truoc)|(?:this|last) month",
+    "this_quarter": r"quy (?:nay|truoc)|(?:this|last) quarter",
     "half": rf"(?:6|sau) thang (?:dau|cuoi) nam{_YEAR}",
-    "begun": r"dau (?:nam|quy|thang|tuan)(?! (?:19|20)\d\d)(?: den nay)?"
-    r"|(?:beginning|start) of (?:the|this) (?:year|quarter|month|week)",
-    "month": rf"thang (?:1[0-2]|0?[1-9])\b{_YEAR}|(?:in|since|until) (?:{_MONTHS.replace(' ', '|')}){_YEAR}",
+    "begun": r"(?<=\btu )dau (?:nam|quy|thang|tuan)(?! (?:19|20)\d\d)"
+    r"|(?<=\bsince )(?:the )?(?:beginning|start) of (?:the|this) (?:year|quarter|month|week)",
+    "month": rf"thang (?:1[0-2]|0?[1-9])\b{_YEAR}"
+    rf"|(?:(?<=\bin )|(?<=\bsince )|(?<=\buntil ))(?:{_MONTHS.replace(' ', '|')}){_YEAR}",
     "quarter": rf"(?:quy|quarter) (?:[1-4]|iv|i{{1,3}})\b{_YEAR}|q[1-4]{_YEAR}",
 }
 _ANY_PERIOD = re.compile("|".join(rf"(?P<{kind}>\b(?:{said})\b)" for kind, said in _PERIOD_PATTERNS.items()))
@@ -104,7 +108,7 @@ def _parse_period_to_date(text: str, today: date, year: int) -> DateRange:
 
 def _parse_named_month(text: str, today: date, year: int) -> DateRange:
     words = text.split()
-    month = int(words[1]) if words[0] == "thang" else _MONTHS.split().index(words[1]) + 1
+    month = int(words[1]) if words[0] == "thang" else _MONTHS.split().index(words[0]) + 1
     return get_month_range(year or today.year - (month > today.month), month)
 
 
@@ -115,7 +119,7 @@ def _parse_numbered_quarter(text: str, today: date, year: int) -> DateRange:
 
 
 def _means_previous_period(text: str) -> bool:
-    return bool({"truoc", "qua", "last"}.intersection(text.split()))
+    return bool({"truoc", "last"}.intersection(text.split()))
 
 
 def _get_quarter_start_month(day: date) -> int:

@@ -1,7 +1,7 @@
 """Parses a plain-language search of the audit log: “Ai đã ký cho Sở Văn hóa năm 2023?”.
 
-It recognises no grammar, only names, decision numbers, years and dates. The page shows what was and
-was not recognised, so that the user can correct it.
+It recognises no grammar, only names, decision numbers, years and dates. Every other word that is no
+filler is returned as unknown, and the page then declines the question.
 """
 
 import re
@@ -65,14 +65,18 @@ def parse_audit_search_query(
     ``partial_fields`` may be partial (“Sở Văn hóa”) if unambiguous.
     """
     number, rest = split_off_decision_number(question)
-    rest, wrong_days = _replace_dates_with_tokens(rest)
-    typed, words = _WORD.findall(unicodedata.normalize("NFC", rest)), split_into_words(rest)
+    rest, typed_by_token, wrong_days = _replace_dates_with_tokens(rest)
+    typed = [typed_by_token.get(one, one) for one in _WORD.findall(unicodedata.normalize("NFC", rest))]
+    words = split_into_words(rest)
     year = next((at for at, one in enumerate(words) if _YEAR.fullmatch(one.letters)), None)
     in_year = int(words[year].letters) if year is not None else 0
-    since, until, dated = _extract_date_range(words, today, in_year)
-    if year in dated:
+    periods = _find_placed_periods(words, today, in_year)
+    since, until, taken = _read_date_range(words, periods)
+    # Beside a month without a year, a separate year may be the month's or the award's.
+    if year is None or any(one.lacks_year or year in place for one, place in periods):
         in_year = 0
-    taken = {*dated, *([] if year is None else [year])}
+    else:
+        taken.add(year)
     clear = set(taken)
     meant: dict[str, str] = {}
     matches = sorted(set(_find_name_matches(words, names_by_field, frozenset(partial_fields))), reverse=True)
@@ -85,8 +89,16 @@ def parse_audit_search_query(
         if not others:
             meant[find.field] = find.value
             clear.update(positions)
-    ignored = {one.letters for word in stop_words for one in split_into_words(word)}
-    unmatched = [at for at, one in enumerate(words) if at not in clear and one.letters not in ignored]
+    # In “ai ký 3217”, the number ends the question and follows the action. Elsewhere it may be a day or a count.
+    last = len(words) - 1
+    follows_action = any(one.field == "act" and one.start + one.length == last for one in matches)
+    if follows_action and not number and last not in clear and typed[last].isdecimal():
+        number = typed[last]
+        clear.add(last)
+    unread_periods = {at for _, place in periods for at in place} - clear  # named whole, with their fillers
+    for filler in _find_name_matches(words, {"": [("", one) for one in stop_words]}, frozenset()):
+        clear.update(range(filler.start, filler.start + filler.length))
+    unmatched = [at for at in range(len(words)) if at not in clear or at in unread_periods]
     # Join adjacent unrecognised words into phrases.
     runs = groupby(enumerate(unmatched), key=lambda one: one[1] - one[0])
     unknown = (" ".join(typed[at] for _, at in run) for _, run in runs)
@@ -143,11 +155,14 @@ def _count_matching_leading_words(words: tuple[QuestionWord, ...], name_words: t
 
 _DAY = re.compile(r"\b(?:(\d{1,2})[/.-])?(\d{1,2})[/.-]((?:19|20)\d\d)\b")
 _YEAR = re.compile(r"\b(?:19|20)\d\d\b")
-_FROM, _TO = frozenset({"tu", "since", "from"}), frozenset({"den", "until", "to"})
+_FROM = ("từ ngày", "từ", "since", "from")
+_TO = ("đến hết ngày", "đến ngày", "đến hết", "đến", "until", "to")
+_TO_NOW = split_into_words("đến nay")
 
 
-def _replace_dates_with_tokens(question: str) -> tuple[str, list[str]]:
-    """Replace dates (17/12/2026) and months (12/2026) with tokens; also list invalid ones."""
+def _replace_dates_with_tokens(question: str) -> tuple[str, dict[str, str], list[str]]:
+    """Replace dates (17/12/2026) and months (12/2026) with tokens; also return each as typed, and the invalid ones."""
+    typed_by_token: dict[str, str] = {}
     invalid: list[str] = []
 
     def replace_date(match: re.Match[str]) -> str:
@@ -157,31 +172,52 @@ def _replace_dates_with_tokens(question: str) -> tuple[str, list[str]]:
         except ValueError:
             invalid.append(match[0])
             return " "
-        last = first if day else get_month_range(first.year, first.month)[1]
-        return f" {encode_date_range_token(first, last)} "
+        token = encode_date_range_token(first, first if day else get_month_range(first.year, first.month)[1])
+        typed_by_token[token] = match[0]
+        return f" {token} "
 
-    return _DAY.sub(replace_date, question), invalid
+    return _DAY.sub(replace_date, question), typed_by_token, invalid
 
 
-def _extract_date_range(
-    words: tuple[QuestionWord, ...], today: date, year: int
-) -> tuple[date | None, date | None, set[int]]:
-    """Return the first and last date (None if open-ended, as in “từ tháng 9”) and their words' indexes."""
+def _find_placed_periods(words: tuple[QuestionWord, ...], today: date, year: int) -> list[tuple[Period, range]]:
+    """Find the periods, each with the indexes of its words."""
     text = " ".join(one.letters for one in words)
-    periods: list[Period] = list(find_periods(text, today, year))
-    if not periods:
-        return None, None, set()
-    indexes = [text[: one.start].count(" ") for one in periods]
-    taken = {
-        index + more
-        for index, one in zip(indexes, periods, strict=True)
-        for more in range(text[one.start : one.end].count(" ") + 1)
-    }
-    since, until = min(one.span[0] for one in periods), max(one.span[1] for one in periods)
-    before = words[indexes[0] - 1].letters if indexes[0] else ""
-    if len(periods) == 1 and before in _FROM:
-        return since, None, taken
-    return (None if len(periods) == 1 and before in _TO else since), until, taken
+    return [
+        (one, range(text[: one.start].count(" "), text[: one.end].count(" ") + 1))
+        for one in find_periods(text, today, year)
+    ]
+
+
+def _read_date_range(
+    words: tuple[QuestionWord, ...], periods: list[tuple[Period, range]]
+) -> tuple[date | None, date | None, set[int]]:
+    """Read “A”, “from A”, “until A” or “from A until B” as a first day, a last day and the words' indexes.
+
+    Periods in any other arrangement are not understood, and take no words.
+    """
+    match periods:
+        case [(period, place)]:
+            if lead := _find_phrase_before(words, place.start, _FROM):
+                runs_to_now = _count_matching_leading_words(words[place.stop :], _TO_NOW) == len(_TO_NOW)
+                end = place.stop + (len(_TO_NOW) if runs_to_now else 0)
+                return period.span[0], None, {*range(lead.start, end)}
+            if lead := _find_phrase_before(words, place.start, _TO):
+                return None, period.span[1], {*lead, *place}
+            return *period.span, {*place}
+        case [(first, first_place), (last, last_place)] if first.span[0] <= last.span[0]:
+            if link := _find_phrase_before(words, last_place.start, _TO):
+                lead = _find_phrase_before(words, first_place.start, _FROM)
+                return first.span[0], last.span[1], {*lead, *first_place, *link, *last_place}
+    return None, None, set()
+
+
+def _find_phrase_before(words: tuple[QuestionWord, ...], end: int, phrases: Iterable[str]) -> range:
+    """Return the indexes of the first of these phrases that ends just before index ``end``; empty if none does."""
+    for phrase in map(split_into_words, phrases):
+        start = end - len(phrase)
+        if start >= 0 and _count_matching_leading_words(words[start:], phrase) == len(phrase):
+            return range(start, end)
+    return range(0)
 
 
 def extract_first_year(text: str) -> int:

@@ -57,7 +57,10 @@ TODAY = date(2026, 12, 24)  # a Thursday
         ("ký ngày 17/12/2026", date(2026, 12, 17), date(2026, 12, 17)),
         ("từ 1/3/2023 đến 31/5/2023", date(2023, 3, 1), date(2023, 5, 31)),
         ("từ 1/3/2023", date(2023, 3, 1), None),
-        ("đến hết 31/5/2023", date(2023, 5, 31), date(2023, 5, 31)),
+        ("từ ngày 1/3/2023 đến nay", date(2023, 3, 1), None),
+        ("đến hết ngày 31/5/2023", None, date(2023, 5, 31)),
+        ("who signed since November", date(2026, 11, 1), None),
+        ("Sở Kế hoạch và Đầu tư tháng 11", date(2026, 11, 1), date(2026, 11, 30)),
         ("tháng 2/2024", date(2024, 2, 1), date(2024, 2, 29)),
         ("ngày 31/2/2024", None, None),
         ("Ai ký thay trong tháng 11?", date(2026, 11, 1), date(2026, 11, 30)),
@@ -100,6 +103,11 @@ def test_a_decision_is_searched_for_by_its_number_as_printed(question):
         ("Ban Dân tộc, Sở Giáo dục", ("Sở Giáo dục",)),
         ("ngày 31/2/2024", ("31/2/2024",)),
         ("tháng 13", ("tháng 13",)),
+        ("Ai ký cho Đa", ("Đa",)),
+        ("Ai ký đầu năm", ("đầu",)),
+        ("Ai ký tháng 3, tháng 5", ("tháng 3 tháng 5",)),
+        ("Ai ký từ 1/5/2023 đến 1/3/2023", ("từ 1/5/2023 đến 1/3/2023",)),
+        ("Ai ký tháng 3 cho Ban Dân tộc năm 2023", ("2023",)),
     ],
 )
 def test_no_word_is_dropped_in_silence(question, unknown):

@@ -101,13 +101,40 @@ async def test_a_decision_is_found_by_its_number_as_it_is_printed(visitor):
         assert found.headers["location"] == f"/decisions/{url['chain'][0].partition(':')[2]}"
 
 
-async def test_what_is_not_understood_is_reported(visitor):
+NOT_UNDERSTOOD = {
+    "ai ký trước tháng 12": "trước",
+    "ai ky sau thang 11": "sau",
+    "ai ký trước ngày 30/12/2026": "trước",
+    "ai ký từ tháng 11 đến tháng 1 năm 2027": "từ tháng 11 đến",
+    "ai ký năm trước": "trước",
+    "ai ký năm nay": "nay",
+    "ai ký từ năm 2023": "từ",
+    "ai ký ngày 1 tháng 12": "1",
+    "Ai ký trong tháng 13 năm 2023?": "13",
+    "Ai sẽ ký cho Ban Dân tộc?": "sẽ",
+    "Hồ sơ nào đang thẩm định?": "đang",
+    "Hồ sơ nào không bị trả lại?": "không",
+    "Hồ sơ nào không quá hạn?": "không",
+    "Ai được phiếu nhiều nhất?": "phiếu",
+    "Who did not sign in 2023?": "not",
+    "Who signed until 2023?": "until",
+}
+
+
+async def test_a_question_with_a_word_that_is_not_understood_gets_filters_and_no_answer(visitor):
     await sign_in(visitor, "kiem-toan")
-    url, page = await ask_history(visitor, "Ai ký trong tháng 13 năm 2023?")
-    assert url["year"] == ["2023"]
-    assert "Chưa hiểu và chưa lọc theo: 13" in page
-    _, page = await ask_history(visitor, "Ai ký năm 2023?")
-    assert "Chưa hiểu" not in page
+    for question, word in NOT_UNDERSTOOD.items():
+        html = (await visitor.get("/history", params={"q": question}, follow_redirects=True)).text
+        assert f"Chưa hiểu: <q>{word}" in html, question
+        assert not re.search(r'<table|class="(answer|timeline)"|/history\.csv', html), question
+        assert 'name="since"' in html
+
+
+async def test_the_filters_of_a_declined_question_begin_with_what_was_understood_but_no_dates(visitor):
+    await sign_in(visitor, "kiem-toan")
+    html = (await visitor.get("/history?q=ai ký cho Ban Dân tộc trước tháng 12", follow_redirects=True)).text
+    assert re.findall(r'value="([^"]+)" selected', html) == ["ban-dan-toc", "signed"]
+    assert 'name="since" value=""' in html
 
 
 @pytest.mark.parametrize(
@@ -175,13 +202,15 @@ async def test_only_the_auditor_starts_a_check(visitor, monkeypatch, login, stat
         ("kiem-toan", "Ai được khen thưởng nhiều nhất ở Khối thi đua Kinh tế?", "Khối thi đua Kinh tế"),
         ("kiem-toan", "Ai ký nhiều nhất?", "Ký"),
         ("kiem-toan", "Dữ liệu của Sở Y tế có bị can thiệp không?", "Sở Y tế"),
+        ("kiem-toan", "Ai ký trên giấy?", "Ký"),
         ("so-y-te", "Ngoại lệ năm 2023", "Ngoại lệ"),
     ],
 )
-async def test_an_answer_names_the_part_of_the_question_that_it_ignores(visitor, login, question, left_out):
+async def test_a_question_that_no_page_answers_whole_is_declined(visitor, login, question, left_out):
     await sign_in(visitor, login)
     _, page = await ask_history(visitor, question)
-    assert left_out in page.partition("chưa tính đến:")[2][:80]
+    assert left_out in page.partition("không lọc thêm được theo:")[2][:80]
+    assert "Chưa trả lời được" in page
 
 
 @pytest.mark.parametrize(
@@ -190,7 +219,7 @@ async def test_an_answer_names_the_part_of_the_question_that_it_ignores(visitor,
 )
 async def test_an_answer_that_uses_the_whole_question_has_no_warning(visitor, question):
     await sign_in(visitor, "kiem-toan")
-    assert "chưa tính đến" not in (await ask_history(visitor, question))[1]
+    assert "Chưa trả lời được" not in (await ask_history(visitor, question))[1]
 
 
 async def test_a_decision_that_a_unit_sees_in_part_raises_no_alarm(visitor):
@@ -205,8 +234,7 @@ async def test_a_decision_that_a_unit_sees_in_part_raises_no_alarm(visitor):
     [
         ("Ai bỏ phiếu cho quyết định 01/QĐ-UBND?", "10/10 đồng ý"),
         ("Ai ban hành quyết định 01/QĐ-UBND?", "Triệu Thị Nga ban hành,"),
-        ("Who got the most votes?", "chưa tính đến: Việc: Bỏ phiếu"),
-        ("Hồ sơ nào không bị trả lại?", "chưa lọc theo: không"),
+        ("Who got the most votes?", "không lọc thêm được theo: Việc: Bỏ phiếu"),
     ],
 )
 async def test_a_question_is_answered_as_it_was_asked(visitor, question, answer):
