@@ -1,6 +1,6 @@
 """The audit log page. Its filters are query parameters, which a question can set."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 from functools import partial
@@ -17,6 +17,7 @@ from api.pages.base.exports import FileKind, export_rows_as_file, format_export_
 from api.pages.base.form_handling import form_route
 from api.pages.base.formatting import Options
 from api.pages.base.forms import Form, parse_year
+from api.pages.base.grouping import group_by
 from api.pages.history.answers import Topic, list_most_honoured, load_cases_answer, load_log_status
 from api.pages.history.questions import (
     DATE_PARAMS,
@@ -46,6 +47,7 @@ ACTIONS_DONE_BY_UNITS = frozenset({"voted"})
 """Actions for which a unit filter means “done by the unit”, not “done on the unit's cases”."""
 
 FILTER_PARAMS = ("chain", "unit_id", "honoured", "bloc_id", "award_id", "year", "account_id", "noun", "tag", "stage")
+VOTE_TAG = "voter:ballot:cast"
 REFRESH_SECONDS = 5
 CASE_TYPES = (
     "nomination",
@@ -77,9 +79,12 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     found = ctx.container.records.list_audit_entries(filters, cursor, oldest_first=oldest_first)
     summary = _summarise_who_acted(ctx, params)
     entries = (*found.items, *(summary.entries if summary else ()))
+    broken = {one.hash for one in found.items if not has_valid_entry_hash(one)}
+    folds_votes = not (filters.tag or filters.tags or filters.account_id)
     return ctx.render_page(
         "history.html",
         history=found,
+        rows=_fold_votes(found.items, broken) if folds_votes else [[one] for one in found.items],
         answer=summary,
         cases=load_cases_answer(ctx),
         asked=params,
@@ -89,9 +94,18 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         further=ctx.build_url_with_params(cursor=found.next_cursor) if found.next_cursor else "",
         called=CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in entries}),
         undo_links=ctx.container.database.exceptions.find_undo_links(entries),
-        broken={one.hash for one in found.items if not has_valid_entry_hash(one)},
+        broken=broken,
         choices=_map_filter_choices(ctx),
     )
+
+
+def _fold_votes(entries: Sequence[SealedEntry], broken: Collection[str]) -> list[Sequence[SealedEntry]]:
+    """Group a page's entries into rows: one for the intact votes of each ballot, and one for each other entry."""
+
+    def get_row_key(one: SealedEntry) -> str:
+        return one.entry.chain if one.entry.tag == VOTE_TAG and one.hash not in broken else one.hash
+
+    return list(group_by(entries, get_row_key).values())
 
 
 def _map_filter_choices(ctx: PageContext) -> dict[str, Options]:

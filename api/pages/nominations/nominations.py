@@ -154,7 +154,7 @@ def build_nomination_tabs(case: NominationView, ctx: PageContext) -> Iterator[Ta
         counted = [one.counted.line for one in case.bloc_and_council_votes if one.counted]
         summary = f"{counted[-1].yes}/{counted[-1].of}" if counted else ""
         yield Tab(f"{case_url}/votes", say("page.nomination.votes"), summary)
-    yield Tab(f"{case_url}/history", say("page.nomination.history"), str(len(case.audit_entries)))
+    yield Tab(f"{case_url}/history", say("page.nomination.history"))
 
 
 @router.get("")

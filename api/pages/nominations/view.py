@@ -10,6 +10,7 @@ from api.pages.base.grouping import group_by
 from api.pages.nominations.proposal_facts import describe_fact, load_nominee_facts, load_unconfirmed_facts
 from api.services.annulled_votes import mark_annulled_results
 from api.services.queries.allowances import AllowanceStatus, list_case_allowances
+from api.services.queries.case_history import CaseHistory, load_case_history
 from api.services.queries.casework import CaseworkStatus, get_casework_status
 from api.services.queries.explanations import (
     EligibilityShown,
@@ -34,11 +35,16 @@ from suyton.domain.ballot.paper_count import PaperCount, PaperCounts, find_paper
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.allowance_use import LIVE_STAGES
 from suyton.domain.nomination.appraisal import Judgement
-from suyton.domain.nomination.casework import build_casework_chain
 from suyton.domain.nomination.copies import PossibleCopy
 from suyton.domain.nomination.dossier_versions import DossierVersions, sort_dossier_versions
-from suyton.domain.nomination.explanation import Explanation, explain_case_status, find_last_station_stage
+from suyton.domain.nomination.explanation import (
+    Explanation,
+    explain_case_status,
+    find_last_station_stage,
+    forecast_decision,
+)
 from suyton.domain.nomination.incidents import Outcome
+from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.nomination.nomination import Nomination, build_role_scopes
 from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage
 from suyton.domain.nomination.summary import CaseSummary, VoteResult
@@ -106,9 +112,22 @@ class NominationView:
         return get_casework_status(self._ctx.container.database, self.nomination, self._ctx.actor, self._ctx.now)
 
     @cached_property
-    def casework_entries(self) -> tuple[SealedEntry, ...]:
-        chain = build_casework_chain(self.nomination.id)
-        return self._records.list_chain_entries(chain, self._ctx.visibility) if self.is_central else ()
+    def history(self) -> CaseHistory:
+        ctx = self._ctx
+        until = ctx.as_of_time if ctx.on else None
+        return load_case_history(ctx.container.database, ctx.visibility, self.nomination, self.rulebook, until)
+
+    @cached_property
+    def history_topics(self) -> dict[str, str]:
+        """Name the fact or the officer that an entry of the history is about, by the entry's hash."""
+        facts, names = self.history.facts_by_id, self._ctx.name_lookup.names_by_account_id
+        topics = {}
+        for one in self.history.entries:
+            if fact := facts.get(one.entry.facts.get("fact", "")):
+                topics[one.hash] = describe_fact(self._ctx, fact)
+            elif officer_id := one.entry.facts.get("officer"):
+                topics[one.hash] = names[officer_id]
+        return topics
 
     @cached_property
     def possible_copies(self) -> list[PossibleCopy]:
@@ -143,6 +162,12 @@ class NominationView:
         entries = [sealed.entry for sealed in self.audit_entries]
         left_at = find_last_station_stage(entries)
         return explain_case_status(self.nomination, self.rulebook, self.open_tasks, self._ctx.as_of_time, left_at)
+
+    @property
+    def decision_forecast(self) -> ExplanationLine | None:
+        """When the decision is due, for the nominating unit today."""
+        is_shown = self.is_own and not self._ctx.on
+        return forecast_decision(self.nomination, self.rulebook, self._ctx.now) if is_shown else None
 
     @cached_property
     def bloc_round(self) -> BlocRound | None:

@@ -11,12 +11,14 @@ from enum import StrEnum
 
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Role
-from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
+from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, to_local_date
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.limits import (
     ExplanationLine,
     build_explanation_line,
+    compute_deadline,
     explain_time_limits,
+    find_max_time_at_stage,
     find_task_deadline_clause,
     find_time_limit,
     get_consultation_limit,
@@ -137,6 +139,39 @@ def explain_case_status(
         ahead=_explain_next_step(nomination, rulebook, route),
         outcome=_explain_outcome(nomination),
     )
+
+
+_STATIONS_WITHOUT_FIXED_END = (
+    *(Station.BLOC, Station.UNIT_DECISION, Station.COUNCIL, Station.STANDING_COMMITTEE),
+    *(Station.OPINIONS, Station.FORWARDING),
+)
+_LAST_STAGES = (NominationStage.IN_APPRAISAL, NominationStage.AWAITING_DECISION, NominationStage.IN_SIGNING)
+
+
+def forecast_decision(nomination: Nomination, rulebook: Rulebook, now: datetime) -> ExplanationLine | None:
+    """Say by when the decision is issued if each step keeps its time limit, or else on what its day depends.
+
+    Return None for a case that is not on its way to a decision.
+    """
+    stage = nomination.stage
+    if stage is NominationStage.FORWARDED:
+        return build_explanation_line(f"decision_after.{Station.FORWARDING}")
+    if nomination.is_closed or stage in {NominationStage.NEW, *ROUTE_COMPLETED_STAGES}:
+        return None
+    if nomination.is_held or stage is NominationStage.RETURNED:
+        return build_explanation_line(f"decision_after.{'hold' if nomination.is_held else 'resubmission'}")
+    ahead = nomination.route[_count_stations_passed(nomination, None) :]
+    if station := next((one for one in ahead if one in _STATIONS_WITHOUT_FIXED_END), None):
+        return build_explanation_line(f"decision_after.{station}")
+    steps = _LAST_STAGES[_LAST_STAGES.index(stage) :]
+    limits = [limit for step in steps if (limit := find_max_time_at_stage(step, rulebook))]
+    if len(limits) < len(steps):
+        return build_explanation_line("decision_after.draft")
+    due_at = nomination.due_at or compute_deadline(nomination.stage_since, limits[0], rulebook)
+    for limit in limits[1:]:
+        due_at = compute_deadline(max(due_at, now), limit, rulebook)
+    code = "decision_overdue" if due_at < now else "decision_by"
+    return build_explanation_line(code, day=to_local_date(due_at).isoformat())
 
 
 def find_last_station_stage(entries: Iterable[Entry]) -> NominationStage | None:

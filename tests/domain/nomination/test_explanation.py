@@ -9,12 +9,15 @@ from hypothesis import strategies as st
 
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Role
+from suyton.domain.calendar import deadline_in_working_days, to_local_date
 from suyton.domain.nomination.explanation import (
+    STATIONS_BY_STAGE,
     Explanation,
     StationStanding,
     explain_case_status,
     explain_station_rules,
     find_last_station_stage,
+    forecast_decision,
     map_station_exit_times,
 )
 from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Hold, HoldCause, Lateness
@@ -24,6 +27,7 @@ from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.rules.terms import (
     LAST_STATION_BY_AUTHORITY,
     Citation,
+    CommendationKind,
     CutOff,
     GeneralRule,
     GeneralRuleId,
@@ -218,3 +222,24 @@ def test_who_decides_is_explained_by_the_clause_that_says_so(award_id, clause):
     award = year_rules.award(award_id)
     first_rule = explain_station_rules(LAST_STATION_BY_AUTHORITY[award.decided_by], award, year_rules)[0]
     assert (first_rule.source, first_rule.confirmed) == (f"Luật 06/2022/QH15 {clause}", True)
+
+
+def test_the_decision_is_expected_after_the_limits_of_all_remaining_steps():
+    book = replace(BOOK, limits={"decision_limit_working_days": Limit(10, APPRAISING)})
+    case = replace(nomination(S.IN_APPRAISAL), route=(Station.APPRAISAL, Station.DECISION), due_at=NOW + DAY)
+    last = deadline_in_working_days(NOW + DAY, 10 + book.signing_limit_working_days.value, book)
+    found = forecast_decision(case, book, NOW)
+    assert (found.code, dict(found.facts)) == ("decision_by", {"day": to_local_date(last).isoformat()})
+    assert forecast_decision(case, book, NOW + 100 * DAY).code == "decision_by", "a late step moves the day"
+    assert forecast_decision(replace(case, stage=S.IN_SIGNING), book, NOW + 100 * DAY).code == "decision_overdue"
+    assert forecast_decision(case, BOOK, NOW).code == "decision_after.draft"
+
+
+def test_every_open_case_on_every_route_says_when_its_decision_comes_or_on_what_that_depends():
+    awards = rule_packs().select_rulebook_for_year(2024).awards
+    for route in {one for award in awards for kind in CommendationKind for one in award.ways(kind).values()}:
+        for stage in (stage for stage, stations in STATIONS_BY_STAGE.items() if stations & {*route}):
+            case = replace(nomination(stage), route=route)
+            found = forecast_decision(case, BOOK, NOW)
+            assert (found is None) is case.is_closed
+            assert found is None or all(WORDING.has_message(one, f"explanation.{found.code}") for one in LANGUAGES)

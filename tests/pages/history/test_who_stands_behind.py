@@ -34,10 +34,10 @@ async def test_the_api_reports_who_signed_for_whom_and_under_which_number(visito
     ("language", "said"),
     [("vi", f"{SIGNER} ký thay Chủ tịch, 01/QĐ-UBND"), ("en", f"Signed by {SIGNER} for the Chairman, 01/QĐ-UBND")],
 )
-async def test_the_page_says_so_in_one_line(visitor, language, said):
+async def test_the_audit_log_says_so_in_one_line(visitor, language, said):
     await sign_in(visitor, "kiem-toan")
     await visitor.post("/language", data={"language": language, "next": "/"})
-    page = await open_page(visitor, f"/nominations/{AWARDED}/history")
+    page = await open_page(visitor, "/history?act=awarded")
     assert said in page.text
 
 

@@ -196,11 +196,6 @@ async def test_the_agenda_warns_of_what_the_ballot_does(visitor, populated):
     assert UNCLEAR in (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
 
 
-async def test_a_case_history_leads_to_the_confirmations_on_the_record(visitor):
-    page = await open_as(visitor, "kiem-toan", f"/nominations/{AWARDED}/history")
-    assert "/subjects/ban-dan-toc" in page.links
-
-
 async def test_an_ended_sitting_marks_who_cast_no_vote_and_calls_its_time_planned(visitor, populated):
     sitting = populated.database.records.get_sitting("s-0")
     with unguarded(populated.database) as connection:

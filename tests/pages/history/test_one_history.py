@@ -1,0 +1,87 @@
+"""A nomination has one history, in which each step has its own person and time."""
+
+import re
+from datetime import timedelta
+
+import pytest
+from sqlalchemy import update
+
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.domain.calendar import HANOI
+from suyton.domain.record.record import Attestation, Discipline
+from tests.factories.blanks import FLAG, MERIT
+from tests.pages.page_reading import read_page
+from tests.pages.signing_in import sign_in
+from tests.support.tampering import unguarded
+
+AWARDED = f"/nominations/2023.vhxh.ban-dan-toc.{FLAG}/history"
+IN_APPRAISAL = f"/nominations/2023.vhxh.so-van-hoa.{MERIT}/history"
+SIGNER, CLERK = "Vi Thị Hoài An", "Triệu Thị Nga"
+
+
+async def read_steps(visitor, login, url):
+    await sign_in(visitor, login)
+    timeline = (await visitor.get(url)).text.partition('<ol class="timeline">')[2].partition("</ol>")[0]
+    return [read_page(f"<li{one}").words for one in timeline.split("<li")[1:]]
+
+
+async def test_the_signature_and_the_seal_are_two_steps(visitor, populated):
+    chain = populated.database.records.list_chain_entries("decision:d-0")
+    at = {one.entry.tag: one.entry.at for one in chain}
+    issued_at = at["clerk:decision:issued"]
+    signed_at = issued_at - timedelta(minutes=8)
+    with unguarded(populated.database) as connection:
+        connection.execute(update(EntryRow).filter_by(tag="signer:decision:signed").values(at=signed_at))
+    for login in ("kiem-toan", "ban-dan-toc"):
+        steps = await read_steps(visitor, login, AWARDED)
+        (signed,) = (one for one in steps if SIGNER in one)
+        assert f"{signed_at.astimezone(HANOI):%H:%M}" in signed
+        assert any(
+            CLERK in one and "ban hành" in one and f"{issued_at.astimezone(HANOI):%H:%M}" in one for one in steps
+        )
+
+
+async def test_a_confirmation_is_named_only_to_those_who_may_read_the_record(visitor, populated):
+    records, officer, now = populated.database.subject_records, populated.actor("so-noi-vu"), populated.now
+    facts = {
+        "ours": Attestation(2023, "unity"),
+        "other": Attestation(2015, "conduct"),
+        "secret": Discipline("warning", now.date(), now.date()),
+    }
+    for name, fact in facts.items():
+        records.declare("so-van-hoa", name, fact, None, officer, f"declare-{name}", now)
+        records.confirm("so-van-hoa", name, officer, f"confirm-{name}", now)
+    for login in ("kiem-toan", "so-van-hoa"):
+        (confirmed,) = (one for one in await read_steps(visitor, login, IN_APPRAISAL) if "xác nhận" in one)
+        assert officer.name in confirmed
+        assert "2023: nội bộ đoàn kết" in confirmed
+    others = await read_steps(visitor, "so-y-te", IN_APPRAISAL)
+    assert others
+    assert not any("xác nhận" in one for one in others)
+
+
+async def test_a_unit_sees_no_step_of_a_decision_that_is_not_issued(visitor):
+    steps = await read_steps(visitor, "so-giao-duc", f"/nominations/2023.vhxh.so-giao-duc.{MERIT}/history")
+    assert steps
+    assert not any(SIGNER in one for one in steps)
+
+
+async def test_the_audit_log_has_one_row_for_the_votes_of_a_ballot_unless_votes_are_asked_for(visitor):
+    await sign_in(visitor, "kiem-toan")
+    for query, is_folded in (("noun=ballot", True), ("act=voted", False)):
+        html = (await visitor.get(f"/history?{query}")).text
+        ballots = re.findall(r'Đã bỏ phiếu: <a href="([^"]+)"', html)
+        assert ballots
+        assert (len(ballots) == len(set(ballots))) is ("phiếu trên trang này" in html) is is_folded
+
+
+@pytest.mark.parametrize(
+    ("login", "url", "said"),
+    [
+        ("so-van-hoa", IN_APPRAISAL, "Ngày có quyết định tùy thuộc vào phiên họp của Hội đồng"),
+        ("so-giao-duc", f"/nominations/2023.vhxh.so-giao-duc.{MERIT}", "quyết định chậm nhất ngày"),
+    ],
+)
+async def test_a_submitter_reads_under_the_title_when_the_decision_is_due(visitor, login, url, said):
+    await sign_in(visitor, login)
+    assert said in (await visitor.get(url)).text.partition("<h1>")[2].partition("</header>")[0]
