@@ -23,7 +23,6 @@ from api.pages.home import api_docs, demo, home, live_events, personal
 from api.pages.nominations import (
     allowances,
     casework,
-    conditions,
     nomination_list,
     nominations,
     proposals,
@@ -46,7 +45,6 @@ ROUTERS = (
     live_events.router,
     subject_records.what_if_router,
     nominations.router,
-    conditions.router,
     casework.router,
     blocs.router,
     provinces.router,

@@ -228,6 +228,11 @@ class PageFormatter:
             return self.say("page.due.passed_today" if found.is_late else "page.due.today")
         return self.say("page.due.late" if found.is_late else "page.due.left", days=abs(found.days))
 
+    def format_deadline(self, at: datetime) -> str:
+        """Format a deadline that follows a step's name, where “in 29 days” would read as its start."""
+        found = self.build_deadline_view(at)
+        return self.format_days_to_deadline(at) if found.is_late else self.say("page.nomination.by", day=found.day)
+
     def format_day_or_today(self, at: datetime) -> str:
         found = self.build_deadline_view(at)
         is_today = found.days == 0 and not self.on

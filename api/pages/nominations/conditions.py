@@ -1,38 +1,59 @@
-"""Lets the appraiser settle an unclear condition on the nomination's own page."""
+"""Confirms the facts that the appraiser ticks or types in the form that passes a dossier."""
 
+from starlette.concurrency import run_in_threadpool
+
+from api.pages.base.act_forms import parse_act_request, submit_acts_in_order
 from api.pages.base.concurrent_changes import find_last_stage_change
-from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import form_route
+from api.pages.base.context import PageContext
+from api.pages.base.form_handling import store_uploaded_files
 from api.pages.base.forms import AnyReceipt, Form, FormError, parse_count_or_none
-from api.pages.nominations.nominations import show_nomination_papers
 from api.pages.nominations.proposal_facts import choose_evidence, parse_form_facts
 from api.pages.nominations.view import NominationView
 from api.services.acts.openings import derive_id_from_key, derive_part_act_id
 from api.services.visibility import check_visible
-from api.web.routing import create_page_router
 from suyton.domain.authority import Role
+from suyton.domain.nomination.appraisal import check_eligible_to_pass_appraisal
+from suyton.domain.nomination.requests import PassAppraisal
 
-router = create_page_router("/nominations/{nomination_id}")
+
+async def confirm_facts_and_pass(ctx: PageContext, nomination_id: str, form: Form) -> AnyReceipt:
+    request = parse_act_request(form, PassAppraisal, ctx.actor, await store_uploaded_files(ctx, form))
+    await run_in_threadpool(confirm_form_facts, ctx, nomination_id, form, request)
+    return await submit_acts_in_order(ctx, nomination_id, form.idempotency_key, (request.with_input_hash(),))
 
 
-@router.post("/conditions")
-@form_route(show_nomination_papers, "/nominations/{nomination_id}")
-def settle_condition(nomination_id: str, ctx: SignedIn, form: Form) -> AnyReceipt | None:
-    """Declare and confirm a fact as the record's page does in two steps, with the dossier as its evidence."""
+def confirm_form_facts(
+    ctx: PageContext, nomination_id: str, form: Form, passing: PassAppraisal | None = None
+) -> AnyReceipt | None:
+    """Confirm the ticked declarations, and declare and confirm the other facts with the dossier as their evidence.
+
+    Record nothing if the conditions would still refuse ``passing``.
+    """
     case, records, receipt = NominationView(ctx, nomination_id), ctx.container.database.subject_records, None
-    nominee_id, standing_body_id = case.nomination.honoured_id, case.nomination.standing_body_id
-    check_visible(ctx.actor.holds(Role.STANDING_OFFICER, standing_body_id, ctx.now), "nomination", nomination_id)
-    facts = parse_form_facts(ctx, form, case.nomination.record_unit_id)
-    if not facts:
-        raise FormError("no_fact_ticked")
+    nomination, key = case.nomination, form.idempotency_key
+    declared = [one for one, _ in case.facts_to_confirm if one.id in form.get_all_values("fact_id")]
+    typed = parse_form_facts(ctx, form, nomination.record_unit_id)
+    if not (declared or typed):
+        return None
+    is_officer = ctx.actor.holds(Role.STANDING_OFFICER, nomination.standing_body_id, ctx.now)
+    check_visible(is_officer, "nomination", nomination_id)
+    act_ids = {code: [derive_part_act_id(ctx.actor, key, f"{code}:{n}") for n in (1, 2)] for code in typed}
+    is_used = ctx.container.records.has_used_idempotency_key
+    new = {code: fact for code, fact in typed.items() if not is_used(ctx.actor.account_id, act_ids[code][0])}
+    for code in new:
+        _check_still_offered(ctx, case, form, code)
+    unconfirmed = [*(one.content for one in declared), *new.values()]
+    if passing and unconfirmed and (verdict := case.judge_with_facts(unconfirmed)):
+        check_eligible_to_pass_appraisal(verdict, case.rulebook, passing.remark)
+    for fact in declared:
+        receipt = records.confirm(
+            fact.subject_id, fact.id, ctx.actor, derive_part_act_id(ctx.actor, key, fact.id), ctx.now
+        )
     evidence = choose_evidence(case.dossier.current)
-    for code, content in facts.items():
-        declare_id, confirm_id = (derive_part_act_id(ctx.actor, form.idempotency_key, f"{code}:{n}") for n in (1, 2))
-        if not ctx.container.records.has_used_idempotency_key(ctx.actor.account_id, declare_id):
-            _check_still_offered(ctx, case, form, code)
+    for code, (declare_id, confirm_id) in act_ids.items():
         fact_id = derive_id_from_key(declare_id, "f")
-        records.declare(nominee_id, fact_id, content, evidence, ctx.actor, declare_id, ctx.now)
-        receipt = records.confirm(nominee_id, fact_id, ctx.actor, confirm_id, ctx.now)
+        records.declare(nomination.honoured_id, fact_id, typed[code], evidence, ctx.actor, declare_id, ctx.now)
+        receipt = records.confirm(nomination.honoured_id, fact_id, ctx.actor, confirm_id, ctx.now)
     return receipt
 
 

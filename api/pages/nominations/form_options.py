@@ -23,16 +23,16 @@ from suyton.domain.rules.terms import SubjectKind, Unproven
 def _build_appraisal_form_options(
     ctx: PageContext, case: NominationView, suggested_remarks: tuple[str, ...]
 ) -> FormOptions:
-    """Build the options. A pass despite unclear conditions needs a remark, for which no phrase is offered."""
+    """Build the options. A pass despite unproven conditions needs a remark, for which no phrase is offered."""
     papers = [FileField("appraisal", is_rare=True)]
     if case.eligibility and case.eligibility.answer is Answer.NOT_ELIGIBLE:
         return FormOptions(papers=papers, lead=[ctx.say("page.eligibility.unmet")])
     if case.eligibility is None or case.eligibility.answer is not Answer.CANNOT_TELL:
         return FormOptions(papers=papers, phrases={"remark": suggested_remarks})
     may_pass = case.rulebook.unproven is Unproven.NOTE
-    unclear = len(case.findings_by_answer[Answer.CANNOT_TELL])
-    lead = [ctx.say("page.eligibility.open", count=unclear)] if may_pass else []
-    return FormOptions(papers=papers, lead=lead, required={"remark": may_pass})
+    may_prove = bool(case.facts_to_settle or case.facts_to_confirm)
+    lead = [ctx.say("page.eligibility.open_unless_proven" if may_prove else "page.eligibility.open")]
+    return FormOptions(papers=papers, lead=lead if may_pass else [], required={"remark": may_pass and not may_prove})
 
 
 def build_act_form_options(

@@ -14,21 +14,20 @@ from api.pages.base.act_forms import (
 )
 from api.pages.base.case_page import Tab
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
-from api.pages.base.form_handling import form_route
-from api.pages.base.forms import AnyReceipt, Form, FormError
+from api.pages.base.form_handling import form_route, handle_submitted_form
+from api.pages.base.forms import AnyReceipt, Form
+from api.pages.nominations.conditions import confirm_facts_and_pass, confirm_form_facts
 from api.pages.nominations.form_options import build_act_form_options
 from api.pages.nominations.progress import build_progress_steps, describe_who_has_case
 from api.pages.nominations.proposal_facts import describe_fact
 from api.pages.nominations.view import NominationView, PastNominationView, is_appraising
 from api.pages.rounds.leading_places import list_awards_of_leaders
 from api.pages.rounds.scores import build_score_grid
-from api.services.acts.openings import derive_part_act_id
 from api.services.papers import of_decisions, of_nominations, previews, sources
 from api.services.queries.finding_text import translate_fact_used_by_rule
 from api.services.shared_rounds import limit_actor_to_case
 from api.services.visibility import (
     check_visible,
-    get_visible_subject_facts,
 )
 from api.web.routing import create_page_router
 from api.web.templating import build_case_url, build_paper_download_url, group_pending_tasks
@@ -38,7 +37,7 @@ from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference
 from suyton.domain.errors import DomainError, Unknown
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.record.fact_acts import FactStanding
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.record.identity import describe_record
 from suyton.domain.record.record import Answer, RatingLevel
 from suyton.domain.round.ballot import has_missed_ballot
@@ -204,20 +203,11 @@ def show_eligibility(nomination_id: str, ctx: SignedIn) -> Response:
 
 
 @router.post("/facts")
+@router.post("/conditions")
 @form_route(show_eligibility, "/nominations/{nomination_id}")
 def confirm_nominee_facts(nomination_id: str, ctx: SignedIn, form: Form) -> AnyReceipt | None:
-    """Confirm the ticked facts as the record's page does, except those that are confirmed by now."""
-    records, receipt = ctx.container.database.subject_records, None
-    nominee_id = NominationView(ctx, nomination_id).nomination.honoured_id
-    facts = get_visible_subject_facts(records, nominee_id, ctx.visibility).facts
-    ticked = [one for one in facts if one.id in form.get_all_values("fact_id")]
-    if not ticked:
-        raise FormError("no_fact_ticked")
-    for fact in ticked:
-        if fact.standing is not FactStanding.CONFIRMED:
-            act_id = derive_part_act_id(ctx.actor, form.idempotency_key, fact.id)
-            receipt = records.confirm(fact.subject_id, fact.id, ctx.actor, act_id, ctx.now)
-    return receipt
+    """Confirm facts without passing the dossier, as the pages of earlier releases do."""
+    return confirm_form_facts(ctx, nomination_id, form)
 
 
 @router.get("/scores")
@@ -285,7 +275,7 @@ def _render_nomination_tab(
         forms=sorted(forms, key=lambda form: form.name not in awaited_acts),
         may_propose=of_nomination.Propose in offered,
         done_here=done_here,
-        rating_levels=tuple(RatingLevel),
+        rating_levels=ctx.build_select_options("rating_level", RatingLevel),
         describe_fact=partial(describe_fact, ctx),
         duplicates=_list_duplicates_for_appraiser(ctx, nomination),
         namesakes=_find_namesakes_for_appraiser(ctx, nomination),
@@ -302,4 +292,7 @@ async def do_nomination_act(nomination_id: str, name: str, ctx: SignedIn) -> Res
     chain = f"nomination:{nomination_id}"
 
     redisplay = partial(show_nomination_papers, nomination_id, ctx)
+    if name == NominationAct.PASS_APPRAISAL:
+        passing = partial(confirm_facts_and_pass, ctx, nomination_id)
+        return await handle_submitted_form(ctx, passing, redirect_to=build_case_url(chain), render_form=redisplay)
     return await submit_act_form(ctx, chain, of_nomination.REQUESTS, name, redisplay)

@@ -60,9 +60,7 @@ def _make_current_step(case: NominationView, ctx: PageContext, station: Station)
     until = min(limits, default=None)
     if until is None:
         return ProgressStep(name, StepStatus.NOW)
-    return ProgressStep(
-        name, StepStatus.NOW, ctx.format_days_to_deadline(until), ctx.build_deadline_view(until).is_late
-    )
+    return ProgressStep(name, StepStatus.NOW, ctx.format_deadline(until), ctx.build_deadline_view(until).is_late)
 
 
 def describe_who_has_case(case: NominationView, ctx: PageContext, awaited: list[PendingAct]) -> str:
@@ -70,6 +68,8 @@ def describe_who_has_case(case: NominationView, ctx: PageContext, awaited: list[
     if case.nomination.is_closed or not people:
         return ""
     day = ctx.format_day_or_today(min(one.since for one in awaited))
+    if case.own_tasks and all(one.subject.startswith("round:") for one in case.own_tasks):
+        return ""  # the unit owes the round its score or vote, but the bloc has the case
     if case.own_tasks:
         officer = case.casework.officer if all(one.role is Role.STANDING_OFFICER for one in case.own_tasks) else None
         if officer and ctx.actor.account_id not in {officer.account_id, *officer.substitute_ids}:

@@ -1,6 +1,6 @@
 """A nomination as one user sees it, with the data that its tabs load on demand."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property
@@ -8,6 +8,7 @@ from functools import cached_property
 from api.pages.base.context import PageContext
 from api.pages.base.grouping import group_by
 from api.pages.nominations.proposal_facts import describe_fact, load_nominee_facts, load_unconfirmed_facts
+from api.pages.nominations.subject_records import PLACEHOLDER_EVIDENCE
 from api.services.annulled_votes import mark_annulled_results
 from api.services.queries.allowances import AllowanceStatus, list_case_allowances
 from api.services.queries.case_history import CaseHistory, load_case_history
@@ -34,7 +35,7 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.paper_count import PaperCount, PaperCounts, find_paper_count
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.allowance_use import LIVE_STAGES
-from suyton.domain.nomination.appraisal import Judgement
+from suyton.domain.nomination.appraisal import Judgement, build_nomination_subject, judge_nomination_eligibility
 from suyton.domain.nomination.copies import PossibleCopy
 from suyton.domain.nomination.dossier_versions import DossierVersions, sort_dossier_versions
 from suyton.domain.nomination.explanation import (
@@ -42,6 +43,7 @@ from suyton.domain.nomination.explanation import (
     explain_case_status,
     find_last_station_stage,
     forecast_decision,
+    with_hypothetical_facts,
 )
 from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.limits import ExplanationLine
@@ -49,9 +51,10 @@ from suyton.domain.nomination.nomination import Nomination, build_role_scopes
 from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage
 from suyton.domain.nomination.summary import CaseSummary, VoteResult
 from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.record.declarations import build_record_as_if_confirmed
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
-from suyton.domain.record.record import Answer, FactKind, build_fact_code
+from suyton.domain.record.record import Answer, Fact, FactKind, Verdict, build_fact_code
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.score_table import ScoreLine, compute_unit_ranks
@@ -158,6 +161,11 @@ class NominationView:
         ]
 
     @cached_property
+    def awaits_own_verdict(self) -> bool:
+        """True if the user's first task here is the appraisal, for which the page puts the dossier first."""
+        return any(one.act == NominationAct.PASS_APPRAISAL for one in self.own_tasks[:1])
+
+    @cached_property
     def stage_explanation(self) -> Explanation:
         entries = [sealed.entry for sealed in self.audit_entries]
         left_at = find_last_station_stage(entries)
@@ -204,6 +212,21 @@ class NominationView:
             return None
         return build_eligibility_response(self.nomination, judgement, ctx.container.wording, ctx.language)
 
+    def judge_with_facts(self, facts: Iterable[Fact]) -> Verdict | None:
+        """Judge the case as if these facts were confirmed too; None if the case is closed or its record hidden."""
+        if self._judgement is None:
+            return None
+        case, evidence = self.nomination, self._judgement.evidence
+        subject = build_nomination_subject(case)
+        recorded = [
+            RecordedFact(str(nth), subject.id, one, FactStanding.DECLARED, "", evidence=PLACEHOLDER_EVIDENCE)
+            for nth, one in enumerate(facts)
+        ]
+        record = with_hypothetical_facts(evidence.record, build_record_as_if_confirmed(subject, recorded))
+        return judge_nomination_eligibility(
+            case, replace(evidence, record=record), self.rulebook, self._ctx.now
+        ).verdict
+
     def list_facts_to_settle(self, finding: FindingShown) -> Iterator[tuple[str, dict[str, str], str]]:
         """Yield kind, parts and code of each fact with which the appraiser can settle a condition in place.
 
@@ -218,8 +241,24 @@ class NominationView:
                 yield kind, parts, code
 
     def list_entered_facts(self, finding: FindingShown) -> list[RecordedFact]:
-        """List the facts on record that leave a condition unclear: they are unconfirmed, or contradict each other."""
+        """List the facts on record that leave a condition unproven: they are unconfirmed, or contradict each other."""
         return [one for code in self._list_needed_codes(finding) for one in self._entered_facts.get(code, ())]
+
+    @property
+    def facts_to_settle(self) -> dict[str, tuple[str, dict[str, str]]]:
+        """The kind and parts of each fact that the pass form asks for, by its code."""
+        findings = self.findings_by_answer[Answer.CANNOT_TELL]
+        return {code: (kind, parts) for one in findings for kind, parts, code in self.list_facts_to_settle(one)}
+
+    @property
+    def findings_to_settle_on_record(self) -> list[FindingShown]:
+        """The unproven conditions for which the pass form has no field."""
+        return [
+            one
+            for one in self.findings_by_answer[Answer.CANNOT_TELL]
+            if not any(self.list_facts_to_settle(one))
+            and not any(fact.standing is FactStanding.DECLARED for fact in self.list_entered_facts(one))
+        ]
 
     def _list_needed_codes(self, finding: FindingShown) -> tuple[str, ...]:
         if not (self._judgement and self.eligibility and is_appraising(self._ctx, self.nomination)):

@@ -1,6 +1,7 @@
 """The page of one nomination: its parts, its papers, and what it says to each reader."""
 
 import io
+import re
 from datetime import UTC, datetime
 
 import httpx
@@ -8,6 +9,7 @@ import pytest
 from PIL import Image
 
 from api.pages.base.context import PageContext
+from api.pages.nominations.view import NominationView
 from suyton.domain.authority import Role
 from suyton.domain.errors import SignUnprintable
 from suyton.domain.task import Task
@@ -97,3 +99,23 @@ async def test_a_unit_reads_on_its_case_nothing_of_what_others_have_to_do(visito
     assert "Chấm chéo" not in page
     assert "Sở Y tế" not in page
     assert "Đơn vị chưa phải làm gì" in page
+
+
+async def test_a_case_page_says_no_more_than_it_knows(visitor):
+    url = f"/nominations/2023.vhxh.so-van-hoa.{MERIT}"
+    await sign_in(visitor, "so-van-hoa")
+    html = (await visitor.get(f"{url}/eligibility")).text
+    hold = next(one for one in html.split("<li>") if "thanh tra hay xác minh" in one)
+    assert "không ghi nhận" in hold
+    assert "#i-yes" not in hold
+    assert re.search(r"<strong>Thẩm định</strong><span[^>]*>hạn \d", html)
+    assert "chưa đối chiếu với văn bản" not in html
+    assert "chưa đối chiếu văn bản" not in (await visitor.get(f"{url}/history")).text
+
+
+async def test_a_unit_that_owes_the_round_a_score_is_not_told_that_it_has_the_case(visitor, monkeypatch):
+    task = Task("round:2023.vhxh", "submit_score", Role.UNIT_OFFICER, "so-van-hoa", datetime.now(UTC))
+    monkeypatch.setattr(NominationView, "own_tasks", [task])
+    await sign_in(visitor, "so-van-hoa")
+    page = await visitor.get(f"/nominations/2023.vhxh.so-van-hoa.{MERIT}")
+    assert (page.status_code, "chờ tôi xử lý" in page.text) == (200, False)

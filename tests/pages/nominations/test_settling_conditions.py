@@ -1,7 +1,10 @@
-"""The appraiser settles an unclear condition where it is shown, in one click."""
+"""The appraiser confirms the conditions in the form that passes the dossier."""
 
 import re
 from dataclasses import replace
+from unittest.mock import AsyncMock
+
+import pytest
 
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import Resubmit, ReturnForSupplement
@@ -15,35 +18,66 @@ from tests.pages.signing_in import open_as
 CASE = f"/nominations/2023.vhxh.so-van-hoa.{MERIT}"
 
 
-def count_unclear(words):
-    return int(re.search(r"(\d+) điều kiện chưa rõ", words)[1])
+PASS = f"{CASE}/acts/pass_appraisal"
 
 
-async def read_first_button(visitor):
+def count_unproven(words):
+    return int(re.search(r"(\d+) điều kiện chưa có căn cứ", words)[1])
+
+
+def list_facts(populated):
+    return populated.database.subject_records.file("so-van-hoa").facts
+
+
+async def tick_first_condition(visitor):
     page = await open_as(visitor, "so-noi-vu", CASE)
-    name = re.search(r'name="(fact:attestation:[^"]+)" value="yes"', (await visitor.get(CASE)).text)[1]
-    return page, next(one for one in page.forms if one.action == f"{CASE}/conditions").given | {name: "yes"}
+    form = page.form("pass_appraisal")
+    name = next(one for one in form.fields if one.startswith("fact:attestation"))
+    assert not form.untouched.get(name)
+    return page, form.untouched | {name: "yes"}
 
 
-async def test_one_click_settles_a_condition_and_a_second_adds_nothing(visitor, populated):
-    page, fields = await read_first_button(visitor)
-    before = len(populated.database.subject_records.file("so-van-hoa").facts)
+@pytest.fixture
+def passes(monkeypatch):
+    """Stand in for the workflow, and collect the acts that reach it."""
+    monkeypatch.setattr("api.pages.nominations.conditions.submit_acts_in_order", sent := AsyncMock(return_value=None))
+    return sent
+
+
+async def test_passing_confirms_a_ticked_condition_and_a_second_click_adds_nothing(visitor, populated, passes):
+    page, fields = await tick_first_condition(visitor)
+    before = len(list_facts(populated))
     for _ in range(2):
-        assert (await visitor.post(f"{CASE}/conditions", data=fields)).status_code == 303
-    assert count_unclear((await open_page(visitor, CASE)).words) == count_unclear(page.words) - 1
-    assert len(populated.database.subject_records.file("so-van-hoa").facts) == before + 1
+        assert (await visitor.post(PASS, data=fields | {"remark": "Đã xem"})).status_code == 303
+    assert count_unproven((await open_page(visitor, CASE)).words) == count_unproven(page.words) - 1
+    assert (len(list_facts(populated)), passes.await_count) == (before + 1, 2)
+
+
+async def test_a_pass_that_lacks_its_remark_confirms_nothing_and_keeps_the_ticks(visitor, populated, passes):
+    _, fields = await tick_first_condition(visitor)
+    before = list_facts(populated)
+    answer = await visitor.post(PASS, data=fields)
+    assert "Hãy ghi lý do vẫn kết luận đạt" in answer.text
+    assert re.search(r'name="fact:attestation:[^"]+" value="yes" checked', answer.text)
+    assert (list_facts(populated), passes.await_count) == (before, 0)
+
+
+async def test_the_form_of_an_earlier_release_still_confirms_a_condition(visitor):
+    page, fields = await tick_first_condition(visitor)
+    assert (await visitor.post(f"{CASE}/conditions", data=fields)).status_code == 303
+    assert count_unproven((await open_page(visitor, CASE)).words) == count_unproven(page.words) - 1
 
 
 async def test_the_unit_can_settle_none_of_its_own_conditions(visitor, populated):
-    _, fields = await read_first_button(visitor)
+    _, fields = await tick_first_condition(visitor)
     page = await open_as(visitor, "so-van-hoa", f"{CASE}/eligibility")
-    assert "settle_condition" not in page.acts
-    before = populated.database.subject_records.file("so-van-hoa").facts
-    await visitor.post(f"{CASE}/conditions", data=fields | {"csrf": page.form("withdraw").value("csrf")})
-    assert populated.database.subject_records.file("so-van-hoa").facts == before
+    assert "pass_appraisal" not in page.acts
+    before = list_facts(populated)
+    await visitor.post(PASS, data=fields | {"csrf": page.form("withdraw").value("csrf"), "remark": "Đạt"})
+    assert list_facts(populated) == before
 
 
-async def test_a_share_is_entered_beside_its_condition(visitor, populated):
+async def test_a_share_is_entered_in_the_pass_form(visitor, populated, passes):
     collective = {
         "id": "team-1",
         "award_id": "excellent_labour_collective",
@@ -55,27 +89,27 @@ async def test_a_share_is_entered_beside_its_condition(visitor, populated):
     populated.moved(draft, NominationAct.PROPOSE, populated.act(populated.actor("so-van-hoa"), "", PAPER))
     page, name = await open_as(visitor, "so-noi-vu", "/nominations/team-1"), "fact:share:task_completed:2023:value"
     form = next(one for one in page.forms if name in one.fields)
-    assert (await visitor.post(form.action, data=form.given | {name: "most"})).status_code == 422
-    assert (await visitor.post(form.action, data=form.given | {name: "30/30"})).status_code == 303
-    assert count_unclear((await open_page(visitor, "/nominations/team-1")).words) == count_unclear(page.words) - 1
+    assert (await visitor.post(form.action, data=form.untouched | {name: "most"})).status_code == 422
+    assert (await visitor.post(form.action, data=form.untouched | {name: "30/30", "remark": "Đã xem"})).status_code == 303
+    assert count_unproven((await open_page(visitor, "/nominations/team-1")).words) == count_unproven(page.words) - 1
 
 
 async def test_a_contrary_declaration_is_shown_and_not_overridden(visitor, populated):
-    _, fields = await read_first_button(visitor)
+    _, fields = await tick_first_condition(visitor)
     _, _, what, year, _ = next(one for one in fields if one.startswith("fact:")).split(":")
     records, unit = populated.database.subject_records, populated.actor("so-van-hoa")
     records.declare("so-van-hoa", "f-no", Attestation(int(year), what, holds=False), PAPER, unit, "no", populated.now)
     before = records.file("so-van-hoa").facts
-    answer = await visitor.post(f"{CASE}/conditions", data=fields)
-    assert (answer.status_code, "Đã khai, chưa xác nhận" in answer.text) == (422, True)
+    answer = await visitor.post(PASS, data=fields | {"remark": "Đã xem"})
+    assert (answer.status_code, 'name="fact_id" value="f-no"' in answer.text) == (422, True)
     assert records.file("so-van-hoa").facts == before
 
 
 async def test_a_click_on_a_page_from_before_a_mending_confirms_nothing(visitor, populated):
-    _, fields = await read_first_button(visitor)
+    _, fields = await tick_first_condition(visitor)
     case = populated.database.records.get_nomination(CASE.rpartition("/")[2])
     case = populated.done(case, ReturnForSupplement(populated.actor("so-noi-vu"), "Thiếu số liệu"))
     populated.done(case, Resubmit(populated.actor("so-van-hoa"), remark="Đã sửa"))
     before = populated.database.subject_records.file("so-van-hoa").facts
-    assert (await visitor.post(f"{CASE}/conditions", data=fields)).status_code == 422
+    assert (await visitor.post(PASS, data=fields | {"remark": "Đã xem"})).status_code == 422
     assert populated.database.subject_records.file("so-van-hoa").facts == before

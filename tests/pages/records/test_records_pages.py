@@ -44,7 +44,7 @@ async def test_a_record_is_not_shown_to_the_bloc(visitor):
 async def test_the_case_of_a_unit_shows_it_the_verdict_and_leads_to_its_record(visitor):
     case = "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag"
     page = await open_as(visitor, "ban-dan-toc", f"{case}/eligibility")
-    assert "điều kiện chưa rõ" in page.text
+    assert "điều kiện chưa có căn cứ" in page.text
     assert RECORD in page.links
 
 
