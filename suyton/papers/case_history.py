@@ -1,6 +1,6 @@
 """A case's history as a human-readable paper, for use outside the service."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 
 from suyton.domain.audit import Entry
 from suyton.domain.calendar import HANOI
@@ -11,14 +11,17 @@ from suyton.papers.phrases import Content
 def build_case_history_paper(
     title: str,
     summary: Iterable[tuple[str, str]],
-    entries: Iterable[tuple[int, str, Entry]],
+    entries: Sequence[tuple[int, str, Entry]],
     office: IssuingOffice,
     term: Callable[[str, str], str],
 ) -> Content:
+    """Build the paper. It is dated by its last entry, so that an unchanged case gives the same paper on any day."""
+    last_at = entries[-1][2].at.astimezone(HANOI)
     return {
         "title": title,
         "summary": [list(line) for line in summary],
-        "letterhead": office.build_letterhead(office.standing, ""),
+        "letterhead": office.build_letterhead(office.standing, "", on=last_at.date()),
+        "as_of": f"{last_at:%H:%M %d/%m/%Y}",
         "lines": [
             {
                 "place": str(position),

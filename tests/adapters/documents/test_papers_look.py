@@ -62,7 +62,12 @@ def test_one_changed_character_in_a_name_is_detected():
 
 TOLD = {
     "signing_test": ("không có giá trị", "Vi Thị Hoài An"),
-    "case_history": ("Ban Dân tộc", "Cơ quan thường trực trả lại để bổ sung: Thiếu chữ ký"),
+    "case_history": (
+        "Ban Dân tộc",
+        "Nội dung, tính đến",
+        "phần mềm Suy Tôn",
+        "Cơ quan thường trực trả lại để bổ sung: Thiếu chữ ký",
+    ),
     "decision": (
         "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM",
         "Về việc tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm 2023",

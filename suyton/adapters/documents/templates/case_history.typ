@@ -5,7 +5,10 @@
 #letterhead(facts.letterhead)
 #title-block("HỒ SƠ DÀNH CHO THANH TRA", facts.title)
 
-#labelled(facts.summary)
+#listing(
+  ((title: "Mục", width: 42), (title: "Nội dung, tính đến " + facts.as_of)),
+  facts.summary,
+)
 
 #section-title[Nội dung của tệp ZIP]
 #items((
@@ -17,11 +20,13 @@
 ))
 
 #section-title[Cách kiểm tra]
-#para(
-  "Lấy khóa của sổ do tỉnh công bố, rồi chạy lệnh dưới đây. Lệnh không cần kết nối mạng. "
-    + "Lệnh kiểm tra hai thư mục lines và files; văn bản này và các biên bản chỉ để đọc.",
-)
-#centred(text(size: table-size, "suyton verify case TÊN-TỆP.zip --log KHÓA"))
+#items((
+  "Chương trình: lệnh suyton thuộc phần mềm Suy Tôn; đề nghị cơ quan ghi ở đầu văn bản này cung cấp bản cài đặt",
+  "Khóa: lấy khóa công khai của sổ từ nơi tỉnh đã công bố, hoặc đề nghị cơ quan đó cung cấp bằng văn bản; "
+    + "khóa trong log.txt chỉ dùng để đối chiếu",
+  "Lệnh dưới đây không cần mạng và kiểm tra hai thư mục lines, files; văn bản này và các biên bản chỉ để đọc",
+))
+#centred(above: 12pt, text(size: table-size, "suyton verify case TÊN-TỆP.zip --log KHÓA"))
 
 #pagebreak()
 #centred(below: 12pt, strong("QUÁ TRÌNH XỬ LÝ HỒ SƠ"))

@@ -23,7 +23,6 @@
 //   items(list)                        lines that begin with a dash; the last one ends with a stop
 //   stopped(text)                      what somebody typed, with the one stop that ends a sentence
 //   two-digits(count)                  a count below 10 takes a zero
-//   labelled(pairs)                    "label: value" lines; pairs are ((label, value), …)
 //   listing(columns, rows, total: ())  a ruled table whose heading is repeated on each page it reaches;
 //                                      columns are (title:, width: in mm or left out for the rest,
 //                                      align: "left", "center" or "right"), rows are lists of texts,
@@ -299,8 +298,6 @@
 }
 
 #let items(list) = for (nth, one) in list.enumerate() { par("- " + stopped(one, stop: end-of(nth, list))) }
-
-#let labelled(pairs) = for (label, value) in pairs { par[#label: #value] }
 
 #let listing(columns, rows, total: (), size: table-size) = {
   set text(size: size)
