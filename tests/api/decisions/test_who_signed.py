@@ -107,8 +107,11 @@ async def test_after_a_correction_the_corrected_signer_is_named_once(caller, ser
         assert SIGNER not in answer
     assert (await ask(caller, f"{SIGNER} ký cho Lý Thị Mây"))[0].startswith("Không tìm thấy việc “Ký”")
     history = (await open_page(caller, f"/nominations/{paper.nomination}/history")).text
-    assert history.count(f"{CHAIRMAN} ký, {old + 1}/QĐ-UBND; người ghi: {paper.clerk_name}") == 2
-    assert history.count("(theo lần sửa sau đó)") == 1
+    assert history.count(f"{CHAIRMAN} ký; người ghi: {paper.clerk_name}") == 1
+    assert f"ghi người ký là {SIGNER}; lần ghi này sau đó có sửa đổi" in history
+    log = (await open_page(caller, "/history", {"chain": f"nomination:{paper.nomination}"})).text
+    assert log.count(f"{CHAIRMAN} ký, {old + 1}/QĐ-UBND; người ghi: {paper.clerk_name}") == 2
+    assert log.count("(theo lần sửa sau đó)") == 1
     assert f"{paper.clerk_name} ký" not in history
     own = (await open_page(caller, f"/decisions/{paper.id}/history")).text
     assert f"ghi người ký là {SIGNER}; lần ghi này sau đó có sửa đổi" in own

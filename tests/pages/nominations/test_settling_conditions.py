@@ -62,10 +62,16 @@ async def test_a_pass_that_lacks_its_remark_confirms_nothing_and_keeps_the_ticks
     assert (list_facts(populated), passes.await_count) == (before, 0)
 
 
-async def test_the_form_of_an_earlier_release_still_confirms_a_condition(visitor):
+async def test_the_form_of_an_earlier_release_still_confirms_a_condition(visitor, populated):
     page, fields = await tick_first_condition(visitor)
+    before = list_facts(populated)
     assert (await visitor.post(f"{CASE}/conditions", data=fields)).status_code == 303
     assert count_unproven((await open_page(visitor, CASE)).words) == count_unproven(page.words) - 1
+    (fact,) = (one for one in list_facts(populated) if one not in before)
+    # The module's tests share the case, which has only three conditions to tick.
+    populated.database.subject_records.strike(
+        "so-van-hoa", fact.id, "Nhầm", populated.actor("so-noi-vu"), "strike", populated.now
+    )
 
 
 async def test_the_unit_can_settle_none_of_its_own_conditions(visitor, populated):
@@ -90,7 +96,9 @@ async def test_a_share_is_entered_in_the_pass_form(visitor, populated, passes):
     page, name = await open_as(visitor, "so-noi-vu", "/nominations/team-1"), "fact:share:task_completed:2023:value"
     form = next(one for one in page.forms if name in one.fields)
     assert (await visitor.post(form.action, data=form.untouched | {name: "most"})).status_code == 422
-    assert (await visitor.post(form.action, data=form.untouched | {name: "30/30", "remark": "Đã xem"})).status_code == 303
+    assert (
+        await visitor.post(form.action, data=form.untouched | {name: "30/30", "remark": "Đã xem"})
+    ).status_code == 303
     assert count_unproven((await open_page(visitor, "/nominations/team-1")).words) == count_unproven(page.words) - 1
 
 
