@@ -56,6 +56,7 @@ async def appraise(browser: Browser, site: str) -> None:
         for url in filter(None, urls):
             await officer.open(url)
             await officer.do("pass_appraisal", {"remark": "Đủ hồ sơ"})
+            await officer.open(url)  # passing leads on to the next dossier
             await officer.assert_sees("Chờ trình quyết định")
 
 
