@@ -43,7 +43,7 @@ async def open_round(browser: Browser, site: str) -> None:
     async with hand(browser, site, "van-phong") as leader:
         await leader.open("/blocs/noi-chinh")
         await leader.do("open_round", {"year": "2024", "scores_due_at": in_days(5)})
-        await leader.assert_sees("Đã ghi nhận: Mở kỳ xét thi đua", "Đang chấm điểm")
+        await leader.assert_sees("Mở kỳ xét thi đua.", "Đang chấm điểm")
 
 
 async def propose(browser: Browser, site: str) -> None:
@@ -99,7 +99,7 @@ async def vote_in_the_bloc(browser: Browser, site: str) -> None:
             await voter.follow("Bỏ phiếu")
             assert "Chỉ có 3 phiếu kín" in await voter.text()
             await voter.cast(YES)
-            assert "Đã ghi nhận: Đã bỏ phiếu" in await voter.text()
+            assert "Đã bỏ phiếu." in await voter.text()
 
 
 async def report(browser: Browser, site: str) -> None:
@@ -117,6 +117,7 @@ async def appraise(browser: Browser, site: str) -> None:
         await officer.assert_sees("Thẩm định hồ sơ")
         await officer.open(f"/nominations/{FLAG}")
         await officer.do("pass_appraisal", {"remark": "Hồ sơ đầy đủ"})
+        await officer.open(f"/nominations/{FLAG}")
         await officer.assert_sees("Chờ Hội đồng")
 
 
@@ -209,6 +210,9 @@ async def check_unit_sees_award(browser: Browser, site: str) -> None:
             "Đưa vào chương trình phiên họp Hội đồng",
             "Hội đồng đề nghị khen thưởng",
             "Đưa vào dự thảo trình ký",
+            "Ký văn bản",
+            "Văn thư cấp số",
+            "Văn thư đóng dấu, ban hành",
             "Được khen thưởng",
         ]
         await unit.open("/notices")

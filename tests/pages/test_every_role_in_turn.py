@@ -86,6 +86,7 @@ async def test_every_role_does_its_main_task(browser, site, width, language, nam
         case = await propose(unit, name)
     async with signed_in("so-noi-vu") as appraiser:
         await appraiser.click(f'main a[href$="{case}"]')
+        await appraiser.page.locator(".act:has(#pass_appraisal) > summary").click()
         await appraiser.fill(remark="Đã xem xác nhận bản giấy")
         await appraiser.click("#pass_appraisal button.main")
     async with signed_in("thu-ky") as secretary:

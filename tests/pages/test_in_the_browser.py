@@ -140,12 +140,13 @@ async def test_a_person_walks_from_the_rules_to_a_verdict(browser, site):
         assert (await answer.inner_text()).strip() == "Đủ điều kiện"
 
 
-async def test_the_appraisers_choices_and_fields_are_on_a_laptops_first_screen(browser, site):
+async def test_the_dossier_begins_in_the_upper_half_of_a_laptops_screen_beside_the_verdicts(browser, site):
     async with window(browser, site, width=1366, height=768) as page:
         await enter(page, "so-noi-vu")
         await page.goto("/nominations/2023.vhxh.so-van-hoa.provincial_certificate_of_merit")
-        parts = (".acts > .act > summary", ".rare > summary", "#pass_appraisal-remark", "#pass_appraisal button.main")
-        boxes = [await page.locator(one).first.bounding_box() for one in parts]
-    edges = [edge for box in boxes for edge in (box["y"], box["y"] + box["height"])]
-    assert edges == sorted(edges), "nothing covers anything else"
+        assert (await page.locator(".desk > :last-child").bounding_box())["y"] < 768 / 2
+        assert await page.locator(".acts details[open]").count() == 0, "no verdict is preselected"
+        verdicts = ("pass_appraisal", "return_for_supplement", "refuse")
+        boxes = [await page.locator(f".act:has(#{one}) > summary").bounding_box() for one in verdicts]
+    edges = sorted(box["y"] + box["height"] for box in boxes)
     assert edges[-1] <= 768

@@ -121,7 +121,7 @@ async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
         await unit.assert_sees("Cờ thi đua của Ủy ban nhân dân tỉnh", "Khối thi đua Kinh tế")
         await mouse.button("Gửi đề nghị")
         receipt = unit.page.locator(".note.done")
-        assert "Đã ghi nhận: Đơn vị đề nghị khen thưởng" in await receipt.inner_text()
+        assert "Đã gửi đến Khối thi đua Kinh tế." in await receipt.inner_text()
         assert "Việc khác đang chờ: Tự chấm điểm" in await receipt.inner_text()
     assert mouse.clicks == 3
 
@@ -138,7 +138,7 @@ async def test_another_units_score_is_checked_in_2_clicks(browser, site):
         await form.locator('[name="score"]').fill("96,5")
         await form.locator('[name="reason"]').fill("Một báo cáo chậm")
         await mouse.click(form.get_by_role("button"))
-        await checker.assert_sees("Đã ghi nhận: Chấm chéo")
+        await checker.assert_sees("Chấm chéo.")
         await checker.open(f"/rounds/{ROUND}/scores")
         await checker.assert_sees("96,5", "Một báo cáo chậm")
     assert mouse.clicks == 2
@@ -150,7 +150,7 @@ async def test_a_sitting_is_convened_in_2_clicks(browser, site):
         mouse = Mouse(secretary)
         await mouse.link("Triệu tập phiên họp")
         await mouse.button("Triệu tập phiên họp")
-        await secretary.assert_sees("Đã ghi nhận: Triệu tập phiên họp", "Hoàng Thị Lan")
+        await secretary.assert_sees("Triệu tập phiên họp Hội đồng.", "Hoàng Thị Lan")
     assert mouse.clicks == 2
 
 
@@ -184,7 +184,7 @@ async def test_a_council_member_agrees_to_all_but_two_in_6_taps(browser, site):
         await mouse.tick(member.page.locator("button.rest"))
         await mouse.tick(member.page.get_by_role("link", name="Xem lại phiếu"))
         await mouse.click(member.page.locator("main button.sent"))
-        await member.assert_sees("Đã ghi nhận")
+        await member.assert_sees("Đã bỏ phiếu.")
     assert mouse.clicks == 6
 
 
@@ -262,9 +262,9 @@ PAPERS = ("Tờ trình", "Báo cáo thành tích", "Biên bản bình xét")
 RETURNED = 2
 
 
-async def test_a_clerks_hour_takes_four_clicks_a_dossier(browser, site):
+async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, site):
     """Each of its papers opened, some returned; then a sitting with the others. So forty, of which three
-    are returned, take 167."""
+    are returned, take 204."""
     came = await asyncio.gather(*(proposed(site, unit, "movement", PEOPLE) for unit in UNITS))
     cases = {case for several in came for case in several}
     async with hand(browser, site.base_url, "so-noi-vu", script=True) as clerk:
@@ -277,34 +277,38 @@ async def test_a_clerks_hour_takes_four_clicks_a_dossier(browser, site):
                 await mouse.tick(page.locator("summary", has_text="Trả lại để bổ sung"))
                 await page.locator('[name="reason"]:visible').fill("Thiếu xác nhận của công an")
             else:
+                await mouse.tick(page.locator(".act:has(#pass_appraisal) > summary"))
                 await page.locator('[name="remark"]:visible').fill("Đã xem xác nhận bản giấy")
             await mouse.click(page.locator("main .acts details[open] button.main"))
         await mouse.click(page.locator("nav").get_by_role("link", name="Việc của tôi"))
         await mouse.link("Triệu tập phiên họp")
         await mouse.button("Triệu tập phiên họp")
-        await clerk.assert_sees("Đã ghi nhận: Triệu tập phiên họp")
+        await clerk.assert_sees("Triệu tập phiên họp Hội đồng.")
         assert await clerk.page.locator("main tbody td.no").count() == 18
-    assert mouse.clicks == 4 * len(cases) + RETURNED + 4
+    assert mouse.clicks == 5 * len(cases) + 4
     stages = [site.database.records.get_nomination(case).stage for case in cases]
     assert sorted(map(str, set(stages))) == ["in_council", "returned"]
     assert sum(one is NominationStage.RETURNED for one in stages) == RETURNED
 
 
-async def test_a_dossier_is_passed_in_2_clicks_or_1_and_a_key(browser, site):
+async def test_a_dossier_is_passed_with_a_remark_in_3_clicks_or_2_and_a_key(browser, site):
     cases = await proposed(site, "so-lao-dong", "movement", ["Hà Văn Chuột", "Hà Thị Phím"])
     async with hand(browser, site.base_url, "so-noi-vu", script=True) as clerk:
         mouse, remark = Mouse(clerk), clerk.page.locator("#pass_appraisal-remark")
         await clerk.open(f"/nominations/{cases[0]}")
+        verdict = clerk.page.locator(".act:has(#pass_appraisal) > summary")
+        await mouse.tick(verdict)
         await mouse.tick(remark)
         await clerk.page.keyboard.type("Đã đối chiếu bản giấy")
         async with clerk.page.expect_navigation():
             await clerk.page.keyboard.press("Control+Enter")
         await clerk.open(f"/nominations/{cases[1]}")
+        await mouse.tick(verdict)
         assert await clerk.page.get_by_label("Đã đối chiếu bản giấy").count() == 0, "no ready phrase for an override"
         await mouse.tick(remark)
         await clerk.page.keyboard.type("Đã xem bản giấy")
         await mouse.click(clerk.page.locator("#pass_appraisal button.main"))
-    assert mouse.clicks == 1 + 2
+    assert mouse.clicks == 2 + 3
     passed = map(site.database.records.get_nomination, cases)
     assert NominationStage.IN_APPRAISAL not in {one.stage for one in passed}
 

@@ -25,6 +25,7 @@ from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import (
     INHERITED_FROM_FACT,
     INPUT_HASH_FACT,
+    OPEN_DOSSIERS_FACT,
     UNMET_CONDITIONS_FACT,
     Cause,
     Entry,
@@ -467,7 +468,9 @@ class PageFormatter:
             ),
             "keyed_roles": make_list_formatter(partial(self.get_label, "role")),
             "office": lambda value: self.format_role_and_scope(parse_role_and_scope(value)),
-            **dict.fromkeys(("vice_chairs", "committee"), make_list_formatter(self.resolve_id_to_name)),
+            **dict.fromkeys(
+                ("vice_chairs", "committee", OPEN_DOSSIERS_FACT), make_list_formatter(self.resolve_id_to_name)
+            ),
             "open_questions": lambda value: self.format_unclear_conditions(
                 UnclearPass(tuple(value.split(", ")), "", "")
             ),

@@ -362,7 +362,7 @@ def _build_progress_steps(ctx: PageContext, decision: Decision, drafted_at: date
     dated = start_of_day(decision.dated_on) if decision.dated_on else None
     reached_at = {"signed": decision.signed_at, "numbered": dated, "issued": decision.issued_at}
     until = decision.due_at
-    awaited = ctx.format_days_to_deadline(until) if until else ctx.get_label("decision_step", "waiting")
+    awaited = ctx.format_deadline(until) if until else ctx.get_label("decision_step", "waiting")
     steps = (
         (ctx.get_label("decision_step", name), ctx.build_deadline_view(at).day if at else "", awaited)
         for name, at in reached_at.items()

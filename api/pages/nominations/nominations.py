@@ -18,7 +18,7 @@ from api.pages.base.form_handling import form_route, handle_submitted_form
 from api.pages.base.forms import AnyReceipt, Form
 from api.pages.nominations.conditions import confirm_facts_and_pass, confirm_form_facts
 from api.pages.nominations.form_options import build_act_form_options
-from api.pages.nominations.progress import build_progress_steps, describe_who_has_case
+from api.pages.nominations.progress import build_progress_steps, describe_who_has_case, name_receiving_body
 from api.pages.nominations.proposal_facts import describe_fact
 from api.pages.nominations.view import NominationView, PastNominationView, is_appraising
 from api.pages.rounds.leading_places import list_awards_of_leaders
@@ -281,6 +281,7 @@ def _render_nomination_tab(
         namesakes=_find_namesakes_for_appraiser(ctx, nomination),
         awaited=awaited,
         holder=describe_who_has_case(case, ctx, awaited),
+        sent_to=name_receiving_body(ctx, nomination),
         missed_ballot=case.bloc_round and has_missed_ballot(case.bloc_round, nomination),
         **facts,
     )

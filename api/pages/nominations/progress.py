@@ -13,6 +13,7 @@ from suyton.domain.nomination.explanation import (
     map_station_exit_times,
 )
 from suyton.domain.nomination.explanation import StationStanding as Stand
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.procedure import SittingStage
@@ -78,3 +79,12 @@ def describe_who_has_case(case: NominationView, ctx: PageContext, awaited: list[
     if len(people) > 1:
         return ctx.say("page.nomination.with_many", count=len(people), day=day)
     return ctx.say("page.held_by", who=people[0], day=day)
+
+
+def name_receiving_body(ctx: PageContext, nomination: Nomination) -> str:
+    """Name the bloc or standing body that has a dossier which was just sent; empty at any other stage."""
+    if nomination.stage is NominationStage.IN_BLOC:
+        return ctx.name_lookup.get_bloc_name(nomination.bloc_id)
+    if nomination.stage is NominationStage.IN_APPRAISAL:
+        return ctx.name_lookup.get_role_scope_name(Role.STANDING_OFFICER, nomination.standing_body_id)
+    return ""

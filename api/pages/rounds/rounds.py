@@ -261,7 +261,7 @@ def build_round_progress_steps(
     self_scored = sum(line.self_score is not None for line in lines)
     checked = sum(line.cross_score is not None for line in lines)
     registered = sum(line.registration is not None for line in lines)
-    until = ctx.format_days_to_deadline(round_.scores_due_at)
+    until = ctx.format_deadline(round_.scores_due_at)
     current_step = _STEP_BY_STAGE.get(round_.stage, _get_current_scoring_step(self_scored, checked, unit_count))
     is_late = round_.stage is RoundStage.SCORING and round_.scores_due_at < ctx.as_of_time
     texts = (

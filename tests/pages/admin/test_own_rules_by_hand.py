@@ -44,7 +44,7 @@ async def set_quorum(keeper: Hand) -> None:
     await form.locator("button").click()
     await keeper.assert_sees("Xem lại trước khi gửi", "ít nhất 4/5", "ít nhất 3/4", "mở từ lúc này")
     await keeper.page.locator("form.last-look button:not([name])").click()
-    await keeper.assert_sees("Đã ghi nhận: Đặt quy định riêng", SOURCE)
+    await keeper.assert_sees("Đặt quy định riêng", SOURCE)
 
 
 async def compare(keeper: Hand) -> None:

@@ -48,7 +48,7 @@ async def test_the_second_tab_is_refused_and_shown_the_receipt_of_the_first(hall
     await fill_in(tab, "Đồng ý")
     await fill_in(other, "Không đồng ý")
     await send(tab)
-    assert "Đã ghi nhận: Đã bỏ phiếu" in await tab.get_by_role("status").inner_text()
+    assert "Đã bỏ phiếu." in await tab.get_by_role("status").inner_text()
     await send(other)
     assert "đã bỏ phiếu" in await other.get_by_role("alert").inner_text()
     (hashed,) = hall.casts()

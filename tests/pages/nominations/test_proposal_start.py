@@ -5,6 +5,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from html import unescape
 from io import BytesIO
+from unittest.mock import AsyncMock
 from zipfile import ZipFile
 
 import pytest
@@ -58,7 +59,7 @@ async def send_form(visitor, form, typed):
     return await visitor.post(form.action, data=without_papers(form.untouched) | TYPED | typed, files=files)
 
 
-async def test_declared_facts_and_the_citation_reach_the_appraiser_once(visitor, populated, proposed):
+async def test_declared_facts_and_the_citation_reach_the_appraiser_once(visitor, populated, proposed, monkeypatch):
     form = (await open_page(visitor, await find_form_url(visitor, "Lò Thị Mơ"))).form("propose")
     ticks = {name: "yes" for name in form.fields if name.startswith("fact:attestation")}
     review = read_page((await send_form(visitor, form, ticks | {"merit": f" {OWN_MERIT}\n"})).text)
@@ -70,10 +71,11 @@ async def test_declared_facts_and_the_citation_reach_the_appraiser_once(visitor,
     assert len(populated.database.subject_records.file(case.subject_id).facts) == len(ticks) > 0
 
     url = f"/nominations/{case.id}/eligibility"
-    assert "confirm_facts" not in (await open_page(visitor, url)).acts
+    assert "pass_appraisal" not in (await open_page(visitor, url)).acts
     page = await open_as(visitor, "so-noi-vu", url)
     assert OWN_MERIT in page.words
-    confirmation = page.form("confirm_facts")
+    confirmation = page.form("pass_appraisal")
+    monkeypatch.setattr("api.pages.nominations.conditions.submit_acts_in_order", AsyncMock(return_value=None))
     for _ in range(2):
         assert (await visitor.post(confirmation.action, data=confirmation.untouched)).status_code == 303
     appraiser = await sign_in_client(visitor, "so-noi-vu")

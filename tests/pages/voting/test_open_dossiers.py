@@ -60,6 +60,11 @@ def test_the_unit_is_told_beforehand_that_its_bloc_may_vote_earlier(there, cases
     assert "The bloc may vote earlier" in tell(notice)
 
 
+async def test_the_dossiers_page_says_so_too(cases, visitor):
+    page = await open_as(visitor, "so-van-hoa", f"/nominations/{cases[1].id}")
+    assert "Khối có thể bỏ phiếu trước hạn này" in page.words
+
+
 def test_a_dossier_is_open_until_its_deadline(there, round_, cases):
     due_at = cases[1].clock.due_at
     assert list_open_dossiers(round_, cases, there.rulebook, due_at) == cases[1:]

@@ -227,11 +227,10 @@ _FACET_COLUMNS = {Facet.STAGE: "stage"}
 
 @dataclass(frozen=True)
 class StageCount:
-    """Cases at a stage: how many, how many overdue, and the oldest arrival (0 and None at a final stage)."""
+    """Cases at a stage: how many, and how many of them are overdue."""
 
     cases: int
     late: int
-    oldest: datetime | None
 
 
 class CaseLists(Queries):
@@ -291,16 +290,16 @@ class CaseLists(Queries):
         open_filters = replace(filters, is_open=True)
         row = choose_current_or_past_table(open_filters)
         awaited = (
-            select(row.stage, func.count(), func.count().filter(row.due_at < now), func.min(row.stage_since))
+            select(row.stage, func.count(), func.count().filter(row.due_at < now))
             .where(*build_nomination_conditions(open_filters, row))
             .group_by(row.stage)
         )
         with self._transactions.open_read_session() as session:
-            found = {stage: StageCount(cases, late, oldest) for stage, cases, late, oldest in session.execute(awaited)}
+            found = {stage: StageCount(cases, late) for stage, cases, late in session.execute(awaited)}
             if not filters.is_open:
                 for part in split_closed_and_open_filter(filters):
                     for stage, cases in session.execute(_build_facet_count_query(part, Facet.STAGE)):
-                        found.setdefault(stage, StageCount(cases, 0, None))
+                        found.setdefault(stage, StageCount(cases, 0))
             return found
 
     def count_cases_by_facet(self, filters: NominationFilter, facet: Facet) -> Mapping[Any, int]:

@@ -86,8 +86,8 @@ def test_stages_and_facets_are_counted(filled):
     filled.cases.record_nomination(samples.proposed("new", 2024))
     now = later(days=1, hours=1)
     assert filled.records.count_cases_by_stage(NominationFilter(), now) == {
-        NominationStage.RETURNED: StageCount(5, 1, later(hours=6)),
-        NominationStage.IN_BLOC: StageCount(1, 0, NOW),
+        NominationStage.RETURNED: StageCount(5, 1),
+        NominationStage.IN_BLOC: StageCount(1, 0),
     }
     assert filled.records.count_cases_by_facet(NominationFilter(), Facet.AWARD) == {samples.FLAG: 6}
     worded = NominationFilter(year=2024, text="đơn vị")
