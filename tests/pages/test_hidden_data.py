@@ -310,6 +310,8 @@ async def test_the_form_of_a_proposal_reveals_nothing_of_another_units_record(vi
     csrf = await csrf_of(visitor)
     typed = {"csrf": csrf, "act": "propose", "key": "k", "review": "look", "year": "2024"}
     typed["award_id"] = "provincial_certificate_of_merit"
+    if address == "/proposals":  # this form judges nobody before it has a name
+        typed["subject_name"] = "Phòng Kế hoạch"
     own = await visitor.post(address, data={**typed, "unit_id": STRANGER})
     assert (own.status_code, "kỷ luật" in own.text) == (200, True)
     others = await visitor.post(address, data={**typed, "unit_id": "ban-dan-toc"})

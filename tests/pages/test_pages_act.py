@@ -137,7 +137,7 @@ async def test_the_paper_sent_says_yes_no_or_abstain_for_each_candidate(clerk, r
     answer = await send(clerk, form, {f"choice:{candidate}": "abstain"})
     assert answer.status_code == 303
     paper = {candidate: Choice.ABSTAIN}
-    assert recorded.last == ("cast_vote", "so-nong-nghiep", "2024.kinh-te.b1", paper, None)
+    assert recorded.last == ("cast_vote", "so-nong-nghiep", "2024.kinh-te.b1", paper)
     answer = await send(clerk, form, {f"choice:{candidate}": "perhaps"})
     assert answer.status_code == 422
     assert "Phiếu chưa đủ" in answer.text

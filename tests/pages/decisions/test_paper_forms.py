@@ -12,6 +12,7 @@ from suyton.domain.rules.terms import PaperForm
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting
 from suyton.domain.sitting.procedure import SittingStage
+from suyton.wording import Wording
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import Registrar
 from tests.pages.form_requests import SOON, SOON_UTC
@@ -49,8 +50,7 @@ async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled
     text = (await visitor.get(f"/ballots/{BALLOT}")).text
     assert "Mỗi phiếu đồng ý nhiều nhất 1" in text
     assert "Đánh dấu nhiều nhất 2" in text
-    assert "Không bảo đảm bí mật: chỉ có 1 phiếu kín, ít hơn 3 theo quy định." in text
-    assert "kết quả cho biết ngay người duy nhất bỏ phiếu đã chọn gì" in text
+    assert Wording.load().format_message("vi", "page.secrecy.sealed") in text, "secrecy is not promised to so few"
     assert text.count('type="radio"') == 9
     assert text.count('type="checkbox"') == 3
     form = read_page(text).form("cast")

@@ -98,7 +98,7 @@ async def test_the_standing_body_sets_and_removes_an_allowance_on_a_movements_pa
 
     proposal = {"unit_id": UNIT, "award_id": MERIT, "kind": "movement", "achievement": movement.name}
     assert "set_movement_allowance" not in (await open_as(visitor, UNIT, url)).acts
-    assert "đã dùng 0/2 suất của đơn vị" in (await open_page(visitor, "/proposals", proposal)).words
+    assert "Đã dùng 0/2 suất của đơn vị" in (await open_page(visitor, "/proposals", proposal)).words
 
     check_page_is_whole(page := await open_as(visitor, "so-noi-vu", url), url)
     removal = page.form("remove_movement_allowance")

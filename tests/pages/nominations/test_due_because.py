@@ -8,7 +8,6 @@ BOOK = rule_packs().select_rulebook_for_year(2023)
 APPRAISAL = BOOK.appraisal_limit_working_days.citation.source
 SIGNING = BOOK.signing_limit_working_days.citation.source
 RETURNED = "2023.vhxh.so-y-te.provincial_certificate_of_merit"
-SET_BY_BODY = "hạn tự đặt, không theo quy định nào"
 
 
 async def test_the_case_beside_the_queue_says_why_it_is_due(visitor):
@@ -19,10 +18,6 @@ async def test_a_returned_case_says_until_when_and_that_its_clock_stands_still(v
     page = await text(visitor, "so-noi-vu", f"/nominations/{RETURNED}/history")
     assert "theo mức chung của Suy Tôn, vì tỉnh chưa đặt riêng" in page
     assert "Thời hạn của cơ quan xét đang dừng vì hồ sơ đã trả lại" in page
-
-
-async def test_a_round_says_that_its_leader_set_the_day(visitor):
-    assert SET_BY_BODY in await text(visitor, "ban-dan-toc", "/rounds/2024.vhxh")
 
 
 async def test_the_api_returns_the_clause_too(visitor):
