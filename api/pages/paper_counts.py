@@ -1,5 +1,6 @@
 """The page on which the count of a vote held on paper is entered, and confirmed by a second person."""
 
+from collections.abc import Sequence
 from functools import partial
 from typing import Any
 
@@ -7,11 +8,10 @@ from starlette.responses import Response
 
 from api.pages.base.act_forms import FileField, FormOptions, allow_uploads_for, build_act_form, submit_act_form
 from api.pages.base.context import PageContext, SignedIn
+from api.pages.rounds.open_dossiers import describe_open_dossiers, list_round_nominations, require_reason_to_go_on
 from api.services.shared_rules import load_sitting_rulebook
 from api.web.routing import create_page_router
 from api.web.templating import build_case_url
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
-from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.domain.ballot.ballot import Ballot, Tally
 from suyton.domain.ballot.paper_count import PaperCount, check_paper_count, find_pending_count, tally_paper_count
 from suyton.domain.errors import DomainError, NoCandidates, NotAuthorised, WrongStage
@@ -37,19 +37,19 @@ def show_round_paper_count(round_id: str, ctx: SignedIn) -> Response:
     # As stored, without annulments, because the workflow counts with that.
     round_ = ctx.container.records.get_round(ctx.get_visible_round(round_id).id)
     ballot = tally = None
+    nominations = list_round_nominations(ctx, round_)
     try:
         of_round.ConfirmPaperCount(ctx.actor, "").require_permission(round_, ctx.now)
         rulebook, pending = ctx.container.rulebooks.of(round_), find_pending_count(round_.paper_counts)
-        list_page = partial(ctx.container.records.list_nominations, NominationFilter(round_id=round_id))
-        nominations = tuple(iterate_all_items(list_page))
         voting = bloc_vote.with_paper_ballot(round_, nominations, rulebook, ctx.now)
         ballot = build_bloc_ballot(voting, rulebook)
         if pending:
             check_paper_count(ballot, pending)
             tally = bloc_vote.tally_bloc_paper_count(voting, pending, nominations, rulebook)
     except DomainError as obstacle:
-        return _render_page(ctx, round_, ballot, None, obstacle)
-    return _render_page(ctx, round_, ballot, tally)
+        open_dossiers = describe_open_dossiers(ctx, round_, nominations) if ballot else []
+        return _render_page(ctx, round_, ballot, None, obstacle, open_dossiers)
+    return _render_page(ctx, round_, ballot, tally, open_dossiers=describe_open_dossiers(ctx, round_, nominations))
 
 
 @router.get("/sittings/{sitting_id}/paper-count")
@@ -80,6 +80,7 @@ def _render_page(
     ballot: Ballot | None,
     tally: Tally | None,
     obstacle: DomainError | None = None,
+    open_dossiers: Sequence[str] = (),
 ) -> Response:
     """Render the pending count with the ``tally`` that it would give, and the form for the ``ballot`` that is due."""
     pending = find_pending_count(case.paper_counts)
@@ -91,7 +92,8 @@ def _render_page(
         {"present": voters},
         {name: getattr(pending, name) for name in names} if pending else defaults,
         papers=[FileField("ballot_minutes", not pending, pending.minutes.name if pending else "")],
-        hidden=["votes"],
+        required={"reason": True},
+        hidden=["votes"] if open_dossiers else ["votes", "reason"],
     )
     decision = FormOptions(defaults={"ballot_id": pending.ballot_id if pending else ""}, hidden=["ballot_id"])
     may_act = not isinstance(obstacle, NotAuthorised | WrongStage)
@@ -105,6 +107,7 @@ def _render_page(
         entered={one.nomination_id: one for one in pending.votes} if pending else {},
         slate=ballot.slate if ballot else (),
         tally=tally,
+        open_dossiers=open_dossiers,
         obstacle=ctx.format_domain_error(obstacle) if obstacle else "",
         is_vote_open=case.stage in {RoundStage.BALLOTING, SittingStage.VOTING},
         entry_form=build_act_form(ctx, enter, entry),
@@ -124,8 +127,8 @@ def _is_second_person(ctx: PageContext, case: BlocRound | Sitting, pending: Pape
 @router.post("/rounds/{round_id}/paper-count/acts/{name}")
 @allow_uploads_for(ROUND_REQUESTS)
 async def do_round_paper_count_act(round_id: str, name: str, ctx: SignedIn) -> Response:
-    redisplay = partial(show_round_paper_count, round_id, ctx)
-    return await submit_act_form(ctx, f"round:{round_id}", ROUND_REQUESTS, name, redisplay)
+    redisplay, check = partial(show_round_paper_count, round_id, ctx), partial(require_reason_to_go_on, ctx, round_id)
+    return await submit_act_form(ctx, f"round:{round_id}", ROUND_REQUESTS, name, redisplay, check=check)
 
 
 @router.post("/sittings/{sitting_id}/paper-count/acts/{name}")

@@ -97,7 +97,7 @@ async def vote_in_the_bloc(browser: Browser, site: str) -> None:
         async with hand(browser, site, login) as voter:
             await voter.assert_sees("Bỏ phiếu")
             await voter.follow("Bỏ phiếu")
-            assert "Chỉ có 3 phiếu kín" in await voter.text()
+            assert "có thể để lộ ai chọn gì" in await voter.text()
             await voter.cast(YES)
             assert "Đã bỏ phiếu." in await voter.text()
 

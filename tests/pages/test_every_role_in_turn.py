@@ -51,7 +51,7 @@ class Person:
     async def click(self, selector=MAIN_BUTTON):
         """Check the page, then click on something that leads to another."""
         await self.check_page()
-        async with self.page.expect_navigation():
+        async with self.page.expect_event("load"):  # an autosave changes the URL too
             await self.page.locator(selector).first.click()
         assert await self.page.locator(".note.refused").all_inner_texts() == []
 

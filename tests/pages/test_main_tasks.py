@@ -44,7 +44,7 @@ class Mouse:
 
     async def click(self, what: Locator) -> None:
         """Click on something that leads to a page."""
-        async with self.page.expect_navigation():
+        async with self.page.expect_event("load"):  # an autosave changes the URL too
             await self.tick(what)
 
     async def link(self, name: str) -> None:

@@ -151,8 +151,9 @@ def round_notices() -> list[Notice]:
     )
     leader, pending = someone(Role.BLOC_LEADER), prepare_case(on_round.RefusePaperCount, round_)
     returned = replace(CASE, stage=NominationStage.RETURNED, returned_from=NominationStage.IN_BLOC)
+    openings = [on_round.OpenBallot(leader, NOW, nominations=(returned,), reason=one) for one in ("", "Gấp")]
     return [
-        *after(about, *(on_round.OpenBallot(leader, NOW, nominations=(returned,), reason=one) for one in ("", "Gấp"))),
+        *after(about, *openings, before=replace(round_, stage=RoundStage.ADOPTED)),
         *about.list_for_act(some(on_round.EnterPaperCount), pending),
         *after(about, some(on_round.RefusePaperCount), before=pending),
         *after(about, *map(some, plain), tally(LineResult.CARRIED), before=opened),

@@ -61,7 +61,7 @@ def test_each_way_a_count_ends_without_the_award_has_its_text():
             "Thành tích năm 2023 được xét và quyết định sau khi năm kết thúc, nên áp dụng gói quy "
             "tắc 2024-01.4+baa6438c đang có hiệu lực ngày 01/01/2024. Luật 06/2022/QH15 và Nghị "
             "định 98/2023/NĐ-CP có hiệu lực từ ngày 01/01/2024.",
-            "Achievements of 2023 are judged after the year ends, so the rules in force on "
+            "For the achievements of the whole of 2023, the rules in force on "
             "1 Jan 2024 apply: Law 06/2022/QH15 and Decree 98/2023/NĐ-CP.",
         ),
         ("Hoãn phiên họp: không đủ số thành viên dự họp", "Sitting postponed: too few members attended"),

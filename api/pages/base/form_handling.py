@@ -120,6 +120,9 @@ async def _run_form_handler(
         if form.get_text("review") == "change":
             form.stored[:] = form.previously_stored_files
             raise ConfirmationNeeded
+        if await run_in_threadpool(_has_newer_draft, ctx, form):
+            await store_uploaded_files(ctx, form)
+            raise DraftOutdated
         done = await handler(form)
     except ConfirmationNeeded as needed:
         return RedisplayedForm("", form, 200, form.get_text("key"), tuple(form.stored), review=needed.review)
@@ -215,6 +218,11 @@ def save_form_draft(ctx: PageContext, form: Form) -> None:
     ):
         raise DraftOutdated
     ctx.saved_at = ctx.now
+
+
+def _has_newer_draft(ctx: PageContext, form: Form) -> bool:
+    drafts, edit = ctx.container.database.form_drafts, form.draft_edit
+    return edit is not None and drafts.has_newer_draft(ctx.actor.account_id, ctx.form_draft_path, form.act_name, edit)
 
 
 def _find_concurrent_change(ctx: PageContext, form: Form) -> Entry | None:

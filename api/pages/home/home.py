@@ -46,6 +46,7 @@ from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.nomination.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.record import Answer
+from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.round.bloc_round import BlocRound, build_round_id
 from suyton.domain.round.scores import count_scores_awaited
 from suyton.domain.sitting.procedure import SittingStage
@@ -278,7 +279,13 @@ def _render_unit_home(ctx: PageContext) -> Response:
     rounds = _list_own_open_rounds(ctx)
     cases = records.list_nomination_rows(under_way, limit=MOST_READ).items if units else ()
     led = [(one, _find_next_leader_task(ctx, one)) for one in rounds if _is_round_leader(ctx, one)]
-    waiting = [one for one in list_user_todos(ctx) if one.task not in {task for _, task in led}]
+    missed = _find_cases_that_missed_ballot(ctx, rounds, [one.id for one in cases if one.round_id])
+    # Mending a dossier no longer helps once the bloc votes without it.
+    waiting = [
+        one
+        for one in list_user_todos(ctx)
+        if one.task not in {task for _, task in led} and one.task.subject not in missed
+    ]
     alike = _collapse_similar_cases(cases)
     pieces = group_by(waiting, lambda one: one.task.piece)
     return ctx.render_page(
@@ -287,6 +294,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
         todos=[first for first, *_ in pieces.values()],
         together=Counter(one.task.piece for one in waiting),
         led=led,
+        missed=missed,
         scores_awaited={one.id: count_scores_awaited(one, ctx.now) for one, _ in led},
         unopened=_list_led_blocs_without_round(ctx),
         open_rounds=[one for one in rounds if _can_propose_in_round(ctx, one)],
@@ -306,6 +314,12 @@ def _collapse_similar_cases(cases: Sequence[CaseListRow]) -> list[tuple[CaseList
         for ones in found.values()
         for row in ([(ones[0], len(ones))] if len(ones) > MAX_SIMILAR_CASES_LISTED else [(one, 1) for one in ones])
     ]
+
+
+def _find_cases_that_missed_ballot(ctx: PageContext, rounds: Sequence[BlocRound], ids: Sequence[str]) -> set[str]:
+    by_id = {one.id: one for one in rounds}
+    cases = ctx.container.records.find_nominations_by_id(ids).values() if ids else ()
+    return {one.chain for one in cases if one.round_id in by_id and has_missed_ballot(by_id[one.round_id], one)}
 
 
 def _list_own_open_rounds(ctx: PageContext) -> list[BlocRound]:

@@ -40,7 +40,6 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.record.identity import describe_record
 from suyton.domain.record.record import Answer, RatingLevel
-from suyton.domain.round.ballot import has_missed_ballot
 
 router = create_page_router("/nominations/{nomination_id}")
 
@@ -96,16 +95,25 @@ def list_case_papers(case: NominationView, ctx: PageContext) -> Iterator[CasePap
 
 
 def _format_upload_label(case: NominationView, ctx: PageContext, paper: DocumentReference, *, is_new: bool) -> str:
-    """Label an upload by its kind. Say if it is new or replaced, or who sent it if there are several of that kind."""
+    """Label an upload by its kind, and its number if it is one of several pages.
+
+    Say if it is new or replaced, or who sent it if several acts brought that kind.
+    """
     name, dossier = ctx.get_label("paper", paper.kind), case.dossier
-    if is_new:
-        return ctx.say("page.nomination.new_paper", name=name)
-    if paper in dossier.current and sum(one.kind == paper.kind for one in dossier.current) == 1:
+    alike = [one for one in dossier.current if one.kind == paper.kind]
+    if alike == [paper] and not is_new:
         return name
     sent = next(sealed.entry for sealed in case.audit_entries if paper in sealed.entry.attachments)
-    key = "page.nomination.by_unit" if sent.role == Role.UNIT_OFFICER else "page.nomination.by_bloc"
+    pages = [one for one in sent.attachments if one.kind == paper.kind]
+    if len(pages) > 1:
+        name = f"{name} {pages.index(paper) + 1}/{len(pages)}"
+    if is_new:
+        return ctx.say("page.nomination.new_paper", name=name)
     if paper in dossier.replaced:
         return ctx.say("page.nomination.replaced_paper", name=name, at=sent.at)
+    if len(alike) == len(pages):
+        return name
+    key = "page.nomination.by_unit" if sent.role == Role.UNIT_OFFICER else "page.nomination.by_bloc"
     return ctx.say(key, name=name, day=ctx.build_deadline_view(sent.at).day)
 
 
@@ -282,7 +290,6 @@ def _render_nomination_tab(
         awaited=awaited,
         holder=describe_who_has_case(case, ctx, awaited),
         sent_to=name_receiving_body(ctx, nomination),
-        missed_ballot=case.bloc_round and has_missed_ballot(case.bloc_round, nomination),
         **facts,
     )
 

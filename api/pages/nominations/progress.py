@@ -59,7 +59,7 @@ def _make_current_step(case: NominationView, ctx: PageContext, station: Station)
         meets = ctx.build_deadline_view(case.sitting.meets_at).day
         return ProgressStep(name, StepStatus.NOW, ctx.say("page.nomination.meets", day=meets))
     until = min(limits, default=None)
-    if until is None:
+    if until is None or case.has_missed_ballot:
         return ProgressStep(name, StepStatus.NOW)
     return ProgressStep(name, StepStatus.NOW, ctx.format_deadline(until), ctx.build_deadline_view(until).is_late)
 

@@ -55,6 +55,7 @@ from suyton.domain.record.declarations import build_record_as_if_confirmed
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.record import Answer, Fact, FactKind, Verdict, build_fact_code
+from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.score_table import ScoreLine, compute_unit_ranks
@@ -174,8 +175,12 @@ class NominationView:
     @property
     def decision_forecast(self) -> ExplanationLine | None:
         """When the decision is due, for the nominating unit today."""
-        is_shown = self.is_own and not self._ctx.on
+        is_shown = self.is_own and not self._ctx.on and not self.has_missed_ballot
         return forecast_decision(self.nomination, self.rulebook, self._ctx.now) if is_shown else None
+
+    @property
+    def has_missed_ballot(self) -> bool:
+        return self.bloc_round is not None and has_missed_ballot(self.bloc_round, self.nomination)
 
     @cached_property
     def bloc_round(self) -> BlocRound | None:

@@ -45,7 +45,9 @@ from suyton.domain.ballot.ties import SecondBallot, needs_second_ballot
 from suyton.domain.errors import NotOnRoll, PaperIncomplete, Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside
+from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from suyton.wording.counts import format_count_check_result, format_vote_arithmetic
 
 
@@ -123,12 +125,22 @@ def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
         came=build_candidate_results(view.tally),
         arithmetic=explain_tally_arithmetic(ballot, view.tally) if view.tally else None,
         entries=entries,
+        opinions_due_at=_find_opinion_deadline(ctx.container.records, ballot),
         receipts=list_own_ballot_receipts(entries, ctx.actor, ctx.now),
     )
 
 
 def _get_visible_ballot(ctx: PageContext, ballot_id: str) -> BallotView:
     return get_visible_ballot(ctx.container.records, ctx.visibility, ballot_id)
+
+
+def _find_opinion_deadline(records: CaseQueries, ballot: Ballot) -> datetime | None:
+    """Return until when a sitting's count waits for written opinions; None if it waits for none."""
+    case_type, _, owner_id = ballot.owner.partition(":")
+    if case_type != "sitting":
+        return None
+    sitting = records.get_sitting(owner_id)
+    return sitting.closes_at if sitting.stage is SittingStage.VOTING and list_seats_owing_opinion(sitting) else None
 
 
 def _get_candidate_numbers(records: CaseQueries, ballot: Ballot) -> Mapping[str, int]:

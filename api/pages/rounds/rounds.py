@@ -21,7 +21,6 @@ from api.pages.base.act_forms import (
 from api.pages.base.case_page import ProgressStep, StepStatus, Tab, build_progress_steps
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.formatting import Options
-from api.pages.base.forms import FormError
 from api.pages.base.grouping import group_by
 from api.pages.rounds.aims import build_registration_form_options, list_unit_award_targets
 from api.pages.rounds.ballots import (
@@ -31,6 +30,7 @@ from api.pages.rounds.ballots import (
     may_break_tie,
 )
 from api.pages.rounds.leading_places import list_awards_of_leaders
+from api.pages.rounds.open_dossiers import describe_open_dossiers, list_round_nominations, require_reason_to_go_on
 from api.services.papers.of_meetings import RoundPaper, list_round_paper_kinds
 from api.services.queries.explanations import find_rulebook
 from api.services.queries.open_awards import can_unit_still_propose
@@ -52,13 +52,11 @@ from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import may_undo_last_act
-from suyton.domain.request import Request
 from suyton.domain.round import requests as of_round
 from suyton.domain.round import score_table
 from suyton.domain.round.ballot import (
     SlateExclusion,
     find_ballot_exclusion_reason,
-    list_open_dossiers,
     preview_bloc_ballot,
 )
 from suyton.domain.round.bloc_round import BlocRound, build_award_ballot_rule, build_role_scopes, count_leading_places
@@ -163,7 +161,7 @@ def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts
         build_round_header_variables(ctx, round_),
         list_own_member_units(ctx, round_),
     )
-    nominations = _list_round_nominations(ctx, round_)
+    nominations = list_round_nominations(ctx, round_)
     awaiting_revote = [one for one in nominations if one.stage is NominationStage.AWAITING_FRESH_BALLOT]
     acts = tuple(one for one in head["acts"] if _is_act_applicable(one, round_, awaiting_revote))
     forms = _build_round_act_forms(ctx, round_, acts, units, nominations)
@@ -187,11 +185,6 @@ def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts
         secrecy=_build_secrecy_warning(ctx, round_, acts, nominations),
         awaited=[one for case in cases for one in records.list_case_tasks(case) if one not in own_tasks],
     )
-
-
-def _list_round_nominations(ctx: PageContext, round_: BlocRound) -> tuple[Nomination, ...]:
-    filters = NominationFilter(round_id=round_.id, on=ctx.on)
-    return tuple(iterate_all_items(partial(ctx.queries_as_of_day.list_nominations, filters)))
 
 
 def list_adoption_notes(ctx: PageContext, round_: BlocRound) -> Iterator[str]:
@@ -466,14 +459,6 @@ def list_own_cross_checker_units(ctx: PageContext, round_: BlocRound, units: tup
     return [u for u in represented if RoundAct.CROSS_CHECK_SCORE in list_allowed_round_acts(ctx, round_, u)]
 
 
-def _describe_open_dossiers(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> list[str]:
-    rulebook = find_case_rulebook(ctx, round_)
-    return [
-        ctx.say("page.round.open_dossier", unit=one.unit_name, award=one.award_id, until=one.clock.due_at)
-        for one in (list_open_dossiers(round_, nominations, rulebook, ctx.now) if rulebook else ())
-    ]
-
-
 def _suggest_closing_time(ctx: PageContext, round_: BlocRound) -> datetime | None:
     """Suggest the end of the next working day. A ballot closes earlier once everybody has voted."""
     rulebook = find_case_rulebook(ctx, round_)
@@ -497,7 +482,7 @@ def _build_round_act_forms(
     own_unit_ids: tuple[str, ...],
     nominations: Sequence[Nomination],
 ) -> list[ActForm]:
-    say, open_dossiers = ctx.say, _describe_open_dossiers(ctx, round_, nominations)
+    say, open_dossiers = ctx.say, describe_open_dossiers(ctx, round_, nominations)
     registering = [u for u in own_unit_ids if RoundAct.REGISTER in list_allowed_round_acts(ctx, round_, u)]
     scoring = [u for u in own_unit_ids if RoundAct.SUBMIT_SELF_SCORE in list_allowed_round_acts(ctx, round_, u)]
     checking = list_own_cross_checker_units(ctx, round_, own_unit_ids)
@@ -602,14 +587,5 @@ def _list_cross_checkable_units(ctx: PageContext, round_: BlocRound, checker_uni
 @router.post("/{round_id}/acts/{name}")
 @allow_uploads_for(ROUND_PAGE_REQUESTS)
 async def do_round_act(round_id: str, name: str, ctx: SignedIn) -> Response:
-    def require_reason(request: Request[Any]) -> None:
-        """Only the page insists on it: programs that were written without this field must keep working."""
-        if isinstance(request, of_round.OpenBallot) and not request.reason:
-            round_ = ctx.get_visible_round(round_id)
-            if round_.stage is RoundStage.ADOPTED and _describe_open_dossiers(
-                ctx, round_, _list_round_nominations(ctx, round_)
-            ):
-                raise FormError("missing", "reason")
-
-    redisplay = partial(show_round, round_id, ctx)
-    return await submit_act_form(ctx, f"round:{round_id}", ROUND_PAGE_REQUESTS, name, redisplay, check=require_reason)
+    redisplay, check = partial(show_round, round_id, ctx), partial(require_reason_to_go_on, ctx, round_id)
+    return await submit_act_form(ctx, f"round:{round_id}", ROUND_PAGE_REQUESTS, name, redisplay, check=check)

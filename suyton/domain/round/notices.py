@@ -43,7 +43,6 @@ class RoundNotices(Notices[BlocRound]):
                 yield from self._build_for_units("scoring_opened")
             case requests.OpenBallot() | requests.HoldSecondBallot():
                 yield from self._build_for_units("ballot_opened")
-                yield from self._build_for_returned_dossiers(cause)
             case requests.EnterPaperCount() | requests.RefusePaperCount() as entry:
                 yield from self._build_for_paper_count(before.paper_counts, self.case.paper_counts, entry)
             case Tally(cast=cast, electorate=electorate):
@@ -54,20 +53,25 @@ class RoundNotices(Notices[BlocRound]):
                 yield from self._build_for_units("round_act_taken_back", facts, str(before.revision))
             case Request() as request:
                 yield from self._build_for_scoring_act(request)
+        yield from self._build_for_returned_dossiers(before, cause)
         yield from super().list_since(before, cause)
         if before.stage is RoundStage.BALLOTING and self.case.stage is RoundStage.TIED:
             yield self._build_for_leader(*describe_tie(self.case.tally))
         if self.case.is_closed and not before.is_closed:
             yield from self.list_reported()
 
-    def _build_for_returned_dossiers(self, opening: Request[BlocRound]) -> Iterator[Notice]:
-        """Tell each unit whose returned dossier has missed the ballot."""
-        if isinstance(opening, requests.OpenBallot) and self.case.second is None:
-            for one in opening.nominations or ():
-                if one.is_returned_by_bloc:
-                    facts = {"unit": one.honoured_name, "award": one.award_id, "reason": opening.reason}
-                    facts |= {} if opening.reason else {"variant": "unexplained"}
-                    yield self._build("ballot_missed", Role.UNIT_OFFICER, one.unit_id, facts, variant=one.id)
+    def _build_for_returned_dossiers(self, before: BlocRound, vote: Cause) -> Iterator[Notice]:
+        """Tell each unit whose returned dossier has missed the vote."""
+        if not (
+            isinstance(vote, requests.OpenBallot | requests.EnterPaperCount) and before.stage is RoundStage.ADOPTED
+        ):
+            return
+        for one in vote.nominations or ():
+            if one.is_returned_by_bloc:
+                facts = {"unit": one.honoured_name, "award": one.award_id, "reason": vote.reason}
+                facts |= {} if vote.reason else {"variant": "unexplained"}
+                variant = f"{self.case.revision}:{one.id}"
+                yield self._build("ballot_missed", Role.UNIT_OFFICER, one.unit_id, facts, variant=variant)
 
     def _build_for_scoring_act(self, request: Request[BlocRound]) -> Iterator[Notice]:
         match request:

@@ -180,6 +180,7 @@ async def test_a_returned_dossier_keeps_its_good_files_and_refuses_an_older_tab(
     assert all(f"Không nhận “{name}”" in read_page(answer.text).form("resubmit").text for name in ("a.pdf", "d.pdf"))
 
     assert (await send(visitor, older, {"review": "keep"})).status_code == 409
+    assert (await send(visitor, older, {})).status_code == 409, "nor may it send its older text"
     assert len((await open_page(visitor, url)).form("resubmit").untouched["kept"]) == 2
 
 

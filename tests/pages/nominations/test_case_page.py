@@ -39,7 +39,7 @@ async def test_the_unit_reads_why_its_case_came_back_and_is_led_to_fix_it(visito
     [
         ("scores", ("95,5", "xếp thứ 3/10")),
         ("votes", ("10/10 đồng ý", "13/15 đồng ý")),
-        ("history", ("Thẩm định đạt", "nên áp dụng quy định có hiệu lực")),
+        ("history", ("Thẩm định đạt", ", áp dụng quy định có hiệu lực")),
     ],
 )
 async def test_each_part_of_a_case_has_its_url(visitor, part, expected):

@@ -36,7 +36,7 @@ async def test_the_unit_reads_why_its_case_is_in_the_bloc(visitor):
     assert why in read_page(page.text).links
     moved = await visitor.get(f"/nominations/{IN_BLOC}/explain")
     assert (moved.status_code, moved.headers["location"]) == (308, why)
-    assert "nên áp dụng quy định có hiệu lực" in (await visitor.get(why)).text
+    assert ", áp dụng quy định có hiệu lực" in (await visitor.get(why)).text
 
 
 async def test_a_hidden_case_explains_nothing(visitor):

@@ -36,3 +36,13 @@ async def test_the_report_that_the_unit_handed_in_is_open_first(visitor, app, po
     assert sentence in page.text
     opened = [one for one in page.links if "?paper=" in one]
     assert opened[0].endswith(f"?paper={report.sha256[:12]}")
+
+
+async def test_the_photos_of_one_paper_are_numbered(visitor, app, populated):
+    store, case = app.state.container.store, populated.database.records.get_nomination(f"2023.vhxh.so-van-hoa.{MERIT}")
+    pages = [store.put(io.BytesIO(text), "text/plain", "trang.txt", "submission_letter") for text in (b"mot", b"hai")]
+    returned = populated.moved(case, NominationAct.RETURN, populated.act(populated.actor("so-noi-vu"), "Thiếu"))
+    sent = populated.act(populated.actor("so-van-hoa"), "", *pages)
+    populated.moved(returned, NominationAct.RESUBMIT, sent, dossier=(*returned.dossier, *pages))
+    words = (await open_as(visitor, "so-noi-vu", f"/nominations/{case.id}")).words
+    assert ("Tờ trình 1/2" in words, "Tờ trình 2/2" in words) == (True, True)

@@ -1,10 +1,12 @@
 """A bloc that votes while a returned dossier may still be mended: who is told, and what is recorded."""
 
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
 import pytest
 
 from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.notices import NominationNotices
 from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.round.ballot import list_open_dossiers
@@ -13,7 +15,7 @@ from suyton.domain.round.requests import OpenBallot
 from suyton.wording.wording import Wording
 from tests.factories.blanks import MERIT
 from tests.factories.databases import settle
-from tests.factories.registrar import Registrar
+from tests.factories.registrar import MINUTES, Registrar
 from tests.fixtures.province import rule_packs
 from tests.pages.page_reading import read_page, send
 from tests.pages.signing_in import open_as
@@ -62,7 +64,7 @@ def test_the_unit_is_told_beforehand_that_its_bloc_may_vote_earlier(there, cases
 
 async def test_the_dossiers_page_says_so_too(cases, visitor):
     page = await open_as(visitor, "so-van-hoa", f"/nominations/{cases[1].id}")
-    assert "Khối có thể bỏ phiếu trước hạn này" in page.words
+    assert "Khối có thể bỏ phiếu trước hạn bổ sung" in page.words
 
 
 def test_a_dossier_is_open_until_its_deadline(there, round_, cases):
@@ -101,6 +103,30 @@ async def test_going_on_is_an_exception_and_the_unit_is_told(there, round_, case
     )
     assert told.scope_id == "so-van-hoa"
     assert tell(told).endswith(f"Reason: {reason}" if reason else "when the bloc reports.")
+
+
+async def test_the_unit_is_no_longer_shown_a_deadline_that_the_vote_has_overtaken(there, round_, cases, visitor):
+    due = f"hạn {cases[1].clock.due_at.astimezone(HANOI):%d/%m}"
+    urls = ("/tasks", f"/nominations/{cases[1].id}")
+    for url in urls:
+        assert due in (await open_as(visitor, "so-van-hoa", url)).words
+    there.ballot_opened(round_, LEADER, cases[:1])
+    for url in urls:
+        words = (await open_as(visitor, "so-van-hoa", url)).words
+        assert (due in words.lower(), "Không có trên phiếu của khối" in words) == (False, True)
+
+
+async def test_a_vote_on_paper_has_the_same_warning_reason_and_notice(there, round_, cases, clerk, recorded):
+    page = await open_as(clerk, LEADER, f"/rounds/{round_.id}/paper-count")
+    assert f"{cases[1].unit_name} được bổ sung hồ sơ" in page.words
+    count = {"held_at": "2023-12-15T09:00", "ballot_papers": "10", f"yes:{cases[0].id}": "10"}
+    assert (await send(clerk, page.form("enter_paper_count"), count)).status_code == 422
+    await send(clerk, page.form("enter_paper_count"), count | {"reason": "Đã họp"})
+
+    entry = replace(recorded.last[1], nominations=cases, minutes=MINUTES)
+    step = entry.validate_and_apply(round_, there.act(entry.actor, entry.reason_given), there.rulebook)
+    assert (step.entry.facts["open_dossiers"], step.entry.reason) == (cases[1].id, "Đã họp")
+    assert "ballot_missed" in {one.code for one in RoundNotices(round_, there.now).list_for_act(entry, step.state)}
 
 
 async def test_a_vote_on_every_dossier_is_no_exception(there, round_, cases, visitor):

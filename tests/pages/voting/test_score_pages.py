@@ -137,3 +137,9 @@ async def test_the_leader_is_not_led_to_adopt_scores_that_are_missing(visitor):
     home = await open_as(visitor, "pho-khoi", "/tasks")
     assert "/rounds/2024.vhxh/scores#decide" not in home.links
     assert "đơn vị còn lại đã tự chấm" in home.words
+
+
+async def test_adopting_is_folded_away_while_scores_are_awaited(visitor):
+    await sign_in(visitor, LEADER)
+    html = (await visitor.get(f"/rounds/{ROUND}/scores")).text
+    assert html.index("Để hội nghị cho điểm các đơn vị còn thiếu</summary>") < html.index('id="adopt_sheets"')

@@ -88,3 +88,8 @@ async def test_a_sitting_voted_item_by_item_leads_to_the_count_of_each(visitor):
     page = await open_as(visitor, "thu-ky", "/sittings/s-6")
     (url,) = [link for link in page.links if re.fullmatch(r"/ballots/s-6.*/count", link)]
     assert "Mọi điều đều khớp" in (await open_page(visitor, url)).words
+
+
+async def test_the_ballot_says_that_its_count_waits_for_written_opinions(visitor, populated):
+    ballot_id = populated.database.records.get_sitting("s-1").ballot_id
+    assert "còn chờ ý kiến bằng văn bản" in (await open_as(visitor, "thu-ky", f"/ballots/{ballot_id}")).words

@@ -78,6 +78,11 @@ class FormDrafts(Queries):
             session.execute(delete(FormDraftRow).where(own, too_many))
             return True
 
+    def has_newer_draft(self, account_id: str, page_url: str, act: str, edit: DraftEdit) -> bool:
+        newer = select(FormDraftRow.act).filter_by(account_id=account_id, place=page_url, act=act)
+        with self._transactions.open_read_session() as session:
+            return session.scalar(newer.where(~_is_known_to(edit))) is not None
+
     def delete_draft(self, account_id: str, page_url: str, act: str, edit: DraftEdit | None = None) -> None:
         """Delete a draft, unless it is newer than `edit`."""
         of_form = {"account_id": account_id, "place": page_url, "act": act}

@@ -1,0 +1,44 @@
+"""Warns a bloc of the returned dossiers that its vote would leave out, and asks for its reason."""
+
+from collections.abc import Sequence
+from functools import partial
+from typing import Any
+
+from api.pages.base.context import PageContext
+from api.pages.base.forms import FormError
+from api.services.queries.explanations import find_rulebook
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.transactions import iterate_all_items
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.request import Request
+from suyton.domain.round.ballot import list_open_dossiers
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.round.requests import EnterPaperCount, OpenBallot
+
+
+def list_round_nominations(ctx: PageContext, round_: BlocRound) -> tuple[Nomination, ...]:
+    filters = NominationFilter(round_id=round_.id, on=ctx.on)
+    return tuple(iterate_all_items(partial(ctx.queries_as_of_day.list_nominations, filters)))
+
+
+def describe_open_dossiers(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> list[str]:
+    return [
+        ctx.say("page.round.open_dossier", unit=one.unit_name, award=one.award_id, until=one.clock.due_at)
+        for one in _list_open(ctx, round_, nominations)
+    ]
+
+
+def require_reason_to_go_on(ctx: PageContext, round_id: str, request: Request[Any]) -> None:
+    """Raise FormError if a vote needs a reason. The API only records it, so that older programs keep working."""
+    if isinstance(request, OpenBallot | EnterPaperCount) and not request.reason:
+        round_ = ctx.get_visible_round(round_id)
+        if _list_open(ctx, round_, list_round_nominations(ctx, round_)):
+            raise FormError("missing", "reason")
+
+
+def _list_open(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> tuple[Nomination, ...]:
+    rulebook = find_rulebook(ctx.container.rulebooks, round_)
+    if rulebook is None or round_.stage is not RoundStage.ADOPTED:
+        return ()
+    return list_open_dossiers(round_, nominations, rulebook, ctx.now)
