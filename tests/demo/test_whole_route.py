@@ -128,7 +128,7 @@ async def test_each_form_of_the_pages_shows_on_the_nomination_at_once(site, http
     )
     await do(OFFICE, f"/nominations/{case}", "pass_appraisal", "awaiting_council", remark="Đã đối chiếu.")
     sitting = await do(SECRETARY, "/sittings/new", "convene", "in_council", meets_at=format_time_in(minutes=2))
-    await do(SECRETARY, sitting, "record_presence", closes_at=tomorrow)
+    await do(SECRETARY, sitting, "record_presence", closes_at=tomorrow, present=MEMBERS)
     await vote(records.get_sitting(records.get_nomination(case).sitting_id).ballot_id, MEMBERS, "awaiting_decision")
     decision = await do(OFFICE, "/decisions/new", "draft", "in_signing", signer_id=SIGNER)
     await do(SIGNER, decision, "sign", secret=SECRET)
