@@ -8,6 +8,13 @@ const CLOCK = new Intl.DateTimeFormat("en-GB", { timeStyle: "short", timeZone: "
 
 for (const form of document.querySelectorAll("form[data-kept]")) autosave(form);
 
+// Other forms have no draft, so the browser warns before text that was typed into them is left.
+const TYPED = 'main form[method="post"]:not([data-kept]) :is(textarea, input:not([type]), [type="text"], [type="file"])';
+let hasUnsentText = false;
+addEventListener("input", ({ target }) => (hasUnsentText ||= target.matches(TYPED)));
+addEventListener("submit", ({ target }) => (hasUnsentText &&= !target.matches('main form[method="post"]')));
+addEventListener("beforeunload", (event) => hasUnsentText && event.preventDefault());
+
 function autosave(form) {
   const status = form.querySelector("[data-draft]");
   let edits = 0;

@@ -124,5 +124,5 @@ async def test_the_button_that_stays_on_the_case_names_its_act(caller):
     case, _ = [await proposed(caller, unit, "Giữ chợ") for unit in UNITS]
     await sign_in(caller, "so-noi-vu")
     page = await open_page(caller, f"/nominations/{case}")
-    assert "Hồ sơ đạt, ở lại hồ sơ này" in page.text
+    assert "Trả lại, ở lại hồ sơ này" in page.text
     assert "Lưu, ở lại" not in page.text

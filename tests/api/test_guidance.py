@@ -28,7 +28,7 @@ def test_a_name_with_a_comma_stays_one_item_on_its_way_from_the_workflow():
         assert arrived.facts == {"units": f"{CULTURE}, Sở Y tế"}
 
 
-@pytest.mark.parametrize(("language", "beginning"), [("vi", "Với thành tích của cả năm"), ("en", "For the achievements")])
+@pytest.mark.parametrize(("language", "beginning"), [("vi", "Thành tích năm 2023"), ("en", "For the achievements")])
 async def test_a_reason_follows_the_callers_language(unit, language, beginning):
     answer = await unit.client.get(f"{API}/awards?year=2023", headers=unit.headers | {"Accept-Language": language})
     assert answer.json()["chosen_because"].startswith(beginning)

@@ -295,6 +295,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
         together=Counter(one.task.piece for one in waiting),
         led=led,
         missed=missed,
+        open_round_ids={one.id for one in rounds},
         scores_awaited={one.id: count_scores_awaited(one, ctx.now) for one, _ in led},
         unopened=_list_led_blocs_without_round(ctx),
         open_rounds=[one for one in rounds if _can_propose_in_round(ctx, one)],

@@ -66,7 +66,7 @@ def _make_current_step(case: NominationView, ctx: PageContext, station: Station)
 
 def describe_who_has_case(case: NominationView, ctx: PageContext, awaited: list[PendingAct]) -> str:
     people = [who for one in awaited for who in one.people]
-    if case.nomination.is_closed or not people:
+    if case.nomination.is_closed or case.has_missed_ballot or not people:
         return ""
     day = ctx.format_day_or_today(min(one.since for one in awaited))
     if case.own_tasks and all(one.subject.startswith("round:") for one in case.own_tasks):

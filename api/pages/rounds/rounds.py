@@ -57,6 +57,7 @@ from suyton.domain.round import score_table
 from suyton.domain.round.ballot import (
     SlateExclusion,
     find_ballot_exclusion_reason,
+    has_missed_ballot,
     preview_bloc_ballot,
 )
 from suyton.domain.round.bloc_round import BlocRound, build_award_ballot_rule, build_role_scopes, count_leading_places
@@ -179,7 +180,7 @@ def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts
         slate=group_candidates_by_award(ctx, round_, nominations),
         first=first,
         adoption_notes=[*list_adoption_notes(ctx, round_)] if RoundAct.ADOPT_SCORES in acts else [],
-        forms=[one for one in forms if one is not first],
+        forms=forms,
         ways_on=[*_list_next_action_links(ctx, round_, acts, units), *_list_paper_count_links(ctx, round_, acts)],
         review=_build_ballot_preview(ctx, round_, acts, nominations),
         secrecy=_build_secrecy_warning(ctx, round_, acts, nominations),
@@ -520,7 +521,15 @@ def _build_round_act_forms(
                 ),
                 FileField("ballot_minutes", draft=written.get(RoundPaper.VOTE_COUNT_RECORD, "")),
             ],
-            lead=[say(unsettled), *open_dossiers] if unsettled else [],
+            lead=[
+                *([say(unsettled), *open_dossiers] if unsettled else []),
+                *(
+                    say("page.round.ends_unvoted", unit=one.unit_name, award=one.award_id)
+                    for one in nominations
+                    if has_missed_ballot(round_, one)
+                ),
+            ],
+            is_grave=True,
         ),
         of_round.BreakTie: build_tie_break_form_options(ctx, tied),
         of_round.HoldSecondBallot: build_second_ballot_form_options(ctx, tied, round_.second),

@@ -7,6 +7,7 @@ from fastapi import FastAPI
 from playwright.async_api import Browser, Page, expect
 
 from suyton.domain.nomination.procedure import NominationAct
+from tests.factories.populated import BY_TABLE, CHECKED
 from tests.fixtures.browser import served, window
 from tests.pages.page_reading import read_page, send
 from tests.pages.signing_in import enter, open_as, sign_in
@@ -47,6 +48,17 @@ async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(page, 
     await alert.get_by_role("link", name="Xem lại").click()
     await page.get_by_text("Chờ Hội đồng").first.wait_for()
     assert await reason.input_value() == "Thiếu biên bản"
+
+
+@needs_chromium
+async def test_a_score_sheet_warns_before_its_unsent_points_are_left(page):
+    is_warning = "!dispatchEvent(new Event('beforeunload', {cancelable: true}))"
+    await page.context.clear_cookies()
+    await enter(page, CHECKED)
+    await page.goto(f"/rounds/{BY_TABLE}/sheets/{CHECKED}")
+    assert not await page.evaluate(is_warning)
+    await page.locator('main [name^="points:"]').first.fill("40")
+    assert await page.evaluate(is_warning)
 
 
 @needs_chromium

@@ -64,10 +64,21 @@ async def test_marks_pass_to_no_other_account(hall, tab):
     assert (await read_marks(tab), hall.casts()) == ([], [])
 
 
+async def test_marks_survive_a_paper_that_did_not_reach_the_server(hall, tab):
+    await tab.locator("button.rest").click()
+    await tab.get_by_role("link", name="Xem lại phiếu").click()
+    await tab.route("**/papers", lambda route: route.abort())
+    async with tab.expect_event("load"):  # the browser's error page
+        await tab.locator("button.sent").click()
+    await tab.goto(hall.ballot_path)
+    assert await read_marks(tab) == ["no", "yes", "yes"]
+
+
 async def test_a_vote_that_was_cast_leaves_nothing_in_the_browser(hall, tab):
     await tab.locator("button.rest").click()
     await tab.get_by_role("link", name="Xem lại phiếu").click()
     await tab.locator("button.sent").click()
     await tab.get_by_role("status").wait_for()
+    await tab.wait_for_load_state()
     assert await tab.evaluate("sessionStorage.length") == 0
     assert hall.check_agreement() == 1

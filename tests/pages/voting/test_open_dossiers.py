@@ -18,7 +18,7 @@ from tests.factories.databases import settle
 from tests.factories.registrar import MINUTES, Registrar
 from tests.fixtures.province import rule_packs
 from tests.pages.page_reading import read_page, send
-from tests.pages.signing_in import open_as
+from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
 
 LEADER = "truong-khoi"
@@ -62,9 +62,21 @@ def test_the_unit_is_told_beforehand_that_its_bloc_may_vote_earlier(there, cases
     assert "The bloc may vote earlier" in tell(notice)
 
 
-async def test_the_dossiers_page_says_so_too(cases, visitor):
-    page = await open_as(visitor, "so-van-hoa", f"/nominations/{cases[1].id}")
-    assert "Khối có thể bỏ phiếu trước hạn bổ sung" in page.words
+async def test_the_dossiers_page_and_task_say_so_too(cases, visitor):
+    for url in ("/tasks", f"/nominations/{cases[1].id}"):
+        assert "Khối có thể bỏ phiếu trước hạn bổ sung" in (await open_as(visitor, "so-van-hoa", url)).words
+
+
+async def test_the_report_is_reviewed_with_what_it_ends_and_what_it_lacks(there, round_, cases, clerk, recorded):
+    voting = there.ballot_opened(round_, LEADER, cases[:1])
+    there.voted(voting, [line.unit_id for line in round_.scores])
+    there.counted(voting)
+    await sign_in(clerk, LEADER)
+    assert 'name="review" value="first"' in (await clerk.get(f"/rounds/{round_.id}")).text
+    form = (await open_as(clerk, LEADER, f"/rounds/{round_.id}")).form("report_round")
+    review = read_page((await send(clerk, form, {"review": "first"})).text).words
+    assert f"{cases[1].unit_name} không có trên phiếu, nên sẽ dừng" in review
+    assert ("Chưa đính kèm tệp" in review, recorded.last) == (True, ())
 
 
 def test_a_dossier_is_open_until_its_deadline(there, round_, cases):
