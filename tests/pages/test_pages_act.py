@@ -150,7 +150,7 @@ async def test_nobody_is_shown_a_paper_who_has_voted_or_may_not(clerk):
 
 
 async def test_scores_are_read_with_a_comma_and_blank_lines_left_out(clerk, recorded, populated):
-    form = (await open_as(clerk, "pho-khoi", f"/rounds/{ROUND}/scores")).form("adopt_scores")
+    form = (await open_as(clerk, "pho-khoi", f"/rounds/{ROUND}/scores?missing=1")).form("adopt_scores")
     taken_up = await clerk.post(f"/rounds/{ROUND}/places", data={"more": "so-y-te:", "act": "adopt_scores"})
     assert "pick:so-y-te:" in read_page(taken_up.text).form("adopt_scores").fields
     typed = {"pick:so-y-te:": "other", "points:so-y-te:": "96,5", "reason:so-y-te:": "Bổ sung"}

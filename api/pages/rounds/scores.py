@@ -156,7 +156,10 @@ PROJECTOR_REFRESH_SECONDS = 15
 def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
     round_ = ctx.get_visible_round(round_id)
     grid, head = build_score_grid(ctx, round_), rounds.build_round_header_variables(ctx, round_)
-    may_adopt, rulebook = RoundAct.ADOPT_SCORES in head["acts"], rounds.find_case_rulebook(ctx, round_)
+    is_adopter, rulebook = RoundAct.ADOPT_SCORES in head["acts"], rounds.find_case_rulebook(ctx, round_)
+    awaited = count_scores_awaited(round_, ctx.now)
+    # While scores are awaited, only whoever asks to give the missing ones gets the form.
+    may_adopt = is_adopter and (not awaited or "missing" in ctx.query_params or ctx.request.method == "POST")
     return ctx.render_page(
         "round/scores.html",
         **head,
@@ -164,8 +167,8 @@ def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
         rulebook=rulebook,
         awards_of_leaders=list_awards_of_leaders(ctx, round_),
         may_adopt=may_adopt,
-        scores_awaited=count_scores_awaited(round_, ctx.now),
-        adoption_notes=[*rounds.list_adoption_notes(ctx, round_)] if may_adopt else [],
+        scores_awaited=awaited,
+        adoption_notes=[*rounds.list_adoption_notes(ctx, round_)] if is_adopter else [],
         places=_list_differing_and_added_cells(grid, ctx.submitted_form) if may_adopt else grid.differing_cells,
     )
 

@@ -50,7 +50,7 @@ async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_t
     for earlier in ("adoption", "sheet-adoption"):
         answer = await visitor.get(f"/rounds/{ROUND}/{earlier}")
         assert answer.headers["location"] == f"/rounds/{ROUND}/scores#decide"
-    page = await open_page(visitor, f"/rounds/{ROUND}/scores")
+    page = await open_page(visitor, f"/rounds/{ROUND}/scores?missing=1")
     assert "Một chỉ tiêu chậm" in page.text
     form = page.form("adopt_sheets")
     assert form.value("table_version") == "1"
@@ -139,7 +139,8 @@ async def test_the_leader_is_not_led_to_adopt_scores_that_are_missing(visitor):
     assert "đơn vị còn lại đã tự chấm" in home.words
 
 
-async def test_adopting_is_folded_away_while_scores_are_awaited(visitor):
-    await sign_in(visitor, LEADER)
-    html = (await visitor.get(f"/rounds/{ROUND}/scores")).text
-    assert html.index("Để hội nghị cho điểm các đơn vị còn thiếu</summary>") < html.index('id="adopt_sheets"')
+async def test_while_scores_are_awaited_adopting_is_offered_only_on_request(visitor):
+    page = await open_as(visitor, LEADER, f"/rounds/{ROUND}/scores")
+    assert ("adopt_sheets" in page.acts, "Một chỉ tiêu chậm" in page.words) == (False, True)
+    (link,) = (one for one in page.links if "missing=" in one)
+    assert "adopt_sheets" in (await open_page(visitor, link)).acts
