@@ -82,7 +82,7 @@ FORMS: list[Asked] = [
     ("van-phong", f"/rounds/{BY_TABLE}/checks",
      {"checker:thanh-tra": "so-tu-phap", "checker:so-tu-phap": "", "checker:van-phong": ""},
      AssignChecks(ME, (Check("thanh-tra", "so-tu-phap"),))),
-    ("van-phong", f"/rounds/{BY_TABLE}/scores",
+    ("van-phong", f"/rounds/{BY_TABLE}/scores?missing=1",
      {"pick:so-tu-phap:I.2": "other", "points:so-tu-phap:I.2": "19", "reason:so-tu-phap:I.2": "Hội nghị trừ"},
      AdoptSheets(ME, 1, (
          FinalSheet("thanh-tra"),

@@ -20,6 +20,7 @@ from api.pages.base.forms import Form, parse_year
 from api.pages.base.grouping import group_by
 from api.pages.history.answers import Topic, list_most_honoured, load_cases_answer, load_log_status
 from api.pages.history.questions import (
+    COLLECTIVE_REFUSAL_TAGS,
     DATE_PARAMS,
     SIGNING_ACTIONS,
     TAGS_BY_ACTION,
@@ -295,6 +296,8 @@ class ActionPerformer:
     account_id: str
     name: str
     behalf: str = ""
+    result_tag: str = ""
+    """Set instead of a person for the result of a bloc or council, which nobody decides alone."""
 
 
 @dataclass(frozen=True)
@@ -329,6 +332,8 @@ def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummar
 def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry) -> ActionPerformer:
     """Return who did the action. A clerk's entry of a signature counts for its signer only as a signature."""
     entry, cause, signature = audit_entry.entry, audit_entry.caused_by, audit_entry.signature
+    if entry.tag in COLLECTIVE_REFUSAL_TAGS:
+        return ActionPerformer("", "", result_tag=entry.tag)
     if signature and not cause and action not in SIGNING_ACTIONS:
         return ActionPerformer(
             entry.account_id, entry.account_name, ctx.name_lookup.get_role_scope_name(entry.role, entry.scope_id)

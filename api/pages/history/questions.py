@@ -21,6 +21,7 @@ from suyton.wording import LANGUAGES
 
 SIGNING_ACTIONS = ("signed", "signed_for")
 """Actions that are attributed to the signer, whoever made the audit entry."""
+COLLECTIVE_REFUSAL_TAGS = ("bloc:nomination:not_acclaimed", "council:nomination:not_recommended")
 TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
     **dict.fromkeys(SIGNING_ACTIONS, SIGNATURE_TAGS),
     "returned": (
@@ -29,7 +30,7 @@ TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
         "council:nomination:sent_back",
         "signer:decision:sent_back",
     ),
-    "refused": ("standing:nomination:refused", "bloc:nomination:not_acclaimed", "council:nomination:not_recommended"),
+    "refused": ("standing:nomination:refused", *COLLECTIVE_REFUSAL_TAGS),
     "waived": ("standing:lateness:waived",),
     "cancelled": ("decision:nomination:cancelled", "council:sitting:cancelled"),
     "awarded": ("decision:nomination:awarded",),

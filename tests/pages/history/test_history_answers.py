@@ -249,3 +249,9 @@ async def test_a_year_among_the_decisions_is_the_award_year(visitor, populated):
         "/decisions/d-0" in (await open_page(visitor, f"/decisions?year={one}")).links for one in (2023, drafted_in)
     ]
     assert found == [True, False]
+
+
+async def test_nobody_is_named_as_having_refused_what_a_vote_decided(visitor):
+    await sign_in(visitor, "kiem-toan")
+    html = (await visitor.get("/history?act=refused&noun=nomination")).text
+    assert '<p class="sum">Hội đồng không đề nghị khen thưởng</p>' in html
