@@ -27,6 +27,7 @@ from api.pages.rounds.ballots import (
     assess_vote_secrecy,
     build_second_ballot_form_options,
     build_tie_break_form_options,
+    list_candidate_options,
     may_break_tie,
 )
 from api.pages.rounds.leading_places import list_awards_of_leaders
@@ -40,7 +41,7 @@ from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.ballot import ties
-from suyton.domain.ballot.ballot import Ballot, BallotPaperSection, Meeting, Tally
+from suyton.domain.ballot.ballot import Ballot, BallotPaperSection, LineResult, Meeting, Tally
 from suyton.domain.ballot.ballot import split_paper_by_award as paper_parts
 from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.ballot.published import Revealing
@@ -460,6 +461,12 @@ def list_own_cross_checker_units(ctx: PageContext, round_: BlocRound, units: tup
     return [u for u in represented if RoundAct.CROSS_CHECK_SCORE in list_allowed_round_acts(ctx, round_, u)]
 
 
+def _describe_endorsed(ctx: PageContext, round_: BlocRound) -> Iterator[str]:
+    if round_.tally and (carried := [one for one in round_.tally.lines if one.result is LineResult.CARRIED]):
+        names = "; ".join(name for _, name in list_candidate_options(ctx, carried))
+        yield ctx.say("page.round.endorsed", names=names)
+
+
 def _suggest_closing_time(ctx: PageContext, round_: BlocRound) -> datetime | None:
     """Suggest the end of the next working day. A ballot closes earlier once everybody has voted."""
     rulebook = find_case_rulebook(ctx, round_)
@@ -523,6 +530,7 @@ def _build_round_act_forms(
             ],
             lead=[
                 *([say(unsettled), *open_dossiers] if unsettled else []),
+                *_describe_endorsed(ctx, round_),
                 *(
                     say("page.round.ends_unvoted", unit=one.unit_name, award=one.award_id)
                     for one in nominations

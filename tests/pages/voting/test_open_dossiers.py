@@ -76,6 +76,7 @@ async def test_the_report_is_reviewed_with_what_it_ends_and_what_it_lacks(there,
     form = (await open_as(clerk, LEADER, f"/rounds/{round_.id}")).form("report_round")
     review = read_page((await send(clerk, form, {"review": "first"})).text).words
     assert f"{cases[1].unit_name} không có trên phiếu, nên sẽ dừng" in review
+    assert f"Khối đã bỏ phiếu suy tôn: {cases[0].unit_name}" in review
     assert ("Chưa đính kèm tệp" in review, recorded.last) == (True, ())
 
 
