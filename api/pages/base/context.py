@@ -96,7 +96,7 @@ class PageContext(PageFormatter):
     _near: dict[tuple[str, ...], tuple[Task, ...]] = field(default_factory=dict)
     about: str = ""
     saved_at: datetime | None = None
-    """When the draft that this request restored or saved was saved."""
+    """The time of the draft that this request restored or saved."""
     _restores_drafts: bool = False
     refusal: RedisplayedForm | None = None
     """A submitted form that was not carried out and is rendered again."""

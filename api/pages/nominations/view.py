@@ -174,7 +174,7 @@ class NominationView:
 
     @property
     def decision_forecast(self) -> ExplanationLine | None:
-        """When the decision is due, for the nominating unit today."""
+        """Return when the decision is due; only for the nominating unit, and not for a past day."""
         is_shown = self.is_own and not self._ctx.on and not self.has_missed_ballot
         return forecast_decision(self.nomination, self.rulebook, self._ctx.now) if is_shown else None
 
