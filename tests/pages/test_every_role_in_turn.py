@@ -132,12 +132,11 @@ async def propose(unit, name):
     await unit.click(f'#fitting a[href*="award_id={MERIT}"]')
     await unit.page.select_option("[name=occupation]", "worker")
     await unit.fill(achievement="Phong trào hiến máu", summary="Vận động được 300 người hiến máu.")
+    # Count before attaching the papers: each gets a checkbox once the autosave has stored it.
+    fields = unit.page.locator("#propose :is(input, select, textarea):visible:not([type=file], [type=radio])")
+    await expect(fields).to_have_count(7)
     for paper in await unit.page.locator("#papers [type=file]").all():
         await paper.set_input_files(pdf("giay-to.pdf"))
-    assert (
-        await unit.page.locator("#propose :is(input, select, textarea):visible:not([type=file], [type=radio])").count()
-        == 7
-    )
     await unit.click()
     await unit.click("form.last-look button.main")
     return unit.page.url.partition("?")[0].partition("#")[0].rpartition("/")[2]
