@@ -7,8 +7,9 @@ from datetime import datetime
 from suyton.domain.consistency import remedies
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.nomination.final_check import Repeat, Repeated, SameDayPrizes
+from suyton.domain.nomination.final_check import SameDayPrizes
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.repeats import Repeat, Repeated
 from suyton.domain.record.linked_records import SubjectFile
 from suyton.domain.record.linking import list_differing_births, list_years_rated_differently
 

@@ -8,7 +8,6 @@ that is no longer met is the signer's to judge.
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
-from enum import IntEnum, StrEnum
 
 from suyton.domain import errors
 from suyton.domain.calendar import to_local_date
@@ -17,51 +16,22 @@ from suyton.domain.movement.matching import check_movement_not_escaped
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
-from suyton.domain.nomination.appraisal import Evidence, Reservation
+from suyton.domain.nomination.appraisal import Evidence
 from suyton.domain.nomination.candidature import has_merit_year_just_begun
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.record.award_names import resolve_imported_award_ids
+from suyton.domain.nomination.repeats import (
+    RESERVED,
+    Progress,
+    Repeat,
+    Repeated,
+    list_repeated_honours,
+    map_reservations,
+)
 from suyton.domain.record.claim_facts import is_discipline_in_year
-from suyton.domain.record.record import Answer, Finding, Honour, SubjectRecord
+from suyton.domain.record.record import Answer, Finding, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import AwardCategory, CommendationKind, GeneralRuleId, Measure
-
-
-class Progress(IntEnum):
-    """How far a case has come. Of two cases for one deed, the first to take a step keeps the other from taking it."""
-
-    PROPOSED = 0
-    PASSED = 1
-    DRAFTED = 2
-    SIGNED = 3
-    GRANTED = 4
-
-
-class Repeated(StrEnum):
-    """What a nominee can be given only once. The first three are the kinds of `Reservation`."""
-
-    ACHIEVEMENT = "achievement"
-    YEAR = "year"
-    AWARD = "award"
-    ANNUAL = "annual"
-    """The same award for the same year."""
-    DECISION = "decision"
-    PRIZE = "prize"
-
-
-@dataclass(frozen=True)
-class Repeat:
-    """An award or another case of the nominee, beside which this case would reward them twice."""
-
-    what: Repeated
-    progress: Progress
-    """How far the other has come."""
-    nomination_id: str = ""
-    """Empty for an award that was imported or declared."""
-    decision_number: str = ""
-    is_on_same_decision: bool = False
-    """Whether the two cases take each step together."""
+from suyton.domain.rules.terms import GeneralRuleId, Measure
 
 
 @dataclass(frozen=True)
@@ -163,13 +133,13 @@ class FinalCheck:
             "award": case.award_id,
             "decision": repeat.decision_number or "–",
         }
-        code = f"repeat.{repeat.what}_{state}" if repeat.what in _RESERVED else f"repeat.{repeat.what}"
+        code = f"repeat.{repeat.what}_{state}" if repeat.what in RESERVED else f"repeat.{repeat.what}"
         return Finding(f"repeat_{repeat.what}", Answer.NOT_ELIGIBLE, "", True, code, tuple(facts.items()))
 
     def _build_refusal(self, repeat: Repeat, step: Progress) -> errors.DomainError:
         case = self.case
-        if step is Progress.PASSED and repeat.nomination_id and repeat.what in _RESERVED:
-            reservation = _map_reservations(case)[repeat.what]
+        if step is Progress.PASSED and repeat.nomination_id and repeat.what in RESERVED:
+            reservation = map_reservations(case)[repeat.what]
             return appraisal.build_already_used_error(reservation, repeat.nomination_id, repeat.decision_number)
         if repeat.what is Repeated.PRIZE:
             return errors.PrizeAlreadyPaid(name=case.honoured_name, nomination=case.id, variant=step.name.lower())
@@ -216,7 +186,6 @@ class FinalCheck:
                 yield finding
 
 
-_RESERVED = frozenset({Repeated.ACHIEVEMENT, Repeated.YEAR, Repeated.AWARD})
 _DISCIPLINE_RULES = GeneralRuleId.DISCIPLINE_PERIOD, Measure.NO_DISCIPLINE, Measure.NEVER_DISCIPLINED
 
 
@@ -240,63 +209,3 @@ def list_objections(case: Nomination) -> list[Finding]:
 def _is_about_repeat(finding: Finding) -> bool:
     rules = GeneralRuleId.ONE_REWARD, GeneralRuleId.ONE_REWARD_A_YEAR, Measure.NEVER_HELD
     return finding.code.partition(".")[0] in rules
-
-
-def _map_reservations(case: Nomination) -> dict[Repeated, Reservation]:
-    return {Repeated(one.what): one for one in appraisal.list_reserved_achievements(case) if one.what in _RESERVED}
-
-
-def list_claim_keys(case: Nomination, record_ids: Iterable[str]) -> Iterator[tuple[Repeated, str]]:
-    """Yield the keys under which a case on any of these records would have reserved what this case needs."""
-    for record_id in record_ids:
-        for what, reservation in _map_reservations(case).items():
-            yield what, record_id + reservation.key.removeprefix(case.honoured_id)
-
-
-def may_repeat_an_award(case: Nomination) -> bool:
-    """Return whether any record could make this case a repeat. If not, the record need not be read."""
-    return case.kind is CommendationKind.MERIT or bool(_map_reservations(case))
-
-
-def list_open_rivals(case: Nomination, nominee_cases: Iterable[Nomination]) -> Iterator[Repeat]:
-    """Yield the nominee's other cases that need what this one needs, whether or not they have reserved it yet."""
-    own = set(list_claim_keys(case, [""]))
-    for other in nominee_cases:
-        if other.id != case.id:
-            shared = own.intersection(list_claim_keys(other, [""]))
-            yield from (Repeat(what, Progress.PROPOSED, other.id) for what, _ in sorted(shared))
-
-
-def list_repeated_honours(case: Nomination, record: SubjectRecord, rulebook: Rulebook | None) -> Iterator[Repeat]:
-    """Yield the nominee's awards that this case would repeat, whether granted here, imported or declared."""
-    honours = resolve_imported_award_ids(record, rulebook.awards if rulebook else ()).honours
-    own = next((one for one in honours if one.nomination_id == case.id and not one.cancelled), None)
-    for honour in honours:
-        if not honour.cancelled and honour.nomination_id != case.id:
-            for what in _list_shared_grounds(case, own, honour, rulebook):
-                yield Repeat(what, Progress.GRANTED, honour.nomination_id, honour.decision_number)
-
-
-def _list_shared_grounds(
-    case: Nomination, own: Honour | None, other: Honour, rulebook: Rulebook | None
-) -> Iterator[Repeated]:
-    if case.achievement_id and other.achievement_id == case.achievement_id:
-        yield Repeated.ACHIEVEMENT
-    if case.rewards_year and other.year == case.year and rulebook and rulebook.rewards_year(other.award_id, other.kind):
-        yield Repeated.YEAR
-    elif not case.is_once_only and _is_same_annual_award(case, other, rulebook):
-        yield Repeated.ANNUAL
-    if case.is_once_only and other.award_id == case.award_id:
-        yield Repeated.AWARD
-    decisions = {(one.award_id, one.decision_number, one.decided_on) for one in (own, other) if one}
-    if own and own.decision_number and len(decisions) == 1:
-        yield Repeated.DECISION
-
-
-def _is_same_annual_award(case: Nomination, other: Honour, rulebook: Rulebook | None) -> bool:
-    """Return whether both are one award for one year's merit. All State orders share an id, so they are not compared."""
-    is_annual = case.kind is other.kind is CommendationKind.MERIT and not case.particulars.state_order
-    if not (is_annual and (other.award_id, other.year) == (case.award_id, case.year)):
-        return False
-    # A list seldom says for what a commendation was given, but a title is always for a year.
-    return bool(other.nomination_id or (rulebook and rulebook.award(case.award_id).category is AwardCategory.TITLE))

@@ -32,20 +32,11 @@ from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
-from suyton.domain.nomination.final_check import (
-    FinalCheck,
-    FinalEvidence,
-    Progress,
-    Repeat,
-    Repeated,
-    SameDayPrizes,
-    list_claim_keys,
-    list_objections,
-    may_repeat_an_award,
-)
+from suyton.domain.nomination.final_check import FinalCheck, FinalEvidence, SameDayPrizes, list_objections
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.past import PROPOSAL_TAGS
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.nomination.repeats import Progress, Repeat, Repeated, list_claim_keys, may_repeat_an_award
 from suyton.domain.nomination.summary import APPRAISAL_TAGS
 from suyton.domain.procedure import Step
 from suyton.domain.record.linked_records import SubjectFile
