@@ -52,10 +52,10 @@ from suyton.domain.decision.decision import Decision
 from suyton.domain.features.exemplars.model import Exemplar
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination import tasks as nomination_tasks
-from suyton.domain.nomination.appraisal import RELEASING_STAGES
 from suyton.domain.nomination.candidature import Achievement, get_stated_period
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CONSULTING_STAGES
+from suyton.domain.nomination.reservations import RELEASING_STAGES
 from suyton.domain.record.record import Honour
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound

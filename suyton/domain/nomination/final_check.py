@@ -28,6 +28,7 @@ from suyton.domain.nomination.repeats import (
     list_repeated_honours,
     map_reservations,
 )
+from suyton.domain.nomination.reservations import build_already_used_error
 from suyton.domain.record.claim_facts import is_discipline_in_year
 from suyton.domain.record.record import Answer, Finding, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
@@ -140,7 +141,7 @@ class FinalCheck:
         case = self.case
         if step is Progress.PASSED and repeat.nomination_id and repeat.what in RESERVED:
             reservation = map_reservations(case)[repeat.what]
-            return appraisal.build_already_used_error(reservation, repeat.nomination_id, repeat.decision_number)
+            return build_already_used_error(reservation, repeat.nomination_id, repeat.decision_number)
         if repeat.what is Repeated.PRIZE:
             return errors.PrizeAlreadyPaid(name=case.honoured_name, nomination=case.id, variant=step.name.lower())
         if repeat.what is Repeated.AWARD and step >= Progress.DRAFTED:

@@ -4,9 +4,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import IntEnum, StrEnum
 
-from suyton.domain.nomination import appraisal
-from suyton.domain.nomination.appraisal import Reservation
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.reservations import Reservation, list_reserved_achievements
 from suyton.domain.record.award_names import resolve_imported_award_ids
 from suyton.domain.record.record import Honour, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
@@ -53,7 +52,7 @@ class Repeat:
 
 
 def map_reservations(case: Nomination) -> dict[Repeated, Reservation]:
-    return {Repeated(one.what): one for one in appraisal.list_reserved_achievements(case) if one.what in RESERVED}
+    return {Repeated(one.what): one for one in list_reserved_achievements(case) if one.what in RESERVED}
 
 
 def list_claim_keys(case: Nomination, record_ids: Iterable[str]) -> Iterator[tuple[Repeated, str]]:

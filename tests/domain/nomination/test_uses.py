@@ -6,16 +6,16 @@ from datetime import date
 import pytest
 
 from suyton.domain.errors import AchievementRewarded, InitiativeUsed
-from suyton.domain.nomination.appraisal import (
+from suyton.domain.nomination.appraisal import build_honour_from_nomination
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
+from suyton.domain.nomination.reservations import (
     RELEASING_STAGES,
     RESERVING_STAGES,
     Reservation,
     build_already_used_error,
-    build_honour_from_nomination,
     enters_reserving_stage,
     list_reserved_achievements,
 )
-from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from tests.domain import cases
 
 CASE = replace(cases.nomination(), achievement_id="lu-2023", initiatives=("sk-2", "sk-1", "sk-2"))

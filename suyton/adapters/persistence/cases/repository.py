@@ -79,7 +79,6 @@ from suyton.domain.event import UNDO_TAGS
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination import procedure as nomination_procedure
 from suyton.domain.nomination import tasks as nomination_tasks
-from suyton.domain.nomination.appraisal import Reservation
 from suyton.domain.nomination.list_acts import (
     LISTING_STAGES,
     check_may_join_sitting_or_decision,
@@ -87,6 +86,13 @@ from suyton.domain.nomination.list_acts import (
 )
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.nomination.reservations import (
+    RELEASING_STAGES,
+    Reservation,
+    build_already_used_error,
+    enters_reserving_stage,
+    list_reserved_achievements,
+)
 from suyton.domain.procedure import Act, CaseT, Step
 from suyton.domain.record import fact_acts as fact_keeping
 from suyton.domain.record.fact_acts import Subject
@@ -349,7 +355,7 @@ def _free_number_and_reserve_again(session: Session, numbered: Decision) -> None
         if numbered.kind.takes_from_lists:
             insert_if_absent(session, ReservationRow, nomination_id=case.id, noun="decision", holder=numbered.chain)
         elif numbered.kind is DecisionKind.CANCEL:
-            for use in appraisal.list_reserved_achievements(case):
+            for use in list_reserved_achievements(case):
                 _reserve_award_ground(session, use, case.id)
 
 
@@ -405,7 +411,7 @@ def sync_subject_with_nomination(session: Session, stored: Nomination | None, st
     """
     after, before = step.state, stored.stage if stored else None
     is_proposal = step.entry.tag in list_audit_tags(NominationAct.PROPOSE)
-    if is_proposal or appraisal.enters_reserving_stage(before, after.stage):
+    if is_proposal or enters_reserving_stage(before, after.stage):
         lock_people(session)  # before the record's row, in the order in which a join takes the two
     if before is None and after.subject_id:
         # From here on the person or household has a record of their own.
@@ -415,11 +421,11 @@ def sync_subject_with_nomination(session: Session, stored: Nomination | None, st
         _complete_subject_details(session, after)
     if stored and after.subject_id and not after.is_other_unit_itself and after.subject_name != stored.subject_name:
         _update_subject_name(session, stored, step)
-    if appraisal.enters_reserving_stage(before, after.stage):
-        for use in appraisal.list_reserved_achievements(after):
+    if enters_reserving_stage(before, after.stage):
+        for use in list_reserved_achievements(after):
             with suppress(*_ALREADY_USED) if is_decided_elsewhere(step) else nullcontext():
                 _reserve_award_ground(session, use, after.id)
-    if after.stage in appraisal.RELEASING_STAGES:
+    if after.stage in RELEASING_STAGES:
         session.execute(delete(ClaimedAchievementRow).where(ClaimedAchievementRow.nomination_id == after.id))
     if after.stage is NominationStage.AWARDED and before is not NominationStage.AWARDED:
         _record_granted_honour(session, step)
@@ -479,7 +485,7 @@ def _reserve_award_ground(session: Session, use: Reservation, nomination_id: str
     )
     for other in session.execute(others):
         if other.award_id not in use.beside:
-            raise appraisal.build_already_used_error(use, other.id, _find_decision_number(session, other.id))
+            raise build_already_used_error(use, other.id, _find_decision_number(session, other.id))
     if use.beside:
         own = {"what": shared, "key": nomination_id, "nomination_id": nomination_id}
         insert_if_absent(session, ClaimedAchievementRow, **own)
@@ -499,7 +505,7 @@ def _reserve_ground_exclusively(session: Session, use: Reservation, nomination_i
         if holder == nomination_id:
             return
         if holder is not None:
-            raise appraisal.build_already_used_error(use, holder, _find_decision_number(session, holder))
+            raise build_already_used_error(use, holder, _find_decision_number(session, holder))
         # It was released in between: retry.
 
 

@@ -37,6 +37,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.past import PROPOSAL_TAGS
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.repeats import Progress, Repeat, Repeated, list_claim_keys, may_repeat_an_award
+from suyton.domain.nomination.reservations import enters_reserving_stage
 from suyton.domain.nomination.summary import APPRAISAL_TAGS
 from suyton.domain.procedure import Step
 from suyton.domain.record.linked_records import SubjectFile
@@ -106,7 +107,7 @@ def check_nomination_step(session: Session, before: Nomination | None, step: Ste
     uses = list_uses_to_check(session, before, step)
     if step.entry.tag in PROPOSAL_TAGS:
         _check_case(session, after, Progress.PROPOSED, uses)
-    elif appraisal.enters_reserving_stage(stage_before, after.stage) and not is_decided_elsewhere(step):
+    elif enters_reserving_stage(stage_before, after.stage) and not is_decided_elsewhere(step):
         _check_case(session, after, Progress.PASSED, uses)
     else:
         check_within_allowances(after, uses)

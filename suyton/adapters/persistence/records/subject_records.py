@@ -63,14 +63,10 @@ from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
-from suyton.domain.nomination.appraisal import (
-    Evidence,
-    EvidenceQuestion,
-    build_achievement_key,
-    build_nomination_subject,
-)
+from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion, build_nomination_subject
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.reservations import build_achievement_key
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts as fact_keeping
 from suyton.domain.record import linking

@@ -1,0 +1,74 @@
+"""What a case reserves once it has passed appraisal, so that no other case is rewarded for the same thing."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from suyton.domain import errors
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import (
+    CLOSED_STAGES,
+    NominationStage,
+)
+
+RESERVING_STAGES = frozenset(
+    {
+        NominationStage.AWAITING_COUNCIL,
+        NominationStage.IN_COUNCIL,
+        NominationStage.AWAITING_OPINIONS,
+        NominationStage.AWAITING_DECISION,
+        NominationStage.IN_SIGNING,
+    }
+    | {NominationStage.AWARDED, NominationStage.FORWARDED}
+)
+"""Stages in which a case reserves its achievement, year and initiatives; a forwarded one is undecided."""
+
+RELEASING_STAGES = (CLOSED_STAGES - RESERVING_STAGES) | {NominationStage.IN_RECOVERY}
+"""Stages in which a case releases its achievement, year and initiatives."""
+
+
+@dataclass(frozen=True)
+class Reservation:
+    """An achievement, year or initiative that a live case reserves. ``key`` is unique per kind."""
+
+    what: str
+    """``achievement``, ``year``, ``initiative``, or an ``award`` that nobody may receive twice."""
+    key: str
+    name: str
+    """The unit's name for what is reserved."""
+    beside: tuple[str, ...] = ()
+    """The awards whose cases may use it too."""
+
+
+def list_reserved_achievements(nomination: Nomination) -> tuple[Reservation, ...]:
+    """List what the case reserves, sorted so that concurrent cases lock in the same order."""
+    return tuple(sorted(_iter_reservations(nomination), key=lambda reservation: (reservation.what, reservation.key)))
+
+
+def _iter_reservations(nomination: Nomination) -> Iterator[Reservation]:
+    if nomination.achievement_id:
+        key = build_achievement_key(nomination.honoured_id, nomination.achievement_id)
+        yield Reservation("achievement", key, nomination.achievement_name or nomination.achievement_id)
+    if nomination.rewards_year:
+        yield Reservation("year", f"{nomination.honoured_id}/{nomination.year}", str(nomination.year))
+    if nomination.is_once_only:
+        yield Reservation("award", f"{nomination.honoured_id}/{nomination.award_id}", nomination.award_id)
+    for initiative in dict.fromkeys(nomination.initiatives):
+        yield Reservation("initiative", initiative, initiative, nomination.shares_initiatives_with)
+
+
+def build_achievement_key(subject_id: str, achievement_id: str) -> str:
+    """Build a per-subject key: several subjects may each be rewarded once for a shared deed."""
+    return f"{subject_id}/{achievement_id}"
+
+
+def enters_reserving_stage(before: NominationStage | None, after: NominationStage) -> bool:
+    return after in RESERVING_STAGES and before not in RESERVING_STAGES
+
+
+def build_already_used_error(reservation: Reservation, nomination_id: str, decision_number: str) -> errors.DomainError:
+    by = decision_number or "–"
+    if reservation.what == "award":
+        return errors.AwardHeldOnce(award=reservation.name, nomination=nomination_id)
+    if reservation.what == "initiative":
+        return errors.InitiativeUsed(initiative=reservation.name, nomination=nomination_id, decision=by)
+    return errors.AchievementRewarded(achievement=reservation.name, nomination=nomination_id, decision=by)
