@@ -18,6 +18,7 @@ from api.services.queries.display_names import DisplayNames
 from api.services.queries.explanations import DeadlineSources
 from suyton.domain.calendar import HANOI
 from suyton.domain.case_types import CASE_TYPES
+from suyton.domain.consistency.remedies import REMEDY_CODES
 from suyton.domain.documents import DocumentReference
 from suyton.domain.rules.terms import Citation
 from suyton.domain.task import Task
@@ -53,6 +54,7 @@ def get_jinja_environment() -> Environment:
     environment.filters.update(field_time=format_datetime_input, kept=serialize_file_reference_to_json)
     environment.globals.update(
         case_address=build_case_url,
+        remedies=REMEDY_CODES,
         gathered=group_pending_tasks,
         task_address=build_task_url,
         paper_address=build_paper_download_url,

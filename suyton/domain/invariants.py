@@ -31,6 +31,7 @@ class Invariant(StrEnum):
     VISIBILITY = "visibility"
     WITHIN_ALLOWANCE = "within_allowance"
     SAME_RULES = "same_rules"
+    NOTHING_UNSEEN = "nothing_unseen"
 
     @property
     def description(self) -> str:
@@ -66,6 +67,10 @@ _STATEMENTS = {
     Invariant.VISIBILITY: "No view shows what its reader may not read at the source.",
     Invariant.WITHIN_ALLOWANCE: "No award goes over a binding allowance without a recorded reason.",
     Invariant.SAME_RULES: "Cases share a sitting or a decision only if the rules that it applies to them are equal.",
+    Invariant.NOTHING_UNSEEN: (
+        "An award that was made despite a hold, a disciplinary measure, or a namesake's award for the same deed says "
+        "so in its audit entry."
+    ),
 }
 
 

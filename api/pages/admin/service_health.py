@@ -7,7 +7,6 @@ from starlette.responses import Response
 from api.pages.base.context import SignedIn
 from api.services.visibility import may_see_service_health
 from api.web.routing import create_page_router
-from suyton.domain.consistency import remedies
 from suyton.version import VERSION
 
 router = create_page_router()
@@ -32,5 +31,4 @@ async def show_service_health(ctx: SignedIn) -> Response:
         walks=verifications,
         emails=emails,
         version=VERSION,
-        remedies=remedies.REMEDY_CODES,
     )

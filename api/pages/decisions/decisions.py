@@ -166,6 +166,7 @@ def _list_amendment_review_rows(ctx: PageContext, change: Correction | Cancellat
         ground = ctx.get_label("cancellation_ground", change.ground)
         rows.append((ctx.say("page.decision.ground"), ground))
     else:
+        doubts = ctx.container.database.final_checks.map_renaming_doubts(change.names)
         for one in concerned:
             name = change.names.get(one.nomination_id, "")
             is_person = one.subject_kind in NON_UNIT_SUBJECT_KINDS
@@ -173,6 +174,8 @@ def _list_amendment_review_rows(ctx: PageContext, change: Correction | Cancellat
             details = change.corrections.get(one.nomination_id, NO_CORRECTIONS)
             new = "; ".join(filter(None, (name, details.post, details.unit, details.merit)))
             rows.append((ctx.say("page.decisions.for"), f"{labels[one.nomination_id]} → {new}"))
+            for doubt in doubts.get(one.nomination_id, ()):
+                rows.append((ctx.get_label("unusual", "namesake"), ctx.say(f"finding.{doubt.code}")))
     signer = ctx.name_lookup.names_by_account_id.get(change.signer_id, "")
     return [*rows, (ctx.say("page.reason"), change.reason), (ctx.say("page.decisions.signer"), signer)]
 

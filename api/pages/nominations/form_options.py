@@ -29,6 +29,8 @@ def _build_appraisal_form_options(
         return FormOptions(papers=papers, lead=[ctx.say("page.eligibility.unmet")])
     if case.eligibility is None or case.eligibility.answer is not Answer.CANNOT_TELL:
         return FormOptions(papers=papers, phrases={"remark": suggested_remarks})
+    if not case.has_unproven_conditions:  # only a namesake leaves the verdict open
+        return FormOptions(papers=papers, required={"remark": True})
     may_pass = case.rulebook.unproven is Unproven.NOTE
     may_prove = bool(case.facts_to_settle or case.facts_to_confirm)
     lead = [ctx.say("page.eligibility.open_unless_proven" if may_prove else "page.eligibility.open")]

@@ -39,7 +39,7 @@ from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.record.identity import describe_record
-from suyton.domain.record.record import Answer, RatingLevel
+from suyton.domain.record.record import Answer, Finding, RatingLevel
 
 router = create_page_router("/nominations/{nomination_id}")
 
@@ -247,9 +247,8 @@ def redirect_to_history(nomination_id: str) -> Response:
     return RedirectResponse(f"{build_case_url(f'nomination:{nomination_id}')}/history#why", 308)
 
 
-def _find_namesakes_for_appraiser(ctx: PageContext, case: Nomination) -> tuple[Nomination, ...]:
-    """Find nominations that may be for the same nominee, if the user is appraising this one."""
-    return ctx.container.records.list_namesake_nominations(case) if is_appraising(ctx, case) else ()
+def _list_doubts_for_appraiser(ctx: PageContext, case: Nomination) -> list[Finding]:
+    return ctx.container.database.final_checks.list_doubts(case, ctx.now) if is_appraising(ctx, case) else []
 
 
 def _list_duplicates_for_appraiser(ctx: PageContext, case: Nomination) -> list[tuple[str, str]]:
@@ -286,7 +285,7 @@ def _render_nomination_tab(
         rating_levels=ctx.build_select_options("rating_level", RatingLevel),
         describe_fact=partial(describe_fact, ctx),
         duplicates=_list_duplicates_for_appraiser(ctx, nomination),
-        namesakes=_find_namesakes_for_appraiser(ctx, nomination),
+        doubts=_list_doubts_for_appraiser(ctx, nomination),
         awaited=awaited,
         holder=describe_who_has_case(case, ctx, awaited),
         sent_to=name_receiving_body(ctx, nomination),

@@ -35,7 +35,12 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.paper_count import PaperCount, PaperCounts, find_paper_count
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.allowance_use import LIVE_STAGES
-from suyton.domain.nomination.appraisal import Judgement, build_nomination_subject, judge_nomination_eligibility
+from suyton.domain.nomination.appraisal import (
+    Judgement,
+    build_nomination_subject,
+    judge_nomination_eligibility,
+    list_unproven_conditions,
+)
 from suyton.domain.nomination.copies import PossibleCopy
 from suyton.domain.nomination.dossier_versions import DossierVersions, sort_dossier_versions
 from suyton.domain.nomination.explanation import (
@@ -254,6 +259,10 @@ class NominationView:
         """The kind and parts of each fact that the pass form asks for, by its code."""
         findings = self.findings_by_answer[Answer.CANNOT_TELL]
         return {code: (kind, parts) for one in findings for kind, parts, code in self.list_facts_to_settle(one)}
+
+    @property
+    def has_unproven_conditions(self) -> bool:
+        return bool(self._judgement and list_unproven_conditions(self._judgement.verdict))
 
     @property
     def findings_to_settle_on_record(self) -> list[FindingShown]:

@@ -7,7 +7,13 @@ from functools import cache
 from api.services.queries.case_summaries import load_case_summaries
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.domain.decision.briefing import BRIEFING_TAGS, Briefing, RecipientBriefing, list_unusual_facts
+from suyton.domain.decision.briefing import (
+    BRIEFING_TAGS,
+    Briefing,
+    RecipientBriefing,
+    list_finding_facts,
+    list_unusual_facts,
+)
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.ports import Rulebooks
 
@@ -27,7 +33,10 @@ def load_briefings(
     uses = database.allowances.list_uses(list(cases.values()))
     now = datetime.now(UTC)
     unmet = database.final_checks.map_findings(cases.values(), now, decisions)
-    of_namesakes = database.final_checks.map_namesake_findings(cases.values(), now)
+    violations = database.consistency.map_case_violations(cases.values())
+    listed = (one for decision in decisions for one in decision.standing)
+    names = {one.nomination_id: one.corrected_name for one in listed if one.corrected_name not in {"", one.name}}
+    renamings = database.final_checks.map_renaming_doubts(names)
     labels = records.label_nominees(
         {
             one.nomination_id: ", ".join(filter(None, (one.honoured_name, one.details)))
@@ -41,7 +50,8 @@ def load_briefings(
     def brief_on_recipient(recipient: Recipient) -> RecipientBriefing:
         label, case = labels[recipient.nomination_id], cases.get(recipient.nomination_id)
         if case is None:
-            return RecipientBriefing(recipient, label)
+            doubts = renamings.get(recipient.nomination_id, ())
+            return RecipientBriefing(recipient, label, unusual=tuple(list_finding_facts(doubts)))
         is_over = any(case.id in use.excess_ids for use in uses[case.id])
         differing = get_sitting(case.sitting_id).differing if case.sitting_id else ()
         unusual = list_unusual_facts(
@@ -51,7 +61,7 @@ def load_briefings(
             is_over_allowance=is_over,
             differing=differing,
             unmet=unmet[case.id],
-            of_namesakes=of_namesakes[case.id],
+            violations=violations[case.id],
             is_prize_reduced=recipient.paid_before_vnd > 0,
         )
         summary = summaries[case.id]

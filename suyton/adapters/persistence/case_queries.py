@@ -4,7 +4,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 
-from sqlalchemy import func, or_, select, tuple_
+from sqlalchemy import func, select, tuple_
 from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.features.reports.store import Statistics
@@ -33,7 +33,7 @@ from suyton.adapters.persistence.queries.search import Search
 from suyton.adapters.persistence.queries.tasks import Tasks
 from suyton.adapters.persistence.queries.todos import Todos
 from suyton.adapters.persistence.records.most_honoured import MostHonouredQueries
-from suyton.adapters.persistence.records.record_links import list_joined_record_ids, split_for_queries
+from suyton.adapters.persistence.records.record_links import split_for_queries
 from suyton.adapters.persistence.schema_revision import is_schema_usable
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.ballots import BallotRow
@@ -42,7 +42,6 @@ from suyton.adapters.persistence.tables.cases import CaseSnapshotRow, Nomination
 from suyton.adapters.persistence.tables.exemplars import ExemplarRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page, require_found
-from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import Ballot, BallotStage, Tally, Turnout
 from suyton.domain.ballot.published import CAST_TAG
@@ -50,17 +49,15 @@ from suyton.domain.calendar import end_of_day
 from suyton.domain.decision import decision
 from suyton.domain.decision.decision import Decision
 from suyton.domain.features.exemplars.model import Exemplar
-from suyton.domain.names import is_same_name
 from suyton.domain.nomination import tasks as nomination_tasks
 from suyton.domain.nomination.candidature import Achievement, get_stated_period
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CONSULTING_STAGES
-from suyton.domain.nomination.reservations import RELEASING_STAGES
 from suyton.domain.record.record import Honour
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreSheet
-from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.signals import PlacingProgress
 from suyton.domain.sitting import sitting
 from suyton.domain.sitting.state import Sitting
@@ -163,35 +160,6 @@ class CaseQueries(
     def get_exemplar(self, exemplar_id: str) -> Exemplar:
         found = self._find_first_value(select(ExemplarRow.state).where(ExemplarRow.id == exemplar_id))
         return require_found(found, "exemplar", exemplar_id)
-
-    def list_namesake_nominations(self, case: Nomination) -> tuple[Nomination, ...]:
-        """Find the newest nomination of each namesake who may be the same subject.
-
-        For a person, these are people whom another unit ever nominated. For other subjects, they
-        are the live nominations of the same year.
-        """
-        row, is_person = NominationRow, case.subject_kind is SubjectKind.INDIVIDUAL
-        if is_person:
-            wheres = [or_(row.unit_id != case.record_unit_id, row.home_unit_id != "")]
-        else:
-            wheres = [row.year == case.year, row.stage.not_in(RELEASING_STAGES)]
-        sort_name = vietnamese_sort_key(case.honoured_name, is_person=is_person)
-        alike = select(row.state).where(row.sort_name == sort_name, *wheres)
-        with self._transactions.open_read_session() as session:
-            known = list_joined_record_ids(session, case.honoured_id)
-            found = {
-                one.honoured_id: one
-                for one in session.scalars(alike.order_by(row.proposed_at))
-                if one.honoured_id not in known
-                and one.subject_kind is case.subject_kind
-                and is_same_name(one.honoured_name, case.honoured_name)
-                and (
-                    one.record_unit_id != case.record_unit_id
-                    if is_person
-                    else is_same_name(one.workplace, case.workplace)
-                )
-            }
-        return tuple(found.values())
 
     def list_subject_nominations(self, unit_id: str, subject_ids: Collection[str]) -> list[Nomination]:
         """List a unit's nominations of these subjects, oldest first."""

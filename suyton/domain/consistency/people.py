@@ -1,17 +1,22 @@
 """Check what a person has on all their records: each award once, one prize a day, and records that agree."""
 
+import json
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Mapping
 from datetime import datetime
 
+from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry
 from suyton.domain.consistency import remedies
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.nomination.final_check import SameDayPrizes
+from suyton.domain.nomination.doubts import list_holds_and_measures, list_namesake_repeats
+from suyton.domain.nomination.final_check import FinalCheck, SameDayPrizes
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.repeats import Repeat, Repeated
+from suyton.domain.nomination.repeats import Progress, Repeat, Repeated
 from suyton.domain.record.linked_records import SubjectFile
 from suyton.domain.record.linking import list_differing_births, list_years_rated_differently
+from suyton.domain.record.record import NAMESAKE, Honour
+from suyton.domain.rules.terms import GeneralRuleId
 
 _DETAILS = {
     Repeated.AWARD: "its award is given only once, and {other} gave it already",
@@ -19,6 +24,11 @@ _DETAILS = {
     Repeated.YEAR: "its year's merit is rewarded only once, and {other} rewarded it already",
     Repeated.ANNUAL: "its award is given only once for a year, and {other} gave it already",
     Repeated.DECISION: "its decision gives the same nominee the award of {other} too",
+}
+_DOUBTS = {
+    GeneralRuleId.HOLD: "its nominee was on hold",
+    GeneralRuleId.DISCIPLINE_PERIOD: "its nominee was under a disciplinary measure",
+    NAMESAKE: "a record that may be its nominee's has the same once-only award, or an award for the same achievement",
 }
 
 
@@ -35,6 +45,28 @@ def verify_awarded_once(
             reported.add(other)
             detail = _DETAILS[repeat.what].format(other=other)
             yield Violation(Invariant.ONCE_ONLY, case.chain, detail, remedies.REVIEW)
+
+
+def verify_doubts_recorded(check: FinalCheck, award: Entry) -> Iterator[Violation]:
+    """Check that the audit entry of an award names each kind of doubt that stood against it then."""
+    case, evidence = check.case, check.evidence
+    found = {one.rule_id for one in list_holds_and_measures(case, evidence.facts, evidence.held_cases, award.at)}
+    for namesake in evidence.namesakes:
+        # Of two cases, the later one is reported.
+        later = (one.content for one in namesake.facts if (one.declared_at or award.at) > award.at)
+        later_ids = {one.nomination_id for one in later if isinstance(one, Honour)} - {""}
+        repeats = list_namesake_repeats(case, namesake, check.rulebook)
+        if any(one.progress is Progress.GRANTED and one.nomination_id not in later_ids for one in repeats):
+            found.add(NAMESAKE)
+    recorded = {one["code"].partition(".")[0] for one in json.loads(award.facts.get(UNMET_CONDITIONS_FACT, "[]"))}
+    for rule_id in sorted(found - recorded):
+        detail = f"it was awarded without a warning that {_DOUBTS[rule_id]}"
+        yield Violation(Invariant.NOTHING_UNSEEN, case.chain, detail, remedies.REVIEW)
+
+
+def build_unasked_renaming_violation(case: Nomination) -> Violation:
+    detail = "it was corrected without a warning that another record of its unit has the new name"
+    return Violation(Invariant.NOTHING_UNSEEN, case.chain, detail, remedies.REVIEW)
 
 
 def verify_only_highest_prize_paid(titles: Iterable[Decision], nominees: Mapping[str, Hashable]) -> Iterator[Violation]:

@@ -6,12 +6,13 @@ from enum import StrEnum
 
 from suyton.domain.audit import Entry
 from suyton.domain.decision.decision import Recipient
+from suyton.domain.invariants import Violation
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.opinions import ANSWER_TAGS
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 from suyton.domain.nomination.summary import CaseSummary, UnclearPass, VoteResult
-from suyton.domain.record.record import Finding
+from suyton.domain.record.record import NAMESAKE, Finding
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.state import DifferingOpinion
 
@@ -26,6 +27,7 @@ class UnusualKind(StrEnum):
 
     CONDITIONS_UNMET = "conditions_unmet"
     NAMESAKE = "namesake"
+    VIOLATION = "violation"
     NEGATIVE_AFTER_COUNCIL = "negative_after_council"
     NEGATIVE_OPINION = "negative_opinion"
     OBJECTION = "objection"
@@ -56,7 +58,9 @@ class UnusualFact:
     answer: str = ""
     """How the standing body answered or concluded."""
     findings: tuple[Finding, ...] = ()
-    """The conditions that the record no longer meets, or that a namesake's record does not."""
+    """What speaks against the award on the nominee's records, or on a namesake's."""
+    violation: Violation | None = None
+    """What `suyton verify` reports."""
     unclear: UnclearPass | None = None
 
 
@@ -99,7 +103,7 @@ class Briefing:
 
     @property
     def has_findings(self) -> bool:
-        return any(fact.findings for one in self.recipients for fact in one.unusual)
+        return any(fact.findings or fact.violation for one in self.recipients for fact in one.unusual)
 
     @property
     def citations(self) -> list[str]:
@@ -121,7 +125,7 @@ def list_unusual_facts(
     is_over_allowance: bool = False,
     differing: Iterable[DifferingOpinion] = (),
     unmet: tuple[Finding, ...] = (),
-    of_namesakes: tuple[Finding, ...] = (),
+    violations: Iterable[Violation] = (),
     is_prize_reduced: bool = False,
 ) -> tuple[UnusualFact, ...]:
     """List what departed from the usual course of a case, gravest first. ``entries`` are in their order."""
@@ -131,8 +135,8 @@ def list_unusual_facts(
         for one in differing
         if one.nomination_id in {"", case.id}
     ]
-    judged = (UnusualKind.CONDITIONS_UNMET, unmet), (UnusualKind.NAMESAKE, of_namesakes)
-    found += [UnusualFact(kind, findings=findings) for kind, findings in judged if findings]
+    found += list_finding_facts(unmet)
+    found += [UnusualFact(UnusualKind.VIOLATION, violation=one) for one in violations]
     if is_prize_reduced:
         found.append(UnusualFact(UnusualKind.PRIZE_REDUCED))
     if unclear := summary.unclear:
@@ -150,6 +154,14 @@ def list_unusual_facts(
         if one.is_from_paper
     ]
     return tuple(sorted(found, key=lambda one: _RANKS[one.kind]))
+
+
+def list_finding_facts(findings: Sequence[Finding]) -> Iterator[UnusualFact]:
+    """Group findings into those on the nominee's own records and those on a namesake's."""
+    if own := tuple(one for one in findings if one.rule_id != NAMESAKE):
+        yield UnusualFact(UnusualKind.CONDITIONS_UNMET, findings=own)
+    if of_namesakes := tuple(one for one in findings if one.rule_id == NAMESAKE):
+        yield UnusualFact(UnusualKind.NAMESAKE, findings=of_namesakes)
 
 
 def _list_opinion_facts(case: Nomination) -> Iterator[UnusualFact]:

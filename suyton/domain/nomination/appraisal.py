@@ -23,11 +23,10 @@ from suyton.domain.nomination.procedure import (
 from suyton.domain.nomination.reservations import RESERVING_STAGES
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts
-from suyton.domain.record.award_names import find_award_id, index_awards_by_name
 from suyton.domain.record.claim_facts import combine_answers_with_and
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
-from suyton.domain.record.record import Answer, Claim, Finding, Honour, SubjectRecord, Verdict
+from suyton.domain.record.record import NAMESAKE, Answer, Claim, Finding, Honour, SubjectRecord, Verdict
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, Unproven
 
@@ -58,11 +57,11 @@ class Evidence:
     parallel_stages: tuple[NominationStage, ...] = ()
     """The stages of the subject's other open or awarded cases for an award that nobody may receive twice."""
     namesake_awards: tuple[str, ...] = ()
-    """For such an award, the ids or imported names of all awards on records that may be the same subject's."""
+    """Such an award's id, if a record that may be the same subject's has it or an open case for it."""
     is_partial: bool = False
     """Whether the subject has later records, which were left out because the reader may not read them."""
     is_namesake_rewarded: bool = False
-    """True if a record that may be the same subject's has an award for the achievement."""
+    """True if a record that may be the same subject's has an award or an open case for the achievement."""
 
 
 @dataclass(frozen=True)
@@ -108,11 +107,8 @@ def judge_nomination_eligibility(
     claim = build_eligibility_check_input(nomination, evidence.leads_bloc, at)
     passed = sum(stage in RESERVING_STAGES for stage in evidence.parallel_stages)
     claim = replace(claim, open_cases=len(evidence.parallel_stages) - passed, passed_cases=passed)
-    claim = replace(claim, is_namesake_rewarded=evidence.is_namesake_rewarded)
-    if evidence.namesake_awards:
-        awards = index_awards_by_name(rulebook.awards)
-        held = {find_award_id(award, awards) for award in evidence.namesake_awards}
-        claim = replace(claim, is_held_by_namesake=claim.award_id in held)
+    is_held = claim.award_id in evidence.namesake_awards
+    claim = replace(claim, is_namesake_rewarded=evidence.is_namesake_rewarded, is_held_by_namesake=is_held)
     verdict = judge_eligibility(evidence.record, claim, rulebook)
     if evidence.is_partial:
         hidden = _build_hidden_record_finding(nomination, rulebook, "record.partly_hidden")
@@ -144,7 +140,8 @@ def check_eligible_to_pass_appraisal(verdict: Verdict, rulebook: Rulebook, reaso
 
     Raises:
         NotEligible: the claim fails on confirmed facts.
-        EligibilityUnproven: the verdict is inconclusive, and the rule pack refuses such claims.
+        EligibilityUnproven: the verdict is inconclusive, and the rule pack refuses such claims. A namesake alone
+            never does that, because nothing may prove that two people differ.
         PassUnexplained: the verdict is inconclusive, and no reason for passing is given.
     """
     if verdict.answer is Answer.NOT_ELIGIBLE:
@@ -152,11 +149,16 @@ def check_eligible_to_pass_appraisal(verdict: Verdict, rulebook: Rulebook, reaso
         raise errors.NotEligible(findings=findings_to_json(failing))
     if verdict.answer is Answer.CANNOT_TELL:
         undetermined = list_decisive_findings(verdict, Answer.CANNOT_TELL)
-        open_ = findings_to_json(undetermined)
-        if rulebook.unproven is Unproven.REFUSE:
-            raise errors.EligibilityUnproven(findings=open_)
+        unproven, open_ = list_unproven_conditions(verdict), findings_to_json(undetermined)
+        if unproven and rulebook.unproven is Unproven.REFUSE:
+            raise errors.EligibilityUnproven(findings=findings_to_json(unproven))
         if not reason_for_passing:
-            raise errors.PassUnexplained(findings=open_, open=str(len(undetermined)))
+            variant = {} if unproven else {"variant": NAMESAKE}
+            raise errors.PassUnexplained(findings=open_, open=str(len(undetermined)), **variant)
+
+
+def list_unproven_conditions(verdict: Verdict) -> list[Finding]:
+    return [one for one in list_decisive_findings(verdict, Answer.CANNOT_TELL) if NAMESAKE not in one.would_change]
 
 
 def list_decisive_findings(verdict: Verdict, answer: Answer) -> tuple[Finding, ...]:

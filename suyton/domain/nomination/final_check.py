@@ -18,6 +18,13 @@ from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
 from suyton.domain.nomination.appraisal import Evidence
 from suyton.domain.nomination.candidature import has_merit_year_just_begun
+from suyton.domain.nomination.doubts import (
+    NamesakeEvidence,
+    build_doubt,
+    is_reworded,
+    judge_namesake,
+    list_holds_and_measures,
+)
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.repeats import (
@@ -30,6 +37,8 @@ from suyton.domain.nomination.repeats import (
 )
 from suyton.domain.nomination.reservations import build_already_used_error
 from suyton.domain.record.claim_facts import is_discipline_in_year
+from suyton.domain.record.fact_acts import RecordedFact
+from suyton.domain.record.linked_records import LinkedRecords
 from suyton.domain.record.record import Answer, Finding, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import GeneralRuleId, Measure
@@ -81,6 +90,13 @@ class FinalEvidence:
     leads_bloc: bool | None = None
     appraisal_facts: Mapping[str, str] = field(default_factory=dict)
     """The audit facts of the appraisal that passed the case; empty if its route has none."""
+    records: LinkedRecords = field(default=LinkedRecords(()))
+    facts: tuple[RecordedFact, ...] = ()
+    """All facts on their records, also those that are not confirmed."""
+    held_cases: tuple[Nomination, ...] = ()
+    namesakes: tuple[NamesakeEvidence, ...] = ()
+    printed_title_ids: tuple[str, ...] = ()
+    """The awards of their other titles of the year that are printed for signing, and not entered yet."""
 
 
 @dataclass(frozen=True)
@@ -116,15 +132,7 @@ class FinalCheck:
     def list_findings(self, at: datetime, reached: Progress = Progress.PASSED) -> tuple[Finding, ...]:
         """List what speaks against the award: repeats that have ``reached`` this far, and unmet conditions."""
         repeats = (self.describe(repeat) for repeat in self.list_repeats() if repeat.progress >= reached)
-        return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at), *self._list_doubts(at))))
-
-    def judge_namesake(self, record: SubjectRecord, at: datetime) -> Iterator[Finding]:
-        """Yield the awards and disciplinary measures that would speak against the case, were this record its nominee's."""
-        yield from map(self.describe, list_repeated_honours(self.case, record, self.rulebook))
-        if self.rulebook and record.disciplines:
-            verdict = appraisal.judge_nomination_eligibility(self.case, Evidence(record), self.rulebook, at).verdict
-            failed = (one for one in verdict.findings if one.answer is Answer.NOT_ELIGIBLE)
-            yield from (one for one in failed if one.code.partition(".")[0] in _DISCIPLINE_RULES)
+        return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at), *self.list_doubts(at))))
 
     def describe(self, repeat: Repeat) -> Finding:
         case, state = self.case, "granted" if repeat.progress is Progress.GRANTED else "pending"
@@ -152,21 +160,25 @@ class FinalCheck:
             variant = "proposed_deed"
         return errors.AwardRepeated(name=case.honoured_name, findings=findings, nomination=case.id, variant=variant)
 
-    def _list_doubts(self, at: datetime) -> Iterator[Finding]:
-        """Yield warnings that refuse nothing, such as a similar deed, or discipline that no rule judges."""
-        case, record = self.case, self.evidence.record
+    def list_doubts(self, at: datetime) -> Iterator[Finding]:
+        """Yield warnings that refuse nothing, such as a hold on another case, a namesake or a similar deed."""
+        case, evidence, record = self.case, self.evidence, self.evidence.record
+        yield from list_holds_and_measures(case, evidence.facts, evidence.held_cases, at)
+        for namesake in evidence.namesakes:
+            yield from judge_namesake(case, namesake, self.rulebook, at)
+        yield from (build_doubt("repeat.prize_printed", award=one) for one in evidence.printed_title_ids)
         if has_merit_year_just_begun(case.kind, case.achieved_to or date(case.year, 12, 31), to_local_date(at)):
-            yield _build_doubt("year.just_begun", year=str(case.year))
+            yield build_doubt("year.just_begun", year=str(case.year))
         if self.evidence.prizes.is_underpaid:
-            yield _build_doubt("repeat.prize_unpaid")
+            yield build_doubt("repeat.prize_unpaid")
         for one in record.honours:
             is_other = not one.cancelled and one.nomination_id != case.id and one.year == case.year
-            if is_other and _is_reworded(case.achievement_id, one.achievement_id):
+            if is_other and is_reworded(case.achievement_id, one.achievement_id):
                 name, number = one.achievement_name or one.achievement_id, one.decision_number or "–"
-                yield _build_doubt("repeat.similar", achievement=name, decision=number)
+                yield build_doubt("repeat.similar", achievement=name, decision=number)
         is_disciplined = any(not one.of_member and is_discipline_in_year(one, case.year) for one in record.disciplines)
         if is_disciplined and self.rulebook and not self.rulebook.general_rule(GeneralRuleId.DISCIPLINE_PERIOD):
-            yield _build_doubt("discipline_period.not_judged", year=str(case.year))
+            yield build_doubt("discipline_period.not_judged", year=str(case.year))
 
     def _list_unmet_conditions(self, at: datetime) -> Iterator[Finding]:
         """List each condition that fails now, or that is open although the appraisal found it proven."""
@@ -187,24 +199,10 @@ class FinalCheck:
                 yield finding
 
 
-_DISCIPLINE_RULES = GeneralRuleId.DISCIPLINE_PERIOD, Measure.NO_DISCIPLINE, Measure.NEVER_DISCIPLINED
-
-
-def _build_doubt(code: str, **facts: str) -> Finding:
-    return Finding(code.partition(".")[0], Answer.CANNOT_TELL, "", True, code, tuple(facts.items()))
-
-
-def _is_reworded(achievement_id: str, other_id: str) -> bool:
-    """Return whether two ids differ, but one has all the words of the other."""
-    words, other = set(achievement_id.split("-")), set(other_id.split("-"))
-    are_different = bool(achievement_id and other_id) and achievement_id != other_id
-    return are_different and (words <= other or other <= words)
-
-
 def list_objections(case: Nomination) -> list[Finding]:
     """List the agencies that objected to the award, for its audit entry. The signer sees what they wrote."""
     objecting = (one.agency_name for one in case.consultations if one.answer is AgencyAnswer.NEGATIVE)
-    return [_build_doubt("opinion.negative", agency=name) for name in objecting]
+    return [build_doubt("opinion.negative", agency=name) for name in objecting]
 
 
 def _is_about_repeat(finding: Finding) -> bool:

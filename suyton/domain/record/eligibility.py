@@ -21,6 +21,7 @@ from suyton.domain.record.claim_facts import (
 )
 from suyton.domain.record.measures import MEASURE_JUDGES
 from suyton.domain.record.record import (
+    NAMESAKE,
     Answer,
     Claim,
     Finding,
@@ -230,7 +231,7 @@ def _judge_achievement_rewarded_once(claim_facts: ClaimFacts) -> RuleResult:
     if found := [one for one in named if one.achievement_id == claim.achievement_id]:
         return reject_as_already_rewarded(found, facts, "achievement")
     if claim.is_namesake_rewarded:
-        return RuleResult(Answer.CANNOT_TELL, facts=(facts,), code="one_reward.namesake")
+        return RuleResult(Answer.CANNOT_TELL, (), (NAMESAKE,), (facts,), "one_reward.namesake")
     # The same achievement may have two names; list the others for the appraiser to check.
     of_year = {one.achievement_name or one.achievement_id for one in named if one.year == claim.year}
     others = ("others", "; ".join(sorted(of_year)))

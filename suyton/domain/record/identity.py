@@ -2,19 +2,30 @@
 
 import re
 from collections.abc import Collection, Container, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from enum import IntEnum, StrEnum
 from itertools import count
 
 from suyton.domain.errors import BirthInvalid, ParticularUnfit
 from suyton.domain.hashing import hash_text
-from suyton.domain.names import canonicalize_name, is_same_name, strip_namesake_suffix
+from suyton.domain.names import (
+    canonicalize_name,
+    fold_for_search,
+    is_same_name,
+    may_be_same_name,
+    strip_namesake_suffix,
+)
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.naming import can_subject_be_both_kinds
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, SubjectKind
 
 _YEAR = re.compile(r"\b(?:19|20)\d\d\b")
+_SECTION = re.compile(
+    r"(tap the |nhan dan va can bo )?"
+    r"(van phong|phong|khoa|ban|to|doi|tram|bo phan|thanh tra|chi bo|cong doan|doan|hoi|thon|xom|khu pho)\b"
+)
+"""Begins the name, without diacritics, of a collective that many units have one of."""
 
 
 @dataclass(frozen=True)
@@ -100,6 +111,14 @@ def _compare_across_merger(identity: SubjectIdentity, record: Subject) -> _Liken
 def _compare_with_record(identity: SubjectIdentity, record: Subject) -> _Likeness:
     if not can_subject_be_both_kinds(identity.kind, record.kind):
         return _Likeness.DIFFERENT
+    if build_name_key(identity.name) != build_name_key(record.name) and do_names_resemble(identity.name, record.name):
+        # One name lacks its diacritics, so somebody must say whether it is the other.
+        name = record.name.replace(strip_namesake_suffix(record.name), strip_namesake_suffix(identity.name), 1)
+        workplace = (
+            record.workplace if may_be_same_name(identity.workplace or "", record.workplace) else identity.workplace
+        )
+        as_typed = replace(identity, workplace=workplace)
+        return min(_compare_with_record(as_typed, replace(record, name=name)), _Likeness.POSSIBLE)
     if identity.kind in NON_UNIT_SUBJECT_KINDS:
         return _compare_with_person(identity, record)
     if identity.workplace and is_same_name(f"{identity.name}, {identity.workplace}", record.name):
@@ -149,10 +168,18 @@ def build_name_key(name: str) -> str:
     return canonicalize_name(strip_namesake_suffix(name))
 
 
-def list_name_keys(identity: SubjectIdentity) -> set[str]:
-    """List the name keys of the records that `match_identity` needs as candidates."""
-    names = [identity.name, f"{identity.name}, {identity.workplace}"] if identity.workplace else [identity.name]
-    return set(map(build_name_key, names))
+def build_plain_name_key(name: str) -> str:
+    """Build the key that a name shares with all names that differ from it only in diacritics."""
+    return fold_for_search(build_name_key(name))
+
+
+def do_names_resemble(name: str, other: str) -> bool:
+    return may_be_same_name(strip_namesake_suffix(name), strip_namesake_suffix(other))
+
+
+def list_names(identity: SubjectIdentity) -> list[str]:
+    """List the names of the records that `match_identity` needs as candidates."""
+    return [identity.name, f"{identity.name}, {identity.workplace}"] if identity.workplace else [identity.name]
 
 
 def build_new_record_id(identity: SubjectIdentity, taken_ids: Container[str], prefix: str = "") -> str:
@@ -217,21 +244,39 @@ def describe_record(record: Subject, post: str = "") -> str:
     )
 
 
-def may_be_same_subject(record: Subject, other: Subject) -> bool:
-    """Return whether two records, of whichever units, may be duplicates."""
-    said = SubjectIdentity(other.unit_id, record.kind, record.name, record.workplace, record.birth, record.staff_number)
-    return record.id != other.id and _compare_with_record(said, other) is not _Likeness.DIFFERENT
+class Resemblance(IntEnum):
+    """How much two records that may be one subject's have in common."""
+
+    NONE = 0
+    NAME = 1
+    UNIT = 2
+    DETAILS = 3
+    """The name and the birth, or the name and the workplace within one unit."""
 
 
-def is_namesake_worth_checking(
-    record: Subject, other: Subject, *, is_same_unit: bool, is_award_once_only: bool
-) -> bool:
-    """Return whether an appraiser should compare a nominee's record with a possible duplicate.
+def compare_subjects(record: Subject, other: Subject, *, is_same_unit: bool) -> Resemblance:
+    """Tell whether two records, of whichever units, may be one subject's. An unknown birth excludes nobody.
 
-    Names repeat across a province, so another unit's record needs a matching birth, unless the award is given only
-    once. Sections of the same name in two units are never the same.
+    Staff numbers tell people apart only within a unit. Sections of the same name in two units are never the same.
     """
-    if is_same_unit:
-        return True
-    is_identified = bool(record.birth and other.birth) or is_award_once_only
-    return is_identified and record.kind in NON_UNIT_SUBJECT_KINDS
+    is_section = (
+        not record.workplace
+        and record.kind not in NON_UNIT_SUBJECT_KINDS
+        and _SECTION.match(build_plain_name_key(record.name))
+    )
+    are_units = record.id == record.unit_id and other.id == other.unit_id
+    is_enterprise = SubjectKind.ENTERPRISE in {record.kind, other.kind}
+    said = SubjectIdentity(
+        other.unit_id,
+        record.kind,
+        record.name,
+        None if is_enterprise else record.workplace,
+        record.birth,
+        record.staff_number if record.unit_id == other.unit_id else "",
+    )
+    is_apart = record.id == other.id or are_units or (is_section and not is_same_unit)
+    if is_apart or _compare_with_record(said, other) is _Likeness.DIFFERENT:
+        return Resemblance.NONE
+    if (record.birth and other.birth) or (is_same_unit and may_be_same_name(record.workplace, other.workplace)):
+        return Resemblance.DETAILS
+    return Resemblance.UNIT if is_same_unit else Resemblance.NAME

@@ -19,6 +19,7 @@ from suyton.domain.record.claim_facts import (
     reject_as_already_rewarded,
 )
 from suyton.domain.record.record import (
+    NAMESAKE,
     Answer,
     RatingLevel,
     build_initiative_key,
@@ -215,7 +216,7 @@ def _judge_never_held(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
     if claim.passed_cases:
         return RuleResult(Answer.NOT_ELIGIBLE, code="never_held.passed")
     if claim.is_held_by_namesake:
-        return RuleResult(Answer.CANNOT_TELL, code="never_held.namesake")
+        return RuleResult(Answer.CANNOT_TELL, (), (NAMESAKE,), code="never_held.namesake")
     return RuleResult(Answer.CANNOT_TELL if claim.open_cases else Answer.ELIGIBLE)
 
 

@@ -193,9 +193,13 @@ class Claim:
     passed_cases: int = 0
     """Those that have passed it."""
     is_held_by_namesake: bool = False
-    """Whether a record that may be the same subject's has the award."""
+    """Whether a record that may be the same subject's has the award, or an open case for it."""
     is_namesake_rewarded: bool = False
-    """True if a record that may be the same subject's has an award for the achievement."""
+    """True if a record that may be the same subject's has an award or an open case for the achievement."""
+
+
+NAMESAKE = "namesake"
+"""What a finding needs if it depends on whether somebody of the same name is the nominee."""
 
 
 class Answer(StrEnum):

@@ -39,6 +39,12 @@ def test_each_code_that_the_eligibility_check_can_give_has_a_sentence(language):
     codes |= {f"{rule}.left_out" for rule in ("initiative_once", "no_sudden_toward_merit")}
     codes |= {f"repeat.{what}_{state}" for what in ("achievement", "year", "award") for state in ("granted", "pending")}
     codes |= {"repeat.decision", "repeat.prize", "repeat.prize_unpaid", "repeat.annual", "repeat.similar"}
+    codes |= {
+        f"namesake.{what}_{state}" for what in ("achievement", "year", "award") for state in ("granted", "pending")
+    }
+    codes |= {"namesake.similar", "namesake.disciplined", "namesake.corrected_name", "repeat.prize_printed"}
+    codes |= {"hold.other_case", "hold.fault", "hold.recorded", "hold.declared"}
+    codes |= {"discipline_period.lasting", "discipline_period.declared"}
     codes |= {"record.partly_hidden", "one_reward.namesake", "discipline_period.not_judged", "opinion.negative"}
     codes = (codes | {"never_held.passed", "never_held.namesake", "record.hidden"}) - {"not_posthumous.cannot_tell"}
     written = {key for key in WORDING.sentences[language] if key.startswith("finding.")}

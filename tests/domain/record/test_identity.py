@@ -5,7 +5,14 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.record.fact_acts import Subject
-from suyton.domain.record.identity import SubjectIdentity, build_new_record_id, match_identity, parse_birth
+from suyton.domain.record.identity import (
+    Resemblance,
+    SubjectIdentity,
+    build_new_record_id,
+    compare_subjects,
+    match_identity,
+    parse_birth,
+)
 from suyton.domain.rules.terms import SubjectKind
 
 LAN = Subject("lan", SubjectKind.INDIVIDUAL, "Nguyễn Thị Lan", "so-y-te", "so-noi-vu", workplace="Trạm A")
@@ -20,6 +27,10 @@ SECTION = {"kind": SubjectKind.COLLECTIVE, "name": "Khoa Dược"}
         ({"birth": "1985"}, {"birth": "1985-03-08"}, "same"),
         ({"birth": "1985"}, {"birth": "1990"}, "new"),
         ({"name": "Nguyễn Thị Lân"}, {}, "new"),
+        ({"name": "Nguyen Thi Lan", "workplace": "Tram A"}, {}, "possible_namesake"),
+        ({"birth": "1985-03-08"}, {"name": "Nguyen Thi Lan", "birth": "1985-03-08"}, "possible_namesake"),
+        ({"name": "Nguyen Thi Lan", "birth": "1985"}, {"birth": "1990"}, "new"),
+        ({**SECTION, "name": "Khoa Duoc", "workplace": "Tram A"}, SECTION, "possible_namesake"),
         ({"unit_id": "successor"}, {}, "possible_namesake"),
         ({"workplace": "Trạm B"}, {}, "possible_namesake"),
         ({"workplace": None}, {}, "possible_namesake"),
@@ -40,6 +51,27 @@ SECTION = {"kind": SubjectKind.COLLECTIVE, "name": "Khoa Dược"}
 )
 def test_an_identity_is_compared_with_a_record(said, on_record, outcome):
     assert match_identity(replace(SAID, **said), [replace(LAN, **on_record)]).outcome == outcome
+
+
+@pytest.mark.parametrize(
+    ("record", "other", "resemblance"),
+    [
+        ({}, {}, Resemblance.NAME),
+        ({"birth": "1985"}, {"name": "Nguyen Thi Lan"}, Resemblance.NAME),
+        ({"birth": "1985"}, {"birth": "1985-03-08"}, Resemblance.DETAILS),
+        ({"birth": "1985"}, {"birth": "1990"}, Resemblance.NONE),
+        ({"staff_number": "8"}, {"staff_number": "7"}, Resemblance.NAME),
+        ({"staff_number": "8"}, {"staff_number": "7", "unit_id": LAN.unit_id}, Resemblance.NONE),
+        ({}, {"unit_id": LAN.unit_id}, Resemblance.DETAILS),
+        ({}, {"unit_id": LAN.unit_id, "workplace": "Trạm B"}, Resemblance.UNIT),
+        (SECTION, SECTION, Resemblance.NAME),
+        ({**SECTION, "workplace": ""}, {**SECTION, "workplace": ""}, Resemblance.NONE),
+        ({"kind": SubjectKind.ENTERPRISE}, {"kind": SubjectKind.ENTERPRISE, "workplace": ""}, Resemblance.NAME),
+    ],
+)
+def test_two_records_of_any_units_are_compared(record, other, resemblance):
+    other = replace(LAN, **{"id": "other", "unit_id": "so-van-hoa"} | other)
+    assert compare_subjects(replace(LAN, **record), other, is_same_unit=other.unit_id == LAN.unit_id) is resemblance
 
 
 def test_two_records_that_fit_are_asked_about_unless_one_fits_better_or_they_are_joined():

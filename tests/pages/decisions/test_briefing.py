@@ -1,6 +1,7 @@
 """The signer reads who, for what, the votes, the sum and anything unusual; namesakes differ wherever they are listed."""
 
 from dataclasses import replace
+from datetime import date
 
 from sqlalchemy import update
 from sqlalchemy.orm import Session
@@ -17,7 +18,7 @@ from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Laten
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 from suyton.domain.nomination.summary import CaseSummary, UnclearPass
 from suyton.domain.record.record import Honour
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.domain.sitting.state import DifferingOpinion
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import PeopleOffice
@@ -55,8 +56,10 @@ async def test_the_card_shows_both_votes_and_says_when_one_came_from_paper(visit
 async def test_a_long_decision_begins_with_its_unusual_names_at_no_more_queries(visitor, populated, monkeypatch):
     monkeypatch.setattr("suyton.adapters.rules.archived_rulebooks.CACHE_MAX_AGE_SECONDS", 3600)
     queries, sizes = [], {"d-31": 2, "d-32": 40}
-    for decision_id, size in sizes.items():  # first both, so that each has namesakes
-        store_draft(populated, decision_id, [(f"Lò Văn {nth}", "", FLOOD) for nth in range(1, size + 1)])
+    for decision_id, size in sizes.items():
+        family = "Lò" if size == 40 else "Lù"
+        store_draft(populated, decision_id, [(f"{family} Văn {nth}", "", FLOOD) for nth in range(1, size + 1)])
+        import_earlier_award(populated, f"{family} Văn 1", "ban-dan-toc")  # so that each has a namesake
     for decision_id, size in sizes.items():
         change_state(
             populated, NominationRow, f"{decision_id}-{size}", publication=build_objected_publication(populated)
@@ -68,6 +71,15 @@ async def test_a_long_decision_begins_with_its_unusual_names_at_no_more_queries(
     assert queries[0] == queries[1]
     assert words.index("Lò Văn 40, ") < words.index("Số liệu sai") < words.index("37 trường hợp khác")
     assert words.index("Số liệu sai") < words.index("Lò Văn 2, ")
+
+
+async def test_the_card_shows_what_verify_reports_about_a_case(visitor, populated):
+    store_draft(populated, "d-39", [("Vi Văn Thái", "", FLOOD)])
+    day = date(2020, 12, 10)
+    change_state(populated, NominationRow, "d-39-1", kind=CommendationKind.SUDDEN, achieved_from=day, achieved_to=day)
+    words = (await open_as(visitor, SIGNER, "/decisions/d-39")).words
+    assert "counts in 2020" in words
+    assert "Không ghi nhận điều gì" not in words
 
 
 def test_unusual_facts_are_listed_gravest_first(populated):
@@ -147,16 +159,16 @@ def import_earlier_award(there, name, unit_id):
 
 async def test_the_card_warns_of_a_once_only_award_on_a_namesakes_record(visitor, populated):
     store_once_only_draft(populated, "d-34", "Ma Văn Kín")
-    assert "Có hồ sơ trùng tên" not in (await open_as(visitor, SIGNER, "/decisions/d-34")).words
+    assert "Có thể trùng đối tượng" not in (await open_as(visitor, SIGNER, "/decisions/d-34")).words
     import_earlier_award(populated, "Ma Văn Kín", "ban-dan-toc")
-    assert "Có hồ sơ trùng tên" in (await open_page(visitor, "/decisions/d-34")).words
+    assert "Có thể trùng đối tượng" in (await open_page(visitor, "/decisions/d-34")).words
 
 
 async def test_after_the_signature_the_card_stays_only_if_a_condition_is_not_met(visitor, populated):
     populated.signed(store_once_only_draft(populated, "d-36", "Hà Thị Yến"))
     assert 'id="briefing"' not in (await open_as(visitor, "so-noi-vu", "/decisions/d-36")).text
     import_earlier_award(populated, "Hà Thị Yến", "so-y-te")
-    assert "Không còn đủ điều kiện" in (await open_page(visitor, "/decisions/d-36")).words
+    assert "Điểm cần cân nhắc" in (await open_page(visitor, "/decisions/d-36")).words
 
 
 async def test_the_card_says_that_a_prize_was_reduced_and_that_none_is_left(visitor, populated, monkeypatch):

@@ -142,8 +142,8 @@ async def test_the_council_is_told_of_a_condition_that_has_failed_since_the_appr
     records.confirm("ban-dan-toc", "f-warning", office, "confirm-warning", populated.now)
     ballot_id = populated.database.records.get_sitting("s-1").ballot_id
     for url in (f"/ballots/{ballot_id}", f"/nominations/{ON_BALLOT}"):
-        assert "Không còn đủ điều kiện" in (await open_as(visitor, "uy-vien-01", url)).words, url
-    assert "Không còn đủ điều kiện" not in (await open_as(visitor, "so-y-te", f"/nominations/{ON_BALLOT}")).words
+        assert "Điểm cần cân nhắc" in (await open_as(visitor, "uy-vien-01", url)).words, url
+    assert "Điểm cần cân nhắc" not in (await open_as(visitor, "so-y-te", f"/nominations/{ON_BALLOT}")).words
 
 
 async def test_a_decisions_cover_page_sums_it_up(app, populated):

@@ -21,7 +21,7 @@ from tests.pages.decisions.test_briefing import SIGNER, change_state
 from tests.pages.decisions.test_citations_and_namesakes import FLOOD, HUONG, store_draft
 from tests.pages.signing_in import open_as
 
-CHANGED = "Không còn đủ điều kiện như khi thẩm định"
+CHANGED = "Điểm cần cân nhắc: Năm 2023 có thời gian đang chịu kỷ luật"
 
 
 def store_record(there, record_id, earlier_id="", fact=None):

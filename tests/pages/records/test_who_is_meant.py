@@ -203,6 +203,17 @@ async def test_the_appraiser_alone_is_told_of_namesakes_at_the_home_unit(office,
     assert f"{person['subject_name']}, 1990" in (await open_as(visitor, "so-noi-vu", url)).words
 
 
+async def test_the_appraiser_alone_is_told_that_another_unit_proposes_one_name_for_one_deed(office, visitor):
+    person = {"subject_kind": "individual", "subject_name": "Triệu Văn Đức"}
+    first = await office.propose(office.health, **person)
+    second = await office.propose(office.culture, **person | {"subject_name": "Trieu Van Duc"})
+    url = f"/nominations/{second.id}"
+    assert f"trùng tên ({first.unit_name}) cũng đang được đề nghị" in (await open_as(visitor, "so-noi-vu", url)).words
+    assert "trùng tên" not in (await open_as(visitor, "so-van-hoa", url)).words
+    asked = {"subject_kind": "individual", "subject_name": "Trieu Van Duc", "ask_about_namesakes": True}
+    assert code(await office.send(office.health, "Chữa cháy", **asked))[1] == "possible_namesake"
+
+
 async def test_a_proposer_does_not_read_the_verdict_on_another_units_record_in_the_audit_log(office, person):
     noted = {"verdict": "cannot_tell", "open_questions": "rating:2022"}
     for home_unit_id, is_told in (("so-van-hoa", True), ("so-y-te", False)):

@@ -21,8 +21,9 @@ from suyton.adapters.persistence.audit.log import (
 )
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.records.namesakes import list_possible_duplicates
 from suyton.adapters.persistence.records.record_candidates import load_record_candidates
-from suyton.adapters.persistence.records.record_links import list_possible_duplicates, map_person_ids, split_for_queries
+from suyton.adapters.persistence.records.record_links import map_person_ids, split_for_queries
 from suyton.adapters.persistence.records.subject_files import find_copied_honour_ids
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.bodies import ProvinceRow

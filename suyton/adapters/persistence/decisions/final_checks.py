@@ -4,21 +4,19 @@ from collections import ChainMap, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
-from itertools import chain
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.cases.allowances import list_uses_if_decided, list_uses_to_check
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.records.namesakes import map_others_named, read_cases_of_people, read_namesakes
 from suyton.adapters.persistence.records.record_links import (
-    list_namesakes_to_check,
     lock_people,
-    read_linked_records,
     split_for_queries,
 )
 from suyton.adapters.persistence.records.subject_files import ReaderUnits, build_subject_records, read_subject_files
-from suyton.adapters.persistence.records.title_prizes import read_same_day_prizes
+from suyton.adapters.persistence.records.title_prizes import map_printed_titles, read_same_day_prizes
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, ReservationRow, RoundRow
@@ -32,6 +30,7 @@ from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
+from suyton.domain.nomination.doubts import build_doubt
 from suyton.domain.nomination.final_check import FinalCheck, FinalEvidence, SameDayPrizes, list_objections
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.past import PROPOSAL_TAGS
@@ -45,6 +44,7 @@ from suyton.domain.record.record import Finding
 from suyton.domain.round.bloc_round import leads_bloc
 from suyton.domain.rules.terms import CommendationKind
 
+CORRECTION_TAGS = list_audit_tags(NominationAct.CORRECT)
 _GRANTED_STAGES = frozenset({NominationStage.AWARDED, NominationStage.FORWARDED})
 _PAPER_TAGS = list_audit_tags(NominationAct.RECORD_UNIT_DECISION, NominationAct.RECORD_HIGHER_DECISION)
 _PROGRESS_BY_DECISION_STAGE = {
@@ -76,24 +76,30 @@ class FinalChecks(Queries):
             checks = _add_conditions(session, read_final_checks(session, list(cases), decisions))
             signed = (one for one in decisions if one.stage in SIGNED_STAGES)
             prizes = ChainMap(*(read_same_day_prizes(session, one, SIGNED_STAGES) for one in signed))
-        return {one.case.id: _with_prizes(one, prizes).list_findings(at) for one in checks}
+            printed = map_printed_titles(session, decisions)
 
-    def map_namesake_findings(self, cases: Collection[Nomination], at: datetime) -> dict[str, tuple[Finding, ...]]:
-        """Map each case's id to what speaks against it on records that may be its nominee's, but are not joined."""
+        def list_findings(check: FinalCheck) -> tuple[Finding, ...]:
+            evidence = replace(check.evidence, printed_title_ids=printed.get(check.case.id, ()))
+            return _with_prizes(replace(check, evidence=evidence), prizes).list_findings(at)
+
+        return {one.case.id: list_findings(one) for one in checks}
+
+    def list_doubts(self, case: Nomination, at: datetime) -> list[Finding]:
+        """List what the appraiser should know beside the verdict. Only for readers in the central offices."""
         with self._transactions.open_read_session() as session:
-            named = {case.id: appraisal.build_nomination_subject(case) for case in cases}
-            linked = read_linked_records(session, (one.id for one in named.values()))
-            stored = {record.id: record for person in linked.values() for record in person.records}
-            nominees = [(stored.get(case.honoured_id, named[case.id]), case.is_once_only) for case in cases]
-            namesakes = dict(zip(named, list_namesakes_to_check(session, nominees), strict=True))
-            files = read_subject_files(session, [one for some in namesakes.values() for one in some])
-            records = {one.subject_id: one for one in build_subject_records(session, files)}
-            checks = read_final_checks(session, [case for case in cases if namesakes[case.id]])
-        found = dict.fromkeys(named, tuple[Finding, ...]())
-        for check in checks:
-            judged = (check.judge_namesake(records[one.id], at) for one in namesakes[check.case.id])
-            found[check.case.id] = tuple(dict.fromkeys(chain.from_iterable(judged)))
-        return found
+            (check,) = add_doubts(session, read_final_checks(session, [case], with_member_counts=False))
+        return [*dict.fromkeys(check.list_doubts(at))]
+
+    def map_renaming_doubts(self, names: Mapping[str, str]) -> dict[str, list[Finding]]:
+        """Map the id of each nomination that a correction gives one of these names to what speaks against that."""
+        with self._transactions.open_read_session() as session:
+            cases = session.scalars(select(NominationRow.state).where(NominationRow.id.in_(names))) if names else ()
+            return _map_renaming_doubts(session, [(case, names[case.id]) for case in cases])
+
+
+def _map_renaming_doubts(session: Session, names: Sequence[tuple[Nomination, str]]) -> dict[str, list[Finding]]:
+    doubt = build_doubt("namesake.corrected_name")
+    return {id_: [doubt] if others else [] for id_, others in map_others_named(session, names).items()}
 
 
 def is_decided_elsewhere(step: Step[Nomination]) -> bool:
@@ -102,7 +108,7 @@ def is_decided_elsewhere(step: Step[Nomination]) -> bool:
 
 
 def check_nomination_step(session: Session, before: Nomination | None, step: Step[Nomination]) -> dict[str, str]:
-    """Check a nomination's step after its record was updated. For an award, return what spoke against it as audit facts."""
+    """Check a nomination's step after its record was updated. Return what spoke against an award or a new name."""
     after, stage_before = step.state, before.stage if before else None
     uses = list_uses_to_check(session, before, step)
     if step.entry.tag in PROPOSAL_TAGS:
@@ -111,10 +117,15 @@ def check_nomination_step(session: Session, before: Nomination | None, step: Ste
         _check_case(session, after, Progress.PASSED, uses)
     else:
         check_within_allowances(after, uses)
-    if after.stage not in _GRANTED_STAGES or after.stage is stage_before:
-        return {}
-    (check,) = _add_conditions(session, read_final_checks(session, [after]))
-    findings = (*_add_prizes(session, check).list_findings(step.entry.at, Progress.GRANTED), *list_objections(after))
+    findings: list[Finding] = []
+    if after.stage in _GRANTED_STAGES and after.stage is not stage_before:
+        (check,) = _add_conditions(session, read_final_checks(session, [after]))
+        findings += (
+            *_add_prizes(session, check).list_findings(step.entry.at, Progress.GRANTED),
+            *list_objections(after),
+        )
+    elif step.entry.tag in CORRECTION_TAGS and before and before.subject_name != after.subject_name:
+        findings += _map_renaming_doubts(session, [(after, after.subject_name)])[after.id]
     return {UNMET_CONDITIONS_FACT: appraisal.findings_to_json(findings)} if findings else {}
 
 
@@ -206,11 +217,15 @@ def read_final_checks(
         FinalCheck(
             case,
             FinalEvidence(
-                replace(record, kind=case.subject_kind), tuple(rivals[case.id]), movements=movements[case.province_id]
+                replace(record, kind=case.subject_kind),
+                tuple(rivals[case.id]),
+                movements=movements[case.province_id],
+                records=file.linked,
+                facts=file.facts,
             ),
             rules[case.pack_id, case.pack_sha256],
         )
-        for case, record in zip(cases, records, strict=True)
+        for case, record, file in zip(cases, records, files, strict=True)
     ]
 
 
@@ -288,7 +303,17 @@ def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
         evidence = replace(check.evidence, leads_bloc=leads, appraisal_facts=facts.get(case.chain, {}))
         return replace(check, evidence=evidence)
 
-    return list(map(complete, checks))
+    return add_doubts(session, list(map(complete, checks)))
+
+
+def add_doubts(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
+    """Add what refuses nothing, but must be shown: the nominees' held cases, and their namesakes."""
+    held = read_cases_of_people(session, [one.evidence.records for one in checks], NominationRow.is_held.is_(True))
+    namesakes = read_namesakes(session, [one.case for one in checks])
+    return [
+        replace(check, evidence=replace(check.evidence, held_cases=own_held, namesakes=own_namesakes))
+        for check, own_held, own_namesakes in zip(checks, held, namesakes, strict=True)
+    ]
 
 
 def _add_prizes(session: Session, check: FinalCheck) -> FinalCheck:

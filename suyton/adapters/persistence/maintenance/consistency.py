@@ -20,6 +20,7 @@ from suyton.adapters.persistence.maintenance.actor_checks import find_actor_viol
 from suyton.adapters.persistence.maintenance.input_consistency import find_input_violations
 from suyton.adapters.persistence.mapping import build_fact_from_row, bundle_columns, from_row
 from suyton.adapters.persistence.organisation.queries import read_provinces
+from suyton.adapters.persistence.records.record_links import read_linked_records
 from suyton.adapters.persistence.records.subject_names import (
     build_record_unit_filter,
     list_kinds_on_record,
@@ -102,12 +103,27 @@ class ConsistencyChecks(Queries):
 
     def find_violations(self, settling: timedelta = SETTLING_TIME) -> Iterator[Violation]:
         """Yield unaccepted violations. Cases with an act within ``settling`` are not compared with others."""
-        accepted = select(EntryRow.facts).where(EntryRow.tag == VIOLATION_ACCEPTED)
-        seen = {facts.get("violation") for facts in self._list_values(accepted)}
+        seen = self._list_accepted_codes()
         for violation in self._run_all_checks(settling):
             if violation.code not in seen:
                 seen.add(violation.code)
                 yield violation
+
+    def map_case_violations(self, cases: Collection[Nomination]) -> dict[str, list[Violation]]:
+        """Map each case's id to the unaccepted violations of the case and of its nominee's linked records."""
+        accepted, ids = self._list_accepted_codes(), [case.id for case in cases]
+        with self._transactions.open_read_session() as session:
+            linked = read_linked_records(session, (case.honoured_id for case in cases))
+            joined_ids = [id_ for id_, person in linked.items() if person.records[1:]]
+            found = [*people_consistency.find_conflicting_records(session, joined_ids)]
+        found += self._run_check_in_batches(SETTLING_TIME, ids, PAGE_SIZE, _find_nomination_violations)
+        by_chain = _group_by_key((one.subject, one) for one in found if one.code not in accepted)
+        people = {id_: person.newest.chain for id_, person in linked.items()}
+        return {case.id: by_chain[case.chain] + by_chain[people.get(case.honoured_id)] for case in cases}
+
+    def _list_accepted_codes(self) -> set[str | None]:
+        accepted = select(EntryRow.facts).where(EntryRow.tag == VIOLATION_ACCEPTED)
+        return {facts.get("violation") for facts in self._list_values(accepted)}
 
     def _run_all_checks(self, settling: timedelta) -> Iterator[Violation]:
         with self._transactions.open_read_session() as session:
@@ -116,7 +132,10 @@ class ConsistencyChecks(Queries):
             found += _find_tasks_without_holder(session, datetime.now(UTC))
             found += self._check_features(session)
         yield from found
-        pages = partial(self._run_check_in_batches, settling)
+
+        def pages(ids: Select[str], size: int, check: Check) -> Iterator[Violation]:
+            return self._run_check_in_batches(settling, self._list_values(ids), size, check)
+
         yield from pages(select(RoundRow.id), LARGE_CASE_PAGE_SIZE, _find_round_violations)
         yield from pages(select(SittingRow.id), LARGE_CASE_PAGE_SIZE, _find_sitting_violations)
         check_decisions = partial(_find_decision_violations, tables, DuplicateNumberFinder())
@@ -127,9 +146,9 @@ class ConsistencyChecks(Queries):
         yield from pages(people_consistency.SELECT_LINKED_RECORDS, PAGE_SIZE, _find_linked_record_violations)
 
     def _run_check_in_batches(
-        self, settling: timedelta, ids: Select[str], size: int, check: Check
+        self, settling: timedelta, ids: Iterable[str], size: int, check: Check
     ) -> Iterator[Violation]:
-        for page in _split_into_batches(sorted(self._list_values(ids)), size):
+        for page in _split_into_batches(sorted(ids), size):
             with self._transactions.open_read_session() as session:
                 now = datetime.now(UTC)
                 recent = select(EntryRow.chain).where(EntryRow.at > now - settling)
@@ -292,7 +311,8 @@ def _find_nomination_violations(snapshot: Snapshot, ids: Sequence[str]) -> Itera
             yield from nominations.verify_awaited_case_lists_it(case, is_listed=is_listed(case))
             yield from nominations.verify_outcome_notified(case, notices[case.chain])
     yield from find_input_violations(session, cases)
-    yield from people_consistency.find_repeated_awards(session, cases)
+    yield from people_consistency.find_award_violations(session, cases)
+    yield from people_consistency.find_unasked_renamings(session, cases)
     for case, names in list_name_mismatches(session, cases):
         yield from records.verify_nominee_name_on_record(case, names)
     for case, kind in list_kinds_on_record(session, cases):

@@ -1,16 +1,21 @@
 """Runs ``suyton.domain.consistency.people`` on a page of cases, decisions or linked records."""
 
 from collections.abc import Collection, Iterable, Iterator
+from itertools import starmap
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.decisions.final_checks import read_final_checks
+from suyton.adapters.persistence.decisions.final_checks import CORRECTION_TAGS, add_doubts, read_final_checks
+from suyton.adapters.persistence.mapping import bundle_columns
+from suyton.adapters.persistence.records.namesakes import map_others_named, read_cases_of_people
 from suyton.adapters.persistence.records.record_links import read_linked_records
 from suyton.adapters.persistence.records.subject_files import read_subject_files
 from suyton.adapters.persistence.records.title_prizes import list_titles_in_force, map_nominees
+from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
+from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry
 from suyton.domain.consistency import people
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import get_decision_date
@@ -23,7 +28,7 @@ from suyton.domain.nomination.repeats import list_repeated_honours
 SELECT_LINKED_RECORDS = select(SubjectRow.id).where(SubjectRow.earlier_id != "")
 
 
-def find_repeated_awards(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
+def find_award_violations(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
     checks = read_final_checks(session, [case for case in cases if case.stage is NominationStage.AWARDED])
     found = [(one.case, [*list_repeated_honours(one.case, one.evidence.record, one.rulebook)]) for one in checks]
     other_ids = {repeat.nomination_id for _, repeats in found for repeat in repeats}
@@ -31,6 +36,35 @@ def find_repeated_awards(session: Session, cases: Iterable[Nomination]) -> Itera
     awarded_at = dict(session.execute(awarded).all()) if other_ids else {}
     for case, repeats in found:
         yield from people.verify_awarded_once(case, repeats, awarded_at)
+    kept = [one for one in checks if one.case.destroyed_at is None]
+    stage = NominationStage.AWARDED
+    awards = select(bundle_columns(Entry, EntryRow)).where(
+        EntryRow.chain.in_([one.case.chain for one in kept]), EntryRow.stage_to == stage, EntryRow.stage_from != stage
+    )
+    last_awards = {one.chain: one for one in starmap(Entry, session.scalars(awards.order_by(EntryRow.id)))}
+    for check in add_doubts(session, kept):
+        if award := last_awards.get(check.case.chain):
+            yield from people.verify_doubts_recorded(check, award)
+
+
+def find_unasked_renamings(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
+    """Find the corrections that gave a nominee, without a warning, the name of somebody who was on record before."""
+    awarded = {case.chain: case for case in cases if case.stage is NominationStage.AWARDED and case.subject_name}
+    corrections = select(EntryRow.chain, EntryRow.at, EntryRow.facts).where(
+        EntryRow.chain.in_(awarded), EntryRow.tag.in_(CORRECTION_TAGS)
+    )
+    renamed = [
+        (awarded[chain], at)
+        for chain, at, facts in session.execute(corrections)
+        if facts.get("before") != facts.get("after") == awarded[chain].subject_name
+        and UNMET_CONDITIONS_FACT not in facts
+    ]
+    others = map_others_named(session, [(case, case.subject_name) for case, _ in renamed])
+    for case, at in (one for one in renamed if others[one[0].id]):
+        files = read_subject_files(session, others[case.id], at)
+        proposed = read_cases_of_people(session, [one.linked for one in files], NominationRow.proposed_at < at)
+        if any(proposed) or any(one.facts for one in files):
+            yield people.build_unasked_renaming_violation(case)
 
 
 def find_prizes_paid_twice(session: Session, issued: Iterable[Decision]) -> Iterator[Violation]:

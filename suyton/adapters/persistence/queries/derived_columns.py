@@ -17,7 +17,7 @@ from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.decision.decision import Decision
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.record.identity import build_name_key
+from suyton.domain.record.identity import build_name_key, build_plain_name_key
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.sitting.state import Sitting
 
@@ -88,10 +88,12 @@ def parse_state(state_type: type, stored_json: object) -> Any:
 
 
 def _backfill_name_keys(transactions: Transactions) -> None:
-    """Mend the name keys of records that version 1.0.0 added or renamed."""
+    """Mend the name keys of records that an earlier version added or renamed."""
+    row = SubjectRow
     with transactions.open_read_session() as session:
-        records = session.execute(select(SubjectRow.id, SubjectRow.name, SubjectRow.name_key)).all()
-    for record_id, name, stored_key in records:
-        if stored_key != (key := build_name_key(name)):
+        records = session.execute(select(row.id, row.name, row.name_key, row.plain_name_key)).all()
+    for record_id, name, *stored_keys in records:
+        keys = {"name_key": build_name_key(name), "plain_name_key": build_plain_name_key(name)}
+        if stored_keys != [*keys.values()]:
             with transactions.open_write_session() as session:
-                session.execute(update(SubjectRow).filter_by(id=record_id, name=name).values(name_key=key))
+                session.execute(update(row).filter_by(id=record_id, name=name).values(keys))

@@ -11,7 +11,7 @@ from suyton.adapters.persistence.organisation.unit_histories import read_merged_
 from suyton.adapters.persistence.records.record_links import SELECT_SUBJECTS, read_linked_records, split_for_queries
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.record.fact_acts import Subject
-from suyton.domain.record.identity import SubjectIdentity, build_name_key, list_name_keys
+from suyton.domain.record.identity import SubjectIdentity, build_plain_name_key, do_names_resemble, list_names
 from suyton.domain.record.linked_records import LinkedRecords
 
 
@@ -33,20 +33,23 @@ class RecordCandidates:
 
     def add(self, record: Subject) -> None:
         self.by_id[record.id] = record
-        keys = {"name": build_name_key(record.name), "number": record.staff_number, "earlier": record.earlier_id}
+        keys = {"name": build_plain_name_key(record.name), "number": record.staff_number, "earlier": record.earlier_id}
         for field, value in keys.items():
             if value:
                 self._ids_by_key[self.get_present_unit_id(record.unit_id), field, value].append(record.id)
 
     def list_for(self, identity: SubjectIdentity) -> list[Subject]:
         """List the candidates that `match_identity` needs: namesakes, and the records to which they were joined."""
-        keys = [*(("name", key) for key in sorted(list_name_keys(identity))), ("number", identity.staff_number)]
+        unit_id = self.get_present_unit_id(identity.unit_id)
+        ids = [*self._ids_by_key.get((unit_id, "number", identity.staff_number), ())]
+        for name in list_names(identity):
+            named = self._ids_by_key.get((unit_id, "name", build_plain_name_key(name)), ())
+            ids += (id_ for id_ in named if do_names_resemble(name, self.by_id[id_].name))
         found: dict[str, Subject] = {}
-        while keys:
-            for id_ in self._ids_by_key.get((self.get_present_unit_id(identity.unit_id), *keys.pop()), ()):
-                if id_ not in found:
-                    found[id_] = self.by_id[id_]
-                    keys.append(("earlier", id_))
+        for id_ in ids:
+            if id_ not in found:
+                found[id_] = self.by_id[id_]
+                ids += self._ids_by_key.get((unit_id, "earlier", id_), ())
         return list(found.values())
 
 
@@ -56,10 +59,9 @@ def load_record_candidates(session: Session, identities: Collection[SubjectIdent
     get_unit_id = candidates.get_present_unit_id
     for batch in split_for_queries(identities):
         unit_ids = {get_unit_id(identity.unit_id) for identity in batch}
-        name_keys = {key for identity in batch for key in list_name_keys(identity)}
+        name_keys = {build_plain_name_key(name) for identity in batch for name in list_names(identity)}
         numbers = {identity.staff_number for identity in batch} - {""}
-        # A worker of version 1.0 leaves the key empty.
-        wanted = or_(SubjectRow.name_key.in_({"", *name_keys}), SubjectRow.staff_number.in_(numbers))
+        wanted = or_(SubjectRow.plain_name_key.in_({"", *name_keys}), SubjectRow.staff_number.in_(numbers))
         rows = session.execute(SELECT_SUBJECTS.where(wanted))
         ids = [row.id for row in rows if get_unit_id(row.unit_id) in unit_ids and row.id not in candidates.by_id]
         linked = read_linked_records(session, ids)

@@ -2,12 +2,12 @@
 
 from collections.abc import Iterator
 
-from sqlalchemy import ColumnElement, or_, select
+from sqlalchemy import ColumnElement, or_
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.decisions.final_checks import read_final_checks
+from suyton.adapters.persistence.records.namesakes import read_cases_of_people
 from suyton.adapters.persistence.records.record_links import read_linked_records
-from suyton.adapters.persistence.records.subject_names import build_record_unit_filter
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.domain.authority import Role
 from suyton.domain.nomination.nomination import Nomination
@@ -23,14 +23,8 @@ from suyton.ports import Notice
 def list_live_cases(session: Session, person: LinkedRecords, *where: ColumnElement[bool]) -> list[Nomination]:
     """List a person's open, forwarded and awarded cases, oldest first."""
     row = NominationRow
-    query = select(row.state).where(
-        build_record_unit_filter({record.unit_id for record in person.records}),
-        or_(row.state["subject_id"].as_string().in_(person.ids), row.unit_id.in_(person.ids)),
-        or_(~row.is_closed, row.stage.in_((NominationStage.AWARDED, NominationStage.FORWARDED))),
-        row.stage != NominationStage.IN_RECOVERY,
-        *where,
-    )
-    return [case for case in session.scalars(query.order_by(row.proposed_at, row.id)) if case.honoured_id in person.ids]
+    is_live = or_(~row.is_closed, row.stage.in_((NominationStage.AWARDED, NominationStage.FORWARDED)))
+    return [*read_cases_of_people(session, [person], is_live, row.stage != NominationStage.IN_RECOVERY, *where)[0]]
 
 
 def list_case_conflicts(session: Session, person: LinkedRecords) -> list[tuple[Nomination, Finding]]:

@@ -1,7 +1,6 @@
 """Queries on the links between records of one subject."""
 
-from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator
 from typing import TypeVar
 
 from sqlalchemy import BindParameter, ColumnElement, Select, bindparam, func, or_, select
@@ -11,7 +10,6 @@ from suyton.adapters.persistence.mapping import list_columns
 from suyton.adapters.persistence.organisation.unit_histories import read_merged_units
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.record.fact_acts import Subject
-from suyton.domain.record.identity import build_name_key, is_namesake_worth_checking, may_be_same_subject
 from suyton.domain.record.linked_records import LinkedRecords, group_linked_records
 
 T = TypeVar("T")
@@ -85,48 +83,3 @@ def find_record_of_unit(session: Session, subject_id: str, unit_id: str) -> Subj
         row.id != row.unit_id and read_merged_units(session).get(row.unit_id) == unit_id
     )
     return Subject(*row) if is_own else None
-
-
-def list_possible_duplicates(session: Session, record: Subject) -> list[Subject]:
-    """List the standing body's other people who may be this one, each by their newest record of this name."""
-    return _read_possible_duplicates(session, [record])[0]
-
-
-def _read_possible_duplicates(session: Session, records: Sequence[Subject]) -> list[list[Subject]]:
-    ids: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
-    for keys in split_for_queries({build_name_key(record.name) for record in records}):
-        named = select(SubjectRow.name_key, SubjectRow.standing_body_id, SubjectRow.id)
-        for name_key, body_id, id_ in session.execute(named.where(SubjectRow.name_key.in_(keys))):
-            ids[name_key, body_id].add(id_)
-    pairs = [(one, ids[build_name_key(one.name), one.standing_body_id] - {one.id}) for one in records]
-    wanted = {id_ for record, namesake_ids in pairs if namesake_ids for id_ in (record.id, *namesake_ids)}
-    linked = read_linked_records(session, wanted) if wanted else {}
-
-    def list_duplicates(record: Subject, namesake_ids: set[str]) -> list[Subject]:
-        others = {linked[id_] for id_ in namesake_ids} - {linked.get(record.id)}
-        newest = (next(one for one in person.records if one.id in namesake_ids) for person in others)
-        alike = (one for one in newest if may_be_same_subject(record, one))
-        return sorted(alike, key=lambda one: (one.unit_id, one.id))
-
-    return [list_duplicates(*pair) for pair in pairs]
-
-
-def list_nominee_namesakes(session: Session, nominee: Subject, *, is_award_once_only: bool) -> list[Subject]:
-    """List the possible duplicates of a nominee's record, in any unit or none, that its appraiser should check."""
-    record = find_record_of_unit(session, nominee.id, nominee.unit_id) or nominee
-    return list_namesakes_to_check(session, [(record, is_award_once_only)])[0]
-
-
-def list_namesakes_to_check(session: Session, nominees: Sequence[tuple[Subject, bool]]) -> list[list[Subject]]:
-    """List the namesakes to check for many nominees, each given as its record and whether its award is once-only."""
-    duplicates = _read_possible_duplicates(session, [record for record, _ in nominees])
-    successors = read_merged_units(session) if any(duplicates) else {}
-
-    def is_worth_checking(record: Subject, other: Subject, is_once_only: bool) -> bool:
-        is_same_unit = len({successors.get(one.unit_id, one.unit_id) for one in (record, other)}) == 1
-        return is_namesake_worth_checking(record, other, is_same_unit=is_same_unit, is_award_once_only=is_once_only)
-
-    return [
-        [other for other in others if is_worth_checking(record, other, is_once_only)]
-        for (record, is_once_only), others in zip(nominees, duplicates, strict=True)
-    ]

@@ -26,6 +26,11 @@ from suyton.adapters.persistence.records.honour_summaries import (
     list_records_with_possible_copies,
     read_last_award_years,
 )
+from suyton.adapters.persistence.records.namesakes import (
+    list_possible_duplicates,
+    read_namesakes,
+    read_nominee_duplicates,
+)
 from suyton.adapters.persistence.records.record_candidates import RecordCandidates, load_record_candidates
 from suyton.adapters.persistence.records.record_conflicts import (
     build_conflict_notices,
@@ -35,9 +40,6 @@ from suyton.adapters.persistence.records.record_conflicts import (
 from suyton.adapters.persistence.records.record_links import (
     SELECT_SUBJECTS,
     find_record_of_unit,
-    list_namesakes_to_check,
-    list_nominee_namesakes,
-    list_possible_duplicates,
     lock_people,
     read_linked_records,
     select_linked_record_ids,
@@ -63,9 +65,11 @@ from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
-from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion, build_nomination_subject
+from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion
+from suyton.domain.nomination.doubts import list_namesake_repeats
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.repeats import Repeated
 from suyton.domain.nomination.reservations import build_achievement_key
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts as fact_keeping
@@ -81,7 +85,7 @@ from suyton.domain.record.fact_acts import (
 from suyton.domain.record.fact_copies import map_copies
 from suyton.domain.record.identity import SubjectIdentity, build_new_record, match_identity
 from suyton.domain.record.linked_records import LinkedRecords, SubjectFile
-from suyton.domain.record.record import Fact, Finding, Honour, SubjectRecord
+from suyton.domain.record.record import Fact, Finding, SubjectRecord
 from suyton.domain.round.bloc_round import leads_bloc
 from suyton.domain.rules.terms import SubjectKind
 
@@ -109,10 +113,8 @@ class SqlSubjectRecords(Queries):
             return list_possible_duplicates(session, record)
 
     def list_nominee_namesakes(self, case: Nomination) -> list[Subject]:
-        if not case.subject_id:
-            return []
         with self._transactions.open_read_session() as session:
-            return list_nominee_namesakes(session, build_nomination_subject(case), is_award_once_only=case.is_once_only)
+            return [*read_nominee_duplicates(session, [case])[0]]
 
     def list_case_conflicts(self, person: LinkedRecords) -> list[tuple[Nomination, Finding]]:
         with self._transactions.open_read_session() as session:
@@ -406,27 +408,27 @@ def read_eligibility_evidence(session: Session, query: EvidenceQuestion, reader_
     subject = find_record_of_unit(session, query.subject.id, query.subject.unit_id) or query.subject
     (file,) = read_subject_files(session, [subject], None, reader_units)
     (record,) = build_subject_records(session, [file])
-    of_namesakes = _list_namesake_awards(session, subject, query)
+    of_namesakes = _list_namesake_repeats(session, query)
     return Evidence(
         # The case decides the subject's kind: a unit may be a collective or an enterprise.
         replace(record, kind=query.subject.kind),
         _is_top_scorer_in_round(session, query),
         _find_case_using_achievement(session, query, file.linked),
         _list_parallel_case_stages(session, query, file.linked) if query.once_only_award_id else (),
-        tuple(sorted({one.award_id for one in of_namesakes})) if query.once_only_award_id else (),
+        (query.once_only_award_id,) if Repeated.AWARD in of_namesakes else (),
         file.is_partial,
-        any(one.achievement_id == query.achievement_id != "" for one in of_namesakes),
+        Repeated.ACHIEVEMENT in of_namesakes,
     )
 
 
-def _list_namesake_awards(session: Session, nominee: Subject, query: EvidenceQuestion) -> list[Honour]:
-    """List the awards of the people who may be the nominee, if the claim could repeat one."""
-    if not (query.once_only_award_id or query.achievement_id):
-        return []
-    (namesakes,) = list_namesakes_to_check(session, [(nominee, bool(query.once_only_award_id))])
-    records = build_subject_records(session, read_subject_files(session, namesakes))
-    honours = (honour for record in records for honour in record.honours if not honour.cancelled)
-    return [honour for honour in honours if honour.nomination_id != query.nomination_id]
+def _list_namesake_repeats(session: Session, query: EvidenceQuestion) -> set[Repeated]:
+    """List what a stored case would repeat if one of its nominee's namesakes were the same person."""
+    stored = select(NominationRow.state).filter_by(id=query.nomination_id, award_id=query.award_id)
+    case = session.scalar(stored) if query.once_only_award_id or query.achievement_id else None
+    if case is None or not (namesakes := read_namesakes(session, [case])[0]):
+        return set()
+    rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
+    return {repeat.what for one in namesakes for repeat in list_namesake_repeats(case, one, rulebook)}
 
 
 def _list_parallel_case_stages(

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.decisions.changes import list_changes_to_grants
 from suyton.adapters.persistence.records.record_links import map_person_ids, split_for_queries
-from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
+from suyton.adapters.persistence.tables.cases import DecisionPrintRow, DecisionRow, NominationRow
 from suyton.domain.calendar import start_of_day
 from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
@@ -32,6 +32,25 @@ def read_same_day_prizes(
     others = _map_other_titles(session, [decision], get_decision_date(decision), stages) if decision.is_title else {}
     return {
         one.nomination_id: SameDayPrizes.add_up(one, others.get(one.nomination_id, ())) for one in decision.standing
+    }
+
+
+def map_printed_titles(session: Session, decisions: Collection[Decision]) -> dict[str, tuple[str, ...]]:
+    """Map the nominations on these titles to the awards of their nominees' other titles that may be signed by hand."""
+    titles = [one for one in decisions if one.is_title]
+    sheets = select(DecisionPrintRow.decision_id).where(DecisionPrintRow.shows_version)
+    drafts = select(DecisionRow.state).filter_by(stage=DecisionStage.IN_SIGNING, kind=DecisionKind.GRANT)
+    printed = (
+        [one for one in session.scalars(drafts.where(DecisionRow.id.in_(sheets))) if one.is_title] if titles else []
+    )
+    nominees = map_nominees(session, [*titles, *printed]) if printed else {}
+    awards: defaultdict[tuple[str, int], dict[str, str]] = defaultdict(dict)
+    for other in printed:
+        for one in other.standing:
+            awards[nominees[one.nomination_id]][one.nomination_id] = other.award_id
+    return {
+        id_: tuple(award_id for other_id, award_id in awards[nominee].items() if other_id != id_)
+        for id_, nominee in nominees.items()
     }
 
 

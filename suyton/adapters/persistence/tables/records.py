@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column, validates
 
 from suyton.adapters.persistence.tables.base import Base, EnumText, Json
 from suyton.domain.record.fact_acts import FactStanding
-from suyton.domain.record.identity import build_name_key
+from suyton.domain.record.identity import build_name_key, build_plain_name_key
 from suyton.domain.record.record import FactKind
 from suyton.domain.rules.terms import SubjectKind
 
@@ -16,7 +16,9 @@ class SubjectRow(Base):
     """A subject with a record. A unit's row is added with its first fact, a person's with a nomination."""
 
     __tablename__ = "subjects"
-    __table_args__ = tuple(Index(None, column) for column in ("unit_id", "name_key", "staff_number", "earlier_id"))
+    __table_args__ = tuple(
+        Index(None, column) for column in ("unit_id", "name_key", "plain_name_key", "staff_number", "earlier_id")
+    )
 
     id: Mapped[str] = mapped_column(primary_key=True)
     kind: Mapped[SubjectKind] = mapped_column(EnumText(SubjectKind))
@@ -30,11 +32,15 @@ class SubjectRow(Base):
     name_key: Mapped[str] = mapped_column(
         default=lambda context: build_name_key(context.get_current_parameters()["name"]), server_default=""
     )
-    """Derived from the name on every insert and rename, to find namesakes by index."""
+    """Read only by versions up to 1.2, which still run during a rolling upgrade."""
+    plain_name_key: Mapped[str] = mapped_column(
+        default=lambda context: build_plain_name_key(context.get_current_parameters()["name"]), server_default=""
+    )
+    """Derived from the name on every insert and rename, to find namesakes by index. Earlier versions leave it empty."""
 
     @validates("name")
-    def _update_name_key(self, _column: str, name: str) -> str:
-        self.name_key = build_name_key(name)
+    def _update_name_keys(self, _column: str, name: str) -> str:
+        self.name_key, self.plain_name_key = build_name_key(name), build_plain_name_key(name)
         return name
 
 

@@ -44,7 +44,7 @@ def test_titles_and_initiatives_count_at_the_new_unit(database):
     person(database, UNIT, "thuy")
     confirm(database, "thuy", UNIT)
     case = person(database, NEXT, "thuy-2", subject_name="Vũ Thị Thủy")
-    assert [one.subject_id for one in database.records.list_namesake_nominations(case)] == ["thuy"]
+    assert [one.id for one in database.subject_records.list_nominee_namesakes(case)] == ["thuy"]
 
     records = database.subject_records
     with pytest.raises(NotAuthorised):
@@ -56,7 +56,7 @@ def test_titles_and_initiatives_count_at_the_new_unit(database):
     judged = database.subject_records.evidence(build_evidence_query(case)).record
     assert [one.year for one in judged.honours] == [2022, 2021]
     assert [one.id for one in judged.initiatives] == ["sk-1"]
-    assert database.records.list_namesake_nominations(case) == ()
+    assert records.list_nominee_namesakes(case) == []
     with pytest.raises(RecordStays):
         records.carry("thuy", NEXT, STANDING, "again", NOW)
 
@@ -91,9 +91,8 @@ def test_one_collective_put_forward_by_two_bodies_is_seen(database):
 
     first = centre(UNIT, "Trung tâm Ứng dụng khoa học – công nghệ")
     second = centre(NEXT, "Trung tâm ứng dụng Khoa học - Công nghệ")
-    centre("so-giao-duc", "Trung tâm Ứng dụng khoa học - công nghệ", year=2022)
-    assert database.records.list_namesake_nominations(first) == (second,)
-    assert database.records.list_namesake_nominations(second) == (first,)
+    for case, other in ((first, second), (second, first)):
+        assert [one.id for one in database.subject_records.list_nominee_namesakes(case)] == [other.subject_id]
 
 
 def test_candidates_are_found_by_name_within_their_unit(database):

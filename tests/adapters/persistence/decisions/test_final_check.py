@@ -250,9 +250,8 @@ def test_the_signer_learns_what_speaks_against_the_award_on_a_namesakes_record(o
         office.propose(id_, "flood", unit_id="ban-dan-toc", birth=birth)
         for id_, birth in (("b", "1980-05-01"), ("c", "1991"))
     )
-    found = office.database.final_checks.map_namesake_findings([same, other], office.now)
-    assert [one.code for one in found[same.id]] == ["repeat.achievement_granted", "discipline_period.not_eligible"]
-    assert found[other.id] == ()
+    assert list_codes(office, same) == ["namesake.achievement_granted", "namesake.disciplined"]
+    assert list_codes(office, other) == []
 
 
 def test_a_sheet_that_was_signed_with_the_full_prize_is_entered_and_noted(office):

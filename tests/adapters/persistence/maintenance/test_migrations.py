@@ -204,3 +204,4 @@ def test_migrating_mends_the_name_key_of_a_record_that_an_old_worker_added(datab
     run_sql(database, f"INSERT INTO subjects ({columns}) VALUES ('p', 'individual', 'Lý Thị Hà', 'u', 'b')")
     database.migrate()
     assert read_column(database, "SELECT name_key FROM subjects") == [build_name_key("Lý Thị Hà")]
+    assert read_column(database, "SELECT plain_name_key FROM subjects") == ["ly thi ha"]

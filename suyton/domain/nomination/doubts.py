@@ -1,0 +1,146 @@
+"""Doubts: what a signer should know of a nominee and their namesakes, although it refuses nothing."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime
+
+from suyton.domain.calendar import to_local_date
+from suyton.domain.nomination import appraisal
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.repeats import Progress, Repeat, Repeated, list_open_rivals, list_repeated_honours
+from suyton.domain.nomination.reservations import RELEASING_STAGES
+from suyton.domain.record.claim_facts import is_discipline_in_year
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact
+from suyton.domain.record.identity import Resemblance
+from suyton.domain.record.record import NAMESAKE, Answer, Discipline, Finding, RecordedHold, SubjectRecord
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure
+
+_DISCIPLINE_RULES = GeneralRuleId.DISCIPLINE_PERIOD, Measure.NO_DISCIPLINE, Measure.NEVER_DISCIPLINED
+
+
+@dataclass(frozen=True)
+class NamesakeEvidence:
+    """Somebody whose records are not joined to the nominee's, but who may be the same person."""
+
+    resemblance: Resemblance
+    unit_name: str
+    record: SubjectRecord
+    facts: tuple[RecordedFact, ...]
+    cases: tuple[Nomination, ...]
+    """Their cases that are open, held, or of the same year."""
+
+    @property
+    def live_cases(self) -> list[Nomination]:
+        return [one for one in self.cases if one.stage not in RELEASING_STAGES]
+
+
+def build_doubt(code: str, **facts: str) -> Finding:
+    return Finding(code.partition(".")[0], Answer.CANNOT_TELL, "", True, code, tuple(facts.items()))
+
+
+def is_reworded(achievement_id: str, other_id: str) -> bool:
+    """Return whether two ids differ, but one has all the words of the other."""
+    words, other = set(achievement_id.split("-")), set(other_id.split("-"))
+    are_different = bool(achievement_id and other_id) and achievement_id != other_id
+    return are_different and (words <= other or other <= words)
+
+
+def list_holds_and_measures(
+    case: Nomination, facts: tuple[RecordedFact, ...], cases: tuple[Nomination, ...], at: datetime
+) -> Iterator[Finding]:
+    """Yield a person's holds and disciplinary measures, confirmed or not, that were known and stood at that time."""
+    day = to_local_date(at)
+    for other in cases:
+        # A hold cannot be concluded once its case has ended, so it then concerns no later year.
+        if other.id != case.id and not (other.is_closed and to_local_date(other.stage_since).year < case.year):
+            for hold in (one for one in (one.rewind(at) for one in other.holds) if one and one.stands):
+                code, since = "hold.fault" if hold.closed_at else "hold.other_case", to_local_date(hold.opened_at)
+                yield build_doubt(
+                    code, award=other.award_id, cause=hold.cause, since=since.isoformat(), reason=hold.reason
+                )
+    for fact in facts:
+        one, is_confirmed = fact.content, fact.standing is FactStanding.CONFIRMED
+        is_known = fact.standing is not FactStanding.STRUCK and (fact.declared_at or at) <= at
+        if is_known and isinstance(one, RecordedHold) and (one.to is None or day < one.to):
+            code = "hold.recorded" if is_confirmed else "hold.declared"
+            yield build_doubt(code, cause=one.cause, since=one.since.isoformat())
+        if is_known and isinstance(one, Discipline) and not one.of_member:
+            lasts = one.to is None or day <= one.to
+            if lasts or (not is_confirmed and is_discipline_in_year(one, case.year)):
+                code = "discipline_period.lasting" if is_confirmed else "discipline_period.declared"
+                yield build_doubt(code, level=one.level, since=one.since.isoformat())
+
+
+def list_namesake_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None) -> list[Repeat]:
+    """List the namesake's awards and open cases for the same achievement or once-only award."""
+    return [
+        one for one in _list_repeats(case, namesake, rulebook) if one.what in {Repeated.ACHIEVEMENT, Repeated.AWARD}
+    ]
+
+
+def _list_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None) -> Iterator[Repeat]:
+    yield from list_repeated_honours(case, namesake.record, rulebook)
+    pending = [one for one in namesake.live_cases if one.stage is not NominationStage.AWARDED]
+    yield from list_open_rivals(case, pending)
+    for other in pending:
+        is_annual = case.kind is other.kind is CommendationKind.MERIT and not case.is_once_only
+        if is_annual and (other.award_id, other.year) == (case.award_id, case.year):
+            yield Repeat(Repeated.ANNUAL, Progress.PROPOSED, other.id)
+
+
+def judge_namesake(
+    case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None, at: datetime
+) -> Iterator[Finding]:
+    """Yield what would speak against the case if the namesake were its nominee.
+
+    Names repeat across a province, and thousands are rewarded for each year's merit. So the same deed or once-only
+    award counts for any namesake, but the rest only for those who resemble the nominee more.
+    """
+    unit, year = namesake.unit_name or "–", str(case.year)
+    for repeat in _list_repeats(case, namesake, rulebook):
+        if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} or namesake.resemblance is Resemblance.DETAILS:
+            yield describe_namesake_repeat(case, namesake, repeat)
+    for name in dict.fromkeys(_list_similar_deeds(case, namesake)):
+        yield build_doubt(f"{NAMESAKE}.similar", unit=unit, achievement=name, year=year)
+    if namesake.resemblance >= Resemblance.UNIT and _has_hold_or_measure(case, namesake, rulebook, at):
+        yield build_doubt(f"{NAMESAKE}.disciplined", unit=unit)
+
+
+def describe_namesake_repeat(case: Nomination, namesake: NamesakeEvidence, repeat: Repeat) -> Finding:
+    what = repeat.what if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} else Repeated.YEAR
+    return build_doubt(
+        f"{NAMESAKE}.{what}_{'granted' if repeat.progress is Progress.GRANTED else 'pending'}",
+        unit=namesake.unit_name or "–",
+        achievement=case.achievement_name or case.achievement_id,
+        award=case.award_id,
+        year=str(case.year),
+        decision=repeat.decision_number or "–",
+    )
+
+
+def _list_similar_deeds(case: Nomination, namesake: NamesakeEvidence) -> Iterator[str]:
+    """Yield the namesake's deeds that may be this one in other words, as two units seldom use the same."""
+    for honour in namesake.record.honours:
+        if (
+            not honour.cancelled
+            and honour.year == case.year
+            and is_reworded(case.achievement_id, honour.achievement_id)
+        ):
+            yield honour.achievement_name or honour.achievement_id
+    for other in namesake.live_cases:
+        is_sudden = case.kind is other.kind is CommendationKind.SUDDEN and other.achievement_id != case.achievement_id
+        is_same_day = is_sudden and case.achieved_to is not None and other.achieved_to == case.achieved_to
+        if is_same_day or (other.year == case.year and is_reworded(case.achievement_id, other.achievement_id)):
+            yield other.achievement_name or other.achievement_id
+
+
+def _has_hold_or_measure(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None, at: datetime) -> bool:
+    if any(list_holds_and_measures(case, namesake.facts, namesake.cases, at)):
+        return True
+    if not (rulebook and namesake.record.disciplines):
+        return False
+    verdict = appraisal.judge_nomination_eligibility(case, appraisal.Evidence(namesake.record), rulebook, at).verdict
+    failed = (one for one in verdict.findings if one.answer is Answer.NOT_ELIGIBLE)
+    return any(one.code.partition(".")[0] in _DISCIPLINE_RULES for one in failed)

@@ -1,0 +1,207 @@
+"""The appraiser, the signer and the auditor learn of namesakes, holds and discipline, although these refuse nothing."""
+
+from collections import defaultdict
+from contextlib import contextmanager, nullcontext
+from dataclasses import replace
+from datetime import date, timedelta
+
+import pytest
+
+from suyton.domain.audit import UNMET_CONDITIONS_FACT
+from suyton.domain.calendar import to_local_date
+from suyton.domain.errors import PassUnexplained
+from suyton.domain.invariants import Invariant
+from suyton.domain.nomination import appraisal
+from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.requests import CloseHold, OpenHold, Withdraw
+from suyton.domain.record.record import Discipline, Honour, RecordedHold
+from suyton.domain.rules.terms import CommendationKind, Unproven
+from tests.adapters.persistence.decisions.test_final_check import FIGHTER, draft_title, list_codes, read_unmet
+from tests.adapters.persistence.wrong_data import Awards
+from tests.factories.blanks import MERIT
+from tests.factories.people_office import NAME, YEAR, PeopleOffice
+
+OTHER_UNIT, PLAIN_NAME = "ban-dan-toc", "Le Thi Hanh"
+
+
+@pytest.fixture
+def office(sqlite_database):
+    return PeopleOffice.open(sqlite_database)
+
+
+@pytest.fixture
+def as_released(monkeypatch):
+    """Return a context in which awards and corrections record no doubts, as in version 1.2.0."""
+
+    @contextmanager
+    def without_doubts():
+        with monkeypatch.context() as patch:
+            patch.setattr("suyton.domain.nomination.final_check.FinalCheck.list_doubts", lambda *_: ())
+            patch.setattr(
+                "suyton.adapters.persistence.decisions.final_checks._map_renaming_doubts", lambda *_: defaultdict(list)
+            )
+            yield
+
+    return without_doubts
+
+
+def judge(office, case):
+    evidence = office.database.subject_records.evidence(appraisal.build_evidence_query(case))
+    return appraisal.judge_nomination_eligibility(case, evidence, office.rulebook, office.now).verdict
+
+
+def is_asked_why(office, case):
+    return any(one.code == "one_reward.namesake" for one in judge(office, case).findings)
+
+
+@pytest.mark.parametrize("name", [NAME, PLAIN_NAME])
+def test_two_units_that_propose_one_name_for_one_deed_are_seen_at_every_step(office, name):
+    first, second = office.propose("a", "flood"), office.propose("b", "flood", unit_id=OTHER_UNIT, subject_name=name)
+    assert is_asked_why(office, first)
+    assert is_asked_why(office, second)
+    cases = office.appraise(first), office.appraise(second)
+    assert [list_codes(office, one) for one in cases] == [["namesake.achievement_pending"]] * 2
+    awarded = office.signal_award(office.entered(office.drafted(*cases), 1))
+    assert "namesake.achievement_pending" in read_unmet(office, awarded[0])
+    assert "namesake.achievement_granted" in read_unmet(office, awarded[1])
+    assert office.list_violations(Invariant.NOTHING_UNSEEN) == []
+
+
+def test_a_namesake_needs_a_remark_but_refuses_nothing_under_the_strictest_rules(office):
+    office.propose("a", "flood")
+    verdict = judge(office, office.propose("b", "flood", unit_id=OTHER_UNIT))
+    verdict = replace(verdict, findings=tuple(one for one in verdict.findings if not one.ground_id))
+    strict = replace(office.rulebook, unproven=Unproven.REFUSE)
+    with pytest.raises(PassUnexplained, match=r"one_reward\.namesake"):
+        appraisal.check_eligible_to_pass_appraisal(verdict, strict, "")
+    appraisal.check_eligible_to_pass_appraisal(verdict, strict, "Hai người khác nhau")
+
+
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [
+        ({"deed": "fire"}, {}),
+        ({"birth": "1980"}, {"birth": "1991"}),
+        ({"subject_name": "Lê Thị Hành"}, {}),
+        ({"kind": CommendationKind.MERIT, "achievement_id": ""},) * 2,
+    ],
+)
+def test_true_namesakes_cost_nobody_anything(office, first, second):
+    office.passed("a", **{"deed": "flood"} | first)
+    case = office.propose("b", "flood", unit_id=OTHER_UNIT, **second)
+    assert not is_asked_why(office, case)
+    assert [code for code in list_codes(office, case) if code.startswith("namesake")] == []
+
+
+def test_a_withdrawn_case_of_a_namesake_raises_no_doubt(office):
+    first, second = office.propose("a", "flood"), office.propose("b", "flood", unit_id=OTHER_UNIT)
+    office.done(first, Withdraw(office.actor(first.unit_id), "Trùng"))
+    assert not is_asked_why(office, second)
+
+
+def test_a_once_only_award_that_was_imported_without_diacritics_is_seen(office):
+    office.import_facts(Honour(MERIT, 2019), name=PLAIN_NAME)
+    case = office.passed("a", is_once_only=True)
+    assert office.database.subject_records.evidence(appraisal.build_evidence_query(case)).namesake_awards == (MERIT,)
+    assert "namesake.award_granted" in read_unmet(office, office.awarded(case, 1))
+
+
+def test_a_namesakes_deed_in_other_words_is_shown_without_asking_why(office):
+    day = {"achieved_from": date(YEAR, 8, 1), "achieved_to": date(YEAR, 8, 1)}
+    office.propose("a", "cuu-nguoi", **day)
+    for record_id, deed, dates in (("b", "dung-cam-cuu-nguoi", {}), ("c", "vot-chau-be", day)):
+        case = office.propose(record_id, deed, unit_id=OTHER_UNIT, **dates)
+        assert (is_asked_why(office, case), list_codes(office, case)) == (False, ["namesake.similar"])
+
+
+def test_one_years_title_for_two_records_with_one_birthday_is_shown(office):
+    title = {"award_id": FIGHTER, "kind": CommendationKind.MERIT, "achievement_id": "", "birth": "1980-05-01"}
+    office.propose("a", **title)
+    assert "namesake.year_pending" in list_codes(office, office.propose("b", subject_name=PLAIN_NAME, **title))
+
+
+def test_a_hold_on_one_case_is_shown_on_the_persons_others(office):
+    held, case = office.propose("a", "flood"), office.passed("b", "fire")
+    office.join("a", "b")
+    officer = office.actor("so-noi-vu")
+    held = office.done(held, OpenHold(officer, HoldCause.INVESTIGATION, "Đang điều tra"))
+    assert list_codes(office, case) == ["hold.other_case"]
+    held = office.done(held, CloseHold(officer, held.holds[0].id, HoldConclusion.NO_FAULT, "Không vi phạm"))
+    assert list_codes(office, case) == []
+    held = office.done(held, OpenHold(officer, HoldCause.DISCIPLINE, "Đang xem xét"))
+    held = office.done(held, CloseHold(officer, held.holds[1].id, HoldConclusion.FAULT, "Có vi phạm"))
+    office.done(held, Withdraw(office.actor(held.unit_id), "Rút"))
+    assert list_codes(office, replace(case, year=office.now.year + 2)) == []
+    assert "hold.fault" in read_unmet(office, office.awarded(case, 1))
+
+
+def test_discipline_that_began_after_the_awards_year_is_shown_while_it_lasts(office):
+    today, case = to_local_date(office.now), office.passed("a")
+    office.confirmed("a", Discipline("dismissal", today - timedelta(days=6), today))
+    assert list_codes(office, case) == ["discipline_period.lasting"]
+    assert office.database.final_checks.map_findings([case], office.now + timedelta(days=2))[case.id] == ()
+
+
+@pytest.mark.parametrize(
+    ("fact", "code"),
+    [
+        (Discipline("warning", date(YEAR, 1, 1)), "discipline_period.declared"),
+        (Discipline("warning", date(YEAR, 1, 1), date(YEAR, 2, 1)), "discipline_period.declared"),
+        (RecordedHold("inspection", date(YEAR, 1, 1)), "hold.declared"),
+    ],
+)
+def test_an_unconfirmed_measure_is_shown_until_it_is_struck(office, fact, code):
+    case = office.propose("a")
+    fact_id = office.declare("a", fact)
+    assert [one.code for one in office.database.final_checks.list_doubts(case, office.now)] == [code]
+    office.database.subject_records.strike("a", fact_id, "Khai nhầm", *office.stamp)
+    assert list_codes(office, case) == []
+
+
+def test_a_title_shows_that_another_is_printed_until_that_is_entered(office):
+    first, second = (draft_title(office, one) for one in "ab")
+    Awards(office.database).rewrite(first.chain, is_title=True)
+    office.join("a", "b")
+
+    def list_codes_of(decision):
+        case = office.database.records.get_nomination(decision.recipients[0].nomination_id)
+        return [one.code for one in office.database.final_checks.map_findings([case], office.now, [decision])[case.id]]
+
+    assert list_codes_of(second) == []
+    office.database.paper_entries.record_print(first, office.now, shows_version=True)
+    assert (list_codes_of(first), list_codes_of(second)) == ([], ["repeat.prize_printed"])
+    office.entered(replace(first, revision=first.revision + 1), 1)
+    assert list_codes_of(second) == []
+
+
+def test_verify_reports_the_awards_that_a_release_made_without_these_warnings(office, as_released):
+    twice = office.passed("a", "flood"), office.passed("b", "flood", unit_id=OTHER_UNIT)
+    held, beside_hold = (office.passed("c", deed, subject_name="Vũ Văn Cường") for deed in ("fire", "storm"))
+    disciplined, later = (office.passed(one, subject_name=f"Hà Văn {one.upper()}") for one in "de")
+    office.done(held, OpenHold(office.actor("so-noi-vu"), HoldCause.INVESTIGATION, "Đang điều tra"))
+    office.declare("d", Discipline("warning", date(YEAR, 1, 1)))
+    with as_released():
+        for number, case in enumerate((*twice, beside_hold, disciplined, later), 1):
+            office.awarded(case, number)
+    office.declare("e", Discipline("warning", date(YEAR, 1, 1)))
+    assert set(office.list_violations(Invariant.NOTHING_UNSEEN)) == {
+        twice[1].chain,
+        beside_hold.chain,
+        disciplined.chain,
+    }
+
+
+@pytest.mark.parametrize("is_released", [False, True])
+def test_a_correction_to_a_colleagues_name_is_noted_or_reported(sqlite_database, as_released, is_released):
+    awards, colleague = Awards(sqlite_database), "Trần Văn Năm"
+    case = awards.propose(subject_name="Trần Văn Nam")
+    awards.propose("n2", subject_id="colleague", subject_name=colleague)
+    grant = awards.grant()
+    doubts = sqlite_database.final_checks.map_renaming_doubts
+    assert (doubts({case.id: "Trần Văn Nậm"})[case.id], len(doubts({case.id: colleague})[case.id])) == ([], 1)
+    with as_released() if is_released else nullcontext():
+        awards.correct(grant, colleague)
+    facts = sqlite_database.records.list_chain_entries(case.chain)[-1].entry.facts
+    found = sqlite_database.consistency.find_violations(timedelta())
+    assert (UNMET_CONDITIONS_FACT in facts) is not is_released
+    assert [one.subject for one in found if one.invariant is Invariant.NOTHING_UNSEEN] == [case.chain] * is_released
