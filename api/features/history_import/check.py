@@ -52,6 +52,8 @@ class HistoryCheck:
     wanted_rows: RowFilter
     stored_batches: Sequence[bytes] | None = None
     """The batches of an import with which to compare the spreadsheet."""
+    is_imported: bool = False
+    """Whether that import still counts."""
 
 
 @dataclass(frozen=True)
@@ -89,7 +91,9 @@ def check_history_list(
     findings, batches = _plan_import(check, filled, rows, reader.faults, imports)
     preview = build_list_preview(setting, filled, findings, check.wanted_rows)
     if check.stored_batches is not None:
-        preview = replace(preview, differences=_compare_with_import(check, check.stored_batches, filled, rows))
+        differences = _compare_with_import(check, check.stored_batches, filled, rows)
+        warnings = [setting.say("list.imported_differently")] if differences and check.is_imported else []
+        preview = replace(preview, differences=differences, warnings=[*warnings, *preview.warnings])
     error_count = len(format_grouped_cell_errors(setting, findings.faults))
     return CheckedHistory(preview, error_count, batches, owner_id, filled.collect_reusable_corrections())
 

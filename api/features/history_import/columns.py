@@ -32,14 +32,16 @@ from suyton.domain.record.earlier_awards import (
     Giver,
     depends_on_giver,
     find_award_name,
+    find_body,
     is_body_name,
     strip_lead_in,
+    strip_purpose,
 )
 from suyton.domain.record.record import FIRST_YEAR, INITIATIVE_SCOPES, RatingLevel
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, SubjectKind
 from suyton.domain.text import office_phrases
 from suyton.domain.text.personal_names import has_common_family_name, is_single_person_name
-from suyton.domain.text.phrases import find_all, trim
+from suyton.domain.text.phrases import find_all, split_at_first_separator, trim
 from suyton.domain.text.readings import Guessed, NotUnderstood, Read, Reading, get_value
 from suyton.domain.text.short_forms import canonicalize_award_name
 from suyton.domain.text.written_dates import read_day
@@ -48,6 +50,7 @@ SECTION = "section"
 """The unit or workplace that a letterhead, a sheet's name or a group row gives to its rows."""
 UNSTORED_FIELDS = "honorific", "post", "other_detail"
 """The fields that are not stored. The template lacks them."""
+_LETTER_OF_PRAISE = re.compile(r"(?is)(gi[ấa]y khen|gk)\b(.*)")
 
 
 class HistoryFormat:
@@ -65,6 +68,7 @@ class HistoryFormat:
         self._read_years = cache(self._read_year_text)
         self._split_name = cache(self._split_name_cell)
         self._name_award = cache(self._join_award_and_givers)
+        self._shorten_award = cache(self._drop_words_without_effect)
         self._read_kind = cache(office_phrases.read_subject_kind)
 
     def build(self) -> ListFormat:
@@ -79,6 +83,7 @@ class HistoryFormat:
             self._apply_cross_field_rules,
             is_unused=lambda *_: True,  # the layout has found no fact
             has_doubtful_name=has_doubtful_name,
+            list_implied_texts=self._list_implied_texts,
             is_long=True,
             build_splitter=partial(HistoryLayout, read_years=self._read_years),
             guess_more_columns=labels.guess_fact_columns,
@@ -87,6 +92,10 @@ class HistoryFormat:
                 labels.GIVER: Clues(read_label=self._read_giver_label, is_label_also_a_name=True),
             },
         )
+
+    def _list_implied_texts(self, values: Mapping[str, str]) -> Iterator[str]:
+        for unit_id in (values["unit"], self._setting.parent_ids.get(values["unit"], "")):
+            yield from self._setting.unit_names.get(unit_id, ())
 
     # --- columns ---
 
@@ -111,7 +120,13 @@ class HistoryFormat:
             build_subject_kind_column(setting, self._map_labels("subject_kind", SubjectKind), NAME),
             *list_personal_columns(setting, NAME),
             build_honorific_column(setting, self._map_labels("honorific", Honorific), NAME),
-            Column("post", setting.say("field.post"), clues=replace(POST_CLUES, recognize=None), shown_under=NAME),
+            Column(
+                "post",
+                self._heading("post"),
+                also_headed=(setting.say("field.post"),),
+                clues=replace(POST_CLUES, recognize=None),
+                shown_under=NAME,
+            ),
             Column(
                 "other_detail",
                 self._heading("other_detail"),
@@ -299,22 +314,15 @@ class HistoryFormat:
     def _split_name_cell(self, text: str) -> tuple[office_phrases.PersonCell, str]:
         """Split a cell into a person's name, the post and workplace after it, and a stage name in brackets."""
         person = office_phrases.split_person_cell(text)
-        first, *rest = re.split(r"\n|[,;] | [-–] ", person.name, maxsplit=1)
-        beside = rest[0].replace("\n", ", ") if rest else ""
+        first, rest = split_at_first_separator(person.name)
+        beside = rest.replace("\n", ", ")
         is_second_person = office_phrases.names_another_person(beside) or (
             is_single_person_name(beside) and has_common_family_name(beside)
         )
         if rest and is_single_person_name(strip_namesake_suffix(first)) and not is_second_person:
             person = replace(person, name=first, post=", ".join(filter(None, (beside, person.post))))
-        bare = strip_namesake_suffix(person.name)
-        alias = person.name.removeprefix(bare).strip(" ()")
-        if (
-            re.fullmatch(r"(?i:(nghệ danh|tức|bí danh):? )?[^\W\d]+( [^\W\d]+){0,3}", alias)
-            and (alias.istitle() or ":" in alias or alias.startswith(("tức", "nghệ danh")))
-            and not office_phrases.is_unit_name(alias)
-        ):
-            return replace(person, name=bare), alias
-        return person, ""
+        name, stage_names = office_phrases.split_stage_names(person.name)
+        return replace(person, name=name), stage_names
 
     def _refine_recipient(self, texts: dict[str, str], find_code: FindCode) -> str:
         """Decide the kind of recipient, and move all but a person's name out of its cell. Return the kind."""
@@ -322,10 +330,11 @@ class HistoryFormat:
         person, alias = self._split_name(cell)
         if stated or not texts["subject_kind"]:
             is_unit = not stated and self.units.find_unit(cell)
-            has_personal_data = person.honorific or texts["birth"] or texts["honorific"]
-            name = (
-                cell if office_phrases.is_unit_name(cell) or stated not in {"", SubjectKind.INDIVIDUAL} else person.name
+            has_personal_data = texts["birth"] or texts["honorific"]
+            is_whole = (
+                person.honorific or office_phrases.is_unit_name(cell) or stated not in {"", SubjectKind.INDIVIDUAL}
             )
+            name = cell if is_whole else person.name
             reading = Read(SubjectKind.COLLECTIVE) if is_unit else self._read_kind(name, stated)
             if has_personal_data and not stated and not isinstance(reading, Read):
                 reading = Read(SubjectKind.INDIVIDUAL)
@@ -390,9 +399,18 @@ class HistoryFormat:
         award_id = find_code("award", texts["award"])
         if award_id == "advanced_worker" and kind and kind not in NON_UNIT_SUBJECT_KINDS:
             texts["award"] = "advanced_labour_collective"  # both are shortened to “LĐTT”
-        elif award_id == "letter_of_praise" and not texts["decided_by"]:
-            rest = re.sub(r"(?i)^(gi[ấa]y khen|gk)( c[ủu]a)?\W*", "", texts["award"])
-            texts["decided_by"] = rest if is_body_name(rest) or f"của {rest}" in texts["award"] else ""
+        elif award_id == "letter_of_praise" and (found := _LETTER_OF_PRAISE.fullmatch(texts["award"])):
+            body = find_body(found[2])
+            is_body = is_body_name(body) or f"của {body}" in found[2] or (body[:1].isupper() and not body.isupper())
+            texts["decided_by"] = texts["decided_by"] or (body if is_body else "")
+            texts["award"] = self._shorten_award(texts["award"], found[1])
+        else:
+            texts["award"] = self._shorten_award(texts["award"], strip_purpose(texts["award"]))
+
+    def _drop_words_without_effect(self, award: str, shorter: str) -> str:
+        """Return the ``shorter`` text if it is read as the same award, so that the other words show as skipped."""
+        reading = self._read_award(award)
+        return shorter if isinstance(reading, Read) and reading == self._read_award(shorter) else award
 
 
 def _is_never_typical(_text: str) -> bool:

@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
+from typing import NamedTuple
 
 from api.features.history_import.setting import HistorySetting
 from api.features.list_import.list_preview import PlannedChange
@@ -10,8 +11,21 @@ from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import SubjectIdentity, build_name_key, format_birth
 from suyton.domain.record.record import Honour, Rating
 from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.text.office_phrases import split_stage_names
 
 MAX_DIFFERENCES_SHOWN = 500
+
+
+class _DescribedFact(NamedTuple):
+    text: str
+    body: str
+
+    def __str__(self) -> str:
+        return ", ".join(filter(None, self))
+
+    def covers(self, read: "_DescribedFact") -> bool:
+        """Return whether this stored fact has all that is read today. A body may be worded differently."""
+        return self.text == read.text and bool(self.body or not read.body)
 
 
 def list_differences(
@@ -27,11 +41,11 @@ def list_differences(
     Names with a row that still needs a choice are not compared. A record may have had its birth before the import, so
     a birth that is not read today counts only if the spreadsheet ``has_unread_dates``.
     """
-    before: defaultdict[str, list[tuple[Subject, str]]] = defaultdict(list)
+    before: defaultdict[str, list[tuple[Subject, _DescribedFact]]] = defaultdict(list)
     for change in stored:
         facts = (*change.facts, *change.copies, *(change.overlap.facts if change.overlap else ()))
         before[build_name_key(change.subject.name)] += ((change.subject, _describe_fact(setting, one)) for one in facts)
-    today: defaultdict[str, list[tuple[SubjectIdentity, str]]] = defaultdict(list)
+    today: defaultdict[str, list[tuple[SubjectIdentity, _DescribedFact]]] = defaultdict(list)
     for row in rows:
         today[build_name_key(row.identity.name)] += ((row.identity, _describe_fact(setting, one)) for one in row.facts)
     waiting = set(map(build_name_key, waiting_names))
@@ -50,18 +64,21 @@ def list_differences(
 
 def _compare_namesakes(
     setting: HistorySetting,
-    before: list[tuple[Subject, str]],
-    today: list[tuple[SubjectIdentity, str]],
+    before: list[tuple[Subject, _DescribedFact]],
+    today: list[tuple[SubjectIdentity, _DescribedFact]],
     needs_birth: bool,
 ) -> Iterator[PlannedChange]:
     def fits(identity: SubjectIdentity, record: Subject) -> bool:
-        return _fits(identity, record) and not (needs_birth and record.birth and not identity.birth)
+        is_nowhere = record.unit_id == setting.province.id and not record.workplace
+        lacks_workplace = is_nowhere and identity.workplace
+        has_other_birth = needs_birth and record.birth and not identity.birth
+        return _fits(identity, record) and not (lacks_workplace or has_other_birth)
 
     for record, fact in dict.fromkeys(before):
-        if not any(fact == other and fits(identity, record) for identity, other in today):
+        if not any(fact.covers(other) and fits(identity, record) for identity, other in today):
             yield PlannedChange(setting.say("list.only_stored"), f"{_describe_recipient(setting, record)}: {fact}")
     for identity, fact in dict.fromkeys(today):
-        if not any(fact == other and fits(identity, record) for record, other in before):
+        if not any(other.covers(fact) and fits(identity, record) for record, other in before):
             yield PlannedChange(setting.say("list.only_read"), f"{_describe_recipient(setting, identity)}: {fact}")
 
 
@@ -78,6 +95,7 @@ def _fits(identity: SubjectIdentity, record: Subject) -> bool:
         and identity.unit_id == record.unit_id
         and record.birth.startswith(identity.birth)
         and bool(has_workplace)
+        and split_stage_names(record.name)[1] in identity.name
     )
 
 
@@ -87,7 +105,11 @@ def _describe_recipient(setting: HistorySetting, one: Subject | SubjectIdentity)
     return f"{one.name} ({', '.join(filter(None, details))})"
 
 
-def _describe_fact(setting: HistorySetting, fact: ListedFact) -> str:
+def _describe_fact(setting: HistorySetting, fact: ListedFact) -> _DescribedFact:
+    return _DescribedFact(_word_fact(setting, fact), "" if isinstance(fact, Rating) else fact.decided_by)
+
+
+def _word_fact(setting: HistorySetting, fact: ListedFact) -> str:
     if isinstance(fact, Honour):
         day = f"{fact.decided_on:%d/%m/%Y}" if fact.decided_on else ""
         return ", ".join(

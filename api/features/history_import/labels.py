@@ -14,7 +14,7 @@ from suyton.domain.features.history_import.phrases import (
     split_decision,
     take_years,
 )
-from suyton.domain.record.earlier_awards import count_awards, find_award_name, is_body_name
+from suyton.domain.record.earlier_awards import count_awards, find_award_name, find_body, is_body_name
 from suyton.domain.text.phrases import find_all, match_start, trim
 
 FACTS = AWARD, RATING, INITIATIVE = "award", "rating", "initiative"
@@ -73,6 +73,9 @@ def read_scope_label(label: str) -> str:
 
 def read_giver_label(label: str) -> str:
     """Return the body or level that a label names without an award: “Khen thưởng cấp Bộ”, “II. Bộ Y tế”."""
+    annex = re.search(r"(?is)\bk[èe]m theo quy[ếe]t [đd][ịi]nh\b.*?\bc[ủu]a ([^)\n]+)", label)
+    if annex and not split_decision(label).number:  # the number is left blank
+        return find_body(annex[1])
     text = trim(take_years(re.sub(r"\(.*", "", split_decision(label).before))[1])
     if find_award_name(text) or match_start("căn cứ|kèm theo|ghi chú", normalize_heading_text(text)):
         return ""
@@ -92,9 +95,9 @@ def read_giver_remark(remark: str) -> str:
     """Return the body that a remark names, in words or by a decision's number."""
     decision = split_decision(remark)
     named = re.search(r"(?i)\b(?:của|do) (.+)|\b(cấp .+)", remark)
-    if named and is_body_name(named[0]):
+    if named and (is_body_name(named[0]) or (named[1] and named[1][0].isupper())):
         return trim(named[1] or named[2])
-    return read_decision_symbol(decision.number) or read_giver_label(remark)
+    return (decision.number and decision.body) or read_decision_symbol(decision.number) or read_giver_label(remark)
 
 
 @lru_cache(1024)

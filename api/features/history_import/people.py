@@ -21,17 +21,16 @@ Variant = tuple[str, ...]
 
 
 def ask_about_namesakes(ctx: Translator, entries: Sequence[ListEntry], answers: Mapping[str, str]) -> None:
-    """Add a question to the entries that would become one person though they differ, and apply its answer.
+    """Add a question to the entries that would become one recipient though they differ, and apply its answer.
 
     The question is open if they contradict each other. Otherwise it has the guess that they are one person.
     """
     groups: defaultdict[Hashable, list[ListEntry]] = defaultdict(list)
     for entry in entries:
         values = entry.values
-        if values["subject_kind"] in NON_UNIT_SUBJECT_KINDS:
-            groups[values["unit"], canonicalize_name(values["name"]), canonicalize_name(values["workplace"])].append(
-                entry
-            )
+        is_person = values["subject_kind"] in NON_UNIT_SUBJECT_KINDS
+        name, workplace = canonicalize_name(values["name"]), canonicalize_name(values["workplace"])
+        groups[is_person, values["unit"], name, workplace].append(entry)
     for namesakes in groups.values():
         for group in _split_by_identifiers(namesakes):
             if len({entry.origin for entry in group}) > 1:
@@ -53,14 +52,17 @@ def _split_by_identifiers(entries: list[ListEntry]) -> list[list[ListEntry]]:
 def _ask_about_group(ctx: Translator, group: list[ListEntry], answers: Mapping[str, str]) -> None:
     has_identifier = any(all(entry.values[name] for entry in group) for name in _IDENTIFIERS)
     fields = _DETAILS[:2] if has_identifier else (*_DETAILS, *_IDENTIFIERS)
-    differing = [
-        name for name in fields if len({entry.values[name].casefold() for entry in group} - _IGNORED[name]) > 1
-    ]
+    differing = [name for name in fields if len(_collect_values(group, name, counts_empty=not has_identifier)) > 1]
+    if group[0].values["subject_kind"] not in NON_UNIT_SUBJECT_KINDS and not any(one.retyped_cell for one in group):
+        return
+    # A typed name may have removed what told the rows apart.
+    is_retyped = not has_identifier and len({entry.retyped_cell for entry in group}) > 1
     by_variant: defaultdict[Variant, list[ListEntry]] = defaultdict(list)
     for entry in group:
         shown = [_describe_value(ctx, name, entry.values[name]) for name in differing]
-        by_variant[tuple(shown) if differing or has_identifier else entry.unread].append(entry)
-    if len(by_variant) < 2 or (not differing and sum(map(bool, by_variant)) < 2):
+        shown += [entry.retyped_cell or entry.values["name"]] if is_retyped else []
+        by_variant[tuple(shown) if shown or has_identifier else entry.unread].append(entry)
+    if len(by_variant) < 2 or sum(map(bool, by_variant)) < 2:
         return
     first = group[0].values
     who = ", ".join(filter(None, (first["name"], first["birth"] if has_identifier else "", first["workplace"])))
@@ -70,7 +72,7 @@ def _ask_about_group(ctx: Translator, group: list[ListEntry], answers: Mapping[s
     text = " ".join(f"{who}: {variants}".split())
     options = {SAME: ctx.say("list.same_person"), DIFFERENT: ctx.say("list.different_people")}
     answer = given if (given := answers.get(text, "")) in options else ""
-    guess = "" if _contradict_each_other(group, differing) else SAME
+    guess = "" if is_retyped or _contradict_each_other(group, differing) else SAME
     question = Question(
         SAME_PERSON, text, guess, answer, len(group), options=options, label=ctx.say("list.rows_differ")
     )
@@ -84,8 +86,10 @@ def _ask_about_group(ctx: Translator, group: list[ListEntry], answers: Mapping[s
                 entry.values["workplace"] = " ".join(filter(None, (mark, entry.values["workplace"])))
 
 
-_IGNORED: Mapping[str, set[str]] = defaultdict(lambda: {""}, birth=set(), staff_number=set())
-"""The values that differ from no other. A missing birth does, since it would have told namesakes apart."""
+def _collect_values(group: Sequence[ListEntry], name: str, *, counts_empty: bool = False) -> set[str]:
+    """Collect a field's values. A missing one may count, since it could have told namesakes apart."""
+    values = {entry.values[name].casefold() for entry in group}
+    return values if counts_empty and name != "honorific" else values - {""}
 
 
 def _describe_value(ctx: Translator, name: str, value: str) -> str:
@@ -94,7 +98,7 @@ def _describe_value(ctx: Translator, name: str, value: str) -> str:
 
 def _contradict_each_other(group: Sequence[ListEntry], differing: Sequence[str]) -> bool:
     """Return whether rows differ in a detail that a person keeps, or have two posts in one year."""
-    if {"honorific", "other_detail"}.intersection(differing):
+    if any(len(_collect_values(group, name)) > 1 for name in ("honorific", "other_detail")):
         return True
     posts = {(entry.values["year"], entry.values["post"].casefold()) for entry in group if entry.values["post"]}
     return "post" in differing and len(posts) > len({year for year, _ in posts})

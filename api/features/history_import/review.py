@@ -50,8 +50,13 @@ class HistoryList:
         compare_with: HistoryImport | None = None,
         begin_step: Callable[[CheckStep], object] = lambda _: None,
     ) -> CheckedHistory:
-        """Read and check the spreadsheet without changing anything. This may block for up to two minutes."""
+        """Read and check the spreadsheet without changing anything. This may block for up to two minutes.
+
+        A spreadsheet that is imported already is compared with that import, unless ``compare_with`` names another.
+        """
         ctx, database = self._ctx, self._ctx.database
+        imported = ctx.acts.history.find_import_of(self._province.id, self._source.pasted or self._source.file or "")
+        earlier = compare_with or imported
         saved = database.list_mappings.map_history_corrections(
             self._province.id, compare_with.id if compare_with else ""
         )
@@ -61,7 +66,8 @@ class HistoryList:
             {owner_id: SavedMapping(*corrections) for owner_id, corrections in saved.items()},
             self._complete_years,
             wanted_rows or RowFilter(),
-            ctx.acts.history.read_stored_batches(compare_with) if compare_with else None,
+            ctx.acts.history.read_stored_batches(earlier) if earlier else None,
+            is_imported=imported is not None and imported == earlier,
         )
         try:
             with self._source.open(ctx) as content:

@@ -1,6 +1,7 @@
 """Reads the facts of one row of a list of earlier awards, each with its year and decision."""
 
 import re
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
@@ -26,18 +27,21 @@ from suyton.adapters.spreadsheets.list_format import RowPart
 from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
 from suyton.domain.features.history_import.phrases import (
+    ONE_DECISION,
     guess_rating,
     read_decision_symbol,
     says_revoked,
     says_there_is_none,
     split_decision,
+    split_decision_cell,
     split_into_decisions,
     take_years,
 )
 from suyton.domain.record.earlier_awards import BODY_MARK, count_awards, depends_on_giver, find_award_name, is_body_name
 from suyton.domain.text.office_phrases import normalize_award_phrase
 from suyton.domain.text.phrases import find_all, match_start, trim
-from suyton.domain.text.readings import Reading, get_value
+from suyton.domain.text.readings import NotUnderstood, Reading, get_value
+from suyton.domain.text.written_dates import is_date_or_year, split_day_order
 
 
 @lru_cache(4096)
@@ -118,6 +122,7 @@ class RowFacts:
                 described = [(slot, part) for slot, part in found if tuple(slot.details.get(name, ())) == columns]
                 found = self._add_detail(name, columns, described, found) if columns else found
         parts = [self._complete(slot, part) for slot, part in found]
+        self._mark_periods_with_one_decision(parts)
         parts = self._apply_remarks(_attach_initiatives(parts))
         self._row.left_out = tuple(self._left_out)
         if not parts and self._left_out:
@@ -156,13 +161,16 @@ class RowFacts:
     def _read_piece(self, slot: Slot, piece: str) -> RowPart | None:
         """Read the part of a cell that is about one fact; return None for a remark."""
         if slot.kind == INITIATIVE:
-            return None if says_there_is_none(piece) and len(piece.split()) < 3 else RowPart({INITIATIVE: piece})
+            if says_there_is_none(piece) and len(piece.split()) < 3:
+                self._left_out.append(piece)
+                return None
+            return RowPart({INITIATIVE: piece})
         decision = split_decision(piece)
         years, rest = take_years(decision.before)
-        later_years, body = take_years(decision.after)
-        rest, body = trim(rest), trim(body)
-        if not rest and find_award_name(body):  # the decision comes first
-            rest, body = body, ""
+        later_years, after = take_years(decision.after)
+        rest, body = trim(rest), decision.body
+        if not rest and find_award_name(after):  # the decision comes first
+            rest, body = re.sub(r"(?i)^(v/v|về việc):? ", "", trim(after)), ""
         is_revoked = says_revoked(piece) and self._heeds_revocations
         if is_revoked or (says_there_is_none(rest) and not guess_rating(rest)):
             self._left_out.append(trim(piece))
@@ -279,26 +287,15 @@ class RowFacts:
         return [part for part in parts if _is_higher_award(part.texts.get(AWARD, "")) == is_higher] or parts
 
     def _set_detail(self, part: RowPart, name: str, text: str, column: int, *, is_doubtful: bool) -> None:
-        details = {name: text}
-        if name in DECISION and UNCLEAR_MARK not in text:
-            decision = split_decision(text)
-            if decision.number or (decision.day and name != DAY):
-                before = trim(decision.before)
-                is_number = name == NUMBER and not decision.number and before[:1].isdigit()
-                body = decision.after or ("" if is_number else before)
-                is_body = is_body_name(body) or name == BODY
-                details = {
-                    NUMBER: before if is_number else decision.number,
-                    DAY: decision.day,
-                    BODY: body if is_body else "",
-                }
-                is_doubtful |= bool(body) and not is_body
+        details = _split_decision_detail(name, text) if name in DECISION and UNCLEAR_MARK not in text else {name: text}
         for key, value in details.items():
             if not value:
                 continue
             own = part.texts.get(key)
             if own and key == YEAR and get_value(self._read_years(own)) not in {"", get_value(self._read_years(value))}:
                 part.texts[key] = own + UNCLEAR_MARK + value
+            elif own and key == BODY:
+                part.texts[key] = _join_bodies(own, value)
             elif not own or key in {name, YEAR}:
                 part.texts[key], part.columns[key] = value, column
                 part.guessed |= {key} if is_doubtful else set()
@@ -340,8 +337,17 @@ class RowFacts:
     def _inherit_decision(self, part: RowPart, label: str) -> None:
         decision, own = split_decision(label), part.texts
         if label and own.get(NUMBER, decision.number) == decision.number and own.get(DAY, decision.day) == decision.day:
-            body = decision.after if is_body_name(decision.after) else ""
-            own |= {NUMBER: decision.number, DAY: decision.day, BODY: own.get(BODY) or _trim_body(body)}
+            body = split_decision(re.sub(r"(?is)\)(?! ?(của|do) ).*", "", label)).body
+            own |= {NUMBER: decision.number, DAY: decision.day, BODY: own.get(BODY) or body}
+
+    def _mark_periods_with_one_decision(self, parts: Sequence[RowPart]) -> None:
+        decided = [part.texts for part in parts if part.texts[AWARD] and (part.texts[NUMBER] or part.texts[DAY])]
+        awards = Counter((texts[AWARD], texts[YEAR]) for texts in decided)
+        for texts in decided:
+            is_single = awards[texts[AWARD], texts[YEAR]] == 1 and UNCLEAR_MARK not in texts[NUMBER] + texts[DAY]
+            is_open = is_single and isinstance(self._read_years(texts[YEAR]), NotUnderstood)
+            if is_open and get_value(self._read_years(texts[YEAR] + ONE_DECISION)):
+                texts[YEAR] += ONE_DECISION
 
     def _apply_remarks(self, parts: list[RowPart]) -> list[RowPart]:
         """Skip the row's award if a remark says that it was revoked. If the row has several, ask which."""
@@ -359,8 +365,21 @@ class RowFacts:
         return [part for part in parts if part is not awards[0]]
 
 
-def _trim_body(body: str) -> str:
-    return trim(re.sub(r"\).*", "", body))
+def _split_decision_detail(name: str, text: str) -> dict[str, str]:
+    """Divide a cell from the column of a decision's number, day or body among the three."""
+    bare, order = split_day_order(text)
+    if name == DAY and is_date_or_year(bare):
+        return {DAY: text}
+    number, day, body = split_decision_cell(bare, has_number=name == NUMBER)
+    if not (number or day or (body and name == NUMBER)) or (name == DAY and not (number or body)):
+        return {name: text}
+    return {NUMBER: number, DAY: day and day + order, BODY: body}
+
+
+def _join_bodies(one: str, other: str) -> str:
+    """Keep both bodies that a row names for one award, unless one's name includes the other's."""
+    short, long = sorted((one, other), key=lambda body: len(normalize_award_phrase(body)))
+    return long if normalize_award_phrase(short) in normalize_award_phrase(long) else one + BODY_MARK + other
 
 
 def _is_higher_award(text: str) -> bool:

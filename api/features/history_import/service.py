@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from hashlib import sha256
 from io import BytesIO
 
 from api.features.history_import.starter import HistoryImportStarter
@@ -45,10 +46,16 @@ class HistoryImportActs:
         check_visible(visibility.can_read_whole_province(progress.case.province_id), "history_import", import_id)
         return progress
 
+    def find_import_of(self, province_id: str, source: DocumentReference | str) -> HistoryImport | None:
+        """Find the newest import of this file, or of these pasted cells, that was not undone."""
+        file_hash = sha256(source.encode()).hexdigest() if isinstance(source, str) else source.sha256
+        cases = (progress.case for progress in self.database.history_imports.list_imports(province_id))
+        return next((case for case in cases if case.is_imported and case.file.sha256 == file_hash), None)
+
     def read_stored_batches(self, case: HistoryImport) -> list[bytes]:
         batches = []
-        for sha256 in case.batches:
-            with self.store.open(sha256) as stored:
+        for batch_hash in case.batches:
+            with self.store.open(batch_hash) as stored:
                 batches.append(stored.read())
         return batches
 

@@ -10,13 +10,14 @@ from api.features.list_import.context import ImportContext
 from api.features.list_import.localized import Localized
 from suyton.domain.names import fold_for_search
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.text.office_phrases import is_unit_name
-from suyton.domain.text.phrases import match_start, normalize_phrase
+from suyton.domain.text.office_phrases import is_job_title, is_unit_name
+from suyton.domain.text.phrases import match_start, normalize_phrase, split_at_first_separator
 from suyton.domain.text.readings import Read, Reading, get_value, read_as_guess
 from suyton.domain.units.organisation import Province, get_responsible_province
 from suyton.wording import Language, Wording
 
 _POSTS_LIKE_UNITS = r"cán bộ|(tổ|đội|trạm|hạt|chi cục|cục|viện) (trưởng|phó)|thanh tra viên|hộ (sinh|lý|tịch)|hội viên"
+_OTHER_POSTS = "phó|trưởng|nguyên|quyền|kiêm|bí thư|chủ|(ủy|thành|đảng) viên|đại biểu|phụ trách|tổng (biên tập|thư ký)"
 
 
 @dataclass(frozen=True)
@@ -109,4 +110,7 @@ class UnitFinder:
                 and not match_start(_POSTS_LIKE_UNITS, normalize_phrase(rest))
             ) or self.find_unit(rest):
                 return re.sub(r"(?:[ ,;:(–-]|\b(?:tại|thuộc|công tác)\b)+$", "", before), rest
-        return text, ""
+        post, rest = split_at_first_separator(text)
+        is_proper_name = rest[:1].isupper() and sum(word[0].isupper() for word in rest.split()) > 1
+        is_post = is_job_title(rest) or match_start(_OTHER_POSTS, normalize_phrase(rest))
+        return (post, rest) if is_proper_name and not is_post else (text, "")

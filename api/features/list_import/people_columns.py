@@ -16,6 +16,7 @@ from suyton.domain.text.office_phrases import (
     guess_user_role,
     has_several_names_or_remark,
     is_person_rather_than_unit,
+    is_unit_name,
     split_person_cell,
 )
 from suyton.domain.text.phrases import find_all
@@ -112,6 +113,8 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> 
         texts["name"] = fix_all_caps(person.name, is_person=True) if mapping.fix_capitals else person.name
         if guess_user_role(last := re.split("[,:] | [-–] ", person.post)[-1]) and last != person.post:
             texts["office"] = texts["office"] or last  # “Ông Lê Văn An, Giám đốc Sở Y tế - Ủy viên”
+        elif is_unit_name(person.post):
+            texts["unit"] = texts["unit"] or person.post
         role_text, workplace = _split_role_and_workplace(columns[2], texts["office"])
         workplace = texts["unit"] = workplace or texts["unit"]
         role, words = find_code("office", role_text), normalize_heading_text(workplace)

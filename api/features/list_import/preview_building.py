@@ -3,6 +3,7 @@
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
+from itertools import islice
 from math import ceil
 
 from api.features.list_import.import_steps import NEW, SAME_AS, AmbiguousName, format_grouped_cell_errors
@@ -31,6 +32,7 @@ from suyton.domain.names import canonicalize_name, fold_for_search
 from suyton.domain.rules.terms import SubjectKind
 
 SAMPLES_SHOWN = 3
+UNUSED_TEXTS_SHOWN = 10
 MAX_TEXT_SHOWN = 160
 MAX_OPTIONS_SHOWN = 20_000
 """Limits the options of all questions together. Further questions follow in the next preview."""
@@ -61,7 +63,7 @@ def build_list_preview(
         questions=questions.previews,
         has_capitals=has_capitals or not filled.mapping.fix_capitals,
         errors=format_grouped_cell_errors(ctx, findings.faults)[: ROWS_PER_PAGE if is_long else None],
-        warnings=[*_warn_of_unread_text(ctx, tables), *findings.warnings],
+        warnings=[*_warn_of_unused_words(ctx, filled), *_warn_of_unread_text(ctx, tables), *findings.warnings],
         missing_papers=list(findings.missing_papers),
         changes=[PlannedChange(*change) for change in findings.summary],
         confirms=list(findings.hashes),
@@ -156,7 +158,7 @@ class _Rows:
 
         def is_wanted(origin: Origin) -> bool:
             state, (_, row) = self.states[origin], self._rows[origin]
-            has_partly_skipped = wanted.state is RowState.SKIPPED and row.left_out
+            has_partly_skipped = wanted.state is RowState.SKIPPED and (row.left_out or self._get_unused(origin))
             if wanted.state not in {None, state} and not has_partly_skipped:
                 return False
             names = (next(iter(entry.values.values()), "") for entry, _ in self._entries.get(origin, ()))
@@ -168,6 +170,9 @@ class _Rows:
         first = (min(wanted.page, pages) - 1) * ROWS_PER_PAGE
         ticked = (origin for origin, (table, row) in self._rows.items() if row.number in table.mapping.rows)
         return {*fitting[first : first + ROWS_PER_PAGE], *ticked}, pages
+
+    def _get_unused(self, origin: Origin) -> tuple[str, ...]:
+        return next((entry.unused for entry, _ in self._entries.get(origin, ())), ())
 
     def list_questions(self, origins: Iterable[Origin]) -> Iterator[Question]:
         for origin in origins:
@@ -191,7 +196,7 @@ class _Rows:
             questions=[questions.find_positions(entry, result) for entry, result in entries],
             notes=[result.note or (self._ctx.say("list.known") if result.is_known else "") for _, result in entries],
             cell_errors=self._describe_errors(origin),
-            left_out=[_shorten(text) for text in (*row.left_out, *dropped) if text],
+            left_out=[_shorten(text) for text in (*row.left_out, *self._get_unused(origin), *dropped) if text],
         )
 
     def _describe_errors(self, origin: Origin) -> list[str]:
@@ -328,6 +333,19 @@ def _describe_columns(table: Table) -> Iterator[ColumnPreview]:
             is_doubtful=column in table.header.doubtful,
             is_hidden=column in table.hidden_columns,
         )
+
+
+def _warn_of_unused_words(ctx: Translator, filled: FilledList) -> Iterator[str]:
+    first_rows: dict[str, int] = {}
+    for entry in filled.rows:
+        for text in entry.unused:
+            first_rows.setdefault(text, entry.origin[1])
+    named = [
+        ctx.say("list.text_in_row", text=_shorten(text, 60), row=str(row))
+        for text, row in islice(first_rows.items(), UNUSED_TEXTS_SHOWN)
+    ]
+    if named:
+        yield ctx.say("list.unused_words", texts="; ".join(named + ["…"] * (len(first_rows) > len(named))))
 
 
 def _warn_of_unread_text(ctx: Translator, tables: Sequence[TablePreview]) -> Iterator[str]:

@@ -241,7 +241,11 @@ def build_proposal_spreadsheet_format(
     by_id = {column.id: column for column in columns}
     refiner = _ProposalRefiner(ctx.name_lookup.get_unit_name(unit_id), awards, by_id, mapping.fix_capitals)
     return ListFormat(
-        columns, refiner.normalise_row, _row_lacks_award_and_summary, has_doubtful_name=_has_doubtful_name
+        columns,
+        refiner.normalise_row,
+        _row_lacks_award_and_summary,
+        has_doubtful_name=_has_doubtful_name,
+        list_implied_texts=lambda _: [refiner.unit_name],
     )
 
 
@@ -326,7 +330,10 @@ class _ProposalRefiner:
         person = phrases.split_person_cell(texts["subject_name"])
         texts["subject_name"] = person.name
         texts["honorific"] = texts["honorific"] or person.honorific
-        post = (person.post if texts["post"] in person.post else texts["post"]).replace("\n", ", ")
+        post = person.post
+        if post and not phrases.is_job_title(post):
+            texts["address"], post = texts["address"] or post.replace("\n", ", "), ""
+        post = (post if texts["post"] in post else texts["post"]).replace("\n", ", ")
         if self.columns["occupation"].find_choice(post):
             texts["occupation"], post = texts["occupation"] or post, ""
         if not texts["occupation"]:

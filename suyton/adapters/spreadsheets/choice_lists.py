@@ -3,6 +3,7 @@
 A text that is guessed or not understood becomes one question, however many rows have it.
 """
 
+import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, lru_cache
@@ -26,8 +27,10 @@ from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, ListMapp
 from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS, find_doubtful_remark, has_row_number
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
+from suyton.adapters.spreadsheets.unused_words import find_unused_words
 from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
 from suyton.domain.names import normalize_typed_text, strip_honorific
+from suyton.domain.text.phrases import split_at_first_separator, trim
 from suyton.domain.text.readings import Empty, Guessed, NotUnderstood, Read, get_value
 from suyton.domain.text.written_dates import DayOrder, append_day_order, decide_day_order
 
@@ -60,9 +63,9 @@ def read_list_from_worksheets(
     read = [table for table in tables if table.should_be_imported]
     dates = [_collect_typed_dates(table, list_format.columns) for table in read]
     order = decide_day_order(text for columns in dates for texts in columns.values() for text in texts)
-    readers = (_TableReader(builder, list_format, table, own, order) for table, own in zip(read, dates, strict=True))
     extra = EXTRA_ENTRIES_OF_LONG_LIST if list_format.is_long else EXTRA_ENTRIES
     most = extra + ENTRIES_PER_ROW * sum(len(table.rows) for table in tables)
+    readers = (_TableReader(builder, list_format, one, own, order, most) for one, own in zip(read, dates, strict=True))
     entries = tuple(islice((entry for reader in readers for entry in reader.read_rows()), most + 1))
     if len(entries) > most:
         raise FileUnusable("too_many", most=str(most))
@@ -109,7 +112,9 @@ class _TableReader:
         table: Table,
         typed_dates: Mapping[int, Sequence[str]],
         order_of_file: DayOrder | None,
+        most_entries: int,
     ) -> None:
+        self._most_entries = most_entries
         self._builder, self._format, self._table = builder, list_format, table
         self._columns = {column.id: column for column in list_format.columns}
         self._name = list_format.name_column.id
@@ -145,7 +150,22 @@ class _TableReader:
             if self._table.should_import_row(row) and (parts := self._split_row(row, cells, texts, empty_entry)):
                 remark = self._find_doubtful_remark(row, cells, parts)
                 if not remark or self._builder.ask_about_remark(remark, empty_entry):
-                    yield from self._build_entries(row, texts, parts, empty_entry)
+                    dropped_before = len(self._builder.dropped)
+                    entries = list(islice(self._build_entries(row, texts, parts, empty_entry), self._most_entries + 1))
+                    self._note_unused_words(row, cells, [*entries, *self._builder.dropped[dropped_before:]])
+                    yield from entries
+
+    def _note_unused_words(self, row: SheetRow, cells: Mapping[int, str], entries: Sequence[ListEntry]) -> None:
+        if not (self._format.list_implied_texts and all(entry.values for entry in entries)):
+            return
+        used = {*row.left_out}
+        for entry in entries:
+            used.update(entry.texts.values(), self._format.list_implied_texts(entry.values))
+        read = ((self._columns[name], cells[c]) for c, name in self._table.columns.items() if c in cells)
+        found = (find_unused_words(one, text, used, is_name=one.id == self._name) for one, text in read)
+        unused = tuple(filter(None, found))
+        for entry in entries:
+            entry.unused = unused
 
     def _find_doubtful_remark(self, row: SheetRow, cells: Mapping[int, str], parts: Sequence[RowPart]) -> str:
         """Return a remark that puts a row in doubt, unless the row was ticked in or its parts ask about that remark."""
@@ -310,13 +330,29 @@ class _EntryBuilder:
         elif not answer:
             yield from self._build_entries(texts, refined | {self._name: name}, guessed | also_guessed, entry)
         else:
-            for typed in (" ".join(part.split()) for part in answer.strip("; ").split(";")):
-                # What stood beside the name in its cell still applies.
-                retyped, also_guessed = self._apply_cross_field_rules(texts | {self._name: typed})
+            names = [" ".join(part.split()) for part in answer.strip("; ").split(";")]
+            entry = replace(entry, retyped_cell=original)
+            for typed, around in zip(names, _list_texts_around_names(texts[self._name], names), strict=True):
+                retyped, also_guessed = self._apply_typed_name(texts, typed, *around)
+                # What the typed text does not say stays as it was read.
                 retyped |= {one: text for one, text in refined.items() if one in retyped and not retyped[one]}
-                yield from self._build_entries(
-                    texts, retyped | {self._name: strip_honorific(typed)}, guessed | also_guessed, entry
-                )
+                yield from self._build_entries(texts, retyped, guessed | also_guessed, entry)
+
+    def _apply_typed_name(
+        self, texts: dict[str, str], typed: str, honorific: str, beside: str
+    ) -> tuple[dict[str, str], set[str]]:
+        """Refine the texts with a typed name in place of the cell's. A post or workplace may be typed after it."""
+
+        def refine(cell: str) -> tuple[dict[str, str], set[str]]:
+            return self._apply_cross_field_rules(texts | {self._name: cell})
+
+        own, _ = refine(typed)
+        rest = split_at_first_separator(typed)[1]
+        name = own[self._name] if rest and rest.casefold() not in own[self._name].casefold() else strip_honorific(typed)
+        alone, _ = refine(name)
+        kept, guessed = refine(", ".join(filter(None, (honorific + name, beside))))
+        said = {one: text for one, text in own.items() if text != alone.get(one)}
+        return kept | said | {self._name: name}, guessed - said.keys()
 
     def ask_about_remark(self, remark: str, entry: ListEntry) -> bool:
         """Add the question about a remark to a row's entry; return False if its answer leaves the row out."""
@@ -365,6 +401,22 @@ class _EntryBuilder:
             yield entry
         for value in values[listed].split(", ") if listed else ():
             yield replace(entry, values=values | {listed: value}, faults=[*entry.faults], questions=[*entry.questions])
+
+
+def _list_texts_around_names(cell: str, names: Sequence[str]) -> list[tuple[str, str]]:
+    """List what a cell has for each typed name: “Ông” or “Bà”, and the post and workplace after it or after the last."""
+    bare = (re.escape(split_at_first_separator(strip_honorific(name))[0]) for name in names)
+    found = [re.search(rf"(?i)\b((?:ông|bà) )?{name}(?!\w)", cell) for name in bare]
+    located = [one for one in found if one]
+    if len(located) < len(names):
+        return [("", split_at_first_separator(cell)[1] if len(names) == 1 else "")] * len(names)
+
+    def find_text_after(name: re.Match[str]) -> str:
+        end = min((other.start() for other in located if other.start() > name.start()), default=None)
+        return trim(split_at_first_separator(cell[name.end() : end])[1])
+
+    shared = find_text_after(max(located, key=re.Match.start))
+    return [(one[1] or "", find_text_after(one) or shared) for one in located]
 
 
 def _read_answer(column: Column, text: str, answer: str) -> str:

@@ -147,6 +147,11 @@ class ListFormat:
     """Divides the texts of a row that names several into the texts of one entry each."""
     has_doubtful_name: Callable[[Mapping[str, str], FindCode], bool] | None = None
     """Returns whether the user must confirm or retype the name in an entry's refined texts."""
+    list_implied_texts: Callable[[Mapping[str, str]], Iterable[str]] | None = None
+    """Lists what goes without saying for an entry with these values, such as its unit's name.
+
+    If it is set, all other words of a row that its entries lack are shown as skipped.
+    """
     is_long: bool = False
     """Whether the limits for long spreadsheets apply, and the preview shows the rows in pages."""
     build_splitter: Callable[[Table], RowSplitter] | None = None
@@ -206,6 +211,10 @@ class ListEntry:
     questions: list[Question] = field(default_factory=list)
     unread: tuple[str, ...] = ()
     """The texts in the row's columns that are not read."""
+    unused: tuple[str, ...] = ()
+    """The words in the row's other columns that none of its entries has."""
+    retyped_cell: str = ""
+    """The name's cell, if the user typed the name instead."""
 
     def build_cell_error(self, column: str, sentence: str, **facts: str) -> CellError:
         """Build an error for this row's cell in ``column``."""

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable
 from enum import Enum, auto
 from functools import lru_cache
 
-from suyton.domain.text.office_phrases import ANY_AWARD, guess_award, normalize_award_phrase
+from suyton.domain.text.office_phrases import ANY_AWARD, guess_award, is_unit_name, normalize_award_phrase
 from suyton.domain.text.phrases import (
     MAX_PHRASE_LENGTH,
     find_all,
@@ -55,6 +55,33 @@ _BODY = (
     r"(của |do )?(bộ|thủ tướng|chính phủ|chủ tịch|giám đốc|hiệu trưởng|ủy ban|sở|ban|tổng|liên đoàn|công đoàn|hội|tỉnh"
     r"|thành phố|huyện|trung ương|tw|đảng|quân khu|công an|cấp (tỉnh|thành phố|bộ|huyện|xã|cơ sở|sở|ngành|nhà nước|trung ương))"
 )
+_PLAINLY_OTHER = (
+    r"bộ(?! .*\btỉnh\b)|tổng (liên đoàn|cục)|liên đoàn|công đoàn|hội(?! đồng)|(ban chấp hành )?trung ương|quân khu"
+    r"|(tỉnh|thành|huyện) (ủy|đoàn)"
+)
+"""The bodies that give none of the awards that the rules have."""
+_PURPOSE = r"v/v|v[ềe] vi[ệe]c|v[ềe] th[àa]nh t[íi]ch|(đã )?có (nhiều )?thành tích|(?-i:vì)|nhân dịp"
+_PURPOSE_AFTER_BODY = re.compile(
+    rf"(?i)^(\d+|về|cho|đã|gồm|trong|đối với|tặng|khen thưởng|công nhận|đột xuất|chuyên đề)\b|\b({_PURPOSE})\b"
+    r"| (xét |trao )?(tặng|ký|cấp|ban hành)$"
+)
+
+
+@lru_cache(4096)
+def find_body(text: str) -> str:
+    """Return the body in the words beside a decision or an award: all of them, except those about its purpose."""
+    text = re.sub(r"(?i)^(c[ủu]a|do) ", "", trim(text))
+    if not (purpose := _PURPOSE_AFTER_BODY.search(text)):
+        return text
+    later = (text[one.end() :] for one in re.finditer(r"(?i)\b(của|do) |[,;] | [-–] ", text[:MAX_PHRASE_LENGTH]))
+    named = next((one for one in later if one[:1].isupper() or is_body_name(one)), "")
+    return trim(text[: purpose.start()]) or (named and find_body(named))
+
+
+@lru_cache(4096)
+def strip_purpose(award: str) -> str:
+    """Remove what an award was given for from its name, but not the body that follows."""
+    return trim(re.sub(rf"(?i)\b(?={_AFTER_BODY}).+?(?= của | do |{BODY_MARK}|$)", "", award))
 
 
 def is_body_name(text: str) -> bool:
@@ -74,10 +101,24 @@ def find_award_name(text: str) -> str:
         return ""
     starts = (word.start() for word in re.finditer(r"\w+", text))
     start = next((at for at in starts if match_start(ANY_AWARD, normalize_award_phrase(text[at:]))), 0)
-    name = re.split(r"[”\"]", text[start:])[0] if text[:start].endswith(("“", '"')) else text[start:]
-    giver = re.search(r"(?i)(?:.*\b(?:được|do) |^)(.+?) (?:xét |trao )?(?:tặng|công nhận)\b", text[:start])
-    body = giver[1] if giver and is_body_name(giver[1]) else trim(text[:start]) if is_body_name(text[:start]) else ""
+    name, *rest = re.split(r"[”\"]", text[start:], maxsplit=1) if text[:start].endswith(("“", '"')) else [text[start:]]
+    if rest and (match_start("của|do|cấp", normalize_award_phrase(rest[0])) or _is_body_or_unit(trim(rest[0]))):
+        name += rest[0] if depends_on_giver(name) else ""
+    body = _find_body_before_award(text[:start])
     return trim(name) + (BODY_MARK + body if body and depends_on_giver(name) else "")
+
+
+def _is_body_or_unit(text: str) -> bool:
+    return is_body_name(text) or is_unit_name(text)
+
+
+def _find_body_before_award(text: str) -> str:
+    giver = re.search(r"(?i)(?:.*\b(được|do) |^)(.+?) (?:xét |trao )?(?:tặng|công nhận)\b", text)
+    if giver and giver[1] and giver[2][0].isupper():
+        is_verb = match_start("đề nghị|xét|truy|trao|khen|phong|tặng|công nhận", normalize_award_phrase(giver[2]))
+        if not is_verb:
+            return giver[2]
+    return giver[2] if giver and is_body_name(giver[2]) else trim(text) if is_body_name(text) else ""
 
 
 def strip_lead_in(text: str) -> str:
@@ -91,6 +132,19 @@ def count_awards(text: str) -> int:
     return len(find_all(ANY_AWARD, normalize_award_phrase(text)))
 
 
+def _find_giver_words(words: str) -> str:
+    """Reduce a normalized phrase to its body, which may also follow the purpose: “đột xuất của Bộ Y tế”."""
+    words = strip_start(_BEFORE_BODY, words)
+    if not (ends := find_all(_AFTER_BODY, words)):
+        return words
+    if ends[0].start():
+        return words[: ends[0].start()].strip()
+    if later := find_all("của|do|cấp (?=bộ|huyện|trung ương)", words):
+        return _find_giver_words(words[later[-1].end() :].strip())
+    rest = strip_start("đột xuất|chuyên đề|công trạng", words)
+    return _find_giver_words(rest) if rest != words and _is_body_or_unit(rest) else ""
+
+
 class AwardReader:
     """Reads the awards of lists for one province, whose ``names`` include those of the provinces merged into it."""
 
@@ -102,9 +156,7 @@ class AwardReader:
 
     def classify_giver(self, body: str) -> Giver:
         """Classify the words after an award's name, a deciding body, or the symbol in a decision's number."""
-        words = strip_start(_BEFORE_BODY, normalize_award_phrase(body))
-        ends = find_all(_AFTER_BODY, words)
-        words = words[: ends[0].start()].strip() if ends else words
+        words = _find_giver_words(normalize_award_phrase(body))
         patterns = {
             Giver.UNNAMED: r"(ủy ban nhân dân|ub)?( (chủ tịch|kt|hc|thi đua khen thưởng))?",
             Giver.THIS_PROVINCE: self._own,
@@ -121,7 +173,13 @@ class AwardReader:
             is_title = not count_awards(text) and find_all(_PRAISE, words) and len(words.split()) > 2
             return Guessed(text) if is_title else NotUnderstood()
         if family := find_key_by_start(_FAMILIES, words):
-            reading = self._read_by_giver(family, [strip_start(_FAMILIES[family], words), *bodies])
+            bodies.insert(0, strip_start(_FAMILIES[family], words))
+            reading = self._read_by_giver(family, bodies)
+            if isinstance(reading, NotUnderstood) and self._is_plainly_of_another(bodies):
+                return Guessed(text)
+            has_motto = family == "medal" and match_start("vì", bodies[0])  # “Vì sức khỏe nhân dân” is a ministry's
+            if has_motto and isinstance(reading, Guessed) and not find_all(self._own, bodies[0]):
+                return Guessed(text)
         else:
             award_id = guess_award(name)
             # The name of a State order or of a district's award says more than an id would.
@@ -133,6 +191,10 @@ class AwardReader:
             return NotUnderstood()
         lacks_accents = name.isascii() and not name.isupper()
         return Guessed(reading.value) if lacks_accents and isinstance(reading, Read) else reading
+
+    def _is_plainly_of_another(self, bodies: list[str]) -> bool:
+        is_known = any(match_start(_PLAINLY_OTHER, _find_giver_words(normalize_award_phrase(one))) for one in bodies)
+        return is_known and set(map(self.classify_giver, bodies)) <= {Giver.OTHER, Giver.UNNAMED}
 
     def _read_by_giver(self, family: str, bodies: list[str]) -> Reading:
         named = [giver for giver in map(self.classify_giver, bodies) if giver is not Giver.UNNAMED]

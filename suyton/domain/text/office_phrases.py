@@ -25,6 +25,7 @@ from suyton.domain.text.phrases import (
     match_start,
     match_whole,
     normalize_phrase,
+    split_at_first_separator,
     strip_start,
 )
 from suyton.domain.text.readings import Guessed, NotUnderstood, Read, Reading
@@ -245,14 +246,15 @@ class PersonCell:
 
 
 def split_person_cell(text: str) -> PersonCell:
-    """Separate a person's name from the form of address, the titles and the post around it."""
+    """Separate a person's name from the form of address, the titles and the post or workplace around it."""
     text = strip_leading_titles(text)
     courtesy = _COURTESY.match(text)
     honorific = _HONORIFICS.get(fold_for_search(courtesy[1]), "") if courtesy else ""
     text = strip_leading_titles(text[courtesy.end() if courtesy else 0 :]).rstrip(";.")
-    name, *rest = re.split(r" ?[,;\n] ?| [-–] ", text, maxsplit=1)
-    post = re.sub(r"(?i)^\W*chức vụ:? ", "", rest[0]) if rest else ""
-    if is_job_title(post) and " " in name and not names_another_person(post):
+    name, rest = split_at_first_separator(text)
+    post = re.sub(r"(?i)^\W*chức vụ:? ", "", rest)
+    is_workplace = post and is_unit_name(split_at_first_separator(post)[0])
+    if (is_job_title(post) or is_workplace) and " " in name and not names_another_person(post):
         return PersonCell(strip_trailing_titles(name), honorific, post)
     return PersonCell(strip_trailing_titles(text), honorific, "")
 
@@ -275,6 +277,19 @@ def is_person_name(text: str) -> bool:
     return is_single_person_name(name) and (not name.isupper() or has_common_family_name(name))
 
 
+def split_stage_names(name: str) -> tuple[str, str]:
+    """Split “Lê Thị Na (Thu Na, Hồng Na)” into the name and the other names. A workplace in brackets stays."""
+    bare = strip_namesake_suffix(name)
+    suffix = name.removeprefix(bare).strip(" ()")
+    names, is_labelled = re.subn(r"(?i)^(nghệ danh|bút danh|bí danh|tên gọi khác|tức)( là)?:? ", "", suffix)
+
+    def is_stage_name(one: str) -> bool:
+        is_unit = is_unit_name(one) and not re.fullmatch(r"(?i)(trường|đoàn) \w+", one)  # “Trường Giang”
+        return bool(re.fullmatch(r"[^\W\d]+( [^\W\d]+){0,3}", one)) and one.istitle() and not is_unit
+
+    return (bare, suffix) if is_labelled or all(map(is_stage_name, re.split("[,;] ?| [-–] ", names))) else (name, "")
+
+
 def has_several_names_or_remark(name: str, *, is_person: bool) -> bool:
     """Return whether a name may be several or carry a remark, other than a namesake's birth year or workplace."""
     bare = strip_namesake_suffix(name)
@@ -282,7 +297,7 @@ def has_several_names_or_remark(name: str, *, is_person: bool) -> bool:
     if not is_person:
         return suffix[:1].islower()
     is_distinction = re.fullmatch(r"(?i)(sn|sinh|sinh năm)? ?(19|20)\d\d", suffix) or is_unit_name(suffix)
-    return not is_single_person_name(bare if is_distinction else name)
+    return not is_single_person_name(bare if is_distinction and not split_stage_names(name)[1] else name)
 
 
 _SUBJECTS: Mapping[str, str] = {
@@ -340,7 +355,8 @@ def read_subject_kind_label(label: str) -> str:
 
 def read_subject_kind(name: str, stated: str = "") -> Reading:
     """Read whether a name is a person's, a household's or a collective's; ``stated`` is what its list says."""
-    by_name, person = guess_subject_kind(name), split_person_cell(name)
+    person = split_person_cell(name)
+    by_name = "" if person.honorific else guess_subject_kind(name)
     is_person = not by_name and bool(person.honorific or has_common_family_name(person.name))
     if stated:
         is_plainly_person = is_person and len(person.name.split()) > 2 and is_person_name(name)

@@ -16,6 +16,7 @@ CACHED_TEXTS = 4096
 """A long list repeats the same few texts in most of its cells."""
 _TONE_ON_SECOND_VOWEL = re.compile(r"(o(?=[ae])|(?<!q)u(?=y))(.)([\u0300\u0301\u0303\u0309\u0323])(?![a-z])")
 _Y_AFTER_CONSONANT = re.compile(r"(?<=[hklmstv])y(?![\u0300-\u036f]*[a-z])")
+_SEPARATOR = re.compile(r"(?: ?[,;\n] ?| [-–] )(?![^()]{0,200}\))")
 
 
 @lru_cache(CACHED_TEXTS)
@@ -68,6 +69,12 @@ def strip_start(pattern: str, words: str) -> str:
 def find_key_by_start(patterns: Mapping[str, str], words: str) -> str:
     """Return the key of the first pattern that matches the beginning of a normalized phrase, or ""."""
     return next((str(key) for key, pattern in patterns.items() if match_start(pattern, words)), "")
+
+
+def split_at_first_separator(text: str) -> tuple[str, str]:
+    """Split a text at its first comma, semicolon, dash or line break that is not inside brackets."""
+    first, *rest = _SEPARATOR.split(text, maxsplit=1)
+    return first, "".join(rest)
 
 
 @lru_cache(CACHED_TEXTS)

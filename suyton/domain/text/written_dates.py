@@ -65,10 +65,15 @@ def append_day_order(text: str, order: DayOrder) -> str:
     return text + order if pair and pair[0] != pair[1] and max(pair) <= len(_MONTHS) else text
 
 
+def split_day_order(text: str) -> tuple[str, DayOrder]:
+    """Take off what `append_day_order` has appended."""
+    order = next((one for one in DayOrder if one and text.endswith(one)), DayOrder.DAY_FIRST)
+    return text.removesuffix(order).strip(), order
+
+
 def read_day(text: str, earliest: date, latest: date) -> Reading:
     """Read a day between two others. A two-digit year is the last such year up to ``latest``."""
-    order = next((one for one in DayOrder if one and text.endswith(one)), DayOrder.DAY_FIRST)
-    text = text.removesuffix(order).strip()
+    text, order = split_day_order(text)
     if _NO_DATE.fullmatch(fold_for_search(text)):
         return Empty()
     usual, swapped = (

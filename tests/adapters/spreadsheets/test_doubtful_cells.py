@@ -45,6 +45,7 @@ def test_an_unusual_name_is_left_alone(cell):
     [
         *("Lê Văn Bốn, Lê Văn Năm", "Lê An và Lê Ba", "Lê An\nLê Ba", "Lê Văn Bốn Lê Văn Năm", "Lê Văn Sáu (đã rút)"),
         *("Lê Văn Sáu 1980", "Lê Văn Sáu đã rút", "Lê Văn Sáu?", "Sáu", "KTVT Lê Văn Sáu", "Khoa Nhi (đã rút)"),
+        "Lê Văn Sáu (Trường Giang)",
     ],
 )
 def test_what_does_not_look_like_one_name_is_asked_about(cell):
@@ -57,6 +58,7 @@ def test_what_does_not_look_like_one_name_is_asked_about(cell):
     ("cell", "answer", "read_as"),
     [
         ("Ông Lê An, bà Lê Ba", "Ông Lê An; bà Lê Ba", ["Lê An|mr", "Lê Ba|ms"]),
+        ("Ông Lê An, bà Lê Ba", "Lê An; Lê Ba", ["Lê An|mr", "Lê Ba|ms"]),
         ("Vincent van Dam", "Vincent van Dam", ["Vincent van Dam|"]),
         ("Lê Văn Sáu (đã rút)", "-", []),
         ("JOHN MCCAIN", "John McCain", ["John McCain|"]),
@@ -66,6 +68,34 @@ def test_the_typed_names_replace_the_cell_for_this_list_only(cell, answer, read_
     filled = read_nominee(cell, subject_name={cell: answer})
     assert pick(filled, "subject_name honorific") == read_as
     assert filled.collect_reusable_corrections().answers == {}
+
+
+@pytest.mark.parametrize(
+    ("cell", "typed", "read_as"),
+    [
+        ("Bà Vi Thị Na (Thu Na, Hồng Na), Kế toán", "Vi Thị Na", "Vi Thị Na|ms|Kế toán|"),
+        ("Bà Vi Thị N4, Kế toán", "Vi Thị Na, Bác sĩ", "Vi Thị Na|ms|Bác sĩ|"),
+        ("Ông Đoàn Minh Khiêm, Kế toán", "", "Đoàn Minh Khiêm|mr|Kế toán|"),
+        ("Vi Thị Na?, Khoa Nội", "Vi Thị Na", "Vi Thị Na|||Khoa Nội"),
+    ],
+)
+def test_a_nominee_keeps_the_post_and_workplace_beside_the_name(cell, typed, read_as):
+    mapping = ListMapping(answers={"subject_name": {cell: typed}})
+    filled = read("proposals", build(f"STT|Họ và tên|Đề nghị\n1|{cell}|Bằng khen"), mapping)
+    assert pick(filled, "subject_name honorific post address") == [read_as]
+
+
+@pytest.mark.parametrize(
+    ("cells", "unused"),
+    [
+        ("KS. Vũ Thị Na - Trưởng phòng|Bác sĩ|Sở Y tế|1980", ("Trưởng phòng",)),
+        ("Khoa Nhi|Khối điều trị|Bệnh viện A|1980", ("Khối điều trị", "1980")),
+        ("Bà Vũ Thị Na|Bác sĩ, Sở Y tế|Sở Y tế|1980", ()),
+    ],
+)
+def test_the_words_that_a_nomination_does_not_use_are_noted(cells, unused):
+    filled = read("proposals", build(f"Họ và tên|Chức vụ|Đơn vị|Năm sinh|Đề nghị\n{cells}|Bằng khen"))
+    assert filled.rows[0].unused == unused
 
 
 def test_a_mark_that_is_no_tick_is_asked_about_for_its_column():

@@ -7,10 +7,12 @@ from functools import lru_cache
 from itertools import pairwise
 
 from suyton.domain.names import fold_for_search
+from suyton.domain.record.earlier_awards import count_awards, find_body
 from suyton.domain.record.record import FIRST_YEAR, RatingLevel
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.text.phrases import (
     CACHED_TEXTS,
+    MAX_PHRASE_LENGTH,
     find_all,
     find_key_by_start,
     match_start,
@@ -28,6 +30,8 @@ _YEAR_WORDS = re.compile(r"\b(nam( hoc)?|nh|giai doan|gd|tu|cac|trong)(?![a-z])[
 _MONTHS_OF_LATE_DECISIONS = 3
 """A decision of the first months is often for the year before."""
 _LONGEST_PERIOD = 30
+ONE_DECISION = " (1 QĐ)"
+"""Is appended to a long period for which its row has one decision, and so probably one award."""
 
 
 def read_years(text: str, today: date) -> Reading:
@@ -38,7 +42,7 @@ def read_years(text: str, today: date) -> Reading:
     if day := convert_to_day(get_value(read_day(text, date(FIRST_YEAR, 1, 1), today))):
         is_early = day.month <= _MONTHS_OF_LATE_DECISIONS
         return NotUnderstood((str(day.year - 1), str(day.year))) if is_early else Guessed(str(day.year))
-    words = _YEAR_WORDS.sub("", fold_for_search(text[:200])).strip(" .;,:")
+    words = _YEAR_WORDS.sub("", fold_for_search(text.removesuffix(ONE_DECISION)[:200])).strip(" .;,:")
     periods = [
         _parse_period(part.strip(), today.year)
         for part in re.split(r"[;\n&+]|,(?!0+\b)| va |(?<=\d{4}) (?=\d{4})", words)
@@ -48,7 +52,9 @@ def read_years(text: str, today: date) -> Reading:
         return NotUnderstood()
     last_years = _join_years([period[-1] for period in periods])
     if any(len(period) > 2 for period in periods):
-        return NotUnderstood((_join_years([year for period in periods for year in period]), last_years))
+        if text.endswith(ONE_DECISION) and len(periods) == 1:
+            return Guessed(last_years)
+        return NotUnderstood((last_years, _join_years([year for period in periods for year in period])))
     return Guessed(last_years) if re.fullmatch(r"\d\d", words) else Read(last_years)
 
 
@@ -104,7 +110,12 @@ _DAY = re.compile(
     r"|\d{4}-\d\d-\d\d|\d\d?[ -][a-z]{3,9}[ -]\d{2,4})",
     re.IGNORECASE,
 )
-_PURPOSE = re.compile(r"(?i)\b(v/v|về việc|ve viec)\b.*", re.DOTALL)
+_DECISION_WORDS = (
+    r"(?i:(?:quy[ếe]t [đd][ịi]nh|q[đd]|thông báo|công văn|nghị quyết|văn bản|khen thưởng|công nhận|kèm|theo|tại|s[ốo]"
+    r"|ng[àa]y)\b[ .:,]*)"
+)
+_AROUND_BODY = re.compile(rf"^(?:{_DECISION_WORDS}|tháng [\d/.]+|\d*/[\d/]*|[ ,])+|\b{_DECISION_WORDS}{{1,5}}$")
+_PLAIN_NUMBER = re.compile(r"(?:(?:\S*[\d/]\S*|(?i:q[đd]|s[ốo])\b\S*|[-–])(?:\s+|$))+")
 
 
 @dataclass(frozen=True)
@@ -115,7 +126,30 @@ class WrittenDecision:
     number: str = ""
     day: str = ""
     after: str = ""
-    """What follows number and day, which is usually the deciding body."""
+    """What stands between and after number and day."""
+
+    @property
+    def body(self) -> str:
+        """The deciding body, whether or not it is a known one."""
+        return _read_body(self.after)
+
+
+@lru_cache(CACHED_TEXTS)
+def _read_body(text: str) -> str:
+    return find_body(_AROUND_BODY.sub("", trim(take_years(text[:MAX_PHRASE_LENGTH])[1])))
+
+
+def split_decision_cell(text: str, *, has_number: bool) -> tuple[str, str, str]:
+    """Split a cell that is only about a decision into number, day and body. The body may also come first.
+
+    If the cell's column ``has_number``, a number needs neither a symbol nor the word “số”.
+    """
+    decision = split_decision(text)
+    number, before = decision.number, trim(decision.before)
+    if has_number and not number and (plain := _PLAIN_NUMBER.match(before[:MAX_PHRASE_LENGTH])):
+        number, before = trim(plain[0]), before[plain.end() :]
+    is_remark = count_awards(before) or match_start("không|chưa", normalize_phrase(before))
+    return number, decision.day, decision.body or ("" if is_remark else _read_body(before))
 
 
 @lru_cache(CACHED_TEXTS)
@@ -126,7 +160,7 @@ def split_decision(text: str) -> WrittenDecision:
     if not found:
         return WrittenDecision(text)
     between = text[found[0].end() : found[-1].start()]
-    after = _PURPOSE.sub("", f"{trim(between)} {text[found[-1].end() :]}")
+    after = f"{trim(between)} {text[found[-1].end() :]}"
     written = re.sub(r" ?([-–/]) ?", r"\1", number["full"] or number["bare"]) if number else ""
     return WrittenDecision(
         text[: found[0].start()], written, day[1] if day else "", re.sub(r"(?i)^(của|cua|do) ", "", trim(after))

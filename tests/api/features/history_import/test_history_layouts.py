@@ -116,7 +116,7 @@ def test_a_hidden_column_is_named_and_not_read(sqlite_database):
 def test_a_period_of_over_two_years_is_asked_about(sqlite_database, answer, years):
     text = "Họ và tên|Năm|Danh hiệu\nMa Văn Khải|2021-2023|CSTĐCS"
     [question] = [one for one in check_list(sqlite_database, text).preview.questions if one.field == "year"]
-    assert (question.guess, [one.value for one in question.options]) == ("", ["2021, 2022, 2023", "2023", "-"])
+    assert (question.guess, [one.value for one in question.options]) == ("", ["2023", "2021, 2022, 2023", "-"])
     checked = check_list(sqlite_database, text, {"year": {"2021-2023": answer}})
     assert list_awards(checked) == [f"Khải CSTĐCS {year}" for year in years]
 
@@ -215,19 +215,31 @@ def test_the_body_decides_which_award_it_is(sqlite_database, award, body, number
 
 
 @pytest.mark.parametrize(
-    ("text", "asked"),
+    ("text", "name"),
     [
         ("Họ tên|Năm|Danh hiệu|Cấp khen\nLê Văn An|2021|Bằng khen|Bộ Y tế", "Bằng khen – Bộ Y tế"),
         ("Họ tên|Năm|Danh hiệu|Cấp khen\nLê Văn An|2021|Kỷ niệm chương|Bộ Y tế", "Kỷ niệm chương – Bộ Y tế"),
-        ("Họ tên|Năm|Danh hiệu|Cấp khen\nLê Văn An|2021|BK|UBND tỉnh Thái Nguyên", "BK – UBND tỉnh Thái Nguyên"),
-        ("Họ tên|Năm|Danh hiệu|Số QĐ\nLê Văn An|2021|Bằng khen|77/QĐ-LĐLĐ", "Bằng khen – LĐLĐ"),
-        ("Họ tên|Năm|Danh hiệu|Số QĐ\nLê Văn An|2021|BK UBND tỉnh|5/QĐ-BYT", "BK UBND tỉnh – BYT"),
         ("Họ tên|Năm|Danh hiệu|Quyết định\nLê Văn An|2021|Bằng khen|5/QĐ-BYT của Bộ Y tế", "Bằng khen – Bộ Y tế"),
         ("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|Bằng khen của Tỉnh ủy", "Bằng khen của Tỉnh ủy"),
         ("Họ tên|Năm|Khen thưởng cấp Bộ\nLê Văn An|2021|Bằng khen", "Bằng khen – Bộ"),
         ("STT|Họ tên|Năm|Danh hiệu\nI|Bộ Y tế\n1|Lê Văn An|2021|Bằng khen", "Bằng khen – Bộ Y tế"),
         ("Danh sách được Bộ Y tế tặng Bằng khen năm 2021\nSTT|Họ tên\n1|Lê Văn An", "Bằng khen – Bộ Y tế"),
         ("Họ tên|Năm|Danh hiệu|Ghi chú\nLê Văn An|2021|Bằng khen|của Bộ Y tế", "Bằng khen – Bộ Y tế"),
+    ],
+)
+def test_the_award_of_a_body_that_is_plainly_not_the_province_is_guessed_to_keep_its_name(sqlite_database, text, name):
+    checked = check_list(sqlite_database, text)
+    assert (list_changes(checked)[0].honours[0].award_id, list_guesses(checked)) == (name, [("award", name)])
+
+
+@pytest.mark.parametrize(
+    ("text", "asked"),
+    [
+        ("Họ tên|Năm|Danh hiệu|Cấp khen\nLê Văn An|2021|BK|UBND tỉnh Thái Nguyên", "BK – UBND tỉnh Thái Nguyên"),
+        ("Họ tên|Năm|Danh hiệu|Cấp khen\nLê Văn An|2021|BK UBND tỉnh|Bộ Y tế", "BK UBND tỉnh – Bộ Y tế"),
+        ("Họ tên|Năm|Danh hiệu|Cấp khen\nLê Văn An|2021|BK|Bộ, ngành, tỉnh", "BK – Bộ, ngành, tỉnh"),
+        ("Họ tên|Năm|Danh hiệu|Số QĐ\nLê Văn An|2021|Bằng khen|77/QĐ-LĐLĐ", "Bằng khen – LĐLĐ"),
+        ("Họ tên|Năm|Danh hiệu|Số QĐ\nLê Văn An|2021|BK UBND tỉnh|5/QĐ-BYT", "BK UBND tỉnh – BYT"),
         ("Họ tên|Năm|Danh hiệu|Ghi chú\nLê Văn An|2021|Bằng khen|Theo QĐ 5/QĐ-BYT\n|||x\n|||y", "Bằng khen – BYT"),
         ("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|Công dân Comute", "Công dân Comute"),
     ],

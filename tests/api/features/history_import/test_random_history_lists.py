@@ -1,13 +1,13 @@
-"""Known facts, written in random layouts and spellings, are read exactly or the list is not ready."""
+"""Known facts, written in random layouts and spellings, are read exactly, and no stray word goes unseen."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from itertools import groupby
 from random import Random
 
 from suyton.domain.names import fold_for_search
 from tests.adapters.spreadsheets.file_builders import build_workbook
-from tests.api.features.history_import.history_lists import UNITS, check_list, list_changes
+from tests.api.features.history_import.history_lists import UNITS, check_list, list_changes, list_open_questions
 
 SEEDS = range(150)
 SPELLINGS = {
@@ -15,9 +15,26 @@ SPELLINGS = {
     "grassroots_emulation_fighter": ("CSTĐCS", "Chiến sỹ thi đua cơ sở", "CSTĐ cấp cơ sở"),
     "provincial_certificate_of_merit": ("Bằng khen UBND tỉnh", "BK của Chủ tịch UBND tỉnh Bắc Kạn", "Bằng khen"),
     "prime_minister_certificate_of_merit": ("Bằng khen của Thủ tướng Chính phủ", "BK TTCP"),
-    "a ministry's certificate": ("Bằng khen của Bộ Y tế", "BK Bộ Tài chính"),
+    "a ministry's certificate": ("Bằng khen của Bộ Y tế", "BK Bộ Y tế"),
+    "an unknown body's certificate": ("Bằng khen của {}", "BK đột xuất do {} tặng"),
 }
-SYMBOLS = dict(zip(SPELLINGS, ("SYT", "SYT", "UBND", "TTg", "BYT"), strict=True))
+MINISTRY, UNKNOWN = list(SPELLINGS)[-2:]
+SYMBOLS = dict(zip(SPELLINGS, ("SYT", "SYT", "UBND", "TTg", "BYT", "KT"), strict=True))
+UNKNOWN_BODIES = (
+    *("Tòa án nhân dân tối cao", "Thanh tra Chính phủ", "Ngân hàng Nhà nước", "Đại học Thái Nguyên"),
+    *("Tập đoàn Điện lực (EVN)", "Hãng phim Nà Pài"),
+)
+BRACKETS = "(Thu Lan)", "(Thu Lan, Hồng Lan)", "(Trường Giang)", "(nghệ danh: Mai Lan; Kim Lan)"
+STRAY_WORDS = (
+    "{} Xoài",
+    "{} (Xoài)",
+    "{} (xoài, ổi)",
+    "{}, xoài",
+    "Xoài {}",
+    "{} của Xoài",
+    "{} về việc xoài",
+    "{}\nXoài",
+)
 DATE_STYLES = (
     lambda day: day,
     lambda day: (day - date(1899, 12, 30)).days,
@@ -43,7 +60,7 @@ class Fact:
 
 def invent_facts(random, has_decisions):
     """Invent the awards of a few people, of whom several share a name."""
-    awards = list(SPELLINGS)[: random.choice((2, 4, 4, 5))]
+    awards = list(SPELLINGS)[: random.choice((2, 4, 5, 6, 6))]
     for age in random.sample(range(9000), random.randint(1, 5)):
         person = (
             random.choice(("Hoàng Thị Lan", "Ma Văn Khải")),
@@ -66,17 +83,27 @@ class ListWriter:
         self.random = random
         self.write_date, self.write_year = random.choice(DATE_STYLES), random.choice(YEAR_STYLES)
         self.has_accents = random.random() < 0.8
+        self.body, self.brackets = random.choice(UNKNOWN_BODIES), random.choice(BRACKETS)
 
     def head(self, *headings):
         headings = ("STT", "Họ và tên", "Ngày sinh", "Đơn vị công tác", *headings)
         return list(headings if self.has_accents else map(fold_for_search, headings))
 
     def write_person(self, fact):
-        name = self.random.choice((fact.name, fact.name.upper(), f"Đ/c {fact.name}"))
+        name = self.random.choice(
+            (fact.name, fact.name.upper(), f"Đ/c {fact.name}", f"{fact.name} {self.brackets}, Kế toán")
+        )
         return [1, name, self.write_date(fact.birth), UNITS[fact.unit]]
 
     def write_award(self, fact):
-        return self.random.choice(SPELLINGS[fact.award])
+        return self.random.choice(SPELLINGS[fact.award]).format(self.body)
+
+    def write_award_and_decision(self, fact):
+        """Write an unknown body only after the decision."""
+        decision = f"Quyết định số {fact.number} ngày {fact.day:%d/%m/%Y}"
+        if fact.award != UNKNOWN:
+            return self.write_award(fact), decision
+        return "Bằng khen", decision + self.random.choice((" của ", ", ", "; ", " ")) + self.body
 
     def write_rows(self, facts):
         is_name_written_once, is_decision_one_cell = (self.random.random() < 0.5 for _ in "12")
@@ -86,18 +113,18 @@ class ListWriter:
         for _, own in groupby(facts, lambda fact: fact.birth):
             for position, fact in enumerate(own):
                 person = [None] * 4 if position and is_name_written_once else self.write_person(fact)
-                decision = (
-                    [f"QĐ số {fact.number} ngày {fact.day:%d/%m/%Y}"]
+                cells = (
+                    self.write_award_and_decision(fact)
                     if is_decision_one_cell
-                    else [fact.number, self.write_date(fact.day)]
+                    else [self.write_award(fact), fact.number, self.write_date(fact.day)]
                 )
-                yield [*person, self.write_year(fact.year), self.write_award(fact), *decision]
+                yield [*person, self.write_year(fact.year), *cells]
 
     def write_groups(self, facts):
         yield self.head()
         for fact in facts:
-            decision = f"(Quyết định số {fact.number} ngày {fact.day:%d/%m/%Y})"
-            yield ["I", f"{self.write_award(fact)} năm {fact.year} {decision}"]
+            award, decision = self.write_award_and_decision(fact)
+            yield ["I", f"{award} năm {fact.year} ({decision})"]
             yield self.write_person(fact)
 
     def write_years_across(self, facts):
@@ -137,26 +164,47 @@ def list_stored_facts(checked):
             yield Fact(*who, one.year, one.award_id, one.decision_number, one.decided_on)
 
 
-def test_a_random_list_is_read_exactly_or_is_not_ready(sqlite_database):
+def write_random_list(random):
+    writer = ListWriter(random)
+    layouts = (
+        writer.write_rows,
+        writer.write_groups,
+        writer.write_years_across,
+        writer.write_awards_across,
+        writer.write_one_cell,
+    )
+    layout = random.choice(layouts)
+    facts = sorted(invent_facts(random, has_decisions=layout in layouts[:2]))
+    return facts, list(layout(facts)), fold_for_search(writer.body.partition(" (")[0])
+
+
+def name_kind(award, unknown_body):
+    words = fold_for_search(award)
+    return UNKNOWN if unknown_body in words else MINISTRY if "bo y te" in words else award
+
+
+def test_a_random_list_is_read_exactly_and_asks_only_about_unknown_bodies(sqlite_database):
+    for seed in SEEDS:
+        facts, rows, body = write_random_list(Random(seed))
+        checked = check_list(sqlite_database, build_workbook(*rows))
+        if asked := list_open_questions(checked):
+            assert all(field == "award" and body in fold_for_search(text) for field, text in asked), (seed, rows)
+            checked = check_list(sqlite_database, build_workbook(*rows), {"award": {text: text for _, text in asked}})
+        assert bool(asked) == any(fact.award == UNKNOWN for fact in facts), (seed, rows)
+        stored = (replace(fact, award=name_kind(fact.award, body)) for fact in list_stored_facts(checked))
+        assert sorted(stored) == facts, (seed, rows)
+        assert not any("not stored" in warning for warning in checked.preview.warnings), (seed, rows)
+
+
+def test_a_stray_word_in_any_cell_is_shown(sqlite_database):
     for seed in SEEDS:
         random = Random(seed)
-        writer = ListWriter(random)
-        layouts = (
-            writer.write_rows,
-            writer.write_groups,
-            writer.write_years_across,
-            writer.write_awards_across,
-            writer.write_one_cell,
-        )
-        layout = random.choice(layouts)
-        facts = sorted(invent_facts(random, has_decisions=layout in layouts[:2]))
-        rows = list(layout(facts))
-        checked = check_list(sqlite_database, build_workbook(*rows))
-        # Only another body's award needs an answer.
-        assert checked.preview.is_ready == all("ministry" not in fact.award for fact in facts), (
-            seed,
-            checked.preview.errors,
-            rows,
-        )
-        if checked.preview.is_ready:
-            assert sorted(list_stored_facts(checked)) == facts, (seed, rows)
+        _, rows, _ = write_random_list(random)
+        number = random.choice([number for number, row in enumerate(rows) if number and row[0] != "I"])
+        column = random.choice([column for column, cell in enumerate(rows[number]) if column and isinstance(cell, str)])
+        rows[number][column] = random.choice(STRAY_WORDS).format(rows[number][column])
+        preview = check_list(sqlite_database, build_workbook(*rows)).preview
+        [row] = [one for table in preview.tables for one in table.rows if one.number == number + 1]
+        asked = [preview.questions[position].text for positions in row.questions for position in positions]
+        shown = (row.entries or row.text, row.left_out, asked, preview.warnings)
+        assert "xoài" in str(shown).casefold(), (seed, rows[number])

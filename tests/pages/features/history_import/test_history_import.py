@@ -20,11 +20,11 @@ ROWS = (
     "Bà Nông Thị Huệ|1985|Sở Y tế|2021|CSTĐ cơ sở|12/QĐ-SYT|15/01/2022|Sở Y tế|HTXSNV",
     "NÔNG THỊ HUỆ|1985|Sở Y tế|2021-2022|Chiến sĩ thi đua cơ sở|7/QĐ-SYT||Sở Y tế|",
     "Nông Thị Huệ||Trạm Y tế Nam Mẫu, Sở Y tế|2020|Thầy thuốc Ưu tú|||Chủ tịch nước|",
-    "Lê Văn An||UBND huyện Ba Bể cũ|2019|Bằng khen|5/QĐ-BNV||Bộ Nội vụ|",
+    "Lê Văn An||UBND huyện Ba Bể cũ|2019|Bằng khen|5/QĐ-ĐHH||Đại học Huế|",
     "Lê Văn An||UBND huyện Ba Bể cũ|2018|Lao động tiên tiến|9/QĐ||UBND huyện Ba Bể|",
     "Sở Y tế|||2022|Bằng khen|88/QĐ-UBND||UBND tỉnh Bắc Kạn|",
 )
-ANSWERS = {"mapping": {"answers": {"award": {"Bằng khen – Bộ Nội vụ": "Bằng khen – Bộ Nội vụ"}}}}
+ANSWERS = {"mapping": {"answers": {"award": {"Bằng khen – Đại học Huế": "Bằng khen – Đại học Huế"}}}}
 
 
 def paste(*rows, headings=HEADINGS):
@@ -84,7 +84,7 @@ async def test_a_list_makes_marked_records_that_eligibility_uses(site):
     assert honoured["imported_from"] == {"2022": {"provincial_certificate_of_merit": status["file_sha256"]}}
     assert (await site.office.read("/statistics", year=2022))["honoured"] == []
     awards = [(await site.office.read("/statistics/imported-awards", year=year))["awards"] for year in (2019, 2020)]
-    assert awards == [{"Bằng khen – Bộ Nội vụ": 1}, {"Thầy thuốc Ưu tú": 1}]
+    assert awards == [{"Bằng khen – Đại học Huế": 1}, {"Thầy thuốc Ưu tú": 1}]
     apart, unplaced = await site.office.read_list(f"/history-imports/{status['id']}/records-to-review")
     assert (apart["subject"]["workplace"], apart["namesake"]["id"]) == ("Trạm Y tế Nam Mẫu", hue["subject"]["id"])
     assert (unplaced["subject"]["workplace"], unplaced["subject"]["unit_id"]) == ("UBND huyện Ba Bể cũ", "bac-kan")
@@ -176,7 +176,7 @@ async def test_a_workbook_is_imported_and_undone_on_the_page(site):
     answer = await client.post(form.action, data=form.untouched | typed, files=file)
     form = read_page(answer.text).form("import_history")
     assert "3 người, 1 tập thể, 1 dòng cần chọn" in form.text
-    answers = [text.removeprefix("award:") if "Bộ Nội vụ" in text else "" for text in form.untouched["question"]]
+    answers = [text.removeprefix("award:") if "Đại học Huế" in text else "" for text in form.untouched["question"]]
     answer = await client.post(form.action, data=form.untouched | {"review": "first", "answer": answers})
     form = read_page(answer.text).form("import_history")
     assert "Thêm 6 khen thưởng" in form.text

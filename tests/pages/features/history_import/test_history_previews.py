@@ -41,7 +41,7 @@ async def test_corrections_are_remembered_for_the_same_unit_until_the_import_is_
     assert describe_guesses(own) == {"award": ("advanced_worker", True), "unit": ("so-y-te", False)}
     columns = {one["letter"]: (one["field"], one["is_remembered"]) for one in own["tables"][0]["columns"]}
     assert (columns["B"], columns["F"]) == (("birth", False), ("decision_number", True))
-    assert "chosen for an earlier list: F “Mục”" in own["warnings"][0]
+    assert "chosen for an earlier list: F “Mục”" in own["warnings"][1]  # the first says that it is imported already
 
     other = await site.office.do(PREVIEW, {"pasted": paste_list_of("SỞ XÂY DỰNG")})
     assert describe_guesses(other) == {"award": ("", False), "unit": ("so-xay-dung", False)}
@@ -99,10 +99,13 @@ async def test_a_long_list_is_checked_in_another_process_while_its_page_shows_pr
 
 def import_as_version_1_1_did(site, text):  # noqa: F811
     """Store two women as one, without their births, as the reader of 1.1.0 did."""
-    imports, province = site.database.history_imports, site.database.records.get_province("bac-kan")
     lan = SubjectIdentity("so-y-te", SubjectKind.INDIVIDUAL, "Hoàng Thị Lan", "")
     people = {2023: lan, 2024: lan, 2025: replace(lan, name="Lê Văn An")}
-    rows = [HistoryRow(who, (Honour("advanced_worker", year),)) for year, who in people.items()]
+    store_import(site, text, [HistoryRow(who, (Honour("advanced_worker", year),)) for year, who in people.items()])
+
+
+def store_import(site, text, rows):  # noqa: F811
+    imports, province = site.database.history_imports, site.database.records.get_province("bac-kan")
     batches = encode_batches(imports.plan_import(rows, province.standing_body_id, range(0)).changes)
     file = site.store.put(BytesIO(text.encode()), "text/plain", "danh-sach.txt", "history_list")
     act = Act("old", site.database.accounts.get_actor("so-noi-vu"), datetime.now(UTC))
@@ -132,6 +135,45 @@ async def test_an_earlier_import_is_read_again_compared_undone_and_imported_agai
     newest = site.database.history_imports.list_imports("bac-kan")[0]
     assert newest.records_created == 3
     assert (await site.office.do(PREVIEW, {"again": newest.case.id}))["differences"] == []
+
+
+async def test_what_version_1_2_dropped_is_reported_when_the_list_is_sent_again_and_mended_by_an_undo(site):  # noqa: F811
+    pasted = paste(
+        "Lê Văn An, Sở Y tế|2011|Bằng khen|QĐ 12 của Tòa án tối cao",
+        "Lê Văn Ba, Sở Y tế|2011|LĐTT|QĐ 13 của Trạm Nà Pài",
+        "Bà Vi Thị Nhàn (Thu Nhàn, Hồng Nhàn), Chuyên viên, Sở Tài chính|2011|LĐTT|",
+        "Bà Vi Thị Nhàn (Mai Nhàn, Kim Nhàn), Kế toán, Sở Y tế|2011|LĐTT|",
+        "Lò Văn Tư (Trường Giang), Sở Y tế|2011|LĐTT|",
+        "Hà Văn Năm, Sở Y tế|2011|LĐTT|",
+        headings="Họ và tên|Năm|Danh hiệu|Quyết định",
+    )
+    worker = Honour("advanced_worker", 2011)
+    stored = {
+        ("so-y-te", "Lê Văn An"): Honour("provincial_certificate_of_merit", 2011, decision_number="12"),
+        ("so-y-te", "Lê Văn Ba"): replace(worker, decision_number="13"),
+        ("bac-kan", "Vi Thị Nhàn"): worker,
+        ("so-y-te", "Lò Văn Tư (Trường Giang)"): worker,
+        ("so-y-te", "Hà Văn Năm"): worker,
+    }
+    people = {SubjectIdentity(unit, SubjectKind.INDIVIDUAL, name, ""): one for (unit, name), one in stored.items()}
+    store_import(site, pasted, [HistoryRow(who, (one,)) for who, one in people.items()])
+    kept = "Bằng khen – Tòa án tối cao"
+    body = {"pasted": pasted, "mapping": {"answers": {"award": {kept: kept}}}}
+
+    preview = await site.office.do(PREVIEW, body)
+    assert "undo it first" in preview["warnings"][0]
+    assert [(one["label"][:4], one["names"].split()[2]) for one in preview["differences"]] == [
+        *((label, name) for name in ("An", "Ba", "Nhàn") for label in ("In t", "Read")),
+        *(("Read", "Nhàn"), ("In t", "Tư"), ("Read", "Tư")),
+    ]
+    assert preview["differences"][3]["names"].endswith("13, Trạm Nà Pài")
+    assert "Lê Văn An" in (await site.office.do(PREVIEW, {"again": "h-old"}))["differences"][0]["names"]
+
+    await site.undo({"id": "h-old"})
+    assert (await site.office.do(PREVIEW, body))["differences"] is None
+    assert (await site.send(**body))["records_created"] == 6
+    preview = await site.office.do(PREVIEW, body)
+    assert (preview["differences"], "undo it first" in str(preview["warnings"])) == ([], False)
 
 
 async def test_reading_again_starts_from_the_imports_years_and_without_its_choices(site):  # noqa: F811

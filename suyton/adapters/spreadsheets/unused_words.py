@@ -1,0 +1,50 @@
+"""Finds the words of a cell that reading its row has not used, so that the preview can name them."""
+
+import re
+from collections.abc import Collection
+from functools import lru_cache
+
+from suyton.adapters.spreadsheets.column_guesses import NO_TICK, TICK
+from suyton.adapters.spreadsheets.headings import strip_bullet
+from suyton.adapters.spreadsheets.list_format import Column
+from suyton.domain.names import fold_for_search
+from suyton.domain.text.office_phrases import split_person_cell
+from suyton.domain.text.phrases import CACHED_TEXTS, trim
+
+_LABELS = (
+    "và về việc của do theo tại thuộc trực công tác chức vụ ông bà quyết định qđ số ký ngày tháng năm"
+    " đã được đạt tặng thưởng nhận danh hiệu thi đua"
+    " đột xuất chuyên đề lđtt lđ lao động tiên tiến cá nhân tập thể"
+)
+"""The words that only join or label values, and those that the cross-field rules replace with a code."""
+_LABEL_WORDS = frozenset(f"{_LABELS} {fold_for_search(_LABELS)}".split())
+_WORD = re.compile(r"[^\W\d_]+|\d+")
+
+
+def find_unused_words(column: Column, text: str, used: Collection[str], *, is_name: bool) -> str:
+    """Return a cell's text from the first to the last word that is in none of the ``used`` texts."""
+    if text in used or TICK.fullmatch(text) or NO_TICK.fullmatch(text):
+        return ""
+    chunks = _split_into_chunks(text, is_name)
+    missing = set[str]().union(*(words for _, words in chunks))
+    for one in used:
+        missing -= _collect_words(one)
+    if not missing or column.find_choice(text):
+        return ""
+    unused = [position for position, (_, words) in enumerate(chunks) if words & missing]
+    return trim(" ".join(chunk for chunk, _ in chunks[unused[0] : unused[-1] + 1]))
+
+
+@lru_cache(CACHED_TEXTS)
+def _split_into_chunks(text: str, is_name: bool) -> list[tuple[str, frozenset[str]]]:
+    """Split a cell at its spaces. Bullets are left out, and a name's titles, which its own question shows."""
+    text = "\n".join(map(strip_bullet, text.splitlines()))
+    if is_name:
+        person = split_person_cell(text)
+        text = f"{person.name}, {person.post}"
+    return [(chunk, _collect_words(chunk)) for chunk in text.split()]
+
+
+@lru_cache(CACHED_TEXTS)
+def _collect_words(text: str) -> frozenset[str]:
+    return frozenset(_WORD.findall(text.casefold())) - _LABEL_WORDS
