@@ -245,6 +245,7 @@ class PersonCell:
     post: str
 
 
+@lru_cache(CACHED_TEXTS)
 def split_person_cell(text: str) -> PersonCell:
     """Separate a person's name from the form of address, the titles and the post or workplace around it."""
     text = strip_leading_titles(text)
