@@ -127,8 +127,10 @@ GROUND = TableSpec(
     {
         "name_vi": KeySpec("The name. Required, unless the table only changes conditions.", TEXT),
         "name_en": KeySpec("The same in English.", TEXT),
-        "kinds": KeySpec("The kinds of commendation that it is for.", _list_of(terms.CommendationKind)),
-        "subjects": KeySpec("The nominees that it is for.", _list_of(terms.SubjectKind)),
+        "kinds": KeySpec(
+            "The kinds of commendation that it is for. Required for a new ground.", _list_of(terms.CommendationKind)
+        ),
+        "subjects": KeySpec("The nominees that it is for. Required for a new ground.", _list_of(terms.SubjectKind)),
         "evidence": KeySpec("The papers that it needs besides the dossier.", PAPERS),
         "condition": _each("A condition that must hold on this ground.", [ANY_NAME], CONDITION),
     },
