@@ -12,6 +12,7 @@ from suyton.domain.names import fix_all_caps, strip_namesake_suffix
 from suyton.domain.nomination.candidature import (
     Candidature,
     check_year_follows_achievement,
+    is_ready_for_new_attempt,
     match_or_create_achievement_id,
 )
 from suyton.domain.nomination.particulars import Honorific, Particulars, requires_state_order
@@ -54,6 +55,15 @@ def match_achievement(database: Database, candidature: Candidature) -> Candidatu
     if not (candidature.achievement_id or candidature.achievement_name):
         return candidature
     return match_or_create_achievement_id(candidature, database.records.list_unit_achievements(candidature.unit_id))
+
+
+def choose_attempt(database: Database, candidature: Candidature) -> Candidature:
+    """Skip the ids of cases that were cancelled for the office's error, so that each keeps its own history."""
+    id_ = candidature.nomination_id
+    stored = database.records.find_nominations_by_id([id_]).get(id_)
+    if stored and is_ready_for_new_attempt(stored):
+        return choose_attempt(database, replace(candidature, attempt=candidature.attempt + 1))
+    return candidature
 
 
 def check_movement_and_year(database: Database, candidature: Candidature, rule: AwardRule, today: date) -> None:

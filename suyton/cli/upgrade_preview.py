@@ -1,11 +1,17 @@
 """``suyton migrate --dry-run``: say which open cases, facts and own rules this version affects, and change nothing."""
 
+import sqlite3
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from datetime import date
+from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from sqlalchemy import Engine
 
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.maintenance.backup import back_up_database, restore_to_temp_database
 from suyton.adapters.persistence.maintenance.upgrade_queries import StoredRuleUse, read_stored_rule_use
 from suyton.adapters.persistence.schema_revision import get_latest_migration_revision, read_schema_revision
 from suyton.adapters.rules import RulePacks
@@ -20,6 +26,7 @@ from suyton.domain.rules.upgrade_effects import (
     map_counted_attestations,
     map_several_leading_places,
 )
+from suyton.process import CannotStart
 
 
 def describe_upgrade(engine: Engine, overlay: str, today: date) -> Iterator[str]:
@@ -38,6 +45,7 @@ def describe_upgrade(engine: Engine, overlay: str, today: date) -> Iterator[str]
     by_province = {province_id: packs.apply_province_rules(own) for province_id, own in stored.own_rules.items()}
     sections = {
         "Open nominations": _describe_cases(stored, packs, by_province),
+        "What `suyton verify` will report of open nominations": _describe_violations(engine, stored, revision < latest),
         "Rounds": _describe_rounds(stored) if revision < latest else (),
         "Facts on record": _describe_facts(stored, packs, by_province),
         "The province's own rules": _describe_own_rules(packs, by_province, today),
@@ -64,6 +72,27 @@ def _describe_cases(stored: StoredRuleUse, packs: RulePacks, by_province: Mappin
             yield from (f"    {one}" for one in ids)
     if equal := sum(len(ids) for (*_, effect), ids in groups.items() if not effect.changed):
         yield f"· {equal} keep an earlier edition with equal rules for their award, and can share a list with new ones."
+
+
+def _describe_violations(engine: Engine, stored: StoredRuleUse, is_migration_due: bool) -> list[str]:
+    """Run the checks of ``suyton verify``. They need this version's schema, so an older database is copied first."""
+    if not (chains := {one.chain for one in stored.open_cases}):
+        return []
+    url = engine.url.render_as_string(hide_password=False)
+    try:
+        with _copy_and_migrate(url) if is_migration_due else Database.connect(url) as database:
+            return [f"! {one}" for one in database.consistency.find_violations() if one.subject in chains]
+    except (CannotStart, OSError, sqlite3.Error) as error:
+        return [f"! Not checked, because no temporary copy could be made. Run `suyton verify` after migrating. {error}"]
+
+
+@contextmanager
+def _copy_and_migrate(url: str) -> Iterator[Database]:
+    with TemporaryDirectory() as folder:
+        back_up_database(url, file := Path(folder) / "copy")
+        with restore_to_temp_database(file, url) as copy_url, Database.connect(copy_url) as copy:
+            copy.migrate()
+            yield copy
 
 
 def _describe_rounds(stored: StoredRuleUse) -> Iterator[str]:

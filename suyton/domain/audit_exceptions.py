@@ -58,7 +58,7 @@ EXCEPTION_RULES: Mapping[ExceptionKind, ExceptionRule] = {
         (UNMET_CONDITIONS_FACT,), shown_facts=("verdict", "open_questions", UNMET_CONDITIONS_FACT)
     ),
     ExceptionKind.ON_PAPER: ExceptionRule(shown_facts=("member", "agency", "number", "dated_on")),
-    ExceptionKind.SUBSTITUTE: ExceptionRule((IN_PLACE_OF_FACT,), shown_facts=("member", "stand_in")),
+    ExceptionKind.SUBSTITUTE: ExceptionRule((IN_PLACE_OF_FACT,), shown_facts=("member", "stand_in", "own_unit")),
     ExceptionKind.OVER_ALLOWANCE: ExceptionRule(case_sources=(ExceptionSource.ALLOWANCE,)),
     ExceptionKind.CORRECTED: ExceptionRule(
         shown_facts=(

@@ -82,3 +82,16 @@ def test_the_folder_of_an_embedded_service_needs_no_settings(archive_name, overl
     assert capsys.readouterr().out == with_settings
     assert run(["migrate", *folder], {}) == 0
     assert run(["verify", *folder], {}) == 0
+
+
+@pytest.mark.parametrize("archive_name", ["var-2"])
+def test_a_dry_run_lists_what_verify_would_report_of_open_cases(database, capsys):
+    with closing(sqlite3.connect(database)) as connection, connection:
+        (case_id,) = connection.execute("SELECT min(id) FROM nominations WHERE stage = 'in_council'").fetchone()
+        change = "json_set(state, '$.achieved_from', '2019-12-10', '$.achieved_to', '2019-12-10')"
+        connection.execute(f"UPDATE nominations SET state = {change} WHERE id = ?", [case_id])
+    before = dump(database)
+    assert run(["migrate", "--dry-run"]) == 0
+    (line,) = (one for one in capsys.readouterr().out.splitlines() if "counts in 2019" in one)
+    assert case_id in line
+    assert dump(database) == before

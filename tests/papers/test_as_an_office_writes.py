@@ -9,7 +9,7 @@ from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.decision.decision import CorrectedDetails, DecisionKind, sort_by_subject_kind
 from suyton.domain.nomination import incidents
 from suyton.domain.record.record import Honour
-from suyton.domain.rules.terms import Station, SubjectKind
+from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
 from suyton.domain.units.organisation import Province, Unit
 from suyton.papers.achievement_report import build_achievement_report
 from suyton.papers.award_names import format_award_in_sentence
@@ -163,3 +163,11 @@ def test_a_count_says_who_was_voted_on_again_and_whether_it_came_to_anything():
     for again, words in expected_texts.items():
         content = build_round_vote_record(replace(ROUND, second=again), counted_at, OFFICE, AWARDS, RULES)
         assert str(content["again"]).endswith(words)
+
+
+def test_papers_state_no_period_and_no_issuer_that_nobody_gave():
+    whole_year = {"achieved_from": date(2023, 1, 1), "achieved_to": date(2023, 12, 31), "year": 2023}
+    career = replace(OF_A_PERSON, kind=CommendationKind.LONG_SERVICE, **whole_year)
+    record = replace(RECORD, honours=(Honour(OF_A_PERSON.award_id, 2020, decided_by="Liên đoàn Lao động tỉnh"),))
+    report = build_achievement_report(career, UNIT, record, None, RULED, OFFICE, term)
+    assert (report["period"], report["honours"][0]["issuer"]) == ("", "Liên đoàn Lao động tỉnh")

@@ -84,6 +84,10 @@ class OwnRules:
         own = (one for one in self._by_chain[case.chain].allowances.values() if one.award_id == case.award_id)
         return [one for one in own if one.if_exceeded == "refuse" and one.per in {"year", "unit"}]
 
+    def find_number(self, allowance: Allowance) -> int:
+        """Return the places of an open case's allowance: its own number, or today's if that is larger."""
+        return max(allowance.number, self._current.allowances[allowance.award_id, allowance.per].number)
+
     def count_least_taken(self, allowance: Allowance, case) -> int:
         """Count the places that others certainly hold before this case."""
         pool, persons = find_pool(allowance, case.year, case.unit_id), self._persons

@@ -6,6 +6,8 @@ from datetime import date
 from decimal import Decimal
 from typing import Any
 
+import pytest
+
 from api.features.exemplars.schemas import EXEMPLAR
 from api.schemas.examples import MOVEMENT
 from suyton.adapters.features.exemplars.store import build_exemplar_notices, build_unit_report_reminders
@@ -51,6 +53,7 @@ from suyton.domain.round.notices import RoundNotices
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import FinalScore, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable
+from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.notices import SittingNotices
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import REQUESTS as ON_SITTINGS
@@ -308,3 +311,17 @@ def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
     ]
     assert f"được truy tặng {order} theo" in messages[0]
     assert "được tặng state_order theo" in messages[1], "one that was written before there were orders"
+
+
+@pytest.mark.parametrize(
+    ("route", "source", "words"),
+    [
+        ((Station.DECISION,), "decision:d1", "decision on the"),
+        ((Station.FORWARDING,), "decision:d1", "letter that forwarded"),
+        ((Station.DECISION,), "decision:d2", "corrects or cancels"),
+    ],
+)
+def test_a_corrected_number_is_said_to_be_that_of_its_own_document(route, source, words):
+    about = NominationNotices(replace(CASE, route=route, decision_id="d1"), NOW, Role.CHAIRMAN, CASE)
+    notice, *_ = after(about, ListAct(NominationAct.NOTE_NUMBER, source, "k", decision_number="234/TTr-UBND"))
+    assert words in Wording.load().format_message("en", f"notice.{notice.code}", **notice.facts)

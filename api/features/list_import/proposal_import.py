@@ -26,6 +26,7 @@ from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.queries.finding_text import format_finding
 from api.services.queries.open_awards import AwardOpening, list_awards_open_to_unit_kind, list_awards_proposable_today
 from api.services.typed_proposals import (
+    choose_attempt,
     fill_candidature_from_form,
     is_state_order_name_missing,
     lacks_occupation,
@@ -424,6 +425,7 @@ def _evaluate_row_eligibility(
     ctx: ImportContext, candidature: Candidature, summary: str, choose_ground: ChooseGround
 ) -> ListedProposal:
     """Evaluate a row's eligibility. Raises the DomainError that proposing it would."""
+    candidature = choose_attempt(ctx.database, candidature)
     try:
         case = ctx.acts.openings.build_nomination_case(Propose(ctx.actor, summary), candidature)
     except AlreadyProposed:

@@ -28,7 +28,9 @@ def list_nominable_subjects(
 ) -> list[Subject]:
     """List active units and their people, and the people whose ended unit has a successor."""
     successors = {one: units.resolve_active_unit_id(one, day) for one in unit_ids}
-    stored = database.subject_records.list_subjects_once(unit_ids, visibility.record_unit_ids, with_people=with_people)
+    stored = database.subject_records.list_subjects_once(
+        unit_ids, visibility.record_unit_ids, with_people=with_people, with_moved=False
+    )
     return [
         one for one in stored if successors[one.unit_id] and (one.id != one.unit_id or successors[one.id] == one.id)
     ]

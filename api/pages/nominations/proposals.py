@@ -48,6 +48,7 @@ from api.services.queries.open_awards import (
     list_awards_open_to_unit_kind,
     list_awards_proposable_today,
 )
+from api.services.typed_proposals import choose_attempt
 from api.services.visibility import check_visible, may_read_unit_data
 from api.web.files import build_paper_or_page_response
 from api.web.middleware.body_limit import accepts_uploads
@@ -366,10 +367,11 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
             evidence=proposal_facts.choose_evidence(uploads),
         )
 
+    attempt = await run_in_threadpool(choose_attempt, ctx.container.database, candidature)
     response = await handle_submitted_form(
         ctx,
         validate_and_propose,
-        redirect_to=build_case_url(f"nomination:{candidature.nomination_id}"),
+        redirect_to=build_case_url(f"nomination:{attempt.nomination_id}"),
         render_form=partial(_render_proposal_form, ctx, round_, candidature, draft_id),
     )
     if ctx.saved_at and old_draft_url != ctx.form_draft_path:

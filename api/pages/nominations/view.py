@@ -1,9 +1,11 @@
 """A nomination as one user sees it, with the data that its tabs load on demand."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from contextlib import suppress
+from dataclasses import asdict, dataclass, replace
 from datetime import datetime
 from functools import cached_property
+from urllib.parse import urlencode
 
 from api.pages.base.context import PageContext
 from api.pages.base.grouping import group_by
@@ -33,13 +35,21 @@ from suyton.adapters.rules.retention import load_retention_periods
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role
 from suyton.domain.ballot.paper_count import PaperCount, PaperCounts, find_paper_count
+from suyton.domain.errors import Unknown
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.allowance_use import LIVE_STAGES
 from suyton.domain.nomination.appraisal import (
     Judgement,
     build_nomination_subject,
     judge_nomination_eligibility,
+    list_decisive_findings,
     list_unproven_conditions,
+)
+from suyton.domain.nomination.candidature import (
+    allows_new_attempt,
+    build_adjacent_attempt_ids,
+    get_stated_period,
+    is_ready_for_new_attempt,
 )
 from suyton.domain.nomination.copies import PossibleCopy
 from suyton.domain.nomination.dossier_versions import DossierVersions, sort_dossier_versions
@@ -137,6 +147,40 @@ class NominationView:
             elif officer_id := one.entry.facts.get("officer"):
                 topics[one.hash] = names[officer_id]
         return topics
+
+    @cached_property
+    def earlier_attempt(self) -> Nomination | None:
+        """The cancelled case after which this one was proposed."""
+        return self._find_attempt(build_adjacent_attempt_ids(self.nomination.id)[0])
+
+    @cached_property
+    def later_attempt(self) -> Nomination | None:
+        case = self.nomination
+        return self._find_attempt(build_adjacent_attempt_ids(case.id)[1]) if allows_new_attempt(case) else None
+
+    def _find_attempt(self, nomination_id: str) -> Nomination | None:
+        with suppress(Unknown):
+            if nomination_id:
+                return get_visible_nomination(self._records, self._ctx.visibility, nomination_id, self._ctx.on)
+        return None
+
+    @property
+    def new_attempt_url(self) -> str:
+        """The proposal form, filled in from this case, if its unit may now propose it again."""
+        case = self.nomination
+        if self._ctx.on or not (self.is_own and is_ready_for_new_attempt(case)) or self.later_attempt:
+            return ""
+        first, last = get_stated_period(case)
+        names = ("unit_id", "award_id", "year", "kind", "subject_kind", "subject_name", "occupation", "ground_id")
+        fields = {name: getattr(case, name) for name in names} | {
+            "same_as": case.subject_id,
+            **asdict(case.particulars),
+            "is_posthumous": case.particulars.is_posthumous and "yes",
+            "achievement": case.achievement_name,
+            "achieved_from": first,
+            "achieved_to": last,
+        }
+        return f"/proposals?{urlencode({name: value for name, value in fields.items() if value})}"
 
     @cached_property
     def possible_copies(self) -> list[PossibleCopy]:
@@ -293,7 +337,9 @@ class NominationView:
         summary = ctx.load_case_summaries([case])[case.id]
         if summary.merit or ctx.on or case.decision_id or Station.UNIT_DECISION in case.route or not self.eligibility:
             return summary
-        return replace(summary, merit=format_merit_citation(case, self.eligibility.ground))
+        open_ = list_decisive_findings(self._judgement.verdict, Answer.CANNOT_TELL) if self._judgement else ()
+        unknown = [code for one in open_ for code in one.would_change]
+        return replace(summary, merit=format_merit_citation(case, self.eligibility.ground, unknown))
 
     @cached_property
     def facts_to_confirm(self) -> list[tuple[RecordedFact, str]]:

@@ -29,12 +29,13 @@ from suyton.domain.decision.requests import (
     Prepare,
     Reassign,
 )
-from suyton.domain.errors import NobodyAnswers
+from suyton.domain.errors import DomainError, NobodyAnswers
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination import receipt as day_of_receipt
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.opinions import ANSWER_TAGS, ScanUse
 from suyton.domain.nomination.requests import (
+    AnswerComplaint,
     AnswerConsultation,
     Consult,
     DestroyDossier,
@@ -77,8 +78,8 @@ class RequestEnricher:
                 return replace(request, reason=reason)
             case SetDayOfReceipt() as request if await self.sender.find_receipt_async(act) is None:
                 return await run_in_threadpool(self._add_rules_for_day_of_receipt, act, request)
-            case AnswerConsultation() as request:
-                return await run_in_threadpool(self._add_earlier_uses_of_scan, request)
+            case AnswerConsultation() | AnswerComplaint(upheld=True) as request:
+                return await run_in_threadpool(self._enrich_answer, act, request)
             case Consult() as request:
                 receipt = await self.sender.find_receipt_async(act)
                 return await run_in_threadpool(self._resolve_consulted_agency, act, request, receipt)
@@ -134,6 +135,19 @@ class RequestEnricher:
         begun = replace(case, pack_id=beginning.pack_id, pack_sha256=sha256)
         rules = self.rulebooks.select_for_day_of_receipt(begun, request.received_on)
         return replace(request, beginning=beginning, rules=rules.only([case.award_id]))
+
+    def _enrich_answer(self, act: SentAct, request: AnswerConsultation | AnswerComplaint) -> Request[Any]:
+        if isinstance(request, AnswerComplaint):
+            return self._add_need_of_appraisal(act, request)
+        return self._add_earlier_uses_of_scan(request)
+
+    def _add_need_of_appraisal(self, act: SentAct, request: AnswerComplaint) -> AnswerComplaint:
+        case = self.sender.load_case(act)
+        try:
+            step = request.validate_and_apply(case, request.to_act(act.id, datetime.now(UTC)), self.rulebooks.of(case))
+        except DomainError:
+            return request  # the workflow refuses it, or it is a retry of an answer that is recorded
+        return replace(request, needs_appraisal=self.database.complaints.needs_new_appraisal(case, step))
 
     def _add_earlier_uses_of_scan(self, request: AnswerConsultation) -> AnswerConsultation:
         if request.paper is None:

@@ -17,7 +17,7 @@ from api.services.files import FileAccess
 from api.services.nominees import may_be_on_record_at
 from api.services.shared_rules import list_case_rules
 from api.services.temporal.sender import ActSender, SentAct
-from api.services.typed_proposals import check_movement_and_year, match_achievement
+from api.services.typed_proposals import check_movement_and_year, choose_attempt, match_achievement
 from api.services.visibility import load_colleague_as_actor
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
@@ -49,6 +49,7 @@ from suyton.domain.nomination.home_unit import check_may_propose_for_home_unit
 from suyton.domain.nomination.nomination import Nomination, check_dossier_complete
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import Propose, build_already_proposed_error
+from suyton.domain.nomination.summary import APPRAISAL_TAGS, find_standing_pass
 from suyton.domain.openings import (
     Cancellation,
     Convening,
@@ -75,7 +76,7 @@ from suyton.domain.sitting import items as sitting_items
 from suyton.domain.units.blocs import BlocAct, list_active_members
 from suyton.domain.units.kinds import check_award_open_to_unit
 from suyton.domain.units.organisation import Province, UnitHistories
-from suyton.papers.merits import format_merit_citation
+from suyton.papers.merits import format_appraised_citation
 from suyton.papers.office import IssuingOffice
 from suyton.ports import Rulebooks
 from workflows.base.ids import build_update_id
@@ -173,7 +174,7 @@ class CaseOpener:
         facts: Sequence[Fact] = (),
         evidence: DocumentReference | None = None,
     ) -> Receipt:
-        """Propose a nomination, or propose it again after a withdrawal.
+        """Propose a nomination, or propose it again after a withdrawal or a cancellation for the office's error.
 
         ``unsaid`` names the omitted fields, which `fill_proposal_defaults` fills in. Raises AlreadyProposed,
         DossierIncomplete, DocumentMissing, NotAMember and the errors of `validate_candidature_get_route`; UnitNeeded or
@@ -186,13 +187,20 @@ class CaseOpener:
             await run_in_threadpool(self._file_access.check_may_attach, actor, (evidence,))
         request = Propose(actor, summary, tuple(dossier), allowance_reason=allowance_reason)
         request = request.with_input_hash(candidature.hashed_input)
-        if unsaid and not (candidature.unit_id and (candidature.round_id or candidature.year)):
-            # On a retry the defaults may give another year or round, so look for the receipt first.
-            lookup = actor.account_id, build_update_id(actor.account_id, key), request.asked
-            if done := await run_in_threadpool(self._records.find_receipt_on_any_case, *lookup):
-                return done
+        # On a retry the defaults may give another year, round or attempt, so look for the receipt first.
+        lookup = actor.account_id, build_update_id(actor.account_id, key), request.asked
+        find_receipt = partial(self._records.find_receipt_on_any_case, *lookup)
+        is_id_open = unsaid and not (candidature.unit_id and (candidature.round_id or candidature.year))
+        if is_id_open and (done := await run_in_threadpool(find_receipt)):
+            return done
         typed = candidature
         candidature = await run_in_threadpool(self._complete_candidature, actor, typed, unsaid)
+        if (
+            candidature.attempt > 1
+            and (done := await run_in_threadpool(find_receipt))
+            and done.id != candidature.nomination_id
+        ):
+            return done
         sent_act = SentAct(candidature.nomination_id, request, key)
         try:
             receipt = await self._start_case_workflow(
@@ -211,14 +219,15 @@ class CaseOpener:
         return receipt
 
     def _complete_candidature(self, actor: Actor, candidature: Candidature, omitted: Collection[str]) -> Candidature:
-        """Fill in omitted fields and the recorded achievement.
+        """Fill in omitted fields, the recorded achievement and the attempt.
 
         Raises AchievementUnknown, NoAchievementYet, and as :func:`fill_proposal_defaults` does.
         """
         if not omitted:
-            return match_achievement(self._database, candidature)
+            return choose_attempt(self._database, match_achievement(self._database, candidature))
         with self._database.read_snapshot():
-            return fill_proposal_defaults(self._database, self._rulebooks, actor, candidature, omitted)
+            completed = fill_proposal_defaults(self._database, self._rulebooks, actor, candidature, omitted)
+            return choose_attempt(self._database, completed)
 
     def _build_case_with_dossier(self, request: Propose, candidature: Candidature) -> NominationCase:
         case = self.build_nomination_case(request, candidature)
@@ -402,13 +411,14 @@ class CaseOpener:
         nominations = decision.sort_by_subject_kind(self.get_nominations_in_order(opening.nomination_ids))
         earlier_recipients = self._records.get_decision(opening.sent_back).recipients if opening.sent_back else ()
         merits = {one.nomination_id: one.merit for one in earlier_recipients}
-        passed = self._records.find_appraisal_pass_grounds([one.chain for one in nominations if not one.ground_id])
+        passed = self._records.map_entries_by_chain([one.chain for one in nominations], APPRAISAL_TAGS)
         names = self._database.subject_records.current_names(nominations)
         recipients = tuple(
             replace(
                 one,
                 name=names.get(case.id, one.name),
-                merit=merits.get(case.id) or format_merit_citation(case, passed.get(case.chain, "")),
+                merit=merits.get(case.id)
+                or format_appraised_citation(case, find_standing_pass(case, passed.get(case.chain, ()))),
             )
             for one, case in zip(build_recipients(nominations), nominations, strict=True)
         )

@@ -38,7 +38,7 @@ from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.minutes import LineMinutes, build_round_minutes, build_sitting_minutes
 from suyton.domain.sitting.sitting import COUNTED_STAGES
 from suyton.domain.sitting.state import Sitting
-from suyton.papers.merits import format_merit_citation
+from suyton.papers.merits import format_appraised_citation
 from suyton.ports import Rulebooks
 
 _APPRAISED_STAGES = frozenset(
@@ -147,10 +147,9 @@ def _list_votes(case: Nomination, votes: Mapping[str, Mapping[str, VoteResult]])
 
 def _find_proposed_merit(case: Nomination, passed: Entry | None) -> str:
     """Return the citation that a draft would start with, or "" if it is not known to this reader."""
-    ground_id = passed.facts.get("verdict_ground", "") if passed else ""
     if case.decision_id or case.is_closed or Station.UNIT_DECISION in case.route:
         return ""
-    return format_merit_citation(case, ground_id) if case.merit or case.ground_id or passed else ""
+    return format_appraised_citation(case, passed) if case.merit or case.ground_id or passed else ""
 
 
 def _find_grant(

@@ -34,6 +34,7 @@ from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.cases.allowances import AllowanceQueries
 from suyton.adapters.persistence.cases.ballot_box import SqlBallotBox, TurnoutOutbox
 from suyton.adapters.persistence.cases.casework import Casework
+from suyton.adapters.persistence.cases.complaints import ComplaintChecks
 from suyton.adapters.persistence.cases.documents import UploadRecords
 from suyton.adapters.persistence.cases.messages import SqlMessages
 from suyton.adapters.persistence.cases.movements import Movements
@@ -123,7 +124,7 @@ class Database:
         self.units = Units(transactions)
         self.letters = EmailStore(transactions)
         self.movements = Movements(transactions)
-        self.allowances = AllowanceQueries(transactions)
+        self.allowances, self.complaints = AllowanceQueries(transactions), ComplaintChecks(transactions)
         self.exemplars = Exemplars(transactions)
         self.subscriptions = Subscriptions(transactions)
         self.untold = PortalBacklog(transactions)

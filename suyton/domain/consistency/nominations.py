@@ -13,7 +13,7 @@ from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.movement.matching import is_named_by, is_renamed_by, limits_award
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import receipt, vote_order
-from suyton.domain.nomination.candidature import KINDS_DATED_BY_LAST_DAY, derive_achievement_year
+from suyton.domain.nomination.candidature import find_contradicting_year
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.opinions import ScanUse
 from suyton.domain.nomination.procedure import (
@@ -129,10 +129,7 @@ def _choose_remedy(case: Nomination, while_open: str) -> str:
 
 
 def verify_year_follows_achievement(case: Nomination) -> Iterator[Violation]:
-    if case.kind not in KINDS_DATED_BY_LAST_DAY or not (case.achieved_to and case.proposed_at):
-        return
-    year = derive_achievement_year(case.achieved_to, to_local_date(case.proposed_at))
-    if case.year not in {year, case.achieved_to.year}:
+    if year := find_contradicting_year(case):
         detail = (
             f"it counts in {case.year}, but its achievement, which lasts until {case.achieved_to}, counts in {year}"
         )

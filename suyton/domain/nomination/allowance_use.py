@@ -2,16 +2,18 @@
 
 Cases hold places in the order in which they took them, and those beyond the allowance's size are over it. A user's act
 that would take a place of a full, refusing allowance is refused. A vote's result cannot be refused, so an excess is
-also checked when a case passes appraisal, and by the final check of its decision.
+also checked when a case passes appraisal, and by the final check of its decision. The answer to a complaint
+is not refused either.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from functools import cached_property
 
 from suyton.domain.errors import AllowanceReasonNeeded, AllowanceUsedUp
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage, list_audit_tags
 from suyton.domain.procedure import Step
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
@@ -58,6 +60,8 @@ class PlaceClaim:
     subject_kind: SubjectKind
     ground_id: str
     stage: NominationStage
+    stage_since: datetime
+    proposed_at: datetime | None
     returned_from: NominationStage | None
 
     @classmethod
@@ -71,6 +75,9 @@ class PlaceClaim:
     @property
     def nominee_id(self) -> str:
         return self.subject_id or self.unit_id
+
+    def is_open_at(self, at: datetime) -> bool:
+        return self.stage not in CLOSED_STAGES or at < self.stage_since
 
     def has_reached(self, milestone: Milestone) -> bool:
         stage = self.returned_from if self.stage is NominationStage.RETURNED and self.returned_from else self.stage
@@ -201,10 +208,13 @@ def check_within_allowances(case: Nomination, uses: Iterable[AllowanceUse]) -> N
 _PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
 _UNIT_DECISION_TAGS = list_audit_tags(NominationAct.RECORD_UNIT_DECISION)
 _APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
+_COMPLAINT_ANSWER_TAGS = list_audit_tags(NominationAct.ANSWER_COMPLAINT)
 
 
 def list_pools_to_check(before: Nomination | None, step: Step[Nomination], pools: Sequence[Pool]) -> Iterator[Pool]:
     """Yield the pools in which the case needs a place, or a reason, for a user's step to be accepted."""
+    if step.entry.tag in _COMPLAINT_ANSWER_TAGS:
+        return  # the case needs its place when it next passes appraisal, or is put on a decision
     after = step.state
     was, now = PlaceClaim.from_nomination(before) if before else None, PlaceClaim.from_nomination(after)
     was_cleared = before is not None and before.stage in DECIDED_STAGES

@@ -5,10 +5,13 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 
 from suyton.domain import errors
+from suyton.domain.calendar import to_local_date
 from suyton.domain.merit import check_merit_length, normalize_merit
 from suyton.domain.names import slugify_name
+from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.nomination import Nomination, build_nomination_id
 from suyton.domain.nomination.particulars import Particulars
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.allowance import Allowance, AllowanceScope
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import (
@@ -53,6 +56,8 @@ class Candidature:
     staff_number: str = ""
     merit: str = ""
     """The citation for the certificate; empty for the standard sentence."""
+    attempt: int = 1
+    """One more for each earlier case whose award was cancelled for the office's error. The service fills it in."""
 
     @property
     def record_unit_id(self) -> str:
@@ -72,6 +77,7 @@ class Candidature:
     def hashed_input(self) -> dict[str, object]:
         """The fields that a retry must repeat. The hash is kept for ever, so it omits the record's personal details."""
         omitted = {
+            "attempt",
             "workplace",
             "birth",
             "staff_number",
@@ -84,7 +90,7 @@ class Candidature:
         """The id: unique per subject, award and round or, outside a bloc, year and achievement."""
         base_id = build_nomination_id(self.round_id or str(self.year), self.unit_id, self.award_id, self.subject_id)
         suffix = self.achievement_id if not self.round_id else ""
-        return f"{base_id}.{suffix}" if suffix else base_id
+        return _build_attempt_id(f"{base_id}.{suffix}" if suffix else base_id, self.attempt)
 
     @property
     def stated_last_day(self) -> date | None:
@@ -99,6 +105,29 @@ class Candidature:
             return day, self.achieved_to or day
         first = self.achieved_from or date(self.year, 1, 1)
         return first, self.achieved_to or date(self.year, 12, 31)
+
+
+def _build_attempt_id(first_id: str, attempt: int) -> str:
+    return first_id if attempt == 1 else f"{first_id}~{attempt}"
+
+
+def build_adjacent_attempt_ids(nomination_id: str) -> tuple[str, str]:
+    """Build the ids of the case that this one follows ("" if none), and of the one that would follow it."""
+    first_id, _, suffix = nomination_id.partition("~")
+    attempt = int(suffix or 1)
+    return _build_attempt_id(first_id, attempt - 1) if suffix else "", _build_attempt_id(first_id, attempt + 1)
+
+
+def allows_new_attempt(case: Nomination) -> bool:
+    """Return whether the award was cancelled for the office's own error, so that a new case may follow its recovery.
+
+    The other grounds of Law 06/2022/QH15 Art. 93.2 are the nominee's fault. A bloc's round takes no case once reported.
+    """
+    return case.outcome == Outcome.CANCELLED_UNLAWFUL_APPRAISAL and not case.round_id
+
+
+def is_ready_for_new_attempt(case: Nomination) -> bool:
+    return case.stage is NominationStage.CANCELLED and allows_new_attempt(case)
 
 
 @dataclass(frozen=True)
@@ -186,6 +215,14 @@ def check_year_follows_achievement(candidature: Candidature, rule: AwardRule, to
         raise errors.YearContradictsDates(year=candidature.year, right=year, last=last.isoformat())
     if candidature.year != today.year and needs_date_for_earlier_year(candidature, rule):
         raise errors.EarlierYearNeedsDate(year=candidature.year, this_year=today.year)
+
+
+def find_contradicting_year(case: Nomination) -> int | None:
+    """Return the year that the case's dates give, if it counts in another. Version 1.1 accepted such proposals."""
+    if case.kind not in KINDS_DATED_BY_LAST_DAY or not (case.achieved_to and case.proposed_at):
+        return None
+    year = derive_achievement_year(case.achieved_to, to_local_date(case.proposed_at))
+    return None if case.year in {year, case.achieved_to.year} else year
 
 
 def needs_date_for_earlier_year(candidature: Candidature, rule: AwardRule) -> bool:

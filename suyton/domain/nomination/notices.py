@@ -54,8 +54,16 @@ class NominationNotices(Notices[Nomination]):
         """Build the notice that the act's row names, keyed so that a repeated signal adds none."""
         code = next(row.notice for row in PROCEDURE.transitions if row.act is act.act)
         number = act.decision_number if act.act is NominationAct.NOTE_NUMBER else act.facts.get("number", "")
+        variant = self._name_renumbered_document(act) if act.act is NominationAct.NOTE_NUMBER else ""
         if code:
-            yield self._build_for_unit(code, drop_empty_values({"number": number, "reason": act.reason}), act.key)
+            facts = drop_empty_values({"number": number, "reason": act.reason, "variant": variant})
+            yield self._build_for_unit(code, facts, act.key)
+
+    def _name_renumbered_document(self, act: ListAct) -> str:
+        """Return the notice's variant if the number is not that of the decision that grants the award."""
+        if act.source != f"decision:{self.case.decision_id}":
+            return "change"
+        return "letter" if self.case.is_decided_above else ""
 
     def _build(self, code: str, role: Role, scope_id: str, facts: Mapping[str, str] = NO_FACTS, **key: str) -> Notice:
         hidden = {"reason": "", "answer": ""} if role is Role.AGENCY_OFFICER else {}  # as on the case's page

@@ -4,8 +4,8 @@
 """
 
 import re
-from collections.abc import Collection
-from dataclasses import dataclass, field, fields
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field, fields, replace
 from enum import StrEnum
 from fractions import Fraction
 from math import ceil, floor
@@ -88,6 +88,9 @@ class IfExceeded(StrEnum):
     REASON = "reason"
     WARN = "warn"
     """The case goes on, and is shown as over the allowance. A reason is asked for, and can be given later."""
+
+
+_TERMS_OF_A_RAISE = frozenset({"number", "share", "if_exceeded"})
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -176,6 +179,15 @@ class Allowance(AllowanceTerms):
             and not (self.except_ground and ground_id == self.except_ground)
         )
 
+    def raise_to(self, later: Mapping[str, str]) -> "Allowance":
+        """Take the number or share of these later terms if it is larger, and they count the same cases."""
+        own = self.format_terms()
+        if any(own.get(name) != later.get(name) for name in {*own, *later} - _TERMS_OF_A_RAISE):
+            return self
+        if self.number is not None:
+            return replace(self, number=max(self.number, int(later["number"])))
+        return replace(self, share=max(self.share, later["share"], key=lambda one: parse_share(one) or 0))
+
     def compute_size(self, base: int) -> int:
         """Return the number of places; ``base`` is the count that a share refers to."""
         if self.number is not None:
@@ -184,6 +196,11 @@ class Allowance(AllowanceTerms):
         if self.rounding is Rounding.UP:
             return ceil(exact)
         return floor(exact + Fraction(1, 2) if self.rounding is Rounding.NEAREST else exact)
+
+
+def parse_joined_terms(text: str) -> dict[str, str]:
+    """Parse the texts of `AllowanceTerms.list_term_texts`, joined by commas as in the audit log."""
+    return dict(one.partition("=")[::2] for one in re.split(r", (?=\w+=)", text) if one)
 
 
 def parse_share(text: str) -> Fraction | None:

@@ -88,6 +88,11 @@ def extract_own_suffix(edition_id: str) -> str:
     return "".join(edition_id.partition("+")[1:])
 
 
+def is_edition_of_files(edition_id: str) -> bool:
+    """Return whether the pack and the province's rules file alone make this edition, without the rules page."""
+    return re.search(r"\+[0-9a-f]{8}$", edition_id) is None
+
+
 @dataclass(frozen=True)
 class Edition:
     """One edition of a rule pack, as cases refer to it."""

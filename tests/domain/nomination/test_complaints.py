@@ -7,6 +7,7 @@ import pytest
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import NotAuthorised, WrongStage
 from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination.candidature import is_ready_for_new_attempt
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
 from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.nomination import Nomination
@@ -109,3 +110,23 @@ def test_a_correction_stays_owed_through_another_complaint_and_an_annulled_entry
         list_act = ListAct(what, "decision:d-2", what, facts={"name": "", "number": "2"})
         case = record_act_from_other_case(case, list_act, act(SYSTEM_ACTOR, "a slip"), rulebook()).state
         assert [one.act for one in list_open_tasks(case)] == owed
+
+
+@pytest.mark.parametrize(
+    ("stage", "fields", "advice"),
+    [
+        (S.IN_APPRAISAL, {}, "itself"),
+        (S.IN_APPRAISAL, {"subject_id": "an"}, "another"),
+        (S.REFUSED, {"subject_id": "an"}, "ended_or_another"),
+        (S.REFUSED, {"outcome": "refused_dossier"}, "resubmit"),
+        (S.NOT_GRANTED, {}, "final"),
+        (S.IN_RECOVERY, {"outcome": "cancelled_unlawful_appraisal", "round_id": ""}, "after_recovery"),
+        (S.IN_RECOVERY, {"outcome": "cancelled_forged_evidence", "round_id": ""}, "in_recovery"),
+        (S.CANCELLED, {"outcome": "cancelled_later_finding", "round_id": "", "subject_id": "an"}, "cancelled"),
+        (S.CANCELLED, {"outcome": "cancelled_unlawful_appraisal", "round_id": "2023.vhxh"}, "cancelled"),
+    ],
+)
+def test_a_second_proposal_is_told_the_way_that_is_open(stage, fields, advice):
+    case = replace(nomination(stage), **fields)
+    assert not is_ready_for_new_attempt(case)
+    assert of_nomination.build_already_proposed_error(case).facts["whom"] == advice

@@ -1,7 +1,7 @@
 """Holds, consultations, lateness: what each changes, and what it does to the clock."""
 
 from dataclasses import replace
-from datetime import timedelta
+from datetime import date, timedelta
 
 import pytest
 from hypothesis import given
@@ -187,3 +187,17 @@ def test_a_dossier_on_the_last_day_is_in_time():
     rule = replace(award_rule(FLAG), cut_off=CutOff(12, 27, 0, SOURCE))
     found = record_dossier_arrival(appraised(), rulebook(rule), NOW)
     assert (found.received_at, found.lateness) == (NOW, None)
+
+
+def test_a_case_whose_year_contradicts_its_dates_does_not_pass():
+    deed = date(appraised().year - 1, 12, 10)
+    case = replace(appraised(), round_id="", proposed_at=NOW, achieved_from=deed, achieved_to=deed)
+    with pytest.raises(errors.YearContradictsDates, match=f"right: {deed.year}"):
+        of_nomination.PassAppraisal(OFFICE).check_before_accepting(case, NOW)
+    of_nomination.PassAppraisal(OFFICE).check_before_accepting(replace(case, year=deed.year), NOW)
+
+
+def test_an_appraisal_by_an_officer_of_the_nominating_unit_says_so():
+    both = replace(OFFICE, appointments=(*OFFICE.appointments, *UNIT_OFFICER.appointments))
+    facts = [done(appraised(), of_nomination.PassAppraisal(one)).entry.facts.get("own_unit") for one in (OFFICE, both)]
+    assert facts == [None, appraised().unit_name]

@@ -13,10 +13,13 @@ from suyton.domain.decision.requests import Draft, WordMerit
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.particulars import Particulars
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.openings import Cancellation, Correction
+from suyton.domain.nomination.requests import PassAppraisal
+from suyton.domain.openings import Cancellation, Correction, Granting
 from suyton.domain.procedure import Step
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from tests.api.callers import fresh_key
 from tests.factories.blanks import MERIT, blank_decision
+from tests.factories.people_office import PeopleOffice
 from tests.pages.page_reading import open_page, read_page, send
 from tests.pages.signing_in import open_as, sign_in
 
@@ -200,3 +203,28 @@ def test_council_members_of_one_name_are_told_apart(there):
     accounts.add_appointment("uy-vien-02", Appointment(Role.UNIT_OFFICER, "so-y-te", there.now))
     names = [seat.name for seat in accounts.get_council("hoi-dong-tdkt", there.now).seats]
     assert [one for one in names if "(" in one] == [f"{HUONG} (Sở Y tế)", f"{HUONG} (uy-vien-03)"]
+
+
+@pytest.mark.parametrize(
+    ("ground", "open_questions", "is_stated"),
+    [
+        ("person_two_titles", "honour:grassroots_emulation_fighter:2025", False),
+        ("person_two_titles", "attestation:conduct:2025, known_year:2025", True),
+        ("person_two_years", "attestation:conduct:2025, rating:2024", False),
+    ],
+)
+async def test_a_draft_cites_no_years_that_the_appraisal_left_unknown(
+    app, populated, ground, open_questions, is_stated
+):
+    office = PeopleOffice.open(populated.database)
+    case = office.propose(fresh_key(), kind=CommendationKind.MERIT, achievement_id="", ground_id=ground)
+    request = PassAppraisal(office.actor("so-noi-vu"))
+    case = replace(case, lateness=None)
+    step = request.validate_and_apply(case, replace(office.act(request.actor), key=fresh_key()), office.rulebook)
+    facts = {"verdict": "cannot_tell", "verdict_ground": ground, "open_questions": open_questions}
+    case = office.record_and_reload(Step(step.state, replace(step.entry, facts=facts)))
+    office.process(case, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s")
+    granting = Granting(title="Khen", award_id=MERIT, signer_id="chu-tich", nomination_ids=(case.id,))
+    (recipient,) = app.state.container.acts.openings.preview_decision(request.actor, granting).recipients
+    assert ("(2024, 2025)" in recipient.merit) is is_stated
+    assert is_stated or recipient.merit == "Đã có thành tích xuất sắc trong công tác năm 2025"

@@ -99,7 +99,7 @@ class AwardChecks:
 
     def _list_allowance_excess(self, case) -> Findings:
         for allowance in self._rules.list_refusing_allowances(case):
-            if self._rules.count_least_taken(allowance, case) >= allowance.number:
+            if self._rules.count_least_taken(allowance, case) >= self._rules.find_number(allowance):
                 yield Finding(Invariant.WITHIN_ALLOWANCE, "an excess over an allowance", f"{case.id}: {allowance}")
 
     def _find_prize(self, case) -> tuple[Any, Any] | None:

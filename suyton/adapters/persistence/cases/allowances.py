@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, and_, func, select
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.cases.allowance_changes import AllowanceChanges
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
 from suyton.adapters.persistence.records.record_links import lock_people, map_person_ids
@@ -40,6 +41,7 @@ from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.record import FactKind
 from suyton.domain.rules.allowance import (
     Allowance,
+    AllowanceScope,
     Milestone,
     ShareBase,
     select_allowances_for_bloc,
@@ -84,6 +86,7 @@ class AllowanceReader:
         self._outside: dict[Pool, list[datetime]] = {}
         self._movements: dict[str, Movement | None] = {}
         self._rulebooks: dict[tuple[str, str], Rulebook | None] = {}
+        self._changes = AllowanceChanges(session)
 
     def list_pools(self, claim: PlaceClaim) -> list[Pool]:
         """List the pools in which a case needs a place, by its own rules and by its movement's."""
@@ -151,7 +154,9 @@ class AllowanceReader:
         if key not in self._rulebooks:
             self._rulebooks[key] = find_archived_rulebook(self._session, *key)
         rules = rulebook.awards if (rulebook := self._rulebooks[key]) else ()
-        return next((rule.list_allowances() for rule in rules if rule.id == claim.award_id), ())
+        own = next((rule.list_allowances() for rule in rules if rule.id == claim.award_id), ())
+        # A round keeps its rules: its ballot has already chosen by the bloc's number.
+        return tuple(one if one.per is AllowanceScope.BLOC else self._changes.apply_raise(one, claim) for one in own)
 
     def _find_movement(self, movement_id: str) -> Movement | None:
         if movement_id and movement_id not in self._movements:

@@ -167,12 +167,6 @@ class AuditQueries(DatedQueries):
         with self._transactions.open_read_session() as session:
             return build_entries_for_reader(session, visible_to, session.scalars(query))
 
-    def find_appraisal_pass_grounds(self, chains: Collection[str]) -> dict[str, str]:
-        """Return the last ground on which each of these nominations passed appraisal, if recorded."""
-        ground = EntryRow.facts["verdict_ground"].as_string()
-        judged = select(EntryRow.chain, ground).where(EntryRow.chain.in_(chains), ground.is_not(None))
-        return dict(self._list_rows(judged.order_by(EntryRow.chain, EntryRow.sequence)))
-
     def map_entries_by_chain(self, chains: Collection[str], tags: Collection[str]) -> Mapping[str, Sequence[Entry]]:
         """Map these chains to their unredacted entries with these tags, in order."""
         query = select(EntryRow).where(EntryRow.chain.in_(chains), EntryRow.tag.in_(tags)).order_by(EntryRow.sequence)

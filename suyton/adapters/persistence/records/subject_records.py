@@ -145,9 +145,12 @@ class SqlSubjectRecords(Queries):
             return build_subject_records(session, [_read_file(session, subject_id, until, reader_units)], until)[0]
 
     def list_subjects_once(
-        self, unit_ids: Collection[str], reader_units: ReaderUnits = None, *, with_people: bool
+        self, unit_ids: Collection[str], reader_units: ReaderUnits = None, *, with_people: bool, with_moved: bool = True
     ) -> list[Subject]:
-        """List the stored records of these units by name. Of a person with several, only the newest is listed."""
+        """List the stored records of these units by name. Of a person with several, only the newest is listed.
+
+        Without ``with_moved``, a person whose newest record is another unit's is left out.
+        """
         query = SELECT_SUBJECTS.where((SubjectRow.unit_id if with_people else SubjectRow.id).in_(unit_ids))
         with self._transactions.open_read_session() as session:
             subjects = _read_sorted_subjects(session, query)
@@ -157,6 +160,8 @@ class SqlSubjectRecords(Queries):
         ids = {one.id for one in subjects}
         own_ids = ([id_ for id_ in person.readable_by(reader_units).ids if id_ in ids] for person in linked.values())
         older_ids = {id_ for newest_first in own_ids for id_ in newest_first[1:]}
+        if not with_moved:
+            older_ids |= {id_ for person in linked.values() if person.newest.id not in ids for id_ in person.ids}
         return [one for one in subjects if one.id not in older_ids]
 
     def read_records(

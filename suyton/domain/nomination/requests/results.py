@@ -156,10 +156,11 @@ class AnswerComplaint(OnNomination):
     """Whether a bloc's contested vote is held again. In older histories the case moved on."""
     spares_later_result: Annotated[bool, LookedUp] = True
     """Whether a result reached after the complaint is kept. In older histories it was undone."""
+    needs_appraisal: Annotated[bool, LookedUp] = False
+    """Whether another case or an award has since taken what the case had reserved, so that it is appraised again."""
     notice = (UNIT, "complaint_answered")
     endpoint = Endpoint("/complaint/answer", "Answer a complaint", stage="refused")
     example = {"upheld": False, "reason": "Kết quả kiểm phiếu đã được đối chiếu lại."}
-    refusals = "allowance_used_up"
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         if not may_answer_complaint(case, self.actor, at):
@@ -172,7 +173,7 @@ class AnswerComplaint(OnNomination):
             return None
         if case.stage is NominationStage.NOT_ACCLAIMED and not self.votes_afresh:
             return get_next_route_stage(case, NominationAct.REPORT)
-        return get_stage_after_reopening(case)
+        return NominationStage.IN_APPRAISAL if self.needs_appraisal else get_stage_after_reopening(case)
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         complaint = case.open_complaint

@@ -12,6 +12,7 @@ from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
 from suyton.domain.merit import check_merit_length, normalize_merit
 from suyton.domain.nomination import appraisal, opinions
 from suyton.domain.nomination.appraisal import Judgement
+from suyton.domain.nomination.candidature import allows_new_attempt, find_contradicting_year
 from suyton.domain.nomination.incidents import AllowanceReason
 from suyton.domain.nomination.list_acts import record_dossier_arrival
 from suyton.domain.nomination.nomination import (
@@ -52,8 +53,23 @@ class Propose(OnNomination):
 
 
 def build_already_proposed_error(case: Nomination) -> errors.AlreadyProposed:
-    variant = "another" if case.subject_id else "ended" if case.is_closed else "itself"
-    return errors.AlreadyProposed(unit=case.unit_name, name=case.honoured_name, nomination=case.id, whom=variant)
+    advice = _choose_advice_on_second_proposal(case)
+    return errors.AlreadyProposed(unit=case.unit_name, name=case.honoured_name, nomination=case.id, whom=advice)
+
+
+def _choose_advice_on_second_proposal(case: Nomination) -> str:
+    """Choose the key under ``proposed_before`` in the wording."""
+    if case.stage is NominationStage.IN_RECOVERY:
+        return "after_recovery" if allows_new_attempt(case) else "in_recovery"
+    if case.stage is NominationStage.NOT_GRANTED or case.destroyed_at:
+        return "final"
+    if case.stage is NominationStage.CANCELLED:
+        return "cancelled"
+    if is_refused_for_papers(case):
+        return "resubmit"
+    if case.is_closed:
+        return "ended_or_another" if case.subject_id else "ended"
+    return "another" if case.subject_id else "itself"
 
 
 class PassAppraisal(OnNomination):
@@ -70,17 +86,24 @@ class PassAppraisal(OnNomination):
     example = {"remark": "Hồ sơ đủ điều kiện trình Hội đồng.", "papers": []}
     refusals = """case_held consultation_open late_unwaived achievement_rewarded initiative_used award_held_once
         not_eligible eligibility_unproven pass_unexplained publication_needed publication_runs
-        objection_open allowance_used_up allowance_reason_needed award_repeated movement_not_entered"""
+        objection_open allowance_used_up allowance_reason_needed award_repeated movement_not_entered
+        year_contradicts_dates"""
+
+    def check_before_accepting(self, case: Nomination, at: datetime) -> None:
+        # A round's case cannot be proposed for another year.
+        if not case.round_id and (year := find_contradicting_year(case)):
+            raise errors.YearContradictsDates(year=case.year, right=year, last=str(case.achieved_to), variant="passed")
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         late = case.lateness
         if late is not None and not late.waived_by:
             raise errors.LateUnwaived(last_day=to_local_date(late.last_day).isoformat())
         opinions.check_opinions_and_objections_settled(case, act.at, is_after_council=False)
+        facts = {"own_unit": case.unit_name} if act.actor.holds(UNIT, case.unit_id, act.at) else {}
         if self.judgement is None:
-            return Change(case)
+            return Change(case, facts)
         appraisal.check_eligible_to_pass_appraisal(self.judgement.verdict, rulebook, self.remark)
-        return Change(case, appraisal.build_verdict_audit_facts(self.judgement.verdict, self.actor.name))
+        return Change(case, facts | appraisal.build_verdict_audit_facts(self.judgement.verdict, self.actor.name))
 
 
 class ConcludeOpinions(OnNomination):

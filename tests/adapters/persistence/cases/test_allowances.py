@@ -33,6 +33,8 @@ from suyton.domain.rules.allowance import AllowanceScope, IfExceeded, RecipientG
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.domain.units.own_rule_requests import SetAllowance
+from suyton.domain.units.province_procedure import CentreStage
+from suyton.domain.units.province_settings import Centre
 from tests.factories.blanks import blank_nomination, pack_of
 from tests.factories.registrar import FILE, PAPER, Registrar
 
@@ -52,6 +54,22 @@ class Office(Registrar):
             own = request.apply_to_own_rules(own).state
         self.rulebook = RulePacks.load().apply_province_rules(own).select_rulebook_for_year(YEAR)
         self.database.rulebooks.save_rulebooks([self.rulebook], self.now)
+
+    def set_allowance(self, number, **terms):
+        """Set the fighters' allowance as the rules page does."""
+        admin, records = self.actor("quan-tri"), self.database.records
+        request = SetAllowance(admin, "a", FIGHTER, "Quy chế", True, number=number, **PER_UNIT | terms)
+        own, act = self.database.rulebooks.get_province_rules("bac-kan"), self.act(admin)
+        council = records.get_council("hoi-dong-tdkt")
+        centre = Centre(records.get_province("bac-kan"), council, CentreStage.STANDING, act.at, rules=own)
+        self.database.centres.apply_request(centre, request, act.key, act.at, self.rulebook)
+        self.use_rules(FIGHTER, number=number, **PER_UNIT | terms)
+
+    def award(self, case, number):
+        grant = self.decision(f"d{number}", (case,))
+        case = self.process(case, A.PLACE_ON_DECISION, decision_id=grant.id)
+        self.issue_on_paper(grant, number)
+        return self.process(case, A.AWARD)
 
     def build_proposal(self, name, award_id=FIGHTER, unit_id=UNIT, reason="", **fields):
         kind, rule = fields.get("kind", CommendationKind.MERIT), self.rulebook.award(award_id)
@@ -119,11 +137,53 @@ def test_an_ended_case_frees_its_place_and_cannot_come_back_to_a_full_allowance(
     third = office.propose("chi")
     with pytest.raises(AllowanceUsedUp):
         office.undo(refused)
-    contested = office.by_unit(refused, Complain, "Khiếu nại")
-    with pytest.raises(AllowanceUsedUp):
-        office.by_office(contested, AnswerComplaint, True, "Đúng")
     office.by_unit(third, Withdraw, "Rút")
-    assert office.count_use(office.by_office(contested, AnswerComplaint, True, "Đúng")) == [(1, 1)]
+    assert office.count_use(office.undo(refused)) == [(1, 1)]
+
+
+def test_a_complaint_is_upheld_although_the_place_is_gone_and_the_appraisal_needs_one(office):
+    office.set_allowance(1)
+    refused = office.by_office(office.propose("an"), Refuse, "Chưa đạt")
+    second = office.propose("binh")
+    upheld = office.by_office(office.by_unit(refused, Complain, "Khiếu nại"), AnswerComplaint, True, "Đúng")
+    assert (upheld.stage, office.list_excesses()) == ("in_appraisal", [(upheld.id, None)])
+    with pytest.raises(AllowanceUsedUp):
+        office.appraise(upheld)
+    office.appraise(second)
+    office.set_allowance(2)
+    office.appraise(upheld)
+
+
+def test_a_raised_allowance_serves_an_earlier_case_also_when_it_is_lowered_after_the_award(office):
+    office.set_allowance(1, per=AllowanceScope.YEAR)
+    earlier = office.propose("an")
+    office.set_allowance(2, per=AllowanceScope.YEAR)
+    office.award(office.recommend(office.propose("binh"), "s1"), 76)
+    assert office.database.allowances.count_places_for_council([earlier]) == {FIGHTER: 1}
+    office.award(office.recommend(earlier, "s2"), 77)
+    office.set_allowance(1, per=AllowanceScope.YEAR)
+    assert (office.list_excesses(), office.list_violations()) == ([], [])
+
+
+def test_a_later_allowance_neither_lowers_an_open_cases_nor_hides_an_awards_excess(office):
+    office.set_allowance(0, if_exceeded=IfExceeded.REASON)
+    over = office.award(office.recommend(office.propose("an", reason="Chống dịch"), "s1"), 76)
+    office.set_allowance(2)
+    case = office.propose("binh")
+    assert office.list_excesses() == [(over.id, "Chống dịch")]
+    for number, terms, size in ((20, {}, 20), (1, {}, 2), (9, {"per": AllowanceScope.YEAR}, 2)):
+        office.set_allowance(number, **terms)
+        assert office.count_use(case) == [(2, size)]
+
+
+def test_an_allowance_that_is_raised_in_the_rules_file_serves_an_earlier_case(office):
+    office.use_rules(FIGHTER, number=1, **PER_UNIT)
+    case = office.propose("an")
+    office.use_rules(FIGHTER, number=2, **PER_UNIT)
+    assert office.count_use(case) == [(1, 1)]  # another province's page may have made that edition
+    of_file = replace(office.rulebook, pack_id=office.rulebook.pack_id.partition("+")[0] + "+bac-kan.2")
+    office.database.rulebooks.save_rulebooks([of_file], datetime.now(UTC))
+    assert office.count_use(case) == [(1, 2)]
 
 
 def test_of_two_proposals_at_once_only_one_takes_the_last_place(database):

@@ -1,7 +1,7 @@
 """The final check runs in the transaction of every step towards an award, on all records of the nominee."""
 
 from dataclasses import replace
-from datetime import date, datetime, time
+from datetime import date, datetime, time, timedelta
 from functools import partial
 
 import pytest
@@ -27,10 +27,11 @@ from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.appraisal import build_evidence_query, judge_nomination_eligibility
 from suyton.domain.nomination.incidents import AgencyAnswer, Consultation
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.nomination.requests import RecordUnitDecision
+from suyton.domain.nomination.requests import RecordUnitDecision, TakeBack
 from suyton.domain.record.record import Discipline, Honour
 from suyton.domain.rules.allowance import AllowanceScope
 from suyton.domain.rules.terms import CommendationKind
+from suyton.wording import Wording
 from tests.adapters.persistence.racing import race
 from tests.adapters.persistence.wrong_data import Awards
 from tests.factories.blanks import MERIT
@@ -374,3 +375,29 @@ def test_of_several_appraisals_of_one_deed_on_linked_records_at_once_one_succeed
         [partial(office.moved, *pair) for pair in zip(cases, [NominationAct.PASS_APPRAISAL] * 4, acts, strict=True)]
     )
     assert (len(passed), [type(one) for one in refusals]) == (1, [AchievementRewarded] * 3)
+
+
+def describe(refusal):
+    return Wording.load().format_message("en", f"error.{refusal.value.code}", **refusal.value.facts)
+
+
+def test_a_prize_that_was_reduced_on_an_earlier_day_is_refused_for_its_date(office):
+    higher, lower = office.numbered(draft_title(office, "a")), draft_title(office, "b")
+    office.join("a", "b")
+    lower = office.signed(deduct_other_title_prizes(lower, {lower.recipients[0].nomination_id: 5}))
+    office.record_and_reload(office.build_issue(higher))
+    office.now += timedelta(days=3)
+    with pytest.raises(NotNow, match="other_title_not_issued") as refusal:
+        office.done(lower, Number(office.actor("van-thu")))
+    assert "has another date" in describe(refusal)
+
+
+def test_a_signed_award_is_issued_once_the_unit_undoes_its_own_for_that_deed(office):
+    letter, unit = office.propose("a", "flood", award_id=PRAISE), office.actor("so-y-te")
+    signed = office.signed(office.drafted(office.passed("a", "flood")))
+    letter = office.done(letter, RecordUnitDecision(unit, "7/QĐ-SYT", date(YEAR, 12, 1)))
+    with pytest.raises(AwardRepeated) as refusal:
+        office.done(signed, Number(office.actor("van-thu")))
+    assert "undo its entry" in describe(refusal)
+    office.done(letter, TakeBack(unit, "", office.database.cases.nomination_before(letter)))
+    assert office.done(signed, Number(office.actor("van-thu"))).stage is DecisionStage.NUMBERED

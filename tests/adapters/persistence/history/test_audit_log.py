@@ -1,7 +1,5 @@
 """The audit log cannot be rewritten, and a forced rewrite is detected."""
 
-from dataclasses import replace
-
 import pytest
 from sqlalchemy.exc import DatabaseError
 
@@ -23,17 +21,6 @@ def with_three_entries(database: Database) -> Database:
     samples.move(database, back, NominationAct.RESUBMIT, act("k3", samples.officer("ban-dan-toc")))
     database.cases.record_nomination(samples.proposed("so-y-te"))
     return database
-
-
-def test_the_audit_log_shows_on_which_ground_each_case_last_passed(database):
-    step, other = samples.proposed(), samples.proposed("so-y-te")
-    database.cases.record_nomination(step)
-    database.cases.record_nomination(other)
-    for key, facts in enumerate(({"verdict_ground": "first"}, {"verdict_ground": "last"}, {})):
-        state = replace(step.state, revision=step.state.revision + 1)
-        step = replace(step, state=state, entry=replace(step.entry, key=f"{key}", facts=facts))
-        database.cases.record_nomination(step)
-    assert database.records.find_appraisal_pass_grounds([CHAIN, other.state.chain]) == {CHAIN: "last"}
 
 
 def test_entries_form_a_chain(with_three_entries):

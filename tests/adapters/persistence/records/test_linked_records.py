@@ -5,7 +5,8 @@ from datetime import date
 import pytest
 from sqlalchemy import update
 
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from api.features.reports.prospects_service import list_nominable_subjects
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.errors import BirthsDiffer, RatingsDiffer, RecordsNotJoinable, RecordStays
 from suyton.domain.features.history_import import plan
@@ -70,6 +71,10 @@ def test_somebody_who_returns_to_a_unit_is_one_person_there(office):
     assert match(office, UNIT) == (MatchOutcome.SAME, [back])
     listed = office.database.subject_records.list_subjects_once([UNIT], with_people=True)
     assert [one.id for one in listed] == [back]
+    units, today = office.database.records.get_unit_histories(), office.now.date()
+    for unit_id, ids in ((UNIT, [back]), (B, [])):
+        nominable = list_nominable_subjects(office.database, EVERYTHING, units, [unit_id], today, with_people=True)
+        assert [one.id for one in nominable if one.id != unit_id] == ids
 
 
 def test_two_pairs_of_records_can_be_joined_and_parted_again(office):

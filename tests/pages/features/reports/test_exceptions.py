@@ -58,7 +58,7 @@ def record_exceptions(there, round_):
         cases[unit] = record(there, late, WaiveLateness(there.actor("chu-tich"), "Bão lũ"), on(2), **changes)
     refused = record(there, cases[UNDONE], Refuse(office, "Thiếu số liệu"), on(3))
     restored = record(there, refused, TakeBack(office, "Bấm nhầm", cases[UNDONE]), on(4))
-    unproven = {"verdict": "cannot_tell", "in_place_of": "thu-ky"}
+    unproven = {"verdict": "cannot_tell", "in_place_of": "thu-ky", "own_unit": "Sở Giáo dục"}
     passed = record(there, restored, PassAppraisal(office, "Đã xem bản giấy"), on(5), facts=unproven)
     restored = record(there, passed, TakeBack(office, "", restored), on(6))
     record(there, restored, PassAppraisal(office), on(13), facts={"verdict": "eligible"})
@@ -176,6 +176,7 @@ async def test_page_export_and_api_say_what_was_undone_and_by_whom(visitor, popu
 async def test_an_exception_that_was_undone_is_marked(visitor, populated, kind):
     page = await open_as(visitor, "kiem-toan", f"/exceptions?year={AWARD_YEAR}&kind={kind}")
     assert "Đã xem bản giấy" in page.words
+    assert ("cán bộ của đơn vị đề nghị" in page.words) is (kind == "substitute")
     assert f"{populated.actor('so-noi-vu').name} đã rút lại lúc" in page.words
 
 

@@ -1,0 +1,61 @@
+"""Reads how allowances were changed, so that a raised one also serves the cases that began before."""
+
+from collections.abc import Mapping
+from datetime import datetime
+from functools import cache
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.rules import RulebookRow
+from suyton.domain.nomination.allowance_use import PlaceClaim
+from suyton.domain.rules.allowance import Allowance, parse_joined_terms
+from suyton.domain.rules.edition import extract_pack_name, is_edition_of_files
+from suyton.domain.rules.own import ALLOWANCE_RULE
+
+_Changes = list[tuple[datetime, Mapping[str, str]]]
+"""When an allowance got which terms, newest first. It has none after it was removed."""
+
+
+class AllowanceChanges:
+    """Reads each allowance's changes once within a transaction."""
+
+    def __init__(self, session: Session) -> None:
+        self._session = session
+        self._on_page, self._in_files = cache(self._read_page_changes), cache(self._read_file_changes)
+
+    def apply_raise(self, own: Allowance, claim: PlaceClaim) -> Allowance:
+        """Raise a case's allowance to the one that is in force now or, if the case has ended, was in force then."""
+
+        def find_terms(changes: _Changes) -> Mapping[str, str]:
+            return next((terms for at, terms in changes if claim.is_open_at(at)), {})
+
+        if terms := find_terms(self._on_page(claim.province_id, own.award_id, own.id)):
+            return own.raise_to(terms)
+        # A rules file that is put back is not archived again, so the newest one need not be that of a later case.
+        in_files = self._in_files(extract_pack_name(claim.pack_id), own.award_id, own.id)
+        return own.raise_to(find_terms([one for one in in_files if claim.proposed_at and claim.proposed_at < one[0]]))
+
+    def _read_page_changes(self, province_id: str, award_id: str, allowance_id: str) -> _Changes:
+        query = select(EntryRow.at, EntryRow.facts).where(
+            EntryRow.chain == f"province:{province_id}",
+            EntryRow.facts["own_rule"].as_string() == f"{ALLOWANCE_RULE}.{allowance_id}",
+            EntryRow.facts["award"].as_string() == award_id,
+        )
+        entries = self._session.execute(query.order_by(EntryRow.sequence.desc()))
+        return [(at, parse_joined_terms(facts.get("own_value", ""))) for at, facts in entries]
+
+    def _read_file_changes(self, pack_name: str, award_id: str, allowance_id: str) -> _Changes:
+        query = select(RulebookRow.kept_at, RulebookRow.edition, RulebookRow.sha256)
+        changes: _Changes = []
+        for at, edition, sha256 in self._session.execute(query.order_by(RulebookRow.kept_at.desc())).all():
+            if extract_pack_name(edition) == pack_name and is_edition_of_files(edition):
+                rulebook = find_archived_rulebook(self._session, edition, sha256)
+                rules = rulebook.only([award_id]).awards if rulebook else ()
+                found = (
+                    one.format_terms() for rule in rules for one in rule.list_allowances() if one.id == allowance_id
+                )
+                changes.append((at, next(found, {})))
+        return changes

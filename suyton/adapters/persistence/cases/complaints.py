@@ -1,0 +1,25 @@
+"""Finds out whether a case can resume past its appraisal, so that the answer to a complaint is never refused."""
+
+from suyton.adapters.persistence.cases.repository import sync_subject_with_nomination
+from suyton.adapters.persistence.decisions.final_checks import check_nomination_step
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.errors import DomainError
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.reservations import enters_reserving_stage
+from suyton.domain.procedure import Step
+
+
+class ComplaintChecks(Queries):
+    def needs_new_appraisal(self, case: Nomination, answer: Step[Nomination]) -> bool:
+        """Try to make the case's reservations again, as recording the answer would, and store nothing."""
+        if not enters_reserving_stage(case.stage, answer.state.stage):
+            return False
+        with self._transactions.open_write_session() as session:
+            try:
+                sync_subject_with_nomination(session, case, answer)
+                check_nomination_step(session, case, answer)
+            except DomainError:
+                return True
+            finally:
+                session.rollback()
+        return False
