@@ -184,6 +184,10 @@ class DocumentStore(Protocol):
 class RulebookArchive(Protocol):
     """Stores the provinces' own rules and every rulebook that a case was opened under."""
 
+    def get_former_award_names(self, standing_body_id: str) -> Mapping[str, str]:
+        """Return the ids of a province's own awards by the canonical form of their former names."""
+        ...
+
     def get_province_rules(self, province_id: str) -> OwnRules:
         """Return the newest edition, or an empty one if the province has none."""
         ...

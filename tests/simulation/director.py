@@ -1,21 +1,31 @@
-"""Plays the steps that an opening names. It fills in whatever the opening leaves unsaid."""
+"""Plays the steps that an opening names or a refusal advises. It fills in whatever they leave unsaid."""
 
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from dataclasses import replace
-from datetime import timedelta
+from datetime import date, timedelta
 from random import Random
 from typing import Any
 
 from tests.simulation.damage import BACK_UP, DAMAGE, REPAIR, Damage
 from tests.simulation.forms import Form, NothingFits
+from tests.simulation.invariants.advice_checks import FINAL_CHECK_CODES, name_refusal
 from tests.simulation.moves import MOVES, REVISION
 from tests.simulation.pairs import find_stage
 from tests.simulation.people import MERIT
-from tests.simulation.people_forms import paste_rows, write_row
+from tests.simulation.people_forms import describe_initiative, paste_rows, write_row
 from tests.simulation.player import list_holders
 from tests.simulation.run import Finding, Run, Stopped
 from tests.simulation.view import Case
 from tests.simulation.world import LOSE_KEYS, Step
+
+PROPOSE = "nomination.propose"
+_UNDATED = dict.fromkeys(("achieved_from", "achieved_to", "year"))
+_EASY_TO_WITHDRAW = {"in_appraisal", "awaiting_council", "awaiting_decision", "awaiting_unit_decision"}
+_TOWARDS_AWARD = {
+    "nomination.pass_appraisal",
+    *(f"decision.{act}" for act in ("draft", "prepare", "sign", "hand_in_signed", "number", "issue")),
+}
 
 
 class _Typical(Random):
@@ -52,6 +62,18 @@ class Director:
     async def attempt(self, move: str, chain: str = "", *, by: str = "", **given: Any) -> None:
         """Try an act that a guard should refuse. The checks judge the outcome."""
         await self.send(self.fill_in(move, chain, by=by, **given))
+
+    async def be_advised(self, code: str, move: str, chain: str = "", *, by: str = "", **given: Any) -> None:
+        """Try an act that must be refused with this code, and follow the advice."""
+        await self.attempt(move, chain, by=by, **given)
+        step, answer = self._run.last_exchange
+        await self.follow_advice()
+        if answer.get("code") != code or self._run.last_exchange[0] is step:
+            self._give_up(f"{step} gets no advice of {code}: {answer}")
+
+    async def follow_advice(self) -> None:
+        """If the final check refused the last request, do what it advised."""
+        await Adviser(self._run).follow()
 
     def fill_in(self, name: str, chain: str = "", *, by: str = "", **given: Any) -> Step:
         """Fill in a form. One on a case with a workflow names its revision, as a page does."""
@@ -148,6 +170,13 @@ class Director:
             return await send(f"decision.{act}", nomination, nomination_ids=[id_of(nomination)])
         return await send(f"decision.{act}", decision)
 
+    async def confirm_initiatives(self, record_id: str, *names: str) -> None:
+        for name in names:
+            await self.do("fact.declare", f"subject:{record_id}", **describe_initiative(name, self.day(-30)))
+            await self.do(
+                "fact.confirm", f"subject:{record_id}", by="so-noi-vu", fact_id=self.find_declared("initiative")
+            )
+
     def find_declared(self, kind: str) -> str:
         return next(one.id for one in self._run.view.read_facts() if (one.kind, one.standing) == (kind, "declared"))
 
@@ -157,6 +186,140 @@ class Director:
         form = Form(_Typical(), view, MOVES["history_import.import_history"], None, "", 0, self._run.now)
         rows = [write_row(form, view.records[one], year, **cells) for one in record_ids]
         return paste_rows(form, rows)["pasted"]
+
+
+class Adviser(Director):
+    """Does what a refusal of the final check says in ``suyton/wording/en/``. The run judges the answers."""
+
+    def __init__(self, run: Run) -> None:
+        step, answer = run.last_exchange
+        super().__init__(run, step.number, run.play)
+        self._step, self._facts = step, answer.get("facts", {})
+        self._code, self._variant = answer.get("code", ""), self._facts.get("variant", "")
+        self._follows = (*step.follows, (step.number, name_refusal(answer)))
+
+    async def follow(self) -> None:
+        is_new = self._follows[-1][1] not in dict(self._step.follows).values()
+        if self._code in FINAL_CHECK_CODES and is_new and not self._run.is_damaged:
+            with suppress(NothingFits):
+                await self._choose_advice()()
+
+    def _choose_advice(self):
+        if self._code == "allowance_reason_needed":
+            return self._give_reason
+        if self._code == "allowance_used_up":
+            return self._free_place
+        if self._step.move == PROPOSE:
+            return self._change_proposal
+        if self._code in {"movement_not_entered", "initiative_used"} and self._step.move in _TOWARDS_AWARD:
+            return self._withdraw_and_propose_again
+        if self._step.move == "nomination.pass_appraisal":
+            return lambda: self._act("nomination.refuse", self._step.chain)
+        if self._step.move in _TOWARDS_AWARD:
+            return self._change_decision
+        raise NothingFits  # an undo or an annulment is refused: what stands may stay
+
+    async def _change_proposal(self) -> None:
+        body = self._step.body
+        if self._code == "movement_not_entered":
+            await self._send_again(self._step, **_UNDATED, achievement=self._known_movement)
+        elif self._variant == "proposed_deed":
+            name = f"{body['achievement']} ngày {self.day(0)} ({self._step.number})"
+            await self._send_again(self._step, achievement=name)
+        elif self._variant == "proposed_period" and self._facts["last"] < self.day(0):
+            first = date.fromisoformat(self._facts["last"]) + timedelta(days=1)
+            await self._send_again(self._step, **_UNDATED | {"achieved_from": str(first)})
+
+    async def _withdraw_and_propose_again(self) -> None:
+        chain, report = self._step.chain, self._run.report
+        if self._step.move != "nomination.pass_appraisal":
+            chain = self._list_named()[0]
+            await self._take_out_of_decision(chain)
+        await self._act("nomination.withdraw", chain)
+        is_initiative = self._code == "initiative_used"
+        changes = {"initiatives": None} if is_initiative else _UNDATED | {"achievement": self._known_movement}
+        for step in [one for one in report.steps if one.move == PROPOSE and chain in report.touched[one.number]][-1:]:
+            await self._send_again(step, **changes)
+
+    async def _change_decision(self) -> None:
+        if (self._code, self._variant) == ("prize_already_paid", "signed"):
+            await self._act("decision.prepare", self._step.chain, by=self._step.login)
+            await self._act("decision.sign", self._step.chain, by=self._step.login)
+            return
+        chain = self._list_named()[0]
+        await self._take_out_of_decision(chain)
+        is_repeat = self._code in {"award_repeated", "award_already_held"}
+        if is_repeat and self._variant not in {"same_decision", "granted"}:
+            await self._act("nomination.refuse", chain)
+
+    async def _take_out_of_decision(self, nomination: str) -> None:
+        """Leave the name out, or send the decision back. Only some refusals say to free its number first."""
+        step = self._step
+        if step.move == "decision.draft":
+            if others := [one for one in step.body["nomination_ids"] if one != id_of(nomination)]:
+                await self._send_again(step, nomination_ids=others)
+            return
+        decision = self.states[step.chain]
+        if decision.stage == "numbered" and (self._variant == "granted" or self._code == "other_title_not_issued"):
+            await self._act("decision.release_number", step.chain)
+        if decision.stage == "in_signing" and len(decision.standing) > 1:
+            await self._act("decision.strike_recipient", step.chain, nomination_id=id_of(nomination))
+        else:
+            await self._act("decision.send_back", step.chain)
+
+    async def _give_reason(self) -> None:
+        if self._step.move == PROPOSE:
+            await self._send_again(self._step, allowance_reason=f"Lý do #{self._run.next_number}.")
+        elif self._step.move in _TOWARDS_AWARD:
+            for chain in self._list_named():
+                await self._act("nomination.justify_excess", chain)
+            await self._send_again(self._step)
+
+    async def _free_place(self) -> None:
+        """Withdraw the other nominations for the award, if they are few and nothing else can hold a place."""
+        step, view = self._step, self._run.view
+        if step.move not in {PROPOSE, "nomination.pass_appraisal"}:
+            return
+        award_id = step.body["award_id"] if step.move == PROPOSE else self.states[step.chain].award_id
+        cases = (one for one in view.list_states("nomination") if one.award_id == award_id and one.chain != step.chain)
+        others = [one for one in cases if not one.is_closed or one.stage == "forwarded"]
+        is_given = any(one.content.get("award_id") == award_id for one in view.read_facts())
+        if not is_given and len(others) <= 3 and all(one.stage in _EASY_TO_WITHDRAW for one in others):
+            for one in others:
+                await self._act("nomination.withdraw", one.chain)
+            await self._send_again(step)
+
+    def _list_named(self) -> list[str]:
+        """List the cases of the refused step that the refusal can mean. Some refusals give only a name."""
+        step, facts = self._step, self._facts
+        if step.chain.startswith("nomination:"):
+            return [step.chain]
+        listed = self.states[step.chain].standing if step.chain else ()
+        ids = [one.nomination_id for one in listed] or step.body["nomination_ids"]
+        cases = (self.states[f"nomination:{one}"] for one in ids if facts.get("nomination", one) == one)
+        return [one.chain for one in cases if one.honoured_name == facts["name"]]
+
+    @property
+    def _known_movement(self) -> str:
+        return self._facts["known"].split("; ")[0]
+
+    async def _act(self, move: str, chain: str, **given: Any) -> None:
+        if "chain" not in await self._send_advised(self.fill_in(move, chain, **given)):
+            raise NothingFits
+
+    async def _send_again(self, step: Step, **changes: Any) -> None:
+        """Send a form again with these fields; None leaves one out."""
+        body = {name: one for name, one in (step.body | changes).items() if one is not None}
+        path = step.path.partition("?")[0]
+        await self._send_advised(replace(step, body=body, path=path, revision=None, damage=None))
+
+    async def _send_advised(self, step: Step) -> dict[str, Any]:
+        answer = await self.send(replace(step, follows=self._follows))
+        await self.follow_advice()
+        return answer
+
+    def _give_up(self, why: str) -> None:
+        raise NothingFits(why)  # such as a unit that has no officer left
 
 
 def id_of(chain: str) -> str:

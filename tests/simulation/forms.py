@@ -18,7 +18,18 @@ from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from suyton.ports.documents import SIGNATURE
 from tests.simulation import people_forms
 from tests.simulation.moves import LEFT_OUT, Move
-from tests.simulation.people import BIRTHS, LETTER, MERIT, NAMES, OWN_AWARD, OWN_AWARDS, OWN_TITLE, WORKPLACES
+from tests.simulation.people import (
+    BIRTHS,
+    FIGHTER,
+    INITIATIVES,
+    LETTER,
+    MERIT,
+    NAMES,
+    OWN_AWARD,
+    OWN_AWARDS,
+    OWN_TITLE,
+    WORKPLACES,
+)
 from tests.simulation.view import Case, View
 from tests.simulation.world import BLOC, COUNCIL, PROVINCE, UNITS, make_file, refer_to
 from tests.support.papers.pki import Authority
@@ -196,25 +207,39 @@ def _propose(form: Form) -> dict[str, Any]:
         kind == "merit" or award in OWN_AWARDS or form.chance(0.85)
     ):
         body |= _name_person(form, body["unit_id"])
-    movements = form.view.list_cases("movement") if award == MERIT and form.chance(0.3) else []
+    is_for_movement = award in {MERIT, LETTER} and form.chance(0.3 if award == MERIT else 0.45)
+    movements = form.view.list_cases("movement") if is_for_movement else []
     if movements and body["round_id"] is LEFT_OUT:
-        kind = "movement"
-        body |= {"achievement": form.pick(movements).state.name + form.pick(("", " 2021-2026"))}
+        kind, movement = "movement", form.pick(movements).state
+        body |= {"achievement": movement.name + form.pick(("", "", "", " 2021-2026"))}
+        body |= people_forms.choose_period(form) if movement.begins_on.year < form.now.year else {}
     elif kind == "sudden":
         body |= {"achievement": f"Cứu người lần {form.rng.randint(1, 4)}"}
         body |= {"achieved_from": form.day(-form.pick((1, 5, 150, 400)))}
         body |= {"year": form.now.year - form.pick((1, 2))} if form.chance(0.1) else {}
     elif body["round_id"] is LEFT_OUT:
         body |= {"year": form.now.year - form.pick((0, 0, 1))}
-    if body["round_id"] is LEFT_OUT and (earlier := people_forms.find_claim_to_repeat(form, body)):
+    if (
+        body["round_id"] is LEFT_OUT
+        and kind != "movement"
+        and (earlier := people_forms.find_claim_to_repeat(form, body))
+    ):
         award, kind = earlier.award_id, earlier.kind.value
         deed = {"achievement": earlier.achievement_name, "achieved_from": str(earlier.achieved_from)}
         body |= dict.fromkeys((*deed, "year"), LEFT_OUT) | (deed if kind == "sudden" else {"year": earlier.year})
+    body |= _claim_initiatives(form, award) if kind == "merit" and body["subject_kind"] == "individual" else {}
     rule = people_forms.find_rule(award)
     if rule.orders:
         body |= {"state_order": rule.orders[0]}
     papers = people_forms.list_papers(award, kind)
     return body | {"award_id": award, "kind": kind, "summary": "Thành tích", "dossier": list(map(form.file, papers))}
+
+
+def _claim_initiatives(form: Form, award: str) -> dict[str, Any]:
+    """Sometimes claim a certificate on its ground that needs initiatives, and sometimes tick a few."""
+    claim = {"ground_id": "person_two_years"} if award == MERIT and form.chance(0.45) else {}
+    is_ticked = (claim or award == FIGHTER) and form.chance(0.3)
+    return claim | ({"initiatives": form.rng.sample(INITIATIVES, 2)} if is_ticked else {})
 
 
 def _convene(form: Form) -> dict[str, Any]:
@@ -578,6 +603,8 @@ BY_NAME = {
     "substitute": lambda f: f.pick((f.login, "so-noi-vu-2", "van-thu", "thu-ky")),
     **dict.fromkeys(("successors", "last_day"), _left_out),
     # movements and models of good practice
+    "movement.begins_on": lambda f: f.pick((f.day(0), f"{f.now.year - 3}-01-01")),
+    "movement.ends_on": lambda f: f.day(f.pick((1, 30, 600))),
     **dict.fromkeys(("movement.honours", "movement.exemplary"), lambda f: []),
     "movement.remove_movement_allowance.name": lambda f: f.pick(f.state.allowances).id,
     "exemplar.nomination_id": lambda f: f.nomination("awarded").id,

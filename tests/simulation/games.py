@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from random import Random
 
-from tests.simulation.director import Director
+from tests.simulation.director import Adviser, Director
 from tests.simulation.moves import Row
 from tests.simulation.openings import OPENINGS, changing_attendance, people_and_ties
 from tests.simulation.parades import PARADES
@@ -72,4 +72,6 @@ async def explore(game: Game, postgres_server: str = "", *, ends_at: float = mat
             while len(report.steps) < game.steps:
                 await play(step := player.choose(run.next_number, run.now))
                 player.learn_from_result(step, report.answers.get(step.number) == "done")
+                if step.number % 3:  # otherwise the case stays as it is, and may still be decided on paper
+                    await Adviser(run).follow()
     return report

@@ -16,7 +16,7 @@ import uvloop
 from suyton.domain.invariants import Invariant
 from tests.simulation.director import Director, id_of
 from tests.simulation.games import Game, Opening, explore
-from tests.simulation.openings import changing_attendance
+from tests.simulation.openings import changing_attendance, shared_initiatives, years_of_a_movement
 from tests.simulation.people import FIGHTER, NAMES, OWN_AWARD
 from tests.simulation.world import OUTSIDER, PROVINCE, UNITS
 
@@ -143,11 +143,11 @@ GUARDS = {
         "suyton.adapters.persistence.decisions.signing.allocate_number", one_number_twice, lambda *given: given[-1]
     ),
     Invariant.ONCE_ONLY: Guard(
-        "suyton.domain.nomination.appraisal._iter_reservations",
+        "suyton.domain.nomination.reservations._iter_reservations",
         once_in_a_life_twice,
         other_functions=(
             "suyton.adapters.persistence.records.subject_records._list_parallel_case_stages",
-            "suyton.domain.nomination.final_check.FinalCheck.list_repeats",
+            "suyton.domain.final_check.check.FinalCheck.list_repeats",
         ),
     ),
     Invariant.NO_DEAD_END: Guard("suyton.domain.nomination.tasks.list_complaint_tasks", complaint_about_a_refusal),
@@ -162,11 +162,19 @@ GUARDS = {
         "api.services.visibility.may_read_unit_data", outsider_reads_a_refusal, lambda *_: True
     ),
 }
+_PERIODS_DIFFER = "suyton.domain.record.periods.AchievementPeriod.is_separate_from"
+FURTHER_GUARDS = (
+    (
+        Invariant.ONCE_ONLY,
+        Guard("suyton.domain.nomination.requests.route.choose_initiatives", shared_initiatives, lambda *_: ()),
+    ),
+    (Invariant.ONCE_ONLY, Guard(_PERIODS_DIFFER, years_of_a_movement, lambda *_: True)),
+    (Invariant.NO_DEAD_END, Guard(_PERIODS_DIFFER, years_of_a_movement, lambda *_: False)),
+)
 
 
-async def try_guard(invariant: Invariant) -> bool:
+async def try_guard(invariant: Invariant, guard: Guard) -> bool:
     """Play the invariant's story with and without its guard, and print what was found."""
-    guard = GUARDS[invariant]
     game = Game(opening=guard.story)
     guarded = [str(one) for one, _ in (await explore(game)).findings.values()]
     with ExitStack() as removed:
@@ -185,7 +193,8 @@ async def try_guard(invariant: Invariant) -> bool:
 
 
 async def main(names: list[str]) -> int:
-    return int(not all([await try_guard(one) for one in map(Invariant, names or Invariant)]))
+    guards = [one for one in (*GUARDS.items(), *FURTHER_GUARDS) if one[0] in (names or GUARDS)]
+    return int(not (guards and all([await try_guard(*one) for one in guards])))
 
 
 if __name__ == "__main__":

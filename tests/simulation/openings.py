@@ -4,7 +4,8 @@ Chance takes over somewhere in an opening, and the checks run after its steps as
 """
 
 from tests.simulation.director import Director, id_of
-from tests.simulation.people import ABOVE, FIGHTER, FLAG, LETTER, MERIT, NAMES, OWN_AWARD, OWN_TITLE
+from tests.simulation.moves import LEFT_OUT, MOVES
+from tests.simulation.people import ABOVE, FIGHTER, FLAG, INITIATIVES, LETTER, MERIT, NAMES, OWN_AWARD, OWN_TITLE
 from tests.simulation.world import COUNCIL, MEMBERS, UNITS
 
 
@@ -327,6 +328,79 @@ async def rules_and_places_change(d: Director) -> None:
         await d.attempt(move, draft)
 
 
+async def years_of_a_movement(d: Director) -> None:
+    """Somebody is rewarded for a year of a long movement, and proposed for all of it, and then for an earlier year."""
+    await d.do("movement.launch_movement", begins_on="2023-01-01", ends_on="2027-12-31")
+    name = MOVES["movement.launch_movement"].example["name"]
+    claim = {"kind": "movement", "achievement": name, "subject_id": f"{UNITS[0]}-0", "subject_name": NAMES[0]}
+    letter = await d.propose(UNITS[0], LETTER, achieved_from="2025-01-01", achieved_to="2025-12-31", year=2025, **claim)
+    await d.do("nomination.record_unit_decision", letter)
+    for first, last in (("2023-01-01", "2027-12-31"), ("2024-01-01", "2025-06-30"), ("2024-01-01", "2024-12-31")):
+        period = {"achieved_from": first, "achieved_to": last, "award_id": MERIT}
+        await d.attempt("nomination.propose", by=UNITS[0], year=LEFT_OUT, **claim, **period)
+        await d.follow_advice()
+    for chain in [one.chain for one in d.states.values() if one.stage == "in_appraisal"]:
+        await d.do("nomination.pass_appraisal", chain)
+
+
+async def shared_initiatives(d: Director) -> None:
+    """A certificate passes on two initiatives that nobody ticked. Then their author and a co-author seek titles."""
+    certificate = await d.propose(UNITS[0], MERIT, "merit", ground_id="person_two_years")
+    own, other = [await d.propose(unit, FIGHTER, "merit") for unit in UNITS[:2]]
+    await d.confirm_initiatives(d.states[own].subject_id, *INITIATIVES[:2])
+    await d.confirm_initiatives(d.states[other].subject_id, INITIATIVES[0])
+    for case in (certificate, other, own):
+        await d.do("nomination.pass_appraisal", case)
+
+
+async def advice_to_proposers(d: Director) -> None:
+    """Proposals are refused for a deed, an initiative, a movement's name and allowances."""
+    propose, appraise = "nomination.propose", "nomination.pass_appraisal"
+    deed = {"award_id": MERIT, "kind": "sudden", "achievement": "Hiến máu", "by": UNITS[0]}
+    await d.do("nomination.record_unit_decision", await d.do(propose, **deed | {"award_id": LETTER}))
+    await d.be_advised("award_repeated", propose, **deed)
+    title = await d.propose(UNITS[0], FIGHTER, "merit", initiatives=[INITIATIVES[0]])
+    await d.do(appraise, await d.propose(UNITS[2], MERIT, "merit", initiatives=[INITIATIVES[0]]))
+    await d.be_advised("initiative_used", appraise, title)
+    movement = {"award_id": MERIT, "kind": "movement", "achievement": "Chuyển đổi số", "achieved_from": "2026-01-01"}
+    early = await d.do(propose, by=UNITS[1], **movement)
+    entered = await d.do("movement.launch_movement", begins_on="2026-01-01", ends_on="2030-12-31")
+    await d.do("movement.set_movement_allowance", entered, per="unit", number=2, if_exceeded="refuse")
+    await d.be_advised("movement_not_entered", appraise, early)
+    await d.be_advised("movement_not_entered", propose, by=UNITS[3], subject_id=LEFT_OUT, **movement)
+    await d.do("province.set_award", creates=OWN_TITLE)
+    for unit, if_exceeded, code in ((UNITS[0], "refuse", "used_up"), (UNITS[1], "reason", "reason_needed")):
+        await d.do("province.set_allowance", award_id=OWN_TITLE, per="unit", number=1, if_exceeded=if_exceeded)
+        await d.propose(unit, OWN_TITLE, achievement="Dạy nghề")
+        await d.be_advised(f"allowance_{code}", propose, by=unit, award_id=OWN_TITLE, kind="sudden")
+
+
+async def advice_to_signers(d: Director) -> None:
+    """A person's titles meet on one day. An import and a join stop decisions that have their numbers."""
+    for award_id in (OWN_AWARD, OWN_TITLE):
+        await d.do("province.set_award", creates=award_id)
+
+    async def draft(award_id: str, deed: str, unit: str = UNITS[0], **nominee: str) -> str:
+        case = await d.propose(unit, award_id, achievement=deed, **nominee)
+        return await d.draft(await d.do("nomination.pass_appraisal", case))
+
+    stale, once = await draft(OWN_TITLE, "Hiến máu"), await draft(OWN_AWARD, "Dạy nghề")
+    rival = await d.propose(UNITS[0], MERIT, achievement="Hiến máu")
+    await d.be_advised("achievement_rewarded", "nomination.pass_appraisal", rival)
+    await d.do_all(once, "sign", "number")
+    await d.do("decision.sign", stale)
+    await d.be_advised("other_title_not_issued", "decision.number", stale)
+    await d.do("history_import.import_history", pasted=d.write_list([f"{UNITS[0]}-0"], 2020, award=OWN_AWARD))
+    await d.be_advised("award_already_held", "decision.issue", once)
+    twins = {"subject_id": "twin-a", "address": "Phòng Kế hoạch"}, {"subject_id": "twin-b", "address": "Phòng Tài vụ"}
+    first, second = [await draft(OWN_TITLE, one["address"], UNITS[1], subject_name=NAMES[1], **one) for one in twins]
+    for title in (first, second):
+        await d.do_all(title, "sign", "number")
+    await d.do("decision.issue", first)
+    await d.do("record.join", "subject:twin-a", earlier_id="twin-b")
+    await d.be_advised("prize_already_paid", "decision.issue", second)
+
+
 async def people_and_ties(d: Director) -> None:
     """The province has awards of its own, a parent unit, substitutes, and an officer with two offices."""
     for award_id in (OWN_AWARD, OWN_TITLE):
@@ -335,7 +409,9 @@ async def people_and_ties(d: Director) -> None:
     await d.do("province.set_allowance", award_id=award_id, number=d.rng.randint(1, 2), if_exceeded="refuse")
     await d.do("unit.set_parent", f"unit:{UNITS[2]}", parent_id=d.rng.choice(UNITS[:2]))
     await d.do("account.appoint", "account:so-noi-vu-2", office=f"unit_officer/{UNITS[3]}", ends_on=None)
-    await d.do("movement.launch_movement", ends_on=d.day(30))
+    await d.do("movement.launch_movement", begins_on="2023-01-01", ends_on=d.day(600))
+    for unit in UNITS[:2]:
+        await d.confirm_initiatives(d.states[await d.propose(unit)].subject_id, *d.rng.sample(INITIATIVES, 3))
     for absent, substitute in ((UNITS[0], "y-kien"), ("so-noi-vu", "van-thu")):
         await d.do("account.enter_absence", f"account:{absent}", substitute=substitute, ends_on=d.day(60))
 
@@ -358,4 +434,8 @@ OPENINGS = (
     small_matters,
     scarce_places,
     last_place_of_the_year,
+    years_of_a_movement,
+    shared_initiatives,
+    advice_to_proposers,
+    advice_to_signers,
 )

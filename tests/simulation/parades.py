@@ -63,7 +63,8 @@ async def _propose(d: Director, record_id: str, award: str, kind: str = "sudden"
 async def on_the_way_to_a_decision(d: Director) -> None:
     """A person has a case at every stage outside bloc and council. Most have a rival on a second record.
 
-    The last are pressed on after the person was disciplined. Then the cancelled awards are to be restored.
+    The last are pressed on after the person was disciplined. Then the cancelled awards are to be restored,
+    and each case that is still refused follows the advice.
     """
     await _create_awards(d, OWN_AWARD, OWN_TITLE)
     cases, rivals = [], []
@@ -89,6 +90,7 @@ async def on_the_way_to_a_decision(d: Director) -> None:
     for chain, state in list(d.states.items()):
         if chain.startswith("decision:") and (state.kind, state.stage) == ("cancel", "issued"):
             await d.attempt("decision.annul_entry", chain)
+    await _press_on(d, [*cases, *rivals], follows_advice=True)
 
 
 async def in_bloc_and_council(d: Director) -> None:
@@ -162,12 +164,14 @@ async def _disturb(d: Director, cases: Sequence[str], duplicates: Sequence[tuple
     return newest
 
 
-async def _press_on(d: Director, cases: Sequence[str]) -> None:
+async def _press_on(d: Director, cases: Sequence[str], *, follows_advice: bool = False) -> None:
     """Take each case towards its award until it is refused."""
     for case in d.rng.sample(list(cases), len(cases)):
         while act := NEXT_ACTS.get(stage := d.find_stage(case)):
             await d.advance(case, f"decision:{d.states[case].decision_id}", act, may_be_refused=True)
             if d.find_stage(case) == stage:
+                if follows_advice:
+                    await d.follow_advice()
                 break
 
 

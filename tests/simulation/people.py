@@ -4,6 +4,8 @@ NAMES = ("Lý Đức Tâm", "Triệu Thị Mai")
 """Every unit has people of these names."""
 BIRTHS = ("1985-03-08", "1985-03-08", "", "", "1970-04-16")
 WORKPLACES = ("", "Phòng Kế hoạch", "Phòng Tài vụ")
+INITIATIVES = ("so-hoa", "mot-cua", "lo-dot", "giong-lua")
+"""Whoever declares one of these is its co-author."""
 
 MERIT, FIGHTER, LETTER = "provincial_certificate_of_merit", "provincial_emulation_fighter", "letter_of_praise"
 FLAG, ABOVE = "provincial_emulation_flag", "prime_minister_certificate_of_merit"

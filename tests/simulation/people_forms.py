@@ -10,6 +10,7 @@ from tests.simulation.people import (
     BIRTHS,
     FIGHTER,
     FLAG,
+    INITIATIVES,
     LETTER,
     MERIT,
     NAMES,
@@ -132,7 +133,9 @@ class _Stranger:
 def _write_any_row(form: "Form", case: Any) -> str:
     """Write a row that mostly competes with the case for a place, or repeats what was declared."""
     records = form.view.records
-    declared = [one for one in form.view.read_facts() if one.standing == "declared" and one.kind != "discipline"]
+    declared = [
+        one for one in form.view.read_facts() if one.standing == "declared" and one.kind in {"honour", "rating"}
+    ]
     if declared and form.chance(0.7):
         fact = form.pick(declared)
         said = fact.content.get("award_id", ""), fact.content.get("level", "")
@@ -165,8 +168,22 @@ def list_proposals(form: "Form") -> dict[str, Any]:
     return deed | {"pasted": "\n".join(rows), "unit_id": form.unit, "kind": "sudden", "dossier": papers}
 
 
+def describe_initiative(name: str, day: str) -> dict[str, Any]:
+    return {"kind": "initiative", "content": {"id": name, "name": name, "scope": "provincial", "recognised_on": day}}
+
+
+def choose_period(form: "Form") -> dict[str, str]:
+    """Choose the period of a movement: all of it, a year, half a year, or two years."""
+    year = form.now.year - form.pick((0, 1, 1, 2))
+    spans = [(), *[(f"{year}-01-01", f"{year}-12-31")] * 3, (f"{year - 1}-01-01", f"{year}-12-31")]
+    spans += [(f"{year}-01-01", f"{year}-05-31"), (f"{year}-06-01", f"{year}-12-31")]
+    return dict(zip(("achieved_from", "achieved_to"), form.pick(spans), strict=False))
+
+
 def declare(form: "Form") -> dict[str, Any]:
     year = form.now.year - form.pick((1, 2))
+    if form.chance(0.25) and form.state.kind == "individual":
+        return describe_initiative(form.pick(INITIATIVES), form.day(-30))
     if form.chance(0.2):
         since = f"{form.now.year - 1}-03-01"
         return {"kind": "discipline", "content": {"level": "warning", "since": since}}

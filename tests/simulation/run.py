@@ -15,8 +15,10 @@ from tests.simulation.checks import Checks, Finding, Turn
 from tests.simulation.clock import START
 from tests.simulation.damage import BACK_UP, DAMAGE, REPAIR
 from tests.simulation.invariants.actor_checks import ActorChecks
+from tests.simulation.invariants.advice_checks import check_advice_works, name_refusal
 from tests.simulation.invariants.award_checks import AwardChecks
 from tests.simulation.invariants.exception_checks import ExceptionChecks
+from tests.simulation.invariants.initiative_checks import InitiativeChecks
 from tests.simulation.invariants.input_checks import InputChecks
 from tests.simulation.invariants.list_checks import ListChecks
 from tests.simulation.invariants.record_checks import RecordChecks
@@ -69,6 +71,8 @@ class Run:
         self._rules = OwnRules(self.view, self._persons)
         self._record_checks = RecordChecks(self.view, self._persons)
         self._award_checks = AwardChecks(self.view, self._ledger, self._persons, self._rules)
+        self._initiative_checks = InitiativeChecks(self.view, self._persons)
+        self._refusals: dict[int, str] = {}
         self._actor_checks = ActorChecks(self.view, self._offices)
         self._input_checks = InputChecks(self.view, self._rules)
         self._exception_checks = ExceptionChecks(world, self.view, self._offices)
@@ -81,6 +85,8 @@ class Run:
         """From damage until the next repair. Cases may then lag behind their lists."""
         self._unchecked: set[str] = set()
         """The chains that changed meanwhile."""
+        self.last_exchange: tuple[Step, dict[str, Any]] = Step.wait(0, START, 0), {}
+        """The latest step and its answer."""
         self.must_stop: Callable[[], bool] = lambda: False
 
     @property
@@ -92,6 +98,7 @@ class Run:
         if self.must_stop():
             raise Stopped
         self.report.steps.append(step)
+        self.last_exchange = step, {}
         if self.is_damaged and (step.move == "wait" or step.at - self.now >= timedelta(days=1)):
             await self._repair_and_check()
         if step.at > self.now:
@@ -107,8 +114,8 @@ class Run:
         elif step.move == REPAIR:
             await self._repair_and_check()
         elif step.move != "wait":
-            return await self._send(step)
-        return {}
+            self.last_exchange = step, await self._send(step)
+        return self.last_exchange[1]
 
     async def _damage_at_rest(self, step: Step) -> None:
         must_change_nothing = step.damage.is_repaired and not (self.is_damaged or step.damage.days_down)
@@ -215,6 +222,8 @@ class Run:
         else:
             self.note(self._award_checks.check_refusal(turn))
             self.note(self._input_checks.check_refusal(turn))
+            self.note(check_advice_works(turn, self._refusals))
+            self._refusals[step.number] = name_refusal(answer)
         self._check_cases(step)
         self.note(await checks.check_issued(step))
         self.note(await checks.check_history(step))
@@ -234,6 +243,7 @@ class Run:
         self.note(self._record_checks.check_facts())
         self.note(self._actor_checks.check_act(turn))
         self.note(self._input_checks.check_act(turn))
+        self.note(self._initiative_checks.check_act(turn))
         findings, irregular = self._award_checks.check_act(turn)
         self.note(findings)
         self.note(await self._exception_checks.check_act(turn, irregular))

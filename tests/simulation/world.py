@@ -84,6 +84,8 @@ class Step:
     filled_in: int = 0
     """The number that its reasons bear."""
     damage: Damage | None = None
+    follows: tuple[tuple[int, str], ...] = ()
+    """The refusals whose advice it follows, each with the number of its step."""
 
     @classmethod
     def wait(cls, number: int, now: datetime, days: int) -> "Step":

@@ -43,8 +43,11 @@ class HonourList:
             visibility.record_unit_ids,
             award_id,
         )
-        packs = rulebooks.in_force(get_user_province_id(database.records, actor, at)).packs()
-        self._award_ids_by_name = index_awards_by_name(award for pack in packs for award in pack.awards)
+        province = database.records.get_province(get_user_province_id(database.records, actor, at))
+        self._award_ids_by_name = {
+            **database.rulebooks.get_former_award_names(province.standing_body_id),
+            **index_awards_by_name(award for pack in rulebooks.in_force(province.id).packs() for award in pack.awards),
+        }
         units, today = database.records.get_unit_histories(), to_local_date(at)
         unit_ids, with_people = select_units_to_search(visibility, actor, units, unit_id, at)
         self._unit_names = {one: units.get_history(one).name_on(today) for one in unit_ids}

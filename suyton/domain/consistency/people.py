@@ -8,11 +8,11 @@ from datetime import datetime
 from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry
 from suyton.domain.consistency import remedies
 from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.final_check.check import FinalCheck, SameDayPrizes
+from suyton.domain.final_check.doubts import list_holds_and_measures, list_namesake_repeats
+from suyton.domain.final_check.repeats import Progress, Repeat, Repeated
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.nomination.doubts import list_holds_and_measures, list_namesake_repeats
-from suyton.domain.nomination.final_check import FinalCheck, SameDayPrizes
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.repeats import Progress, Repeat, Repeated
 from suyton.domain.record.linked_records import SubjectFile
 from suyton.domain.record.linking import list_differing_births, list_years_rated_differently
 from suyton.domain.record.record import NAMESAKE, Honour
@@ -50,7 +50,7 @@ def verify_awarded_once(
 def verify_doubts_recorded(check: FinalCheck, award: Entry) -> Iterator[Violation]:
     """Check that the audit entry of an award names each kind of doubt that stood against it then."""
     case, evidence = check.case, check.evidence
-    found = {one.rule_id for one in list_holds_and_measures(case, evidence.facts, evidence.held_cases, award.at)}
+    found = {one.rule_id for one in list_holds_and_measures(case, evidence.facts, evidence.other_cases, award.at)}
     for namesake in evidence.namesakes:
         # Of two cases, the later one is reported.
         later = (one.content for one in namesake.facts if (one.declared_at or award.at) > award.at)

@@ -9,6 +9,7 @@ from suyton.domain.nomination.procedure import (
     CLOSED_STAGES,
     NominationStage,
 )
+from suyton.domain.record.periods import AchievementPeriod
 
 RESERVING_STAGES = frozenset(
     {
@@ -37,6 +38,11 @@ class Reservation:
     """The unit's name for what is reserved."""
     beside: tuple[str, ...] = ()
     """The awards whose cases may use it too."""
+    period: AchievementPeriod | None = None
+    """An achievement's period. Cases for separate periods may have the same key."""
+
+    def is_separate_from(self, period: AchievementPeriod) -> bool:
+        return self.period is not None and self.period.is_separate_from(period)
 
 
 def list_reserved_achievements(nomination: Nomination) -> tuple[Reservation, ...]:
@@ -47,12 +53,13 @@ def list_reserved_achievements(nomination: Nomination) -> tuple[Reservation, ...
 def _iter_reservations(nomination: Nomination) -> Iterator[Reservation]:
     if nomination.achievement_id:
         key = build_achievement_key(nomination.honoured_id, nomination.achievement_id)
-        yield Reservation("achievement", key, nomination.achievement_name or nomination.achievement_id)
+        name = nomination.achievement_name or nomination.achievement_id
+        yield Reservation("achievement", key, name, period=nomination.period)
     if nomination.rewards_year:
         yield Reservation("year", f"{nomination.honoured_id}/{nomination.year}", str(nomination.year))
     if nomination.is_once_only:
         yield Reservation("award", f"{nomination.honoured_id}/{nomination.award_id}", nomination.award_id)
-    for initiative in dict.fromkeys(nomination.initiatives):
+    for initiative in dict.fromkeys(nomination.used_initiatives):
         yield Reservation("initiative", initiative, initiative, nomination.shares_initiatives_with)
 
 

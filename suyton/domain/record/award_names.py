@@ -4,11 +4,12 @@ The stored facts keep their names. They are matched whenever they are read, beca
 named in the province's file, without any act.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache
 
 from suyton.domain.record.record import Honour, SubjectRecord
+from suyton.domain.rules.own import OwnAward, OwnRules
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.text.short_forms import canonicalize_award_name
 
@@ -18,8 +19,15 @@ AwardIdsByName = Mapping[str, str]
 _canonicalize = lru_cache(1024)(canonicalize_award_name)
 
 
-def index_awards_by_name(awards: Iterable[AwardRule]) -> AwardIdsByName:
+def index_awards_by_name(awards: Iterable[AwardRule | OwnAward]) -> AwardIdsByName:
     return {_canonicalize(name): award.id for award in awards for name in (award.name_en, award.name_vi) if name}
+
+
+def index_former_names(editions: Sequence[OwnRules]) -> AwardIdsByName:
+    """Index the names that own awards had in these editions, oldest first, and that none has now."""
+    current = index_awards_by_name(editions[-1].awards if editions else ())
+    every = index_awards_by_name(award for edition in editions for award in edition.awards)
+    return {name: id_ for name, id_ in every.items() if name not in current}
 
 
 def find_award_id(id_or_name: str, awards: AwardIdsByName) -> str:

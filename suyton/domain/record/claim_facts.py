@@ -5,6 +5,7 @@ from datetime import date
 from itertools import groupby
 from typing import NamedTuple, Protocol, TypeVar
 
+from suyton.domain.record.periods import AchievementPeriod
 from suyton.domain.record.record import (
     Answer,
     Claim,
@@ -157,6 +158,12 @@ class ClaimFacts:
         """List the uncancelled honours, except those from the claiming nomination itself."""
         return [one for one in self.standing if self.is_other_nomination(one.nomination_id)]
 
+    def list_honours_for_achievement(self) -> list[Honour]:
+        claim = self.claim
+        period = claim.period or AchievementPeriod(claim.kind, claim.year)
+        others = self.list_other_valid_honours()
+        return [one for one in others if self.record.has_rewarded(one, claim.achievement_id, period)]
+
     def _find_used_initiative_ids(self, in_force: list[GeneralRuleId]) -> frozenset[str]:
         if GeneralRuleId.INITIATIVE_ONCE not in in_force:
             return frozenset()
@@ -166,6 +173,11 @@ class ClaimFacts:
             one.id
             for one in self.record.initiatives
             if one.used_for and self.is_other_nomination(one.used_for) and one.used_for not in free.union(shared)
+        }
+        reserved |= {
+            one.initiative_id
+            for one in self.record.initiative_uses or ()
+            if self.is_other_nomination(one.nomination_id) and one.award_id not in shared
         }
         honoured = {
             initiative

@@ -228,7 +228,7 @@ def _judge_achievement_rewarded_once(claim_facts: ClaimFacts) -> RuleResult:
         return RuleResult(Answer.ELIGIBLE, code="one_reward.unnamed")
     named = [one for one in claim_facts.list_other_valid_honours() if one.achievement_id]
     facts = ("achievement", claim.achievement_name or claim.achievement_id)
-    if found := [one for one in named if one.achievement_id == claim.achievement_id]:
+    if found := claim_facts.list_honours_for_achievement():
         return reject_as_already_rewarded(found, facts, "achievement")
     if claim.is_namesake_rewarded:
         return RuleResult(Answer.CANNOT_TELL, (), (NAMESAKE,), (facts,), "one_reward.namesake")

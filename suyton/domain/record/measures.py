@@ -19,13 +19,16 @@ from suyton.domain.record.claim_facts import (
     reject_as_already_rewarded,
 )
 from suyton.domain.record.record import (
+    INITIATIVE_SCOPES,
     NAMESAKE,
     Answer,
+    Initiative,
     RatingLevel,
     build_initiative_key,
 )
 from suyton.domain.rules.terms import (
     Condition,
+    GeneralRuleId,
     Measure,
     Ratio,
 )
@@ -165,14 +168,43 @@ def _judge_year_rule_and_discipline(
     return RuleResult(combine_answers_with_and((judged.answer, discipline_answer)), used, remedies, judged.facts)
 
 
-def _judge_initiative_condition(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
+def _list_fitting_initiatives(claim_facts: ClaimFacts, condition: Condition) -> list[Initiative]:
     years = claim_facts.list_years_up_to_award_year(condition.years)
     # What is recognised after the year, but before the day of judging, still belongs to it.
     found = {
         build_initiative_key(one): one
         for one in sorted(claim_facts.list_usable_initiatives(), key=lambda one: (one.id, one.scope, one.recognised_on))
         if one.scope in condition.any_of and one.recognised_on.year >= years.start
-    }.values()
+    }
+    return [*found.values()]
+
+
+def choose_initiatives(claim_facts: ClaimFacts, ground_id: str) -> tuple[str, ...]:
+    """Choose as few initiatives as a ground needs, and leave the most useful ones free.
+
+    One that a title already shares comes first, then the narrowest scope, then the oldest. Under rules that let an
+    initiative count again, none is chosen.
+    """
+    claim, rulebook = claim_facts.claim, claim_facts.rulebook
+    if not rulebook.general_rule(GeneralRuleId.INITIATIVE_ONCE):
+        return ()
+    uses = claim_facts.record.initiative_uses or ()
+    shared = {one.initiative_id for one in uses if claim_facts.is_other_nomination(one.nomination_id)}
+    chosen: list[str] = []
+
+    def rank(one: Initiative) -> tuple[object, ...]:
+        return one.id not in chosen, one.id not in shared, INITIATIVE_SCOPES.index(one.scope), one.recognised_on, one.id
+
+    for condition in rulebook.award(claim.award_id).list_conditions(claim.kind, ground_id):
+        if condition.measure is Measure.INITIATIVE:
+            needed = sorted(_list_fitting_initiatives(claim_facts, condition), key=rank)[: condition.count]
+            chosen += [one.id for one in needed]
+    return tuple(sorted(set(chosen)))
+
+
+def _judge_initiative_condition(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
+    years = claim_facts.list_years_up_to_award_year(condition.years)
+    found = _list_fitting_initiatives(claim_facts, condition)
     used = tuple(sorted(f"initiative {one.id}: {one.scope} {one.recognised_on}{describe_import(one)}" for one in found))
     facts = (
         ("years", join_years(years)),

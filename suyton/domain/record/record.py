@@ -5,7 +5,7 @@ may still be added to a year that has not been closed.
 """
 
 import dataclasses
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
@@ -13,6 +13,7 @@ from enum import StrEnum
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.errors import FactInvalid
 from suyton.domain.names import canonicalize_name, slugify_name
+from suyton.domain.record.periods import AchievementPeriod
 from suyton.domain.rules.terms import CommendationKind, Ratio, SubjectKind
 
 
@@ -90,6 +91,15 @@ class Initiative:
 
 
 @dataclass(frozen=True)
+class InitiativeUse:
+    """A live case that has reserved an initiative. It may be a co-author's."""
+
+    initiative_id: str
+    nomination_id: str
+    award_id: str
+
+
+@dataclass(frozen=True)
 class Discipline:
     """A disciplinary measure; achievements count again after ``to`` (None: no end known yet)."""
 
@@ -161,6 +171,17 @@ class SubjectRecord:
     shares: tuple[Share, ...] = ()
     member_honours: tuple[MemberHonours, ...] = ()
     workplace: str = ""
+    periods: Mapping[str, AchievementPeriod] = dataclasses.field(default_factory=dict)
+    """The periods of the named achievements that were rewarded here, by nomination id."""
+    initiative_uses: tuple[InitiativeUse, ...] | None = None
+    """None if they were not read, as in the evidence of an appraisal under version 1.2.0."""
+
+    def get_period(self, honour: Honour) -> AchievementPeriod:
+        return self.periods.get(honour.nomination_id) or AchievementPeriod(honour.kind, honour.year)
+
+    def has_rewarded(self, honour: Honour, achievement_id: str, period: AchievementPeriod) -> bool:
+        """Return whether one of its honours is for this achievement: the same name, and no separate period."""
+        return honour.achievement_id == achievement_id != "" and not period.is_separate_from(self.get_period(honour))
 
     @property
     def name_with_workplace(self) -> str:
@@ -185,6 +206,8 @@ class Claim:
     nomination_id: str = ""
     """The claiming nomination. Its own reserved initiatives and honours do not count against it."""
     achievement_name: str = ""
+    period: AchievementPeriod | None = None
+    """None if only the year is known."""
     is_posthumous: bool = False
     is_foreigner: bool | None = None
     """None if there is no nomination to tell it from."""

@@ -150,6 +150,11 @@ class AwardRule:
     """Working days for which a name is published after those opinions. It replaces ``publication``."""
     allowances: tuple[Allowance, ...] = ()
 
+    def list_conditions(self, kind: CommendationKind, ground_id: str) -> list[Condition]:
+        """List the requirements for this kind of commendation, and the conditions of one ground."""
+        required = (one for one in self.requirements if not one.kinds or kind in one.kinds)
+        return [*required, *(one for ground in self.grounds if ground.id == ground_id for one in ground.conditions)]
+
     def list_allowances(self) -> tuple[Allowance, ...]:
         """List its allowances, and its ballots' quotas as allowances, which only a later act can exceed."""
         ballots = {AllowanceScope.BLOC: self.bloc_ballot, AllowanceScope.SITTING: self.council_ballot}

@@ -10,8 +10,8 @@ from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain import errors
 from suyton.domain.consistency.people import verify_awarded_once
 from suyton.domain.decision.issue import calculate_prize
+from suyton.domain.final_check.repeats import Progress, Repeat, Repeated
 from suyton.domain.nomination.particulars import Particulars
-from suyton.domain.nomination.repeats import Progress, Repeat, Repeated
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Attestation, Claim, Discipline, Honour, SubjectRecord
 from suyton.domain.rules.own import AwardAdviser, OwnAward, OwnRule, OwnRules

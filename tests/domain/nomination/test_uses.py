@@ -39,7 +39,7 @@ def test_a_case_takes_when_it_passes_and_not_again_on_its_way():
 
 def test_what_a_case_uses_is_named_once_and_in_one_order():
     assert list_reserved_achievements(CASE) == (
-        Reservation("achievement", f"{CASE.honoured_id}/lu-2023", "lu-2023"),
+        Reservation("achievement", f"{CASE.honoured_id}/lu-2023", "lu-2023", period=CASE.period),
         Reservation("initiative", "sk-1", "sk-1"),
         Reservation("initiative", "sk-2", "sk-2"),
     )

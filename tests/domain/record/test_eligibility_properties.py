@@ -157,7 +157,7 @@ def test_an_initiative_used_elsewhere_never_helps(record, claim, scope, day):
 
 @given(records, claims, st.randoms(use_true_random=False))
 def test_the_order_of_the_facts_does_not_matter(record, claim, chance):
-    facts = list(vars(record).items())[5:]
+    facts = [(name, values) for name, values in vars(record).items() if isinstance(values, tuple)]
     other = replace(record, **{name: tuple(chance.sample(values, len(values))) for name, values in facts})
     assert verdict(AWARD, other, claim) == verdict(AWARD, record, claim)
 

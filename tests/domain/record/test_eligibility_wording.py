@@ -43,7 +43,7 @@ def test_each_code_that_the_eligibility_check_can_give_has_a_sentence(language):
         f"namesake.{what}_{state}" for what in ("achievement", "year", "award") for state in ("granted", "pending")
     }
     codes |= {"namesake.similar", "namesake.disciplined", "namesake.corrected_name", "repeat.prize_printed"}
-    codes |= {"hold.other_case", "hold.fault", "hold.recorded", "hold.declared"}
+    codes |= {"hold.other_case", "hold.fault", "hold.recorded", "hold.declared", "repeat.prize_kept"}
     codes |= {"discipline_period.lasting", "discipline_period.declared"}
     codes |= {"record.partly_hidden", "one_reward.namesake", "discipline_period.not_judged", "opinion.negative"}
     codes = (codes | {"never_held.passed", "never_held.namesake", "record.hidden"}) - {"not_posthumous.cannot_tell"}

@@ -205,6 +205,28 @@ async def test_a_case_that_named_a_movement_before_it_was_entered_does_not_escap
         site.database.final_checks.check_next_step(draft)
 
 
+async def test_a_movement_rewards_each_period_once_and_its_refusal_names_the_next(site):
+    plan = {"name": "Thôn sạch", "begins_on": "2021-01-01", "ends_on": "2025-12-31", "plan": "Kế hoạch"}
+    await site.do("so-noi-vu", "/movements", plan)
+    claim = {"kind": "movement", "achievement": "Thôn sạch"}
+    for year in (2023, 2024):
+        period = {"achieved_from": f"{year}-01-01", "achieved_to": f"{year}-12-31"}
+        await reward_with_letter(site, **claim, **period)
+    refusal = await site.act(UNIT, "/nominations", await site.build_proposal(**claim))
+    assert (code(refusal)[1], refusal.json()["facts"]["last"]) == ("award_repeated", "2024-12-31")
+    assert await site.refuse(**claim, achieved_from="2024-12-31") == "award_repeated"
+    await reward_with_letter(site, **claim, achieved_from="2025-01-01")
+    refusal = await site.act(UNIT, "/nominations", await site.build_proposal(**claim))
+    assert (code(refusal)[1], refusal.json()["facts"]["variant"]) == ("award_repeated", "proposed")
+
+
+async def reward_with_letter(site, **fields):
+    case = await site.propose(award_id="letter_of_praise", **fields)
+    decision = {"number": f"{case.year}/QĐ", "decided_on": str(TODAY)}
+    await site.do(UNIT, f"/nominations/{case.id}/unit-decision", decision)
+    assert remedies.REVIEW not in site.list_repairs(case)
+
+
 # --- the day of receipt --------------------------------------------------------------------------
 
 

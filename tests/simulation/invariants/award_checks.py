@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from datetime import date
 from typing import Any
 
 from suyton.domain.invariants import Invariant, Violation
@@ -27,6 +28,13 @@ class Irregular:
 
     case: Any
     why: str
+
+
+def _share_period(*cases) -> bool:
+    """Return whether the cases reward one day, or a deed of one year. No award is for a later year than its own."""
+    if any(one.kind != "movement" for one in cases) and len({one.year for one in cases}) == 1:
+        return True
+    return max(one.achieved_from for one in cases) <= min(min(one.achieved_to, date(one.year, 12, 31)) for one in cases)
 
 
 class AwardChecks:
@@ -84,7 +92,7 @@ class AwardChecks:
             where = f"{case.id} and {other.id}"
             if is_once_only and other.award_id == case.award_id:
                 yield Finding(rule, "a second once-only award", where)
-            if case.achievement_id and other.achievement_id == case.achievement_id:
+            if case.achievement_id and other.achievement_id == case.achievement_id and _share_period(case, other):
                 yield Finding(rule, "a second award for a deed", where)
             if case.rewards_year and other.rewards_year and case.year == other.year:
                 yield Finding(rule, "a second award for a year's merit", where)

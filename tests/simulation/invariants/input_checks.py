@@ -50,7 +50,7 @@ class InputChecks:
             yield Finding(Invariant.DATES_IN_ORDER, "a deed is counted for another year", case.id)
         movements = [one.state for one in self._view.list_cases("movement")] if case.kind == "movement" else []
         meant = [one for one in movements if case.achievement_name.startswith(one.name)]
-        is_same_time = any(one.begins_on.year == case.year for one in meant)
+        is_same_time = any(one.begins_on.year <= case.year <= one.ends_on.year for one in meant)
         if is_same_time and case.achievement_id not in {one.id for one in meant}:
             yield Finding(Invariant.ONE_SOURCE, "a movement is proposed under another name", case.id)
 

@@ -35,7 +35,8 @@ class SharingChecks:
             rulebook = self._rulebooks.of(case)
             award = rulebook.award(case.award_id)
             if move == "decision.draft":
-                rules |= {(one.subject, one.vnd) for one in award.prizes if one.subject is case.subject_kind}
+                prizes = tuple(one.vnd for one in award.prizes if one.subject is case.subject_kind)
+                rules.add((case.subject_kind, prizes))  # the oldest pack has none
             else:
                 rules |= {("stand_ins", rulebook.stand_ins), (award.id, replace(award.council_ballot, citation=None))}
         return len(dict(rules)) < len(rules)

@@ -20,6 +20,7 @@ from suyton.adapters.persistence.audit.log import (
     record_document_uses,
 )
 from suyton.adapters.persistence.mapping import from_row
+from suyton.adapters.persistence.organisation.rulebooks import read_former_award_names
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.records.namesakes import list_possible_duplicates
 from suyton.adapters.persistence.records.record_candidates import load_record_candidates
@@ -97,7 +98,7 @@ class SqlHistoryImports(Queries):
             ids = stored.union(*(one.namesake_ids for one in matches), (one.named.id for one in matches if one.named))
             recorded, closed = read_facts_not_undone(session, ids), _read_closed_years(session, ids)
             person_ids = map_person_ids(session, stored)
-        index = index_awards_by_name(awards)
+            index = {**read_former_award_names(session, standing_body_id), **index_awards_by_name(awards)}
 
         def resolve_fact_award_id(fact: RecordedFact) -> RecordedFact:
             content = resolve_honour_award_id(fact.content, index) if isinstance(fact.content, Honour) else fact.content

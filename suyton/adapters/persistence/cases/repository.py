@@ -49,6 +49,7 @@ from suyton.adapters.persistence.mapping import (
 )
 from suyton.adapters.persistence.organisation.rulebooks import read_case_rulebook
 from suyton.adapters.persistence.queries.placing import get_nomination_update_progress
+from suyton.adapters.persistence.records.claims import name_shared_claim, read_claim_holders
 from suyton.adapters.persistence.records.record_links import lock_people, read_linked_records
 from suyton.adapters.persistence.tables.bodies import UnitRow
 from suyton.adapters.persistence.tables.cases import (
@@ -421,6 +422,7 @@ def sync_subject_with_nomination(session: Session, stored: Nomination | None, st
         _complete_subject_details(session, after)
     if stored and after.subject_id and not after.is_other_unit_itself and after.subject_name != stored.subject_name:
         _update_subject_name(session, stored, step)
+    _release_uncounted_initiatives(session, stored or after, after)
     if enters_reserving_stage(before, after.stage):
         for use in list_reserved_achievements(after):
             with suppress(*_ALREADY_USED) if is_decided_elsewhere(step) else nullcontext():
@@ -476,21 +478,25 @@ def _insert_subject_of_own_unit(session: Session, subject: Subject) -> None:
 
 def _reserve_award_ground(session: Session, use: Reservation, nomination_id: str) -> None:
     """Claim an achievement, year or initiative; raise InitiativeUsed or AchievementRewarded if it is taken."""
-    shared = f"{use.what} {use.key}"
-    others = select(NominationRow.id, NominationRow.award_id).where(
-        NominationRow.id == ClaimedAchievementRow.nomination_id,
-        NominationRow.id != nomination_id,
-        (ClaimedAchievementRow.what == shared)
-        | ((ClaimedAchievementRow.what == use.what) & (ClaimedAchievementRow.key == use.key)),
-    )
-    for other in session.execute(others):
-        if other.award_id not in use.beside:
-            raise build_already_used_error(use, other.id, _find_decision_number(session, other.id))
-    if use.beside:
-        own = {"what": shared, "key": nomination_id, "nomination_id": nomination_id}
+    claim = use.what, use.key
+    other_ids = [id_ for id_ in read_claim_holders(session, [claim])[claim] if id_ != nomination_id]
+    others = select(NominationRow.state).where(NominationRow.id.in_(other_ids)).order_by(NominationRow.id)
+    for other in session.scalars(others) if other_ids else ():
+        if other.award_id not in use.beside and not use.is_separate_from(other.period):
+            raise build_already_used_error(use, other.id, other.decision_number)
+    if use.beside or other_ids:
+        own = {"what": name_shared_claim(*claim), "key": nomination_id, "nomination_id": nomination_id}
         insert_if_absent(session, ClaimedAchievementRow, **own)
     else:
         _reserve_ground_exclusively(session, use, nomination_id)
+
+
+def _release_uncounted_initiatives(session: Session, before: Nomination, after: Nomination) -> None:
+    """Release what an appraisal had counted, once it is undone or another one counts differently."""
+    row = ClaimedAchievementRow
+    for id_ in sorted({*before.counted_initiatives} - {*after.used_initiatives}):
+        is_claim = (row.what == name_shared_claim("initiative", id_)) | ((row.what == "initiative") & (row.key == id_))
+        session.execute(delete(row).where(row.nomination_id == after.id, is_claim))
 
 
 def _reserve_ground_exclusively(session: Session, use: Reservation, nomination_id: str) -> None:

@@ -10,32 +10,31 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.cases.allowances import list_uses_if_decided, list_uses_to_check
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.records.claims import read_achievement_periods, read_claim_holders
 from suyton.adapters.persistence.records.namesakes import map_others_named, read_cases_of_people, read_namesakes
 from suyton.adapters.persistence.records.record_links import (
     lock_people,
-    split_for_queries,
 )
 from suyton.adapters.persistence.records.subject_files import ReaderUnits, build_subject_records, read_subject_files
 from suyton.adapters.persistence.records.title_prizes import map_printed_titles, read_same_day_prizes
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, ReservationRow, RoundRow
-from suyton.adapters.persistence.tables.records import ClaimedAchievementRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import UNMET_CONDITIONS_FACT
 from suyton.domain.authority import Role
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
+from suyton.domain.final_check.check import FinalCheck, FinalEvidence, SameDayPrizes, list_objections
+from suyton.domain.final_check.doubts import build_doubt
+from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, is_rival, list_claim_keys, may_repeat_an_award
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
-from suyton.domain.nomination.doubts import build_doubt
-from suyton.domain.nomination.final_check import FinalCheck, FinalEvidence, SameDayPrizes, list_objections
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.past import PROPOSAL_TAGS
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
-from suyton.domain.nomination.repeats import Progress, Repeat, Repeated, list_claim_keys, may_repeat_an_award
 from suyton.domain.nomination.reservations import enters_reserving_stage
 from suyton.domain.nomination.summary import APPRAISAL_TAGS
 from suyton.domain.procedure import Step
@@ -233,18 +232,17 @@ def _read_rivals(
     session: Session, cases: Sequence[Nomination], files: Sequence[SubjectFile], decisions: Collection[Decision]
 ) -> Mapping[str, list[Repeat]]:
     keys = {case.id: [*list_claim_keys(case, file.linked.ids)] for case, file in zip(cases, files, strict=True)}
-    claim, holders = ClaimedAchievementRow, dict[tuple[str, str], str]()
-    for some in split_for_queries({key for own in keys.values() for _, key in own}):
-        query = select(claim.what, claim.key, claim.nomination_id).where(claim.what.in_(Repeated), claim.key.in_(some))
-        holders |= {(what, key): holder for what, key, holder in session.execute(query)}
-    pairs = [(id_, key[0], holders[key]) for id_, own in keys.items() for key in own if holders.get(key, id_) != id_]
+    holders = read_claim_holders(session, chain.from_iterable(keys.values()))
+    held = [(case, key[0], id_) for case in cases for key in keys[case.id] for id_ in holders[key] if id_ != case.id]
+    periods = read_achievement_periods(session, {holder for *_, holder in held})
+    pairs = [(case.id, what, holder) for case, what, holder in held if is_rival(case, what, periods[holder])]
     others = _read_progress(session, {holder for *_, holder in pairs})
     decision_ids = {one.nomination_id: decision.id for decision in decisions for one in decision.standing}
     rivals: defaultdict[str, list[Repeat]] = defaultdict(list)
     for id_, what, holder in pairs:
         progress, number = others[holder]
         is_on_same_decision = decision_ids.get(holder, "") == decision_ids.get(id_)
-        rivals[id_].append(Repeat(what, progress, holder, number, is_on_same_decision))
+        rivals[id_].append(Repeat(what, progress, holder, number, is_on_same_decision, periods[holder]))
     people = {case.id: file.linked.newest.id for case, file in zip(cases, files, strict=True)}
     for id_, other_id in _list_people_named_twice(decisions, people):
         rivals[id_].append(Repeat(Repeated.DECISION, Progress.DRAFTED, other_id, is_on_same_decision=True))
@@ -307,12 +305,13 @@ def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
 
 
 def add_doubts(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
-    """Add what refuses nothing, but must be shown: the nominees' held cases, and their namesakes."""
-    held = read_cases_of_people(session, [one.evidence.records for one in checks], NominationRow.is_held.is_(True))
+    """Add what refuses nothing, but must be shown: the nominees' held or cancelled cases, and their namesakes."""
+    is_notable = NominationRow.is_held | (NominationRow.stage == NominationStage.CANCELLED)
+    notable = read_cases_of_people(session, [one.evidence.records for one in checks], is_notable)
     namesakes = read_namesakes(session, [one.case for one in checks])
     return [
-        replace(check, evidence=replace(check.evidence, held_cases=own_held, namesakes=own_namesakes))
-        for check, own_held, own_namesakes in zip(checks, held, namesakes, strict=True)
+        replace(check, evidence=replace(check.evidence, other_cases=own_cases, namesakes=own_namesakes))
+        for check, own_cases, own_namesakes in zip(checks, notable, namesakes, strict=True)
     ]
 
 

@@ -25,8 +25,8 @@ from suyton.domain.decision.issue import PaperStage, deduct_other_title_prizes, 
 from suyton.domain.decision.prints import Print
 from suyton.domain.decision.procedure import ANNULMENT_REQUESTED, ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER
 from suyton.domain.errors import DrafterCannotIssue, ScanIsDraft, ScanTaken
+from suyton.domain.final_check.repeats import Progress
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.repeats import Progress
 from suyton.domain.procedure import Step
 
 

@@ -17,6 +17,7 @@ from suyton.adapters.persistence.cases.allowances import list_unjustified_excess
 from suyton.adapters.persistence.decisions.changes import is_change_obsolete
 from suyton.adapters.persistence.maintenance import people_consistency
 from suyton.adapters.persistence.maintenance.actor_checks import find_actor_violations
+from suyton.adapters.persistence.maintenance.initiative_consistency import find_initiatives_counted_twice
 from suyton.adapters.persistence.maintenance.input_consistency import find_input_violations
 from suyton.adapters.persistence.mapping import build_fact_from_row, bundle_columns, from_row
 from suyton.adapters.persistence.organisation.queries import read_provinces
@@ -313,6 +314,7 @@ def _find_nomination_violations(snapshot: Snapshot, ids: Sequence[str]) -> Itera
     yield from find_input_violations(session, cases)
     yield from people_consistency.find_award_violations(session, cases)
     yield from people_consistency.find_unasked_renamings(session, cases)
+    yield from find_initiatives_counted_twice(session, cases)
     for case, names in list_name_mismatches(session, cases):
         yield from records.verify_nominee_name_on_record(case, names)
     for case, kind in list_kinds_on_record(session, cases):

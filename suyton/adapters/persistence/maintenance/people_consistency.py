@@ -20,10 +20,10 @@ from suyton.domain.consistency import people
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.final_check.repeats import list_repeated_honours
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.repeats import list_repeated_honours
 
 SELECT_LINKED_RECORDS = select(SubjectRow.id).where(SubjectRow.earlier_id != "")
 

@@ -4,21 +4,24 @@ from collections.abc import Iterable
 from datetime import datetime
 from weakref import WeakKeyDictionary
 
-from sqlalchemy import Engine, bindparam, select
+from sqlalchemy import Engine, bindparam, func, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.tables.bodies import ProvinceRow
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
 from suyton.adapters.persistence.tables.rules import CarriedRulesRow, OwnRulesRow, RulebookRow, RuleEditionRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.errors import RulesMissing
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.record.award_names import AwardIdsByName, index_former_names
 from suyton.domain.rules.edition import Edition
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 
 _MAX_CACHED_RULEBOOKS = 64
 _CACHES: WeakKeyDictionary[Engine, dict[tuple[str, str], Rulebook]] = WeakKeyDictionary()
+_FORMER_NAMES: WeakKeyDictionary[Engine, dict[tuple[str, int], AwardIdsByName]] = WeakKeyDictionary()
 _SELECT_STORED_HASH = select(CarriedRulesRow.sha256).where(CarriedRulesRow.sha256 == bindparam("sha256"))
 
 
@@ -33,7 +36,25 @@ def read_province_rules(session: Session, province_id: str) -> OwnRules:
     return session.scalar(newest) or OwnRules()
 
 
+def read_former_award_names(session: Session, standing_body_id: str) -> AwardIdsByName:
+    """Read the former names of a province's own awards. Editions never change, so the result is cached for each."""
+    row, names = OwnRulesRow, dict[str, str]()
+    provinces = select(ProvinceRow.id).filter_by(standing_body_id=standing_body_id)
+    newest = select(row.province_id, func.max(row.edition)).where(row.province_id.in_(provinces))
+    cache = _FORMER_NAMES.setdefault(session.get_bind().engine, {})
+    for province_id, edition in session.execute(newest.group_by(row.province_id)).all():
+        if (province_id, edition) not in cache:
+            editions = select(row.content).filter_by(province_id=province_id).order_by(row.edition)
+            cache[province_id, edition] = index_former_names(session.scalars(editions).all())
+        names |= cache[province_id, edition]
+    return names
+
+
 class SqlRulebookArchive(Queries):
+    def get_former_award_names(self, standing_body_id: str) -> AwardIdsByName:
+        with self._transactions.open_read_session() as session:
+            return read_former_award_names(session, standing_body_id)
+
     def get_province_rules(self, province_id: str) -> OwnRules:
         with self._transactions.open_read_session() as session:
             return read_province_rules(session, province_id)

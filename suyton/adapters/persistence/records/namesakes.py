@@ -19,8 +19,8 @@ from suyton.adapters.persistence.records.subject_names import build_record_unit_
 from suyton.adapters.persistence.tables.bodies import UnitRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
+from suyton.domain.final_check.doubts import NamesakeEvidence
 from suyton.domain.nomination.appraisal import build_nomination_subject
-from suyton.domain.nomination.doubts import NamesakeEvidence
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import (

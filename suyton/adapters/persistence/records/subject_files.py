@@ -10,6 +10,8 @@ from sqlalchemy import ColumnElement, and_, exists, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from suyton.adapters.persistence.mapping import list_columns
+from suyton.adapters.persistence.organisation.rulebooks import read_former_award_names
+from suyton.adapters.persistence.records.claims import read_achievement_periods, read_initiative_uses
 from suyton.adapters.persistence.records.honour_summaries import count_honoured_members
 from suyton.adapters.persistence.records.record_links import (
     match_linked_records,
@@ -18,6 +20,7 @@ from suyton.adapters.persistence.records.record_links import (
 )
 from suyton.adapters.persistence.records.stored_facts import read_facts_by_record
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, ClosedYearRow, FactRow, SubjectRow
+from suyton.domain.record.award_names import resolve_award_ids_by_index
 from suyton.domain.record.fact_acts import (
     JUDGED_FACT_STATUSES,
     ClosedYear,
@@ -102,19 +105,42 @@ def find_copied_honour_ids(session: Session, *where: ColumnElement[bool]) -> set
 def build_subject_records(
     session: Session, files: Sequence[SubjectFile], until: datetime | None = None, *, with_member_counts: bool = True
 ) -> list[SubjectRecord]:
-    """Reduce files to the facts that count, and add the cases that use their initiatives and a unit's honoured members."""
+    """Reduce files to the facts that count, and add the uses of initiatives, rewarded periods and honoured members."""
     contents = (fact.content for file in files for fact in file.facts)
     claim, used_by = ClaimedAchievementRow, dict[str, str]()
-    for ids in split_for_queries({content.id for content in contents if isinstance(content, Initiative)}):
+    initiative_ids = {content.id for content in contents if isinstance(content, Initiative)}
+    uses = read_initiative_uses(session, initiative_ids)
+    for ids in split_for_queries(uses):
         used = select(claim.key, claim.nomination_id).where(claim.what == "initiative", claim.key.in_(ids))
         used_by |= dict(session.execute(used).all())
     unit_ids = {one.subject.id for one in files if with_member_counts and _is_unit(one.subject)}
     of_members = count_honoured_members(session, unit_ids, until)
-    records = (
+    records = [
         build_subject_record(file.subject, file.facts, (one.year for one in file.closed_years), used_by)
         for file in files
-    )
-    return [replace(one, member_honours=(*one.member_honours, *of_members[one.subject_id])) for one in records]
+    ]
+    records = _resolve_former_award_names(session, files, records)
+    named = [{one.nomination_id for one in record.honours if one.achievement_id} - {""} for record in records]
+    periods = read_achievement_periods(session, set[str]().union(*named))
+    return [
+        replace(
+            record,
+            member_honours=(*record.member_honours, *of_members[record.subject_id]),
+            periods={id_: periods[id_] for id_ in sorted(ids) if id_ in periods},
+            initiative_uses=tuple(use for one in record.initiatives for use in uses.get(one.id, ())),
+        )
+        for record, ids in zip(records, named, strict=True)
+    ]
+
+
+def _resolve_former_award_names(
+    session: Session, files: Sequence[SubjectFile], records: Sequence[SubjectRecord]
+) -> list[SubjectRecord]:
+    """Give imported awards the id of the own award that had their name. A case's rules know only one of its names."""
+    pairs = [(file.subject.standing_body_id, record) for file, record in zip(files, records, strict=True)]
+    bodies = {body for body, record in pairs if any(one.imported_from for one in record.honours)}
+    names = {body: read_former_award_names(session, body) for body in bodies}
+    return [resolve_award_ids_by_index(record, names[body]) if names.get(body) else record for body, record in pairs]
 
 
 def _is_unit(subject: Subject) -> bool:

@@ -22,6 +22,7 @@ from suyton.adapters.persistence.mapping import build_fact_row, dataclass_to_col
 from suyton.adapters.persistence.organisation.queries import find_responsible_province
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.organisation.unit_histories import read_merged_units
+from suyton.adapters.persistence.records.claims import read_achievement_periods, read_claim_holders
 from suyton.adapters.persistence.records.honour_summaries import (
     list_records_with_possible_copies,
     read_last_award_years,
@@ -58,18 +59,18 @@ from suyton.adapters.persistence.records.subject_names import (
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.bodies import ProvinceRow, UnitRow
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
-from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, ClosedYearRow, FactRow, SubjectRow
+from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
+from suyton.domain.final_check.doubts import list_namesake_repeats
+from suyton.domain.final_check.repeats import Repeated
 from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion
-from suyton.domain.nomination.doubts import list_namesake_repeats
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.repeats import Repeated
 from suyton.domain.nomination.reservations import build_achievement_key
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts as fact_keeping
@@ -458,9 +459,8 @@ def _is_top_scorer_in_round(session: Session, evidence_query: EvidenceQuestion) 
 def _find_case_using_achievement(session: Session, query: EvidenceQuestion, nominee: LinkedRecords) -> str:
     if not query.achievement_id:
         return ""
-    keys = [build_achievement_key(id_, query.achievement_id) for id_ in nominee.ids]
-    claim = ClaimedAchievementRow
-    others = select(claim.nomination_id).where(
-        claim.what == "achievement", claim.key.in_(keys), claim.nomination_id != query.nomination_id
-    )
-    return session.scalar(others.limit(1)) or ""
+    keys = [("achievement", build_achievement_key(id_, query.achievement_id)) for id_ in nominee.ids]
+    others = {id_ for ids in read_claim_holders(session, keys).values() for id_ in ids} - {query.nomination_id}
+    periods = read_achievement_periods(session, {*others, query.nomination_id}) if others else {}
+    own = periods.get(query.nomination_id)
+    return min((id_ for id_ in others if not (own and own.is_separate_from(periods[id_]))), default="")

@@ -15,7 +15,7 @@ from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
-from suyton.domain.nomination.final_check import SameDayPrizes
+from suyton.domain.final_check.check import SameDayPrizes
 
 
 def map_prize_deductions(session: Session, decisions: Collection[Decision], day: date) -> Mapping[str, int]:

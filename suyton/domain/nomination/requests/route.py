@@ -24,6 +24,8 @@ from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests.base import UNIT, OnNomination
 from suyton.domain.procedure import Act, Change, Step, drop_empty_values
+from suyton.domain.record.claim_facts import ClaimFacts
+from suyton.domain.record.measures import choose_initiatives
 from suyton.domain.request import Files, LookedUp, Reason, Remark, Text
 from suyton.domain.rules.rulebook import Rulebook
 
@@ -76,7 +78,8 @@ class PassAppraisal(OnNomination):
     """The standing body passes the dossier on to those who review or decide.
 
     Lateness, consultations and objections must be settled first, and the subject's record must not
-    contradict the claim.
+    contradict the claim. Passing reserves the initiatives that the unit named or, if it named none, as few as the
+    ground needs.
     """
 
     remark: Remark = ""
@@ -102,8 +105,12 @@ class PassAppraisal(OnNomination):
         facts = {"own_unit": case.unit_name} if act.actor.holds(UNIT, case.unit_id, act.at) else {}
         if self.judgement is None:
             return Change(case, facts)
-        appraisal.check_eligible_to_pass_appraisal(self.judgement.verdict, rulebook, self.remark)
-        return Change(case, facts | appraisal.build_verdict_audit_facts(self.judgement.verdict, self.actor.name))
+        verdict, record = self.judgement.verdict, self.judgement.evidence.record
+        appraisal.check_eligible_to_pass_appraisal(verdict, rulebook, self.remark)
+        if not case.initiatives and record.initiative_uses is not None:
+            known = ClaimFacts(record, appraisal.build_eligibility_check_input(case, None, act.at), rulebook)
+            case = replace(case, counted_initiatives=choose_initiatives(known, verdict.ground_id))
+        return Change(case, facts | appraisal.build_verdict_audit_facts(verdict, self.actor.name))
 
 
 class ConcludeOpinions(OnNomination):

@@ -36,7 +36,7 @@ def as_released(monkeypatch):
     @contextmanager
     def without_doubts():
         with monkeypatch.context() as patch:
-            patch.setattr("suyton.domain.nomination.final_check.FinalCheck.list_doubts", lambda *_: ())
+            patch.setattr("suyton.domain.final_check.check.FinalCheck.list_doubts", lambda *_: ())
             patch.setattr(
                 "suyton.adapters.persistence.decisions.final_checks._map_renaming_doubts", lambda *_: defaultdict(list)
             )

@@ -5,10 +5,10 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from suyton.domain.calendar import to_local_date
+from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, list_open_rivals, list_repeated_honours
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.repeats import Progress, Repeat, Repeated, list_open_rivals, list_repeated_honours
 from suyton.domain.nomination.reservations import RELEASING_STAGES
 from suyton.domain.record.claim_facts import is_discipline_in_year
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact

@@ -1,12 +1,15 @@
 """Repeats: the awards and other cases of a nominee, beside which a case would reward them twice."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
+from datetime import date
 from enum import IntEnum, StrEnum
 
+from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.reservations import Reservation, list_reserved_achievements
 from suyton.domain.record.award_names import resolve_imported_award_ids
+from suyton.domain.record.periods import AchievementPeriod
 from suyton.domain.record.record import Honour, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import AwardCategory, CommendationKind
@@ -49,6 +52,8 @@ class Repeat:
     decision_number: str = ""
     is_on_same_decision: bool = False
     """Whether the two cases take each step together."""
+    period: AchievementPeriod | None = None
+    """The period of the other's achievement."""
 
 
 def map_reservations(case: Nomination) -> dict[Repeated, Reservation]:
@@ -73,7 +78,27 @@ def list_open_rivals(case: Nomination, nominee_cases: Iterable[Nomination]) -> I
     for other in nominee_cases:
         if other.id != case.id:
             shared = own.intersection(list_claim_keys(other, [""]))
-            yield from (Repeat(what, Progress.PROPOSED, other.id) for what, _ in sorted(shared))
+            rivalries = (what for what, _ in sorted(shared) if is_rival(case, what, other.period))
+            yield from (Repeat(what, Progress.PROPOSED, other.id, period=other.period) for what in rivalries)
+
+
+def is_rival(case: Nomination, what: Repeated, period: AchievementPeriod) -> bool:
+    """Return whether a case of this period, which has the same claim key, needs the same thing."""
+    return not map_reservations(case)[what].is_separate_from(period)
+
+
+def advise_on_repeated_achievement(
+    case: Nomination, repeats: Collection[Repeat], movements: Iterable[Movement]
+) -> dict[str, str]:
+    """Return the variant and facts of a proposal's refusal, which say how to propose another achievement of this name."""
+    if any(one.what is not Repeated.ACHIEVEMENT and one.progress is Progress.GRANTED for one in repeats):
+        return {"variant": "proposed"}  # another achievement would be refused too
+    if case.kind is not CommendationKind.MOVEMENT:
+        return {"variant": "proposed_deed"}
+    periods = (one.period for one in repeats if one.what is Repeated.ACHIEVEMENT and one.period)
+    last = max((one.days[1] for one in periods), default=date.max)
+    ends_on = next((one.ends_on for one in movements if one.id == case.achievement_id), date.max)
+    return {"variant": "proposed_period", "last": last.isoformat()} if last < ends_on else {"variant": "proposed"}
 
 
 def list_repeated_honours(case: Nomination, record: SubjectRecord, rulebook: Rulebook | None) -> Iterator[Repeat]:
@@ -82,15 +107,18 @@ def list_repeated_honours(case: Nomination, record: SubjectRecord, rulebook: Rul
     own = next((one for one in honours if one.nomination_id == case.id and not one.cancelled), None)
     for honour in honours:
         if not honour.cancelled and honour.nomination_id != case.id:
-            for what in _list_shared_grounds(case, own, honour, rulebook):
-                yield Repeat(what, Progress.GRANTED, honour.nomination_id, honour.decision_number)
+            is_same = record.has_rewarded(honour, case.achievement_id, case.period)
+            period = record.get_period(honour)
+            for what in (
+                *([Repeated.ACHIEVEMENT] if is_same else ()),
+                *_list_shared_grounds(case, own, honour, rulebook),
+            ):
+                yield Repeat(what, Progress.GRANTED, honour.nomination_id, honour.decision_number, period=period)
 
 
 def _list_shared_grounds(
     case: Nomination, own: Honour | None, other: Honour, rulebook: Rulebook | None
 ) -> Iterator[Repeated]:
-    if case.achievement_id and other.achievement_id == case.achievement_id:
-        yield Repeated.ACHIEVEMENT
     if case.rewards_year and other.year == case.year and rulebook and rulebook.rewards_year(other.award_id, other.kind):
         yield Repeated.YEAR
     elif not case.is_once_only and _is_same_annual_award(case, other, rulebook):

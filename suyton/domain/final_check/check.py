@@ -12,29 +12,30 @@ from datetime import date, datetime
 from suyton.domain import errors
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.decision import Recipient
-from suyton.domain.movement.matching import check_movement_not_escaped
-from suyton.domain.movement.movement import Movement
-from suyton.domain.nomination import appraisal
-from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
-from suyton.domain.nomination.appraisal import Evidence
-from suyton.domain.nomination.candidature import has_merit_year_just_begun
-from suyton.domain.nomination.doubts import (
+from suyton.domain.final_check.doubts import (
     NamesakeEvidence,
     build_doubt,
     is_reworded,
     judge_namesake,
     list_holds_and_measures,
 )
-from suyton.domain.nomination.incidents import AgencyAnswer
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.repeats import (
+from suyton.domain.final_check.repeats import (
     RESERVED,
     Progress,
     Repeat,
     Repeated,
+    advise_on_repeated_achievement,
     list_repeated_honours,
     map_reservations,
 )
+from suyton.domain.movement.matching import check_movement_not_escaped
+from suyton.domain.movement.movement import Movement
+from suyton.domain.nomination import appraisal
+from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
+from suyton.domain.nomination.appraisal import Evidence
+from suyton.domain.nomination.candidature import build_adjacent_attempt_ids, has_merit_year_just_begun
+from suyton.domain.nomination.incidents import AgencyAnswer
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.reservations import build_already_used_error
 from suyton.domain.record.claim_facts import is_discipline_in_year
 from suyton.domain.record.fact_acts import RecordedFact
@@ -93,7 +94,8 @@ class FinalEvidence:
     records: LinkedRecords = field(default=LinkedRecords(()))
     facts: tuple[RecordedFact, ...] = ()
     """All facts on their records, also those that are not confirmed."""
-    held_cases: tuple[Nomination, ...] = ()
+    other_cases: tuple[Nomination, ...] = ()
+    """Their cases that are held or cancelled."""
     namesakes: tuple[NamesakeEvidence, ...] = ()
     printed_title_ids: tuple[str, ...] = ()
     """The awards of their other titles of the year that are printed for signing, and not entered yet."""
@@ -153,17 +155,23 @@ class FinalCheck:
         if repeat.what is Repeated.PRIZE:
             return errors.PrizeAlreadyPaid(name=case.honoured_name, nomination=case.id, variant=step.name.lower())
         if repeat.what is Repeated.AWARD and step >= Progress.DRAFTED:
-            return errors.AwardAlreadyHeld(name=case.honoured_name, award=case.award_id, nomination=case.id)
+            return errors.AwardAlreadyHeld(
+                name=case.honoured_name, award=case.award_id, nomination=case.id, variant=step.name.lower()
+            )
         findings = appraisal.findings_to_json([self.describe(repeat)])
-        variant = "same_decision" if repeat.what is Repeated.DECISION else step.name.lower()
+        advice = {"variant": "same_decision" if repeat.what is Repeated.DECISION else step.name.lower()}
         if (repeat.what, step) == (Repeated.ACHIEVEMENT, Progress.PROPOSED):
-            variant = "proposed_deed"
-        return errors.AwardRepeated(name=case.honoured_name, findings=findings, nomination=case.id, variant=variant)
+            advice = advise_on_repeated_achievement(case, self.list_repeats(), self.evidence.movements)
+        return errors.AwardRepeated(name=case.honoured_name, findings=findings, nomination=case.id, **advice)
 
     def list_doubts(self, at: datetime) -> Iterator[Finding]:
         """Yield warnings that refuse nothing, such as a hold on another case, a namesake or a similar deed."""
         case, evidence, record = self.case, self.evidence, self.evidence.record
-        yield from list_holds_and_measures(case, evidence.facts, evidence.held_cases, at)
+        yield from list_holds_and_measures(case, evidence.facts, evidence.other_cases, at)
+        for other in evidence.other_cases:
+            kept = other.recovery.money_left_vnd if other.recovery else 0
+            if kept and other.id == build_adjacent_attempt_ids(case.id)[0]:
+                yield build_doubt("repeat.prize_kept", kept=str(kept))
         for namesake in evidence.namesakes:
             yield from judge_namesake(case, namesake, self.rulebook, at)
         yield from (build_doubt("repeat.prize_printed", award=one) for one in evidence.printed_title_ids)

@@ -1,0 +1,49 @@
+"""Runs ``suyton.domain.consistency.initiatives`` on a page of cases."""
+
+from collections.abc import Iterable, Iterator
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.records.record_conflicts import list_live_cases
+from suyton.adapters.persistence.records.subject_files import build_subject_records, read_subject_files
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.domain.consistency.initiatives import verify_initiatives_suffice
+from suyton.domain.invariants import Violation
+from suyton.domain.nomination.appraisal import build_nomination_subject
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.reservations import RESERVING_STAGES
+from suyton.domain.nomination.summary import APPRAISAL_TAGS
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import Measure
+
+
+def find_initiatives_counted_twice(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
+    suspects = [case for case, *_ in _list_unreserved(session, cases)]
+    files = read_subject_files(session, [*map(build_nomination_subject, suspects)])
+    records = build_subject_records(session, files, with_member_counts=False)
+    for case, file, record in zip(suspects, files, records, strict=True):
+        passed = _list_unreserved(session, list_live_cases(session, file.linked)) if record.initiatives else ()
+        yield from (one for one in verify_initiatives_suffice(record, passed) if one.subject == case.chain)
+
+
+def _list_unreserved(session: Session, cases: Iterable[Nomination]) -> list[tuple[Nomination, str, Rulebook]]:
+    """List the cases that passed with the initiatives that their ground needs, but have reserved none."""
+    by_chain = {
+        case.chain: case
+        for case in cases
+        if case.stage in RESERVING_STAGES and not (case.used_initiatives or case.destroyed_at)
+    }
+    passes = select(EntryRow.chain, EntryRow.facts).where(
+        EntryRow.chain.in_(by_chain), EntryRow.tag.in_(APPRAISAL_TAGS)
+    )
+    found = []
+    for chain, facts in dict(session.execute(passes.order_by(EntryRow.id)).all()).items():
+        case, ground_id = by_chain[chain], facts.get("verdict_ground", "")
+        rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
+        if rulebook and "verdict" in facts and "initiative:" not in facts.get("open_questions", ""):
+            conditions = rulebook.award(case.award_id).list_conditions(case.kind, ground_id)
+            if any(one.measure is Measure.INITIATIVE for one in conditions):
+                found.append((case, ground_id, rulebook))
+    return found

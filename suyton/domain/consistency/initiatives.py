@@ -1,0 +1,28 @@
+"""Check the cases that version 1.2.0 passed on initiatives without reserving them."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+
+from suyton.domain.consistency import remedies
+from suyton.domain.invariants import Invariant, Violation
+from suyton.domain.nomination.appraisal import build_eligibility_check_input
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.record.claim_facts import ClaimFacts
+from suyton.domain.record.measures import choose_initiatives
+from suyton.domain.record.record import InitiativeUse, SubjectRecord
+from suyton.domain.rules.rulebook import Rulebook
+
+
+def verify_initiatives_suffice(
+    record: SubjectRecord, passed: Iterable[tuple[Nomination, str, Rulebook]]
+) -> Iterator[Violation]:
+    """Give one person's initiatives to their cases in turn, each with its proven ground, and report who is left short."""
+    for case, ground_id, rulebook in passed:
+        facts = ClaimFacts(record, build_eligibility_check_input(case, None, case.stage_since), rulebook)
+        free = choose_initiatives(facts, ground_id)
+        facts.spent = frozenset()
+        if len(free) < len(choose_initiatives(facts, ground_id)):
+            detail = "it passed on an initiative that counts for another award too"
+            yield Violation(Invariant.ONCE_ONLY, case.chain, detail, remedies.REVIEW)
+        uses = (InitiativeUse(one, case.id, case.award_id) for one in free)
+        record = replace(record, initiative_uses=(*(record.initiative_uses or ()), *uses))
