@@ -36,7 +36,14 @@ from api.web.middleware.security_headers import SecurityHeadersMiddleware
 from api.web.openapi import PROBLEM_MEDIA_TYPE, build_problem_document
 from api.web.routing import API_PREFIX
 from suyton.adapters.monitoring.logs import request_id
-from suyton.domain.errors import DomainError, StepMissing, TemplateFailed, WordTemplateFaulty, WordTemplateUnfit
+from suyton.domain.errors import (
+    DomainError,
+    StepMissing,
+    SubjectElsewhere,
+    TemplateFailed,
+    WordTemplateFaulty,
+    WordTemplateUnfit,
+)
 
 JSON_PATH_PREFIXES = ("/api/", "/health/", "/codec/")
 
@@ -115,6 +122,8 @@ async def _mask_refusal_of_hidden_case(request: Request, error: DomainError) -> 
     named = [*request.path_params.items()][:1]
     if request.method not in READ_METHODS:
         named += await _list_body_string_fields(request)
+    if request.url.path == f"{API_PREFIX}/nominations" and not isinstance(error, SubjectElsewhere):
+        named = [one for one in named if one[0] != "subject_id"]  # a proposal may choose the id of a new record
     database = get_app_container(request).database
     return await run_in_threadpool(redact_refusal, database, actor, named, error)
 

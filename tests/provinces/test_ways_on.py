@@ -59,6 +59,7 @@ async def test_an_award_cancelled_for_the_offices_error_is_appraised_afresh(prov
     again = await unit.act("/nominations", proposal)
     assert (code(again), again.json()["facts"]["nomination"]) == ((409, "already_proposed"), get_id(second))
     await province.appraise(second)
+    assert "chưa thu hồi được" in (await open_as(province.client, "so-noi-vu", "/decisions/new")).words
     await province.award(second)
 
     # The deed is now taken, but a complaint about the cancellation can still be upheld.

@@ -100,6 +100,13 @@ async def once_in_a_life_twice(d: Director) -> None:
             await d.issue(case)
 
 
+async def award_beside_a_hold(d: Director) -> None:
+    person = {"subject_id": f"{UNIT}-0", "subject_name": NAMES[0]}
+    held, case = await d.propose(UNIT, FIGHTER, "merit", **person), await d.propose(UNIT, **person)
+    await d.do("nomination.open_hold", held)
+    await d.issue(await d.do("nomination.pass_appraisal", case))
+
+
 async def quota_changes_between_two_cases(d: Director) -> None:
     first = await d.appraise(UNIT, FIGHTER, "merit")
     await d.set_rule("bloc_ballot.tie", "casting")
@@ -158,6 +165,7 @@ GUARDS = {
         "suyton.domain.nomination.allowance_use.AllowanceUse.lacks_place_for", two_awards_for_one_place
     ),
     Invariant.SAME_RULES: Guard("suyton.domain.rules.sharing.SharedRules.add", quota_changes_between_two_cases),
+    Invariant.NOTHING_UNSEEN: Guard("suyton.domain.final_check.check.FinalCheck.list_doubts", award_beside_a_hold),
     Invariant.VISIBILITY: Guard(
         "api.services.visibility.may_read_unit_data", outsider_reads_a_refusal, lambda *_: True
     ),

@@ -214,6 +214,11 @@ async def test_the_appraiser_alone_is_told_that_another_unit_proposes_one_name_f
     assert code(await office.send(office.health, "Chữa cháy", **asked))[1] == "possible_namesake"
 
 
+async def test_a_proposal_with_a_new_records_id_gets_its_own_refusal(office):
+    person = {"subject_kind": "individual", "subject_name": "Vàng A Dế", "subject_id": "vang-a-de"}
+    assert code(await office.send(office.health, **person, dossier=[]))[1] == "dossier_incomplete"
+
+
 async def test_a_proposer_does_not_read_the_verdict_on_another_units_record_in_the_audit_log(office, person):
     noted = {"verdict": "cannot_tell", "open_questions": "rating:2022"}
     for home_unit_id, is_told in (("so-van-hoa", True), ("so-y-te", False)):

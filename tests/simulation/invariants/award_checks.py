@@ -46,12 +46,16 @@ class AwardChecks:
         """By case: the grants that paid its person's other titles of that day at its last check."""
         self._redated_ids: set[str] = set()
         """The decisions whose entry from paper was corrected, which can move their day past a later act."""
+        self._overtaken_ids: set[str] = set()
+        """The awards after which a link, an import, a merger or an undo may have changed what is known of them."""
 
     def check_act(self, turn: Turn) -> tuple[list[Finding], list[Irregular]]:
         """Judge an accepted act by what was known when it was done."""
         move, found, irregular = turn.step.move, [], []
         if move == "decision.correct_entry":
             self._redated_ids.add(turn.state.id)
+        if move.partition(".")[0] in {"record", "history_import", "unit"} or move == "nomination.take_back":
+            self._overtaken_ids |= {one.id for one in self._view.list_states("nomination", "awarded")}
         cases = self._list_advanced_cases(turn) if move in _CHECKED else []
         for case in cases:
             self._judged_as[case.id] = self._persons.find_person(case.honoured_id)
@@ -70,6 +74,8 @@ class AwardChecks:
                     found.append(Finding("eligibility", "somebody under discipline passes the appraisal", case.id))
                 elif move in {"decision.issue", *_ON_PAPER} and case.stage == "awarded":
                     irregular.append(Irregular(case, "an award under discipline"))
+            if move in {"decision.issue", *_ON_PAPER} and case.stage == "awarded":
+                irregular += (Irregular(case, why) for why in self._list_doubts(case))
             found += self._check_prize_due(case)
         return found, irregular
 
@@ -104,6 +110,21 @@ class AwardChecks:
         is_granted_here = not case.is_decided_above
         if is_granted_here and any(one.honoured_id in person and one.id != case.id for one in decided_with):
             yield Finding(rule, "one person twice on a decision", case.id)
+
+    def _list_doubts(self, case) -> Iterator[str]:
+        """List what refuses no award, but must be shown with it."""
+        person, records = self._persons.find_person(case.honoured_id), self._view.records
+        for other in self._view.list_states("nomination"):
+            if other.honoured_id in person:
+                if other.id != case.id and other.open_holds and not other.is_closed:
+                    yield "an award beside a held case"
+            elif other.stage == "awarded" and case.achievement_id == other.achievement_id != "":
+                pair = [records.get(one.subject_id) for one in (case, other)]
+                people = (*person, *self._persons.find_person(other.honoured_id))
+                if all(pair) and pair[0].name == pair[1].name and _share_period(case, other):
+                    births = {records[one].birth for one in people} - {""}
+                    if len(births) < 2 and not all(one.staff_number for one in pair):
+                        yield "an award for a namesake's deed"
 
     def _list_allowance_excess(self, case) -> Findings:
         for allowance in self._rules.list_refusing_allowances(case):
@@ -183,6 +204,7 @@ class AwardChecks:
             Invariant.ONCE_ONLY: self._may_be_repeated,
             Invariant.MONEY_FOLLOWS_DATE: self._may_have_wrong_prize,
             Invariant.WITHIN_ALLOWANCE: self._may_have_lost_place,
+            Invariant.NOTHING_UNSEEN: lambda case: case.id in self._overtaken_ids,
         }.get(violation.invariant)
         return explain is not None and any(map(explain, cases))
 
