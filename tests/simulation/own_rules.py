@@ -82,6 +82,7 @@ class OwnRules:
     def list_refusing_allowances(self, case) -> list[Allowance]:
         """List the case's allowances of a year or a unit that no reason can exceed."""
         own = (one for one in self._by_chain[case.chain].allowances.values() if one.award_id == case.award_id)
+        own = (one for one in own if self._current.allowances[one.award_id, one.per].if_exceeded == "refuse")
         return [one for one in own if one.if_exceeded == "refuse" and one.per in {"year", "unit"}]
 
     def find_number(self, allowance: Allowance) -> int:

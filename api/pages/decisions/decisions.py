@@ -175,7 +175,9 @@ def _list_amendment_review_rows(ctx: PageContext, change: Correction | Cancellat
             new = "; ".join(filter(None, (name, details.post, details.unit, details.merit)))
             rows.append((ctx.say("page.decisions.for"), f"{labels[one.nomination_id]} → {new}"))
             for doubt in doubts.get(one.nomination_id, ()):
-                rows.append((ctx.get_label("unusual", "namesake"), ctx.say(f"finding.{doubt.code}")))
+                rows.append(
+                    (ctx.get_label("unusual", "namesake"), ctx.say(f"finding.{doubt.code}", **dict(doubt.facts)))
+                )
     signer = ctx.name_lookup.names_by_account_id.get(change.signer_id, "")
     return [*rows, (ctx.say("page.reason"), change.reason), (ctx.say("page.decisions.signer"), signer)]
 

@@ -15,9 +15,9 @@ from suyton.domain.decision.decision import Recipient
 from suyton.domain.final_check.doubts import (
     NamesakeEvidence,
     build_doubt,
-    is_reworded,
     judge_namesake,
     list_holds_and_measures,
+    list_related_awards,
 )
 from suyton.domain.final_check.repeats import (
     RESERVED,
@@ -33,12 +33,12 @@ from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
 from suyton.domain.nomination.appraisal import Evidence
-from suyton.domain.nomination.candidature import build_adjacent_attempt_ids, has_merit_year_just_begun
+from suyton.domain.nomination.candidature import has_merit_year_just_begun
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.reservations import build_already_used_error
 from suyton.domain.record.claim_facts import is_discipline_in_year
-from suyton.domain.record.fact_acts import RecordedFact
+from suyton.domain.record.fact_acts import RecordedFact, Subject
 from suyton.domain.record.linked_records import LinkedRecords
 from suyton.domain.record.record import Answer, Finding, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
@@ -95,7 +95,7 @@ class FinalEvidence:
     facts: tuple[RecordedFact, ...] = ()
     """All facts on their records, also those that are not confirmed."""
     other_cases: tuple[Nomination, ...] = ()
-    """Their cases that are held or cancelled."""
+    """Their cases that are held or cancelled, or for a deed of the same year."""
     namesakes: tuple[NamesakeEvidence, ...] = ()
     printed_title_ids: tuple[str, ...] = ()
     """The awards of their other titles of the year that are printed for signing, and not entered yet."""
@@ -107,6 +107,12 @@ class FinalCheck:
     evidence: FinalEvidence
     rulebook: Rulebook | None
     """None if the case's rules are lost. Its conditions are then not judged again."""
+
+    @property
+    def nominee(self) -> Subject:
+        """The record that the case names, as it stands now."""
+        stored = (one for one in self.evidence.records.records if one.id == self.case.honoured_id)
+        return next(stored, appraisal.build_nomination_subject(self.case))
 
     def list_repeats(self) -> list[Repeat]:
         held = list_repeated_honours(self.case, self.evidence.record, self.rulebook)
@@ -168,10 +174,7 @@ class FinalCheck:
         """Yield warnings that refuse nothing, such as a hold on another case, a namesake or a similar deed."""
         case, evidence, record = self.case, self.evidence, self.evidence.record
         yield from list_holds_and_measures(case, evidence.facts, evidence.other_cases, at)
-        for other in evidence.other_cases:
-            kept = other.recovery.money_left_vnd if other.recovery else 0
-            if kept and other.id == build_adjacent_attempt_ids(case.id)[0]:
-                yield build_doubt("repeat.prize_kept", kept=str(kept))
+        yield from list_related_awards(case, record, evidence.other_cases, self.rulebook)
         for namesake in evidence.namesakes:
             yield from judge_namesake(case, namesake, self.rulebook, at)
         yield from (build_doubt("repeat.prize_printed", award=one) for one in evidence.printed_title_ids)
@@ -179,11 +182,6 @@ class FinalCheck:
             yield build_doubt("year.just_begun", year=str(case.year))
         if self.evidence.prizes.is_underpaid:
             yield build_doubt("repeat.prize_unpaid")
-        for one in record.honours:
-            is_other = not one.cancelled and one.nomination_id != case.id and one.year == case.year
-            if is_other and is_reworded(case.achievement_id, one.achievement_id):
-                name, number = one.achievement_name or one.achievement_id, one.decision_number or "–"
-                yield build_doubt("repeat.similar", achievement=name, decision=number)
         is_disciplined = any(not one.of_member and is_discipline_in_year(one, case.year) for one in record.disciplines)
         if is_disciplined and self.rulebook and not self.rulebook.general_rule(GeneralRuleId.DISCIPLINE_PERIOD):
             yield build_doubt("discipline_period.not_judged", year=str(case.year))

@@ -2,14 +2,15 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime
 
 from suyton.domain.calendar import to_local_date
 from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, list_open_rivals, list_repeated_honours
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.nomination.reservations import RELEASING_STAGES
+from suyton.domain.record.award_names import resolve_imported_award_ids
 from suyton.domain.record.claim_facts import is_discipline_in_year
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.identity import Resemblance
@@ -29,18 +30,14 @@ class NamesakeEvidence:
     record: SubjectRecord
     facts: tuple[RecordedFact, ...]
     cases: tuple[Nomination, ...]
-    """Their cases that are open, held, or of the same year."""
-
-    @property
-    def live_cases(self) -> list[Nomination]:
-        return [one for one in self.cases if one.stage not in RELEASING_STAGES]
+    """Their cases that are open, held, cancelled, or of the same year."""
 
 
 def build_doubt(code: str, **facts: str) -> Finding:
     return Finding(code.partition(".")[0], Answer.CANNOT_TELL, "", True, code, tuple(facts.items()))
 
 
-def is_reworded(achievement_id: str, other_id: str) -> bool:
+def _is_reworded(achievement_id: str, other_id: str) -> bool:
     """Return whether two ids differ, but one has all the words of the other."""
     words, other = set(achievement_id.split("-")), set(other_id.split("-"))
     are_different = bool(achievement_id and other_id) and achievement_id != other_id
@@ -56,7 +53,8 @@ def list_holds_and_measures(
         # A hold cannot be concluded once its case has ended, so it then concerns no later year.
         if other.id != case.id and not (other.is_closed and to_local_date(other.stage_since).year < case.year):
             for hold in (one for one in (one.rewind(at) for one in other.holds) if one and one.stands):
-                code, since = "hold.fault" if hold.closed_at else "hold.other_case", to_local_date(hold.opened_at)
+                code = "hold.fault" if hold.closed_at else "hold.ended" if other.is_closed else "hold.other_case"
+                since = to_local_date(hold.opened_at)
                 yield build_doubt(
                     code, award=other.award_id, cause=hold.cause, since=since.isoformat(), reason=hold.reason
                 )
@@ -73,6 +71,54 @@ def list_holds_and_measures(
                 yield build_doubt(code, level=one.level, since=one.since.isoformat())
 
 
+def list_related_awards(
+    case: Nomination, record: SubjectRecord, cases: tuple[Nomination, ...], rulebook: Rulebook | None
+) -> Iterator[Finding]:
+    """Yield the nominee's awards and cases that may be for the same thing, although nothing proves it."""
+    for name in dict.fromkeys(_list_similar_deeds(case, record, cases, needs_dates=False)):
+        yield build_doubt("repeat.similar", achievement=name)
+    for other in _list_cancelled_alike(case, cases):
+        yield build_doubt("repeat.cancelled", award=other.award_id, outcome=other.outcome)
+        if other.recovery and other.recovery.money_left_vnd:
+            yield build_doubt("repeat.prize_kept", kept=str(other.recovery.money_left_vnd))
+    # A list seldom says for what an award was given.
+    for one in (
+        resolve_imported_award_ids(record, rulebook.awards if rulebook else ()).honours if case.achievement_id else ()
+    ):
+        is_unnamed = not (one.cancelled or one.nomination_id or one.achievement_id)
+        is_alike = one.year == case.year and (one.award_id == case.award_id or one.kind is case.kind)
+        if is_unnamed and is_alike and (one.decided_on or date.max) >= case.period.days[0]:
+            yield build_doubt(
+                "repeat.unnamed", award=one.award_id, year=str(one.year), decision=one.decision_number or "–"
+            )
+
+
+def _list_cancelled_alike(case: Nomination, cases: tuple[Nomination, ...]) -> Iterator[Nomination]:
+    for other in (one for one in cases if one.stage in CANCELLED_STAGES and one.id != case.id):
+        is_same_deed = bool(case.achievement_id) and other.achievement_id == case.achievement_id
+        is_same_merit = case.kind is other.kind is CommendationKind.MERIT and other.award_id == case.award_id
+        if not case.period.is_separate_from(other.period) and (
+            is_same_deed
+            or (other.year == case.year and (is_same_merit or _may_be_same_deed(case, other, needs_dates=True)))
+        ):
+            yield other
+
+
+def list_renaming_doubts(
+    case: Nomination, namesakes: tuple[NamesakeEvidence, ...], rulebook: Rulebook | None, *, is_name_taken: bool
+) -> Iterator[Finding]:
+    """Yield what speaks against a correction of the name. ``namesakes`` are those of the new name."""
+    if is_name_taken:
+        yield build_doubt(f"{NAMESAKE}.corrected_name")
+    for namesake in namesakes:
+        yield from (_describe_repeat(case, namesake, one) for one in list_namesake_repeats(case, namesake, rulebook))
+
+
+def may_raise_doubt(case: Nomination, resemblance: Resemblance) -> bool:
+    """Return whether anything on such a namesake's record could speak against the case. If not, it need not be read."""
+    return resemblance > Resemblance.NAME or bool(case.achievement_id) or case.is_once_only
+
+
 def list_namesake_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None) -> list[Repeat]:
     """List the namesake's awards and open cases for the same achievement or once-only award."""
     return [
@@ -82,7 +128,7 @@ def list_namesake_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook
 
 def _list_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None) -> Iterator[Repeat]:
     yield from list_repeated_honours(case, namesake.record, rulebook)
-    pending = [one for one in namesake.live_cases if one.stage is not NominationStage.AWARDED]
+    pending = [one for one in namesake.cases if one.stage not in {*RELEASING_STAGES, NominationStage.AWARDED}]
     yield from list_open_rivals(case, pending)
     for other in pending:
         is_annual = case.kind is other.kind is CommendationKind.MERIT and not case.is_once_only
@@ -98,17 +144,19 @@ def judge_namesake(
     Names repeat across a province, and thousands are rewarded for each year's merit. So the same deed or once-only
     award counts for any namesake, but the rest only for those who resemble the nominee more.
     """
-    unit, year = namesake.unit_name or "–", str(case.year)
+    unit = namesake.unit_name or "–"
     for repeat in _list_repeats(case, namesake, rulebook):
         if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} or namesake.resemblance is Resemblance.DETAILS:
-            yield describe_namesake_repeat(case, namesake, repeat)
-    for name in dict.fromkeys(_list_similar_deeds(case, namesake)):
-        yield build_doubt(f"{NAMESAKE}.similar", unit=unit, achievement=name, year=year)
+            yield _describe_repeat(case, namesake, repeat)
+    for name in dict.fromkeys(_list_similar_deeds(case, namesake.record, namesake.cases, needs_dates=True)):
+        yield build_doubt(f"{NAMESAKE}.similar", unit=unit, achievement=name)
+    for other in _list_cancelled_alike(case, namesake.cases) if case.achievement_id else ():
+        yield build_doubt(f"{NAMESAKE}.cancelled", unit=unit, outcome=other.outcome)
     if namesake.resemblance >= Resemblance.UNIT and _has_hold_or_measure(case, namesake, rulebook, at):
         yield build_doubt(f"{NAMESAKE}.disciplined", unit=unit)
 
 
-def describe_namesake_repeat(case: Nomination, namesake: NamesakeEvidence, repeat: Repeat) -> Finding:
+def _describe_repeat(case: Nomination, namesake: NamesakeEvidence, repeat: Repeat) -> Finding:
     what = repeat.what if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} else Repeated.YEAR
     return build_doubt(
         f"{NAMESAKE}.{what}_{'granted' if repeat.progress is Progress.GRANTED else 'pending'}",
@@ -120,20 +168,27 @@ def describe_namesake_repeat(case: Nomination, namesake: NamesakeEvidence, repea
     )
 
 
-def _list_similar_deeds(case: Nomination, namesake: NamesakeEvidence) -> Iterator[str]:
-    """Yield the namesake's deeds that may be this one in other words, as two units seldom use the same."""
-    for honour in namesake.record.honours:
-        if (
-            not honour.cancelled
-            and honour.year == case.year
-            and is_reworded(case.achievement_id, honour.achievement_id)
-        ):
-            yield honour.achievement_name or honour.achievement_id
-    for other in namesake.live_cases:
-        is_sudden = case.kind is other.kind is CommendationKind.SUDDEN and other.achievement_id != case.achievement_id
-        is_same_day = is_sudden and case.achieved_to is not None and other.achieved_to == case.achieved_to
-        if is_same_day or (other.year == case.year and is_reworded(case.achievement_id, other.achievement_id)):
+def _list_similar_deeds(
+    case: Nomination, record: SubjectRecord, cases: tuple[Nomination, ...], *, needs_dates: bool
+) -> Iterator[str]:
+    """Yield the names of a person's deeds that may be this one in other words, as two units seldom use the same."""
+    for one in record.honours:
+        if not one.cancelled and one.year == case.year and _is_reworded(case.achievement_id, one.achievement_id):
+            yield one.achievement_name or one.achievement_id
+    for other in cases:
+        if other.stage not in RELEASING_STAGES and _may_be_same_deed(case, other, needs_dates=needs_dates):
             yield other.achievement_name or other.achievement_id
+
+
+def _may_be_same_deed(case: Nomination, other: Nomination, *, needs_dates: bool) -> bool:
+    """Return whether two deeds of one year have similar names, or share a day. One without dates may have any."""
+    (first, last), (other_first, other_last) = case.period.days, other.period.days
+    is_dated = date.min not in {first, other_first}
+    shares_day = first <= other_last and other_first <= last and (is_dated or not needs_dates)
+    is_sudden = case.kind is other.kind is CommendationKind.SUDDEN and case.achievement_id != other.achievement_id
+    return other.year == case.year and (
+        _is_reworded(case.achievement_id, other.achievement_id) or (is_sudden and shares_day)
+    )
 
 
 def _has_hold_or_measure(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None, at: datetime) -> bool:

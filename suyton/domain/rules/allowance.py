@@ -84,6 +84,8 @@ _DEFAULT_MILESTONES = {
 
 
 class IfExceeded(StrEnum):
+    """From the strictest to the mildest."""
+
     REFUSE = "refuse"
     REASON = "reason"
     WARN = "warn"
@@ -180,13 +182,18 @@ class Allowance(AllowanceTerms):
         )
 
     def raise_to(self, later: Mapping[str, str]) -> "Allowance":
-        """Take the number or share of these later terms if it is larger, and they count the same cases."""
+        """Take the number or share of these later terms if it is larger, and their milder consequence.
+
+        Terms that count other cases change nothing.
+        """
         own = self.format_terms()
         if any(own.get(name) != later.get(name) for name in {*own, *later} - _TERMS_OF_A_RAISE):
             return self
+        consequences = self.if_exceeded, IfExceeded(later.get("if_exceeded", self.if_exceeded))
+        milder = replace(self, if_exceeded=max(consequences, key=[*IfExceeded].index))
         if self.number is not None:
-            return replace(self, number=max(self.number, int(later["number"])))
-        return replace(self, share=max(self.share, later["share"], key=lambda one: parse_share(one) or 0))
+            return replace(milder, number=max(self.number, int(later["number"])))
+        return replace(milder, share=max(self.share, later["share"], key=lambda one: parse_share(one) or 0))
 
     def compute_size(self, base: int) -> int:
         """Return the number of places; ``base`` is the count that a share refers to."""

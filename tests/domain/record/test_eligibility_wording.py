@@ -43,7 +43,8 @@ def test_each_code_that_the_eligibility_check_can_give_has_a_sentence(language):
         f"namesake.{what}_{state}" for what in ("achievement", "year", "award") for state in ("granted", "pending")
     }
     codes |= {"namesake.similar", "namesake.disciplined", "namesake.corrected_name", "repeat.prize_printed"}
-    codes |= {"hold.other_case", "hold.fault", "hold.recorded", "hold.declared", "repeat.prize_kept"}
+    codes |= {"hold.other_case", "hold.fault", "hold.recorded", "hold.declared", "hold.ended"}
+    codes |= {"repeat.prize_kept", "repeat.cancelled", "repeat.unnamed", "namesake.cancelled"}
     codes |= {"discipline_period.lasting", "discipline_period.declared"}
     codes |= {"record.partly_hidden", "one_reward.namesake", "discipline_period.not_judged", "opinion.negative"}
     codes = (codes | {"never_held.passed", "never_held.namesake", "record.hidden"}) - {"not_posthumous.cannot_tell"}
@@ -65,9 +66,9 @@ def test_each_value_of_a_closed_list_has_a_name(language):
 
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_each_vocabulary_in_a_finding_is_one_that_exists(language):
-    keys = {key.split(".")[0] for key in WORDING.sentences[language]}
+    keys = {key.rpartition(".")[0] for key in WORDING.sentences[language]}
     # Awards are named by the packs, attestations by what the packs ask for.
-    known = keys | {"award", "attestation", "day", ""}
+    known = keys | {"award", "attestation", "day", "amount", ""}
     for key, sentence in WORDING.sentences[language].items():
         if key.startswith(("finding.", "change.")):
             used = {spec for _, _, spec, _ in string.Formatter().parse(sentence) if spec}

@@ -28,14 +28,14 @@ from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.final_check.check import FinalCheck, FinalEvidence, SameDayPrizes, list_objections
-from suyton.domain.final_check.doubts import build_doubt
+from suyton.domain.final_check.doubts import list_renaming_doubts
 from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, is_rival, list_claim_keys, may_repeat_an_award
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.past import PROPOSAL_TAGS
-from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.reservations import enters_reserving_stage
 from suyton.domain.nomination.summary import APPRAISAL_TAGS
 from suyton.domain.procedure import Step
@@ -98,8 +98,18 @@ class FinalChecks(Queries):
 
 
 def _map_renaming_doubts(session: Session, names: Sequence[tuple[Nomination, str]]) -> dict[str, list[Finding]]:
-    doubt = build_doubt("namesake.corrected_name")
-    return {id_: [doubt] if others else [] for id_, others in map_others_named(session, names).items()}
+    checks = read_final_checks(session, [case for case, _ in names], with_member_counts=False)
+    renamed = [replace(check.nominee, name=name) for check, (_, name) in zip(checks, names, strict=True)]
+    namesakes, bearers = (
+        read_namesakes(session, [one.case for one in checks], renamed),
+        map_others_named(session, names),
+    )
+    return {
+        check.case.id: [
+            *list_renaming_doubts(check.case, own, check.rulebook, is_name_taken=bool(bearers[check.case.id]))
+        ]
+        for check, own in zip(checks, namesakes, strict=True)
+    }
 
 
 def is_decided_elsewhere(step: Step[Nomination]) -> bool:
@@ -306,10 +316,13 @@ def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
 
 
 def add_doubts(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
-    """Add what refuses nothing, but must be shown: the nominees' held or cancelled cases, and their namesakes."""
-    is_notable = NominationRow.is_held | (NominationRow.stage == NominationStage.CANCELLED)
+    """Add what refuses nothing, but must be shown: the nominees' other notable cases, and their namesakes."""
+    row, years = NominationRow, {one.case.year for one in checks if one.case.kind is CommendationKind.SUDDEN}
+    is_notable = (
+        row.is_held | row.stage.in_(CANCELLED_STAGES) | ((row.kind == CommendationKind.SUDDEN) & row.year.in_(years))
+    )
     notable = read_cases_of_people(session, [one.evidence.records for one in checks], is_notable)
-    namesakes = read_namesakes(session, [one.case for one in checks])
+    namesakes = read_namesakes(session, [one.case for one in checks], [one.nominee for one in checks])
     return [
         replace(check, evidence=replace(check.evidence, other_cases=own_cases, namesakes=own_namesakes))
         for check, own_cases, own_namesakes in zip(checks, notable, namesakes, strict=True)

@@ -19,9 +19,9 @@ from suyton.adapters.persistence.records.subject_names import build_record_unit_
 from suyton.adapters.persistence.tables.bodies import UnitRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
-from suyton.domain.final_check.doubts import NamesakeEvidence
-from suyton.domain.nomination.appraisal import build_nomination_subject
+from suyton.domain.final_check.doubts import NamesakeEvidence, may_raise_doubt
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import (
     Resemblance,
@@ -34,10 +34,10 @@ from suyton.domain.record.linked_records import LinkedRecords
 
 def list_possible_duplicates(session: Session, record: Subject) -> list[Subject]:
     """List the standing body's other people who may be this one, the likeliest first."""
-    return [*read_possible_duplicates(session, [record])[0]]
+    return [*_read_possible_duplicates(session, [record])[0]]
 
 
-def read_possible_duplicates(session: Session, records: Sequence[Subject]) -> list[dict[Subject, Resemblance]]:
+def _read_possible_duplicates(session: Session, records: Sequence[Subject]) -> list[dict[Subject, Resemblance]]:
     """Find each record's possible duplicates. A person appears once, by the record that resembles it most."""
     ids: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
     for keys in split_for_queries({"", *(build_plain_name_key(record.name) for record in records)}):
@@ -69,24 +69,23 @@ def read_possible_duplicates(session: Session, records: Sequence[Subject]) -> li
     return [find_duplicates(*pair) for pair in pairs]
 
 
-def read_nominee_duplicates(session: Session, cases: Sequence[Nomination]) -> list[dict[Subject, Resemblance]]:
-    """Find the possible duplicates of each case's nominee, as their record stands now."""
-    named = [*map(build_nomination_subject, cases)]
-    linked = read_linked_records(session, (one.id for one in named))
-    stored = {(record.id, record.unit_id): record for person in linked.values() for record in person.records}
-    return read_possible_duplicates(session, [stored.get((one.id, one.unit_id), one) for one in named])
-
-
-def read_namesakes(session: Session, cases: Sequence[Nomination]) -> list[tuple[NamesakeEvidence, ...]]:
-    """Read the namesakes of each case's nominee, with the same number of queries for any list."""
-    duplicates = read_nominee_duplicates(session, cases)
+def read_namesakes(
+    session: Session, cases: Sequence[Nomination], nominees: Sequence[Subject]
+) -> list[tuple[NamesakeEvidence, ...]]:
+    """Read the namesakes of each case's nominee, given by their record, with the same number of queries for any list."""
+    duplicates = [
+        {one: resemblance for one, resemblance in some.items() if may_raise_doubt(case, resemblance)}
+        for case, some in zip(cases, _read_possible_duplicates(session, nominees), strict=True)
+    ]
     subjects = [*dict.fromkeys(one for some in duplicates for one in some)]
     if not subjects:
         return [() for _ in cases]
     files = read_subject_files(session, subjects)
     records = build_subject_records(session, files, with_member_counts=False)
     row = NominationRow
-    is_relevant = or_(~row.is_closed, row.is_held, row.year.in_({case.year for case in cases}))
+    is_relevant = or_(
+        ~row.is_closed, row.is_held, row.stage == NominationStage.CANCELLED, row.year.in_({case.year for case in cases})
+    )
     their_cases = read_cases_of_people(session, [file.linked for file in files], is_relevant)
     units = select(UnitRow.id, UnitRow.name).where(UnitRow.id.in_({one.unit_id for one in subjects}))
     unit_names = dict(session.execute(units).all())

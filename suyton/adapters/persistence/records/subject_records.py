@@ -30,7 +30,6 @@ from suyton.adapters.persistence.records.honour_summaries import (
 from suyton.adapters.persistence.records.namesakes import (
     list_possible_duplicates,
     read_namesakes,
-    read_nominee_duplicates,
 )
 from suyton.adapters.persistence.records.record_candidates import RecordCandidates, load_record_candidates
 from suyton.adapters.persistence.records.record_conflicts import (
@@ -68,7 +67,7 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
 from suyton.domain.final_check.doubts import list_namesake_repeats
 from suyton.domain.final_check.repeats import Repeated
-from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion
+from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion, build_nomination_subject
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.reservations import build_achievement_key
@@ -115,7 +114,8 @@ class SqlSubjectRecords(Queries):
 
     def list_nominee_namesakes(self, case: Nomination) -> list[Subject]:
         with self._transactions.open_read_session() as session:
-            return [*read_nominee_duplicates(session, [case])[0]]
+            named = build_nomination_subject(case)
+            return list_possible_duplicates(session, find_record_of_unit(session, named.id, named.unit_id) or named)
 
     def list_case_conflicts(self, person: LinkedRecords) -> list[tuple[Nomination, Finding]]:
         with self._transactions.open_read_session() as session:
@@ -414,7 +414,7 @@ def read_eligibility_evidence(session: Session, query: EvidenceQuestion, reader_
     subject = find_record_of_unit(session, query.subject.id, query.subject.unit_id) or query.subject
     (file,) = read_subject_files(session, [subject], None, reader_units)
     (record,) = build_subject_records(session, [file])
-    of_namesakes = _list_namesake_repeats(session, query)
+    of_namesakes = _list_namesake_repeats(session, subject, query)
     return Evidence(
         # The case decides the subject's kind: a unit may be a collective or an enterprise.
         replace(record, kind=query.subject.kind),
@@ -427,11 +427,11 @@ def read_eligibility_evidence(session: Session, query: EvidenceQuestion, reader_
     )
 
 
-def _list_namesake_repeats(session: Session, query: EvidenceQuestion) -> set[Repeated]:
+def _list_namesake_repeats(session: Session, nominee: Subject, query: EvidenceQuestion) -> set[Repeated]:
     """List what a stored case would repeat if one of its nominee's namesakes were the same person."""
     stored = select(NominationRow.state).filter_by(id=query.nomination_id, award_id=query.award_id)
     case = session.scalar(stored) if query.once_only_award_id or query.achievement_id else None
-    if case is None or not (namesakes := read_namesakes(session, [case])[0]):
+    if case is None or not (namesakes := read_namesakes(session, [case], [nominee])[0]):
         return set()
     rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
     return {repeat.what for one in namesakes for repeat in list_namesake_repeats(case, one, rulebook)}

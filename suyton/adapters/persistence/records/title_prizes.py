@@ -8,6 +8,7 @@ from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.decisions.changes import list_changes_to_grants
+from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.records.record_links import map_person_ids, split_for_queries
 from suyton.adapters.persistence.tables.cases import DecisionPrintRow, DecisionRow, NominationRow
 from suyton.domain.calendar import start_of_day
@@ -16,6 +17,7 @@ from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.final_check.check import SameDayPrizes
+from suyton.domain.rules.terms import AwardCategory
 
 
 def map_prize_deductions(session: Session, decisions: Collection[Decision], day: date) -> Mapping[str, int]:
@@ -37,20 +39,29 @@ def read_same_day_prizes(
 
 def map_printed_titles(session: Session, decisions: Collection[Decision]) -> dict[str, tuple[str, ...]]:
     """Map the nominations on these titles to the awards of their nominees' other titles that may be signed by hand."""
-    titles = [one for one in decisions if one.is_title]
     sheets = select(DecisionPrintRow.decision_id).where(DecisionPrintRow.shows_version)
     drafts = select(DecisionRow.state).filter_by(stage=DecisionStage.IN_SIGNING, kind=DecisionKind.GRANT)
-    printed = (
-        [one for one in session.scalars(drafts.where(DecisionRow.id.in_(sheets))) if one.is_title] if titles else []
-    )
-    nominees = map_nominees(session, [*titles, *printed]) if printed else {}
-    awards: defaultdict[tuple[str, int], dict[str, str]] = defaultdict(dict)
-    for other in printed:
-        for one in other.standing:
-            awards[nominees[one.nomination_id]][one.nomination_id] = other.award_id
+    printed = session.scalars(drafts.where(DecisionRow.id.in_(sheets))).all() if decisions else ()
+    nominees = map_nominees(session, [*decisions, *printed]) if printed else {}
+    titles = _map_title_ids(session, nominees)
+    by_nominee = defaultdict(list)
+    for id_ in (one.nomination_id for other in printed for one in other.standing if one.nomination_id in titles):
+        by_nominee[nominees[id_]].append(id_)
+    return {id_: tuple(titles[other] for other in by_nominee[nominees[id_]] if other != id_) for id_ in titles}
+
+
+def _map_title_ids(session: Session, nomination_ids: Iterable[str]) -> dict[str, str]:
+    """Map the nominations for a title to its id. A draft says that it is a title only once its prizes are calculated."""
+    row = NominationRow
+    columns = select(row.id, row.award_id, row.pack_id, row.pack_sha256)
+    cases = [
+        one for some in split_for_queries(nomination_ids) for one in session.execute(columns.where(row.id.in_(some)))
+    ]
+    rules = {edition: find_archived_rulebook(session, *edition) for edition in {tuple(one[2:]) for one in cases}}
     return {
-        id_: tuple(award_id for other_id, award_id in awards[nominee].items() if other_id != id_)
-        for id_, nominee in nominees.items()
+        one.id: one.award_id
+        for one in cases
+        if (rulebook := rules[tuple(one[2:])]) and rulebook.award(one.award_id).category is AwardCategory.TITLE
     }
 
 

@@ -165,6 +165,15 @@ def test_a_raised_allowance_serves_an_earlier_case_also_when_it_is_lowered_after
     assert (office.list_excesses(), office.list_violations()) == ([], [])
 
 
+def test_an_allowance_that_no_longer_refuses_serves_an_earlier_case(office):
+    office.set_allowance(1)
+    refused = office.by_office(office.propose("an"), Refuse, "Chưa đạt")
+    office.propose("binh")
+    upheld = office.by_office(office.by_unit(refused, Complain, "Khiếu nại"), AnswerComplaint, True, "Đúng")
+    office.set_allowance(1, if_exceeded=IfExceeded.WARN)
+    assert office.appraise(upheld).stage == "awaiting_council"
+
+
 def test_a_later_allowance_neither_lowers_an_open_cases_nor_hides_an_awards_excess(office):
     office.set_allowance(0, if_exceeded=IfExceeded.REASON)
     over = office.award(office.recommend(office.propose("an", reason="Chống dịch"), "s1"), 76)

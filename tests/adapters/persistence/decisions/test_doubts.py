@@ -16,7 +16,7 @@ from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.requests import CloseHold, OpenHold, Withdraw
 from suyton.domain.record.record import Discipline, Honour, RecordedHold
 from suyton.domain.rules.terms import CommendationKind, Unproven
-from tests.adapters.persistence.decisions.test_final_check import FIGHTER, draft_title, list_codes, read_unmet
+from tests.adapters.persistence.decisions.test_final_check import FIGHTER, PRAISE, list_codes, read_unmet
 from tests.adapters.persistence.wrong_data import Awards
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import NAME, YEAR, PeopleOffice
@@ -121,7 +121,7 @@ def test_one_years_title_for_two_records_with_one_birthday_is_shown(office):
 
 
 def test_a_hold_on_one_case_is_shown_on_the_persons_others(office):
-    held, case = office.propose("a", "flood"), office.passed("b", "fire")
+    held, case = office.propose("a", "flood", kind=CommendationKind.MOVEMENT), office.passed("b", "fire")
     office.join("a", "b")
     officer = office.actor("so-noi-vu")
     held = office.done(held, OpenHold(officer, HoldCause.INVESTIGATION, "Đang điều tra"))
@@ -133,6 +133,13 @@ def test_a_hold_on_one_case_is_shown_on_the_persons_others(office):
     office.done(held, Withdraw(office.actor(held.unit_id), "Rút"))
     assert list_codes(office, replace(case, year=office.now.year + 2)) == []
     assert "hold.fault" in read_unmet(office, office.awarded(case, 1))
+
+
+def test_a_hold_whose_case_was_withdrawn_is_not_called_open(office):
+    held = office.propose("a", "flood", kind=CommendationKind.MOVEMENT)
+    held = office.done(held, OpenHold(office.actor("so-noi-vu"), HoldCause.PRESS, "Báo nêu"))
+    office.done(held, Withdraw(office.actor(held.unit_id), "Rút"))
+    assert list_codes(office, office.propose("a", "fire")) == ["hold.ended"]
 
 
 def test_discipline_that_began_after_the_awards_year_is_shown_while_it_lasts(office):
@@ -159,19 +166,58 @@ def test_an_unconfirmed_measure_is_shown_until_it_is_struck(office, fact, code):
 
 
 def test_a_title_shows_that_another_is_printed_until_that_is_entered(office):
-    first, second = (draft_title(office, one) for one in "ab")
-    Awards(office.database).rewrite(first.chain, is_title=True)
-    office.join("a", "b")
+    def draft_title(deed):
+        case = office.passed("a", deed)
+        Awards(office.database).rewrite(case.chain, award_id=FIGHTER)
+        return office.drafted(office.database.records.get_nomination(case.id))
 
-    def list_codes_of(decision):
+    first, second = draft_title("a"), draft_title("b")
+    certificate = office.drafted(office.passed("a", "c"))
+
+    def is_warned(decision):
         case = office.database.records.get_nomination(decision.recipients[0].nomination_id)
-        return [one.code for one in office.database.final_checks.map_findings([case], office.now, [decision])[case.id]]
+        found = office.database.final_checks.map_findings([case], office.now, [decision])[case.id]
+        return "repeat.prize_printed" in [one.code for one in found]
 
-    assert list_codes_of(second) == []
+    office.database.paper_entries.record_print(certificate, office.now, shows_version=True)
+    assert not is_warned(second)
     office.database.paper_entries.record_print(first, office.now, shows_version=True)
-    assert (list_codes_of(first), list_codes_of(second)) == ([], ["repeat.prize_printed"])
-    office.entered(replace(first, revision=first.revision + 1), 1)
-    assert list_codes_of(second) == []
+    assert [is_warned(one) for one in (first, second, certificate)] == [False, True, False]
+    office.entered(first, 1)
+    assert not is_warned(second)
+
+
+@pytest.mark.parametrize("is_issued", [False, True])
+def test_a_deed_of_the_same_day_stays_in_sight_when_the_records_are_joined(office, is_issued):
+    day = {"achieved_from": date(YEAR, 6, 10), "achieved_to": date(YEAR, 6, 10)}
+    first, case = office.passed("a", "cuu-nguoi", **day), office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **day)
+    if is_issued:
+        office.awarded(first, 1)
+    office.join("a", "b")
+    assert list_codes(office, case) == ["repeat.similar"]
+    assert "repeat.similar" in list_codes(office, office.propose("b", "undated", unit_id=OTHER_UNIT))
+
+
+def test_a_cancelled_award_for_the_deed_is_shown_on_the_persons_and_a_namesakes_case(office):
+    awarded = office.awarded(office.passed("a", "flood"), 1)
+    office.cancel(awarded, 2)
+    Awards(office.database).rewrite(awarded.chain, outcome="cancelled_false_declaration")
+    assert list_codes(office, office.propose("a", "flood", award_id=PRAISE))[0] == "repeat.cancelled"
+    assert "namesake.cancelled" in list_codes(office, office.propose("b", "flood", unit_id=OTHER_UNIT))
+
+
+@pytest.mark.parametrize(("decided_on", "codes"), [(date(YEAR, 6, 20), ["repeat.unnamed"]), (date(YEAR, 6, 1), [])])
+def test_an_imported_award_is_shown_unless_it_predates_the_deed(office, decided_on, codes):
+    case = office.passed("a", achieved_from=date(YEAR, 6, 10), achieved_to=date(YEAR, 6, 10))
+    office.import_facts(Honour(MERIT, YEAR, decided_on=decided_on))
+    assert list_codes(office, case) == codes
+
+
+def test_a_correction_that_reveals_a_namesakes_award_for_the_deed_says_so(office):
+    office.awarded(office.passed("b", "flood", unit_id=OTHER_UNIT), 1)
+    case = office.awarded(office.passed("a", "flood", subject_name="Lê Thị Hạn"), 2)
+    doubts = office.database.final_checks.map_renaming_doubts({case.id: NAME})[case.id]
+    assert [one.code for one in doubts] == ["namesake.achievement_granted"]
 
 
 def test_verify_reports_the_awards_that_a_release_made_without_these_warnings(office, as_released):

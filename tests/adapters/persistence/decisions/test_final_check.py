@@ -138,9 +138,10 @@ def list_codes(office, case):
 
 
 def test_a_deed_with_a_longer_name_than_a_rewarded_one_is_shown_and_noted(office):
-    office.awarded(office.passed("a", "cuu-nguoi"), 1)
-    assert list_codes(office, office.passed("a", "cuu-tai-san")) == []
-    reworded = office.passed("a", "dung-cam-cuu-nguoi")
+    june, july, august = ({"achieved_from": date(YEAR, one, 1), "achieved_to": date(YEAR, one, 1)} for one in (6, 7, 8))
+    office.awarded(office.passed("a", "cuu-nguoi", **june), 1)
+    assert list_codes(office, office.passed("a", "cuu-tai-san", **july)) == []
+    reworded = office.passed("a", "dung-cam-cuu-nguoi", **august)
     assert list_codes(office, reworded) == ["repeat.similar"]
     assert "repeat.similar" in read_unmet(office, office.awarded(reworded, 2))
 
@@ -221,7 +222,8 @@ def test_two_titles_are_not_each_reduced_for_the_other(office):
 def test_a_signed_title_shows_that_its_prize_is_no_longer_right(office):
     def list_codes_of(decision):
         case = office.database.records.get_nomination(decision.recipients[0].nomination_id)
-        return [one.code for one in office.database.final_checks.map_findings([case], office.now, [decision])[case.id]]
+        found = office.database.final_checks.map_findings([case], office.now, [decision])[case.id]
+        return [one.code for one in found if "prize" in one.code]
 
     first, second = (office.signed(draft_title(office, one)) for one in "ab")
     reduced = draft_title(office, "c")
