@@ -24,7 +24,11 @@ def list_agenda_rules(records: CaseQueries, rulebooks: Rulebooks, sitting: Sitti
 
 
 def load_sitting_rulebook(records: CaseQueries, rulebooks: Rulebooks, sitting: Sitting) -> Rulebook:
-    return sharing.build_sitting_rulebook(list_agenda_rules(records, rulebooks, sitting))
+    """Load the rules of a sitting's items or, if all were withdrawn, of those that it had."""
+    rules = list_agenda_rules(records, rulebooks, sitting)
+    return sharing.build_sitting_rulebook(
+        rules or list_case_rules(rulebooks, map(records.get_nomination, sitting.numbers))
+    )
 
 
 def load_decision_rulebooks(

@@ -58,10 +58,10 @@ def match_achievement(database: Database, candidature: Candidature) -> Candidatu
 
 
 def choose_attempt(database: Database, candidature: Candidature) -> Candidature:
-    """Skip the ids of cases that were cancelled for the office's error, so that each keeps its own history."""
+    """Skip the ids of cases that were cancelled for the office's error, or are for another period of the year."""
     id_ = candidature.nomination_id
     stored = database.records.find_nominations_by_id([id_]).get(id_)
-    if stored and is_ready_for_new_attempt(stored):
+    if stored and (is_ready_for_new_attempt(stored) or candidature.is_for_other_period(stored)):
         return choose_attempt(database, replace(candidature, attempt=candidature.attempt + 1))
     return candidature
 

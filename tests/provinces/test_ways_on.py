@@ -1,7 +1,10 @@
 """A justified complaint, and an award that the office's own error cost, both lead back to the appraisal."""
 
+from datetime import datetime
+
 import pytest
 
+from suyton.domain.calendar import HANOI
 from tests.api.callers import KINDS, MERIT, code, fresh_key
 from tests.api.decisions.test_wages import settled
 from tests.pages.page_reading import open_page, read_page
@@ -11,7 +14,42 @@ from tests.support.papers.plain_papers import SECRET, pdf
 
 pytestmark = [pytest.mark.timeout(600), pytest.mark.proof, pytest.mark.parametrize("rule_file", ["hung-yen"])]
 DEED = {"award_id": MERIT, "kind": "sudden", "achievement": "Cứu người", "summary": "Cứu hai cháu bé"}
+RECOVERY = {"artefact_returned": True, "money_returned_vnd": 0, "is_final": True, "reason": "Biên bản số 3"}
 NOMINEE = {"subject_kind": "individual", "subject_name": "Lê Thị Hạnh", "occupation": "worker"}
+
+
+async def award_and_cancel(province, case):
+    grant, chairman = await province.award(case), await province.sign_in("chu-tich")
+    body = {"title": "Hủy bỏ", "signer_id": "chu-tich", "ground": "unlawful_appraisal", "reason": "Thiếu ý kiến"}
+    draft = await province.office.open_case(f"{grant}/cancellations", body | {"nomination_ids": [get_id(case)]})
+    await settled(chairman, f"/decisions/{draft}/preparation", {})
+    await settled(chairman, f"/decisions/{draft}/signature", {"secret": SECRET})
+    await settled(await province.sign_in("van-thu"), f"/decisions/{draft}/issue", {"secret": SECRET})
+    await province.wait_until_past(case, "awarded")
+
+
+async def test_two_periods_of_one_year_get_two_cases_and_an_unlawful_appraisal_is_not_reused(province):
+    unit, year = await province.sign_in("so-y-te"), datetime.now(HANOI).year - 1
+    dossier = [await unit.hand_in(kind) for kind in (*KINDS, "achievement_confirmation")]
+
+    async def send(first, last):
+        period = {"achieved_from": f"{year}-{first}", "achieved_to": f"{year}-{last}", "kind": "movement"}
+        return await unit.act("/nominations", DEED | NOMINEE | period | {"dossier": dossier})
+
+    first, second = (await send("01-02", "03-31")).json(), (await send("04-01", "11-30")).json()
+    assert second["id"] == f"{first['id']}~2"
+    assert (await send("03-01", "05-31")).json()["facts"]["whom"] == "other_period"
+
+    case = await province.propose(
+        "so-y-te", **DEED | NOMINEE | {"achievement": "Chữa cháy", "papers": (*KINDS, "achievement_confirmation")}
+    )
+    await province.appraise(case)
+    await award_and_cancel(province, case)
+    await province.act(f"{case}/recovery", RECOVERY)
+    await unit.do(f"{case}/complaint", {"reason": "Lỗi của cơ quan thẩm định"})
+    chairman = await province.sign_in("chu-tich")
+    upheld = await chairman.do(f"{case}/complaint/answer", {"upheld": True, "reason": "Đúng"})
+    assert upheld["stage"] == "in_appraisal"
 
 
 async def test_an_award_cancelled_for_the_offices_error_is_appraised_afresh(province):
@@ -21,17 +59,10 @@ async def test_an_award_cancelled_for_the_offices_error_is_appraised_afresh(prov
     receipt = await unit.do("/nominations", proposal, 201, key=key)
     first = f"/nominations/{receipt['id']}"
     await province.appraise(first)
-    grant = await province.award(first)
-    body = {"title": "Hủy bỏ", "signer_id": "chu-tich", "ground": "unlawful_appraisal", "reason": "Thiếu ý kiến"}
-    draft = await province.office.open_case(f"{grant}/cancellations", body | {"nomination_ids": [get_id(first)]})
-    await settled(chairman, f"/decisions/{draft}/preparation", {})
-    await settled(chairman, f"/decisions/{draft}/signature", {"secret": SECRET})
-    await settled(await province.sign_in("van-thu"), f"/decisions/{draft}/issue", {"secret": SECRET})
-    await province.wait_until_past(first, "awarded")
+    await award_and_cancel(province, first)
     early = await unit.act("/nominations", proposal)
     assert (code(early), early.json()["facts"]["whom"]) == ((409, "already_proposed"), "after_recovery")
-    recovery = {"artefact_returned": True, "money_returned_vnd": 0, "is_final": True, "reason": "Biên bản số 3"}
-    await province.act(f"{first}/recovery", recovery)
+    await province.act(f"{first}/recovery", RECOVERY)
 
     assert await unit.do("/nominations", proposal, 201, key=key) == receipt
     listed = {

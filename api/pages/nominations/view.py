@@ -151,7 +151,8 @@ class NominationView:
     @cached_property
     def earlier_attempt(self) -> Nomination | None:
         """The cancelled case after which this one was proposed."""
-        return self._find_attempt(build_adjacent_attempt_ids(self.nomination.id)[0])
+        earlier = self._find_attempt(build_adjacent_attempt_ids(self.nomination.id)[0])
+        return earlier if earlier and allows_new_attempt(earlier) else None
 
     @cached_property
     def later_attempt(self) -> Nomination | None:

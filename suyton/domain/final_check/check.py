@@ -95,7 +95,7 @@ class FinalEvidence:
     facts: tuple[RecordedFact, ...] = ()
     """All facts on their records, also those that are not confirmed."""
     other_cases: tuple[Nomination, ...] = ()
-    """Their cases that are held or cancelled, or for a deed of the same year."""
+    """Their cases that are held, cancelled or refused for a violation, or for a deed of the same year."""
     namesakes: tuple[NamesakeEvidence, ...] = ()
     printed_title_ids: tuple[str, ...] = ()
     """The awards of their other titles of the year that are printed for signing, and not entered yet."""

@@ -1,12 +1,14 @@
 """Doubts: what a signer should know of a nominee and their namesakes, although it refuses nothing."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 
 from suyton.domain.calendar import to_local_date
 from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, list_open_rivals, list_repeated_honours
+from suyton.domain.names import slugify_name
 from suyton.domain.nomination import appraisal
+from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.nomination.reservations import RELEASING_STAGES
@@ -14,10 +16,11 @@ from suyton.domain.record.award_names import resolve_imported_award_ids
 from suyton.domain.record.claim_facts import is_discipline_in_year
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.identity import Resemblance
-from suyton.domain.record.record import NAMESAKE, Answer, Discipline, Finding, RecordedHold, SubjectRecord
+from suyton.domain.record.record import NAMESAKE, Answer, Discipline, Finding, Honour, RecordedHold, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure
 
+_SLIP_IN_DATES = timedelta(days=31)
 _DISCIPLINE_RULES = GeneralRuleId.DISCIPLINE_PERIOD, Measure.NO_DISCIPLINE, Measure.NEVER_DISCIPLINED
 
 
@@ -30,7 +33,7 @@ class NamesakeEvidence:
     record: SubjectRecord
     facts: tuple[RecordedFact, ...]
     cases: tuple[Nomination, ...]
-    """Their cases that are open, held, cancelled, or of the same year."""
+    """Their held and cancelled cases, and the open ones and those of the same year that this case could repeat."""
 
 
 def build_doubt(code: str, **facts: str) -> Finding:
@@ -75,31 +78,44 @@ def list_related_awards(
     case: Nomination, record: SubjectRecord, cases: tuple[Nomination, ...], rulebook: Rulebook | None
 ) -> Iterator[Finding]:
     """Yield the nominee's awards and cases that may be for the same thing, although nothing proves it."""
-    for name in dict.fromkeys(_list_similar_deeds(case, record, cases, needs_dates=False)):
+    for name in dict.fromkeys(_list_similar_deeds(case, record, cases)):
         yield build_doubt("repeat.similar", achievement=name)
     for other in _list_cancelled_alike(case, cases):
         yield build_doubt("repeat.cancelled", award=other.award_id, outcome=other.outcome)
         if other.recovery and other.recovery.money_left_vnd:
             yield build_doubt("repeat.prize_kept", kept=str(other.recovery.money_left_vnd))
-    # A list seldom says for what an award was given.
-    for one in (
-        resolve_imported_award_ids(record, rulebook.awards if rulebook else ()).honours if case.achievement_id else ()
-    ):
+    for other in cases:
+        is_recent = to_local_date(other.stage_since).year >= case.year
+        if other.id != case.id and other.outcome == Outcome.REFUSED_VIOLATION and is_recent:
+            yield build_doubt("repeat.refused", award=other.award_id, reason=other.reason)
+    for one in _list_unnamed_awards(case, record, rulebook):
+        yield build_doubt("repeat.unnamed", award=one.award_id, year=str(one.year), decision=one.decision_number or "–")
+    if case.is_once_only and rulebook:
+        name = slugify_name(rulebook.award(case.award_id).name_vi)
+        for one in resolve_imported_award_ids(record, rulebook.awards).honours:
+            if one.imported_from and _is_reworded(name, slugify_name(one.award_id)):
+                yield build_doubt("repeat.similar_award", award=one.award_id, year=str(one.year))
+
+
+def _list_unnamed_awards(case: Nomination, record: SubjectRecord, rulebook: Rulebook | None) -> Iterator[Honour]:
+    """Yield the imported or declared awards that may be for the case's deed. A list seldom says for what they were."""
+    honours = resolve_imported_award_ids(record, rulebook.awards if rulebook else ()).honours
+    for one in honours if case.achievement_id else ():
         is_unnamed = not (one.cancelled or one.nomination_id or one.achievement_id)
         is_alike = one.year == case.year and (one.award_id == case.award_id or one.kind is case.kind)
         if is_unnamed and is_alike and (one.decided_on or date.max) >= case.period.days[0]:
-            yield build_doubt(
-                "repeat.unnamed", award=one.award_id, year=str(one.year), decision=one.decision_number or "–"
-            )
+            yield one
 
 
-def _list_cancelled_alike(case: Nomination, cases: tuple[Nomination, ...]) -> Iterator[Nomination]:
+def _list_cancelled_alike(case: Nomination, cases: Iterable[Nomination]) -> Iterator[Nomination]:
     for other in (one for one in cases if one.stage in CANCELLED_STAGES and one.id != case.id):
         is_same_deed = bool(case.achievement_id) and other.achievement_id == case.achievement_id
-        is_same_merit = case.kind is other.kind is CommendationKind.MERIT and other.award_id == case.award_id
-        if not case.period.is_separate_from(other.period) and (
-            is_same_deed
-            or (other.year == case.year and (is_same_merit or _may_be_same_deed(case, other, needs_dates=True)))
+        is_merit = case.kind is other.kind is CommendationKind.MERIT
+        is_same_merit = is_merit and (other.award_id, other.year) == (case.award_id, case.year)
+        if (
+            (is_same_deed and not case.period.is_separate_from(other.period))
+            or is_same_merit
+            or _may_be_same_deed(case, other)
         ):
             yield other
 
@@ -114,9 +130,14 @@ def list_renaming_doubts(
         yield from (_describe_repeat(case, namesake, one) for one in list_namesake_repeats(case, namesake, rulebook))
 
 
-def may_raise_doubt(case: Nomination, resemblance: Resemblance) -> bool:
-    """Return whether anything on such a namesake's record could speak against the case. If not, it need not be read."""
-    return resemblance > Resemblance.NAME or bool(case.achievement_id) or case.is_once_only
+def may_repeat_namesake(case: Nomination, resemblance: Resemblance) -> bool:
+    """Return whether such a namesake's awards can matter. Thousands are rewarded for each year's merit."""
+    return resemblance is Resemblance.DETAILS or bool(case.achievement_id) or case.is_once_only
+
+
+def is_worth_comparing(case: Nomination, resemblance: Resemblance) -> bool:
+    """Return whether a namesake counts at all. Another spelling is suspect only beside a single deed."""
+    return resemblance > Resemblance.SPELLING or case.kind is CommendationKind.SUDDEN
 
 
 def list_namesake_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None) -> list[Repeat]:
@@ -141,19 +162,29 @@ def judge_namesake(
 ) -> Iterator[Finding]:
     """Yield what would speak against the case if the namesake were its nominee.
 
-    Names repeat across a province, and thousands are rewarded for each year's merit. So the same deed or once-only
-    award counts for any namesake, but the rest only for those who resemble the nominee more.
+    Names repeat across a province, so the same year's merit counts only for a namesake with the same details.
     """
     unit = namesake.unit_name or "–"
     for repeat in _list_repeats(case, namesake, rulebook):
         if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} or namesake.resemblance is Resemblance.DETAILS:
             yield _describe_repeat(case, namesake, repeat)
-    for name in dict.fromkeys(_list_similar_deeds(case, namesake.record, namesake.cases, needs_dates=True)):
+    if namesake.resemblance is Resemblance.SPELLING:
+        return
+    near = [one for one in namesake.cases if _are_dates_near(case, one) or one.achievement_id == case.achievement_id]
+    for name in dict.fromkeys(_list_similar_deeds(case, namesake.record, near)):
         yield build_doubt(f"{NAMESAKE}.similar", unit=unit, achievement=name)
-    for other in _list_cancelled_alike(case, namesake.cases) if case.achievement_id else ():
+    for other in _list_cancelled_alike(case, near) if case.achievement_id else ():
         yield build_doubt(f"{NAMESAKE}.cancelled", unit=unit, outcome=other.outcome)
-    if namesake.resemblance >= Resemblance.UNIT and _has_hold_or_measure(case, namesake, rulebook, at):
+    for one in _list_unnamed_awards(case, namesake.record, rulebook) if case.kind is CommendationKind.SUDDEN else ():
+        yield build_doubt(f"{NAMESAKE}.unnamed", unit=unit, award=one.award_id, year=str(one.year))
+    if _has_hold_or_measure(case, namesake, rulebook, at):
         yield build_doubt(f"{NAMESAKE}.disciplined", unit=unit)
+
+
+def _are_dates_near(case: Nomination, other: Nomination) -> bool:
+    """Return whether two units may mean one deed by these dates. A deed without dates may have any."""
+    (first, last), (other_first, other_last) = case.period.days, other.period.days
+    return max(first, other_first) - min(last, other_last) <= _SLIP_IN_DATES
 
 
 def _describe_repeat(case: Nomination, namesake: NamesakeEvidence, repeat: Repeat) -> Finding:
@@ -168,33 +199,26 @@ def _describe_repeat(case: Nomination, namesake: NamesakeEvidence, repeat: Repea
     )
 
 
-def _list_similar_deeds(
-    case: Nomination, record: SubjectRecord, cases: tuple[Nomination, ...], *, needs_dates: bool
-) -> Iterator[str]:
+def _list_similar_deeds(case: Nomination, record: SubjectRecord, cases: Iterable[Nomination]) -> Iterator[str]:
     """Yield the names of a person's deeds that may be this one in other words, as two units seldom use the same."""
     for one in record.honours:
         if not one.cancelled and one.year == case.year and _is_reworded(case.achievement_id, one.achievement_id):
             yield one.achievement_name or one.achievement_id
     for other in cases:
-        if other.stage not in RELEASING_STAGES and _may_be_same_deed(case, other, needs_dates=needs_dates):
+        if other.stage not in RELEASING_STAGES and _may_be_same_deed(case, other):
             yield other.achievement_name or other.achievement_id
 
 
-def _may_be_same_deed(case: Nomination, other: Nomination, *, needs_dates: bool) -> bool:
-    """Return whether two deeds of one year have similar names, or share a day. One without dates may have any."""
-    (first, last), (other_first, other_last) = case.period.days, other.period.days
-    is_dated = date.min not in {first, other_first}
-    shares_day = first <= other_last and other_first <= last and (is_dated or not needs_dates)
+def _may_be_same_deed(case: Nomination, other: Nomination) -> bool:
+    """Return whether two names of one year may mean one deed. Few people do two sudden deeds in a year."""
     is_sudden = case.kind is other.kind is CommendationKind.SUDDEN and case.achievement_id != other.achievement_id
-    return other.year == case.year and (
-        _is_reworded(case.achievement_id, other.achievement_id) or (is_sudden and shares_day)
-    )
+    return other.year == case.year and (is_sudden or _is_reworded(case.achievement_id, other.achievement_id))
 
 
 def _has_hold_or_measure(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None, at: datetime) -> bool:
     if any(list_holds_and_measures(case, namesake.facts, namesake.cases, at)):
         return True
-    if not (rulebook and namesake.record.disciplines):
+    if not (rulebook and namesake.record.disciplines and namesake.resemblance > Resemblance.NAME):
         return False
     verdict = appraisal.judge_nomination_eligibility(case, appraisal.Evidence(namesake.record), rulebook, at).verdict
     failed = (one for one in verdict.findings if one.answer is Answer.NOT_ELIGIBLE)

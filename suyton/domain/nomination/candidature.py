@@ -12,6 +12,7 @@ from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.nomination import Nomination, build_nomination_id
 from suyton.domain.nomination.particulars import Particulars
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.record.periods import AchievementPeriod
 from suyton.domain.rules.allowance import Allowance, AllowanceScope
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import (
@@ -57,7 +58,7 @@ class Candidature:
     merit: str = ""
     """The citation for the certificate; empty for the standard sentence."""
     attempt: int = 1
-    """One more for each earlier case whose award was cancelled for the office's error. The service fills it in."""
+    """One more for each earlier case of this id that was cancelled for the office's error, or is for another period."""
 
     @property
     def record_unit_id(self) -> str:
@@ -105,6 +106,11 @@ class Candidature:
             return day, self.achieved_to or day
         first = self.achieved_from or date(self.year, 1, 1)
         return first, self.achieved_to or date(self.year, 12, 31)
+
+    def is_for_other_period(self, stored: Nomination) -> bool:
+        """Return whether a case that has this id rewards another period of the movement. A withdrawn one is reused."""
+        is_separate = AchievementPeriod(self.kind, self.year, *self.achievement_period).is_separate_from(stored.period)
+        return is_separate and not self.round_id and stored.stage is not NominationStage.WITHDRAWN
 
 
 def _build_attempt_id(first_id: str, attempt: int) -> str:

@@ -169,8 +169,8 @@ def build_name_key(name: str) -> str:
 
 
 def build_plain_name_key(name: str) -> str:
-    """Build the key that a name shares with all names that differ from it only in diacritics."""
-    return fold_for_search(build_name_key(name))
+    """Build the key that a name shares with all names that differ from it only in diacritics, or in “Đồng chí”."""
+    return re.sub("^(dong chi|d/c) ", "", fold_for_search(build_name_key(name)))
 
 
 def do_names_resemble(name: str, other: str) -> bool:
@@ -248,9 +248,11 @@ class Resemblance(IntEnum):
     """How much two records that may be one subject's have in common."""
 
     NONE = 0
-    NAME = 1
-    UNIT = 2
-    DETAILS = 3
+    SPELLING = 1
+    """The names differ in diacritics. They are two names, unless one is mistyped."""
+    NAME = 2
+    UNIT = 3
+    DETAILS = 4
     """The name and the birth, or the name and the workplace within one unit."""
 
 
@@ -259,6 +261,11 @@ def compare_subjects(record: Subject, other: Subject, *, is_same_unit: bool) -> 
 
     Staff numbers tell people apart only within a unit. Sections of the same name in two units are never the same.
     """
+    if not do_names_resemble(record.name, other.name) and build_plain_name_key(record.name) == build_plain_name_key(
+        other.name
+    ):
+        alike = compare_subjects(replace(record, name=other.name), other, is_same_unit=is_same_unit)
+        return alike if record.birth == other.birth and "-" in record.birth else min(alike, Resemblance.SPELLING)
     is_section = (
         not record.workplace
         and record.kind not in NON_UNIT_SUBJECT_KINDS

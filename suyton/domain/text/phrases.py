@@ -81,6 +81,8 @@ def split_at_first_separator(text: str) -> tuple[str, str]:
 def trim(text: str) -> str:
     """Collapse spaces, and remove the punctuation and brackets that are left when a part is taken out of a text."""
     text = " ".join(re.sub(r"\([\s,;]*\)", " ", text).split()).strip(' -–—+•*;,.:"“”')
+    if text.count("“") == text.count("”") + 1:
+        text += "”"
     if text.count("(") != text.count(")") or re.fullmatch(r"\([^()]*\)", text):
         return trim(re.sub(r"[()]", " ", text))
     return text

@@ -119,6 +119,7 @@ def test_a_correction_stays_owed_through_another_complaint_and_an_annulled_entry
         (S.IN_APPRAISAL, {"subject_id": "an"}, "another"),
         (S.REFUSED, {"subject_id": "an"}, "ended_or_another"),
         (S.REFUSED, {"outcome": "refused_dossier"}, "resubmit"),
+        (S.AWARDED, {"achievement_id": "flood", "round_id": ""}, "other_deed"),
         (S.NOT_GRANTED, {}, "final"),
         (S.IN_RECOVERY, {"outcome": "cancelled_unlawful_appraisal", "round_id": ""}, "after_recovery"),
         (S.IN_RECOVERY, {"outcome": "cancelled_forged_evidence", "round_id": ""}, "in_recovery"),

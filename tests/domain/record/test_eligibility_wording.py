@@ -45,6 +45,7 @@ def test_each_code_that_the_eligibility_check_can_give_has_a_sentence(language):
     codes |= {"namesake.similar", "namesake.disciplined", "namesake.corrected_name", "repeat.prize_printed"}
     codes |= {"hold.other_case", "hold.fault", "hold.recorded", "hold.declared", "hold.ended"}
     codes |= {"repeat.prize_kept", "repeat.cancelled", "repeat.unnamed", "namesake.cancelled"}
+    codes |= {"repeat.refused", "repeat.similar_award", "namesake.unnamed"}
     codes |= {"discipline_period.lasting", "discipline_period.declared"}
     codes |= {"record.partly_hidden", "one_reward.namesake", "discipline_period.not_judged", "opinion.negative"}
     codes = (codes | {"never_held.passed", "never_held.namesake", "record.hidden"}) - {"not_posthumous.cannot_tell"}

@@ -4,6 +4,7 @@ from suyton.adapters.persistence.cases.repository import sync_subject_with_nomin
 from suyton.adapters.persistence.decisions.final_checks import check_nomination_step
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.errors import DomainError
+from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.reservations import enters_reserving_stage
 from suyton.domain.procedure import Step
@@ -11,9 +12,11 @@ from suyton.domain.procedure import Step
 
 class ComplaintChecks(Queries):
     def needs_new_appraisal(self, case: Nomination, answer: Step[Nomination]) -> bool:
-        """Try to make the case's reservations again, as recording the answer would, and store nothing."""
+        """Return whether its appraisal was unlawful, or its reservations cannot be made again. Store nothing."""
         if not enters_reserving_stage(case.stage, answer.state.stage):
             return False
+        if case.outcome == Outcome.CANCELLED_UNLAWFUL_APPRAISAL:
+            return True
         with self._transactions.open_write_session() as session:
             try:
                 sync_subject_with_nomination(session, case, answer)

@@ -33,6 +33,7 @@ from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, is_riv
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
+from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.past import PROPOSAL_TAGS
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationAct, NominationStage, list_audit_tags
@@ -317,15 +318,23 @@ def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
 
 def add_doubts(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
     """Add what refuses nothing, but must be shown: the nominees' other notable cases, and their namesakes."""
+    return add_namesakes(session, add_other_cases(session, checks))
+
+
+def add_other_cases(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
     row, years = NominationRow, {one.case.year for one in checks if one.case.kind is CommendationKind.SUDDEN}
-    is_notable = (
-        row.is_held | row.stage.in_(CANCELLED_STAGES) | ((row.kind == CommendationKind.SUDDEN) & row.year.in_(years))
-    )
+    has_gone_wrong = row.is_held | row.stage.in_(CANCELLED_STAGES) | (row.outcome == Outcome.REFUSED_VIOLATION)
+    is_notable = has_gone_wrong | ((row.kind == CommendationKind.SUDDEN) & row.year.in_(years))
     notable = read_cases_of_people(session, [one.evidence.records for one in checks], is_notable)
+    return [
+        replace(one, evidence=replace(one.evidence, other_cases=own)) for one, own in zip(checks, notable, strict=True)
+    ]
+
+
+def add_namesakes(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
     namesakes = read_namesakes(session, [one.case for one in checks], [one.nominee for one in checks])
     return [
-        replace(check, evidence=replace(check.evidence, other_cases=own_cases, namesakes=own_namesakes))
-        for check, own_cases, own_namesakes in zip(checks, notable, namesakes, strict=True)
+        replace(one, evidence=replace(one.evidence, namesakes=own)) for one, own in zip(checks, namesakes, strict=True)
     ]
 
 

@@ -6,7 +6,12 @@ from itertools import starmap
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.decisions.final_checks import CORRECTION_TAGS, add_doubts, read_final_checks
+from suyton.adapters.persistence.decisions.final_checks import (
+    CORRECTION_TAGS,
+    add_namesakes,
+    add_other_cases,
+    read_final_checks,
+)
 from suyton.adapters.persistence.mapping import bundle_columns
 from suyton.adapters.persistence.records.namesakes import map_others_named, read_cases_of_people
 from suyton.adapters.persistence.records.record_links import read_linked_records
@@ -42,7 +47,10 @@ def find_award_violations(session: Session, cases: Iterable[Nomination]) -> Iter
         EntryRow.chain.in_([one.case.chain for one in kept]), EntryRow.stage_to == stage, EntryRow.stage_from != stage
     )
     last_awards = {one.chain: one for one in starmap(Entry, session.scalars(awards.order_by(EntryRow.id)))}
-    for check in add_doubts(session, kept):
+    # Reading every nominee's namesakes would take long, and only a deed or a once-only award can repeat theirs.
+    kept = add_other_cases(session, kept)
+    singular = add_namesakes(session, [one for one in kept if one.case.achievement_id or one.case.is_once_only])
+    for check in {one.case.id: one for one in (*kept, *singular)}.values():
         if award := last_awards.get(check.case.chain):
             yield from people.verify_doubts_recorded(check, award)
 

@@ -19,7 +19,7 @@ from suyton.adapters.persistence.records.subject_names import build_record_unit_
 from suyton.adapters.persistence.tables.bodies import UnitRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
-from suyton.domain.final_check.doubts import NamesakeEvidence, may_raise_doubt
+from suyton.domain.final_check.doubts import NamesakeEvidence, is_worth_comparing, may_repeat_namesake
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.fact_acts import Subject
@@ -74,7 +74,7 @@ def read_namesakes(
 ) -> list[tuple[NamesakeEvidence, ...]]:
     """Read the namesakes of each case's nominee, given by their record, with the same number of queries for any list."""
     duplicates = [
-        {one: resemblance for one, resemblance in some.items() if may_raise_doubt(case, resemblance)}
+        {one: resemblance for one, resemblance in some.items() if is_worth_comparing(case, resemblance)}
         for case, some in zip(cases, _read_possible_duplicates(session, nominees), strict=True)
     ]
     subjects = [*dict.fromkeys(one for some in duplicates for one in some)]
@@ -83,9 +83,14 @@ def read_namesakes(
     files = read_subject_files(session, subjects)
     records = build_subject_records(session, files, with_member_counts=False)
     row = NominationRow
-    is_relevant = or_(
-        ~row.is_closed, row.is_held, row.stage == NominationStage.CANCELLED, row.year.in_({case.year for case in cases})
-    )
+    repeating = [
+        case
+        for case, some in zip(cases, duplicates, strict=True)
+        if any(may_repeat_namesake(case, one) for one in some.values())
+    ]
+    is_alike = row.kind.in_({one.kind for one in repeating}) | row.award_id.in_({one.award_id for one in repeating})
+    is_current = ~row.is_closed | row.year.in_({one.year for one in repeating})
+    is_relevant = or_(row.is_held, row.stage == NominationStage.CANCELLED, is_alike & is_current)
     their_cases = read_cases_of_people(session, [file.linked for file in files], is_relevant)
     units = select(UnitRow.id, UnitRow.name).where(UnitRow.id.in_({one.unit_id for one in subjects}))
     unit_names = dict(session.execute(units).all())

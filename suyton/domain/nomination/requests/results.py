@@ -157,7 +157,7 @@ class AnswerComplaint(OnNomination):
     spares_later_result: Annotated[bool, LookedUp] = True
     """Whether a result reached after the complaint is kept. In older histories it was undone."""
     needs_appraisal: Annotated[bool, LookedUp] = False
-    """Whether another case or an award has since taken what the case had reserved, so that it is appraised again."""
+    """Whether it is appraised again: its appraisal was unlawful, or what it had reserved has been taken since."""
     notice = (UNIT, "complaint_answered")
     endpoint = Endpoint("/complaint/answer", "Answer a complaint", stage="refused")
     example = {"upheld": False, "reason": "Kết quả kiểm phiếu đã được đối chiếu lại."}

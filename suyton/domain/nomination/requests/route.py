@@ -28,6 +28,7 @@ from suyton.domain.record.claim_facts import ClaimFacts
 from suyton.domain.record.measures import choose_initiatives
 from suyton.domain.request import Files, LookedUp, Reason, Remark, Text
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import CommendationKind
 
 
 class Propose(OnNomination):
@@ -69,6 +70,8 @@ def _choose_advice_on_second_proposal(case: Nomination) -> str:
         return "cancelled"
     if is_refused_for_papers(case):
         return "resubmit"
+    if case.achievement_id and not case.round_id and (case.stage is NominationStage.AWARDED or not case.is_closed):
+        return "other_period" if case.kind is CommendationKind.MOVEMENT else "other_deed"
     if case.is_closed:
         return "ended_or_another" if case.subject_id else "ended"
     return "another" if case.subject_id else "itself"

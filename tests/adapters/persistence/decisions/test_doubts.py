@@ -12,8 +12,8 @@ from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import PassUnexplained
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination import appraisal
-from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
-from suyton.domain.nomination.requests import CloseHold, OpenHold, Withdraw
+from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
+from suyton.domain.nomination.requests import CloseHold, OpenHold, Refuse, Withdraw
 from suyton.domain.record.record import Discipline, Honour, RecordedHold
 from suyton.domain.rules.terms import CommendationKind, Unproven
 from tests.adapters.persistence.decisions.test_final_check import FIGHTER, PRAISE, list_codes, read_unmet
@@ -54,7 +54,11 @@ def is_asked_why(office, case):
     return any(one.code == "one_reward.namesake" for one in judge(office, case).findings)
 
 
-@pytest.mark.parametrize("name", [NAME, PLAIN_NAME])
+def on_day(month, day):
+    return dict.fromkeys(("achieved_from", "achieved_to"), date(YEAR, month, day))
+
+
+@pytest.mark.parametrize("name", [NAME, PLAIN_NAME, "Lê Thi Hạnh", "Đồng chí Lê Thị Hạnh"])
 def test_two_units_that_propose_one_name_for_one_deed_are_seen_at_every_step(office, name):
     first, second = office.propose("a", "flood"), office.propose("b", "flood", unit_id=OTHER_UNIT, subject_name=name)
     assert is_asked_why(office, first)
@@ -80,9 +84,10 @@ def test_a_namesake_needs_a_remark_but_refuses_nothing_under_the_strictest_rules
 @pytest.mark.parametrize(
     ("first", "second"),
     [
-        ({"deed": "fire"}, {}),
+        ({"deed": "fire", **on_day(3, 1)}, on_day(8, 1)),
         ({"birth": "1980"}, {"birth": "1991"}),
-        ({"subject_name": "Lê Thị Hành"}, {}),
+        ({"subject_name": "Lê Thị Hành", "deed": "fire"}, {}),
+        ({"subject_name": "Lê Thị Hành", "kind": CommendationKind.MOVEMENT}, {"kind": CommendationKind.MOVEMENT}),
         ({"kind": CommendationKind.MERIT, "achievement_id": ""},) * 2,
     ],
 )
@@ -106,12 +111,28 @@ def test_a_once_only_award_that_was_imported_without_diacritics_is_seen(office):
     assert "namesake.award_granted" in read_unmet(office, office.awarded(case, 1))
 
 
-def test_a_namesakes_deed_in_other_words_is_shown_without_asking_why(office):
-    day = {"achieved_from": date(YEAR, 8, 1), "achieved_to": date(YEAR, 8, 1)}
-    office.propose("a", "cuu-nguoi", **day)
-    for record_id, deed, dates in (("b", "dung-cam-cuu-nguoi", {}), ("c", "vot-chau-be", day)):
-        case = office.propose(record_id, deed, unit_id=OTHER_UNIT, **dates)
-        assert (is_asked_why(office, case), list_codes(office, case)) == (False, ["namesake.similar"])
+@pytest.mark.parametrize("dates", [on_day(8, 2), {}])
+def test_a_namesakes_deed_in_other_words_is_shown_without_asking_why(office, dates):
+    office.propose("a", "cuu-nguoi", **on_day(8, 1))
+    case = office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **dates)
+    assert (is_asked_why(office, case), list_codes(office, case)) == (False, ["namesake.similar"])
+
+
+def test_a_namesakes_imported_award_of_the_year_is_shown_beside_a_deed(office):
+    office.import_facts(Honour(MERIT, YEAR), unit_id=OTHER_UNIT)
+    assert list_codes(office, office.propose("a")) == ["namesake.unnamed"]
+
+
+def test_an_imported_award_with_part_of_a_once_only_awards_name_is_shown(office):
+    case = office.propose("a", is_once_only=True)
+    office.import_facts(Honour(office.rulebook.award(MERIT).name_vi.removesuffix(" tỉnh"), 2019))
+    assert list_codes(office, case) == ["repeat.similar_award"]
+
+
+def test_a_refusal_for_a_violation_is_shown_on_the_persons_next_case(office):
+    refused = office.propose("a", "flood")
+    office.done(refused, Refuse(office.actor("so-noi-vu"), "Có vi phạm", RefusalGround.VIOLATION))
+    assert list_codes(office, office.propose("a", "fire")) == ["repeat.refused"]
 
 
 def test_one_years_title_for_two_records_with_one_birthday_is_shown(office):
@@ -188,14 +209,13 @@ def test_a_title_shows_that_another_is_printed_until_that_is_entered(office):
 
 
 @pytest.mark.parametrize("is_issued", [False, True])
-def test_a_deed_of_the_same_day_stays_in_sight_when_the_records_are_joined(office, is_issued):
-    day = {"achieved_from": date(YEAR, 6, 10), "achieved_to": date(YEAR, 6, 10)}
-    first, case = office.passed("a", "cuu-nguoi", **day), office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **day)
+def test_another_deed_of_the_year_stays_in_sight_when_the_records_are_joined(office, is_issued):
+    first = office.passed("a", "cuu-nguoi", **on_day(6, 10))
+    case = office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **on_day(6, 11))
     if is_issued:
         office.awarded(first, 1)
     office.join("a", "b")
     assert list_codes(office, case) == ["repeat.similar"]
-    assert "repeat.similar" in list_codes(office, office.propose("b", "undated", unit_id=OTHER_UNIT))
 
 
 def test_a_cancelled_award_for_the_deed_is_shown_on_the_persons_and_a_namesakes_case(office):

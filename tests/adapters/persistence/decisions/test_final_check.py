@@ -30,7 +30,7 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import RecordUnitDecision, TakeBack
 from suyton.domain.record.record import Discipline, Honour
 from suyton.domain.rules.allowance import AllowanceScope
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.rules.terms import CommendationKind, Station
 from suyton.wording import Wording
 from tests.adapters.persistence.racing import race
 from tests.adapters.persistence.wrong_data import Awards
@@ -138,10 +138,10 @@ def list_codes(office, case):
 
 
 def test_a_deed_with_a_longer_name_than_a_rewarded_one_is_shown_and_noted(office):
-    june, july, august = ({"achieved_from": date(YEAR, one, 1), "achieved_to": date(YEAR, one, 1)} for one in (6, 7, 8))
-    office.awarded(office.passed("a", "cuu-nguoi", **june), 1)
-    assert list_codes(office, office.passed("a", "cuu-tai-san", **july)) == []
-    reworded = office.passed("a", "dung-cam-cuu-nguoi", **august)
+    movement = {"kind": CommendationKind.MOVEMENT, "route": (Station.APPRAISAL, Station.DECISION)}
+    office.awarded(office.passed("a", "cuu-nguoi", **movement), 1)
+    assert list_codes(office, office.passed("a", "cuu-tai-san", **movement)) == []
+    reworded = office.passed("a", "dung-cam-cuu-nguoi", **movement)
     assert list_codes(office, reworded) == ["repeat.similar"]
     assert "repeat.similar" in read_unmet(office, office.awarded(reworded, 2))
 
@@ -255,6 +255,8 @@ def test_the_signer_learns_what_speaks_against_the_award_on_a_namesakes_record(o
     )
     assert list_codes(office, same) == ["namesake.achievement_granted", "namesake.disciplined"]
     assert list_codes(office, other) == []
+    unborn = office.propose("d", "", unit_id="so-van-hoa", kind=CommendationKind.MERIT, achievement_id="")
+    assert "namesake.disciplined" in list_codes(office, unborn)
 
 
 def test_a_sheet_that_was_signed_with_the_full_prize_is_entered_and_noted(office):

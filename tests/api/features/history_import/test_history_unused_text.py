@@ -2,6 +2,7 @@
 
 import pytest
 
+from suyton.domain.text.phrases import trim
 from tests.api.features.history_import.history_lists import (
     check_list,
     list_awards,
@@ -158,3 +159,7 @@ def test_a_period_with_one_decision_is_guessed_to_be_one_award_of_its_last_year(
     checked = check_list(sqlite_database, text)
     assert (list_awards(checked), list_guesses(checked)) == (["An GK 2006 12/QĐ-SYT"], [("year", "1996 – 2006 (1 QĐ)")])
     assert list_open_questions(check_list(sqlite_database, f"{text}; 34/QĐ-SYT")) == [("year", "1996 – 2006")]
+
+
+def test_an_unknown_title_keeps_both_quotation_marks():
+    assert trim("Danh hiệu “Nghệ nhân Sơn Hà”") == "Danh hiệu “Nghệ nhân Sơn Hà”"
