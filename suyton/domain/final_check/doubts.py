@@ -1,12 +1,13 @@
 """Doubts: what a signer should know of a nominee and their namesakes, although it refuses nothing."""
 
+import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 
 from suyton.domain.calendar import to_local_date
 from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, list_open_rivals, list_repeated_honours
-from suyton.domain.names import slugify_name
+from suyton.domain.names import fold_for_search, slugify_name
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.nomination import Nomination
@@ -170,7 +171,12 @@ def judge_namesake(
             yield _describe_repeat(case, namesake, repeat)
     if namesake.resemblance is Resemblance.SPELLING:
         return
-    near = [one for one in namesake.cases if _are_dates_near(case, one) or one.achievement_id == case.achievement_id]
+    is_likely = namesake.resemblance is Resemblance.DETAILS
+    near = [
+        one
+        for one in namesake.cases
+        if is_likely or _are_dates_near(case, one) or one.achievement_id == case.achievement_id
+    ]
     for name in dict.fromkeys(_list_similar_deeds(case, namesake.record, near)):
         yield build_doubt(f"{NAMESAKE}.similar", unit=unit, achievement=name)
     for other in _list_cancelled_alike(case, near) if case.achievement_id else ():
@@ -201,8 +207,14 @@ def _describe_repeat(case: Nomination, namesake: NamesakeEvidence, repeat: Repea
 
 def _list_similar_deeds(case: Nomination, record: SubjectRecord, cases: Iterable[Nomination]) -> Iterator[str]:
     """Yield the names of a person's deeds that may be this one in other words, as two units seldom use the same."""
+    summary = "-".join(re.findall(r"[a-z0-9]+", fold_for_search(case.summary))) if not case.achievement_id else ""
     for one in record.honours:
-        if not one.cancelled and one.year == case.year and _is_reworded(case.achievement_id, one.achievement_id):
+        is_told_again = one.kind is CommendationKind.SUDDEN and one.achievement_id and one.achievement_id in summary
+        if (
+            not one.cancelled
+            and one.year == case.year
+            and (is_told_again or _is_reworded(case.achievement_id, one.achievement_id))
+        ):
             yield one.achievement_name or one.achievement_id
     for other in cases:
         if other.stage not in RELEASING_STAGES and _may_be_same_deed(case, other):

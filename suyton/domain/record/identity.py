@@ -21,6 +21,21 @@ from suyton.domain.record.naming import can_subject_be_both_kinds
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, SubjectKind
 
 _YEAR = re.compile(r"\b(?:19|20)\d\d\b")
+_PREFIX = re.compile(r"(?i)^(đồng chí|đ/c|hộ gia đình|hộ(?= (ông|bà) )) ")
+_ABBREVIATIONS = {
+    "bvdk": "benh vien da khoa",
+    "cp": "co phan",
+    "ctcp": "cong ty co phan",
+    "cty": "cong ty",
+    "htx": "hop tac xa",
+    "mtv": "mot thanh vien",
+    "th": "tieu hoc",
+    "thcs": "trung hoc co so",
+    "thpt": "trung hoc pho thong",
+    "tnhh": "trach nhiem huu han",
+    "ttyt": "trung tam y te",
+    "ubnd": "uy ban nhan dan",
+}
 _SECTION = re.compile(
     r"(tap the |nhan dan va can bo )?"
     r"(van phong|phong|khoa|ban|to|doi|tram|bo phan|thanh tra|chi bo|cong doan|doan|hoi|thon|xom|khu pho)\b"
@@ -169,8 +184,9 @@ def build_name_key(name: str) -> str:
 
 
 def build_plain_name_key(name: str) -> str:
-    """Build the key that a name shares with all names that differ from it only in diacritics, or in “Đồng chí”."""
-    return re.sub("^(dong chi|d/c) ", "", fold_for_search(build_name_key(name)))
+    """Build the key that a name shares with its other spellings: without diacritics, prefixes and abbreviations."""
+    words = fold_for_search(build_name_key(_PREFIX.sub("", name))).split()
+    return " ".join(_ABBREVIATIONS.get(word, word) for word in words)
 
 
 def do_names_resemble(name: str, other: str) -> bool:
@@ -249,7 +265,7 @@ class Resemblance(IntEnum):
 
     NONE = 0
     SPELLING = 1
-    """The names differ in diacritics. They are two names, unless one is mistyped."""
+    """They are two, unless a diacritic or the birthday is mistyped, or a household stands for its head."""
     NAME = 2
     UNIT = 3
     DETAILS = 4
@@ -259,13 +275,26 @@ class Resemblance(IntEnum):
 def compare_subjects(record: Subject, other: Subject, *, is_same_unit: bool) -> Resemblance:
     """Tell whether two records, of whichever units, may be one subject's. An unknown birth excludes nobody.
 
-    Staff numbers tell people apart only within a unit. Sections of the same name in two units are never the same.
+    Two spellings of an organisation's name are one name. So are a person's, if the birthday is the same.
     """
-    if not do_names_resemble(record.name, other.name) and build_plain_name_key(record.name) == build_plain_name_key(
-        other.name
-    ):
-        alike = compare_subjects(replace(record, name=other.name), other, is_same_unit=is_same_unit)
-        return alike if record.birth == other.birth and "-" in record.birth else min(alike, Resemblance.SPELLING)
+    resemblance = _compare_as_written(record, other, is_same_unit)
+    if resemblance or build_plain_name_key(record.name) != build_plain_name_key(other.name):
+        return resemblance
+    are_people = {record.kind, other.kind} <= NON_UNIT_SUBJECT_KINDS
+    is_swapped = sorted(record.birth.split("-")) == sorted(other.birth.split("-"))
+    corrected = replace(
+        record,
+        name=other.name,
+        kind=other.kind if are_people else record.kind,
+        birth=other.birth if is_swapped else record.birth,
+    )
+    resemblance = _compare_as_written(corrected, other, is_same_unit)
+    has_same_birthday = record.birth == other.birth and "-" in record.birth
+    return resemblance if has_same_birthday or not are_people else min(resemblance, Resemblance.SPELLING)
+
+
+def _compare_as_written(record: Subject, other: Subject, is_same_unit: bool) -> Resemblance:
+    """Compare two records. Staff numbers count only within a unit, and sections of two units are never the same."""
     is_section = (
         not record.workplace
         and record.kind not in NON_UNIT_SUBJECT_KINDS

@@ -115,6 +115,9 @@ _DECISION_WORDS = (
     r"|ng[àa]y)\b[ .:,]*)"
 )
 _AROUND_BODY = re.compile(rf"^(?:{_DECISION_WORDS}|tháng [\d/.]+|\d*/[\d/]*|[ ,])+|\b{_DECISION_WORDS}{{1,5}}$")
+_LATER_DECISION = re.compile(
+    r"(?i)[(,;\n–] ?(đã )?(được |bị )?(thu hồi|h(ủy|uỷ)|đính chính|sửa đổi|điều chỉnh)\b[^()\n;]*\)?"
+)
 _PLAIN_NUMBER = re.compile(r"(?:(?:\S*[\d/]\S*|(?i:q[đd]|s[ốo])\b\S*|[-–])(?:\s+|$))+")
 
 
@@ -168,7 +171,11 @@ def split_decision(text: str) -> WrittenDecision:
 
 
 def split_into_decisions(text: str) -> list[str]:
-    """Split a text that has several decisions, or several days, into one text for each."""
+    """Split a text that has several decisions, or several days, into one text for each.
+
+    A remark that names the decision which revoked or corrected one of them is left out.
+    """
+    text = _LATER_DECISION.sub("", text)
     marks = list(_NUMBER.finditer(text)) or list(_DAY.finditer(text))
     if len(marks) < 2:
         return [text] if marks else re.split(r"\n|; ?", text) if re.fullmatch(r"[\d\s;]+", text) else [text]

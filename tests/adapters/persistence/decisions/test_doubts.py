@@ -118,6 +118,19 @@ def test_a_namesakes_deed_in_other_words_is_shown_without_asking_why(office, dat
     assert (is_asked_why(office, case), list_codes(office, case)) == (False, ["namesake.similar"])
 
 
+def test_one_birthday_shows_a_namesakes_deed_of_any_day(office):
+    office.propose("a", "cuu-nguoi", birth="1980-05-01", **on_day(6, 4))
+    case = office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, birth="1980-05-01", **on_day(9, 20))
+    assert list_codes(office, case) == ["namesake.similar"]
+
+
+def test_a_rewarded_deed_that_a_years_summary_tells_again_is_shown(office):
+    office.awarded(office.passed("a", "hien-dat-xay-tram-y-te"), 1)
+    case = office.propose("a", kind=CommendationKind.MERIT, achievement_id="")
+    assert "repeat.similar" not in list_codes(office, case)
+    assert "repeat.similar" in list_codes(office, replace(case, summary="Đã hiến đất xây trạm y tế."))
+
+
 def test_a_namesakes_imported_award_of_the_year_is_shown_beside_a_deed(office):
     office.import_facts(Honour(MERIT, YEAR), unit_id=OTHER_UNIT)
     assert list_codes(office, office.propose("a")) == ["namesake.unnamed"]

@@ -161,5 +161,15 @@ def test_a_period_with_one_decision_is_guessed_to_be_one_award_of_its_last_year(
     assert list_open_questions(check_list(sqlite_database, f"{text}; 34/QĐ-SYT")) == [("year", "1996 – 2006")]
 
 
+@pytest.mark.parametrize(("remark", "numbers"), [("đã thu hồi theo", []), ("đính chính tại", ["22/QĐ-UBND"])])
+def test_a_decision_that_revokes_or_corrects_an_award_is_no_second_award(sqlite_database, remark, numbers):
+    cell = f"22/QĐ-UBND ngày 10/01/2012 ({remark} QĐ 300/QĐ-UBND)"
+    text = ROW.format("Số, ngày quyết định", f"Bằng khen|{cell}") + "\nLê Văn Ba|2011|Bằng khen|7/QĐ-UBND"
+    checked = check_list(sqlite_database, text)
+    honours = [one for change in list_changes(checked) if change.subject.name == "Lê Văn An" for one in change.honours]
+    assert [one.decision_number for one in honours] == numbers
+    assert any("300" in one for one in list_skipped_texts(checked))
+
+
 def test_an_unknown_title_keeps_both_quotation_marks():
     assert trim("Danh hiệu “Nghệ nhân Sơn Hà”") == "Danh hiệu “Nghệ nhân Sơn Hà”"
