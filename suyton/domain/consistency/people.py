@@ -9,7 +9,8 @@ from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry
 from suyton.domain.consistency import remedies
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.final_check.check import FinalCheck, SameDayPrizes
-from suyton.domain.final_check.doubts import list_holds_and_measures, list_namesake_repeats
+from suyton.domain.final_check.doubts import list_holds_and_measures
+from suyton.domain.final_check.namesakes import list_namesake_repeats
 from suyton.domain.final_check.repeats import Progress, Repeat, Repeated
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.nomination import Nomination

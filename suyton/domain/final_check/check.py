@@ -12,13 +12,8 @@ from datetime import date, datetime
 from suyton.domain import errors
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.decision import Recipient
-from suyton.domain.final_check.doubts import (
-    NamesakeEvidence,
-    build_doubt,
-    judge_namesake,
-    list_holds_and_measures,
-    list_related_awards,
-)
+from suyton.domain.final_check.doubts import build_doubt, list_holds_and_measures, list_related_awards
+from suyton.domain.final_check.namesakes import NamesakeEvidence, judge_namesake
 from suyton.domain.final_check.repeats import (
     RESERVED,
     Progress,

@@ -1,51 +1,25 @@
-"""Doubts: what a signer should know of a nominee and their namesakes, although it refuses nothing."""
+"""Doubts: what a signer should know of a nominee, although it refuses nothing."""
 
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 
 from suyton.domain.calendar import to_local_date
-from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, list_open_rivals, list_repeated_honours
 from suyton.domain.names import fold_for_search, slugify_name
-from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
+from suyton.domain.nomination.procedure import CANCELLED_STAGES
 from suyton.domain.nomination.reservations import RELEASING_STAGES
 from suyton.domain.record.award_names import resolve_imported_award_ids
 from suyton.domain.record.claim_facts import is_discipline_in_year
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
-from suyton.domain.record.identity import Resemblance
-from suyton.domain.record.record import NAMESAKE, Answer, Discipline, Finding, Honour, RecordedHold, SubjectRecord
+from suyton.domain.record.record import Answer, Discipline, Finding, Honour, RecordedHold, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure
-
-_SLIP_IN_DATES = timedelta(days=31)
-_DISCIPLINE_RULES = GeneralRuleId.DISCIPLINE_PERIOD, Measure.NO_DISCIPLINE, Measure.NEVER_DISCIPLINED
-
-
-@dataclass(frozen=True)
-class NamesakeEvidence:
-    """Somebody whose records are not joined to the nominee's, but who may be the same person."""
-
-    resemblance: Resemblance
-    unit_name: str
-    record: SubjectRecord
-    facts: tuple[RecordedFact, ...]
-    cases: tuple[Nomination, ...]
-    """Their held and cancelled cases, and the open ones and those of the same year that this case could repeat."""
+from suyton.domain.rules.terms import CommendationKind
 
 
 def build_doubt(code: str, **facts: str) -> Finding:
     return Finding(code.partition(".")[0], Answer.CANNOT_TELL, "", True, code, tuple(facts.items()))
-
-
-def _is_reworded(achievement_id: str, other_id: str) -> bool:
-    """Return whether two ids differ, but one has all the words of the other."""
-    words, other = set(achievement_id.split("-")), set(other_id.split("-"))
-    are_different = bool(achievement_id and other_id) and achievement_id != other_id
-    return are_different and (words <= other or other <= words)
 
 
 def list_holds_and_measures(
@@ -79,9 +53,9 @@ def list_related_awards(
     case: Nomination, record: SubjectRecord, cases: tuple[Nomination, ...], rulebook: Rulebook | None
 ) -> Iterator[Finding]:
     """Yield the nominee's awards and cases that may be for the same thing, although nothing proves it."""
-    for name in dict.fromkeys(_list_similar_deeds(case, record, cases)):
+    for name in dict.fromkeys(list_similar_deeds(case, record, cases)):
         yield build_doubt("repeat.similar", achievement=name)
-    for other in _list_cancelled_alike(case, cases):
+    for other in list_cancelled_alike(case, cases):
         yield build_doubt("repeat.cancelled", award=other.award_id, outcome=other.outcome)
         if other.recovery and other.recovery.money_left_vnd:
             yield build_doubt("repeat.prize_kept", kept=str(other.recovery.money_left_vnd))
@@ -89,7 +63,7 @@ def list_related_awards(
         is_recent = to_local_date(other.stage_since).year >= case.year
         if other.id != case.id and other.outcome == Outcome.REFUSED_VIOLATION and is_recent:
             yield build_doubt("repeat.refused", award=other.award_id, reason=other.reason)
-    for one in _list_unnamed_awards(case, record, rulebook):
+    for one in list_unnamed_awards(case, record, rulebook):
         yield build_doubt("repeat.unnamed", award=one.award_id, year=str(one.year), decision=one.decision_number or "–")
     if case.is_once_only and rulebook:
         name = slugify_name(rulebook.award(case.award_id).name_vi)
@@ -98,114 +72,7 @@ def list_related_awards(
                 yield build_doubt("repeat.similar_award", award=one.award_id, year=str(one.year))
 
 
-def _list_unnamed_awards(case: Nomination, record: SubjectRecord, rulebook: Rulebook | None) -> Iterator[Honour]:
-    """Yield the imported or declared awards that may be for the case's deed. A list seldom says for what they were."""
-    honours = resolve_imported_award_ids(record, rulebook.awards if rulebook else ()).honours
-    for one in honours if case.achievement_id else ():
-        is_unnamed = not (one.cancelled or one.nomination_id or one.achievement_id)
-        is_alike = one.year == case.year and (one.award_id == case.award_id or one.kind is case.kind)
-        if is_unnamed and is_alike and (one.decided_on or date.max) >= case.period.days[0]:
-            yield one
-
-
-def _list_cancelled_alike(case: Nomination, cases: Iterable[Nomination]) -> Iterator[Nomination]:
-    for other in (one for one in cases if one.stage in CANCELLED_STAGES and one.id != case.id):
-        is_same_deed = bool(case.achievement_id) and other.achievement_id == case.achievement_id
-        is_merit = case.kind is other.kind is CommendationKind.MERIT
-        is_same_merit = is_merit and (other.award_id, other.year) == (case.award_id, case.year)
-        if (
-            (is_same_deed and not case.period.is_separate_from(other.period))
-            or is_same_merit
-            or _may_be_same_deed(case, other)
-        ):
-            yield other
-
-
-def list_renaming_doubts(
-    case: Nomination, namesakes: tuple[NamesakeEvidence, ...], rulebook: Rulebook | None, *, is_name_taken: bool
-) -> Iterator[Finding]:
-    """Yield what speaks against a correction of the name. ``namesakes`` are those of the new name."""
-    if is_name_taken:
-        yield build_doubt(f"{NAMESAKE}.corrected_name")
-    for namesake in namesakes:
-        yield from (_describe_repeat(case, namesake, one) for one in list_namesake_repeats(case, namesake, rulebook))
-
-
-def may_repeat_namesake(case: Nomination, resemblance: Resemblance) -> bool:
-    """Return whether such a namesake's awards can matter. Thousands are rewarded for each year's merit."""
-    return resemblance is Resemblance.DETAILS or bool(case.achievement_id) or case.is_once_only
-
-
-def is_worth_comparing(case: Nomination, resemblance: Resemblance) -> bool:
-    """Return whether a namesake counts at all. Another spelling is suspect only beside a single deed."""
-    return resemblance > Resemblance.SPELLING or case.kind is CommendationKind.SUDDEN
-
-
-def list_namesake_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None) -> list[Repeat]:
-    """List the namesake's awards and open cases for the same achievement or once-only award."""
-    return [
-        one for one in _list_repeats(case, namesake, rulebook) if one.what in {Repeated.ACHIEVEMENT, Repeated.AWARD}
-    ]
-
-
-def _list_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None) -> Iterator[Repeat]:
-    yield from list_repeated_honours(case, namesake.record, rulebook)
-    pending = [one for one in namesake.cases if one.stage not in {*RELEASING_STAGES, NominationStage.AWARDED}]
-    yield from list_open_rivals(case, pending)
-    for other in pending:
-        is_annual = case.kind is other.kind is CommendationKind.MERIT and not case.is_once_only
-        if is_annual and (other.award_id, other.year) == (case.award_id, case.year):
-            yield Repeat(Repeated.ANNUAL, Progress.PROPOSED, other.id)
-
-
-def judge_namesake(
-    case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None, at: datetime
-) -> Iterator[Finding]:
-    """Yield what would speak against the case if the namesake were its nominee.
-
-    Names repeat across a province, so the same year's merit counts only for a namesake with the same details.
-    """
-    unit = namesake.unit_name or "–"
-    for repeat in _list_repeats(case, namesake, rulebook):
-        if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} or namesake.resemblance is Resemblance.DETAILS:
-            yield _describe_repeat(case, namesake, repeat)
-    if namesake.resemblance is Resemblance.SPELLING:
-        return
-    is_likely = namesake.resemblance is Resemblance.DETAILS
-    near = [
-        one
-        for one in namesake.cases
-        if is_likely or _are_dates_near(case, one) or one.achievement_id == case.achievement_id
-    ]
-    for name in dict.fromkeys(_list_similar_deeds(case, namesake.record, near)):
-        yield build_doubt(f"{NAMESAKE}.similar", unit=unit, achievement=name)
-    for other in _list_cancelled_alike(case, near) if case.achievement_id else ():
-        yield build_doubt(f"{NAMESAKE}.cancelled", unit=unit, outcome=other.outcome)
-    for one in _list_unnamed_awards(case, namesake.record, rulebook) if case.kind is CommendationKind.SUDDEN else ():
-        yield build_doubt(f"{NAMESAKE}.unnamed", unit=unit, award=one.award_id, year=str(one.year))
-    if _has_hold_or_measure(case, namesake, rulebook, at):
-        yield build_doubt(f"{NAMESAKE}.disciplined", unit=unit)
-
-
-def _are_dates_near(case: Nomination, other: Nomination) -> bool:
-    """Return whether two units may mean one deed by these dates. A deed without dates may have any."""
-    (first, last), (other_first, other_last) = case.period.days, other.period.days
-    return max(first, other_first) - min(last, other_last) <= _SLIP_IN_DATES
-
-
-def _describe_repeat(case: Nomination, namesake: NamesakeEvidence, repeat: Repeat) -> Finding:
-    what = repeat.what if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} else Repeated.YEAR
-    return build_doubt(
-        f"{NAMESAKE}.{what}_{'granted' if repeat.progress is Progress.GRANTED else 'pending'}",
-        unit=namesake.unit_name or "–",
-        achievement=case.achievement_name or case.achievement_id,
-        award=case.award_id,
-        year=str(case.year),
-        decision=repeat.decision_number or "–",
-    )
-
-
-def _list_similar_deeds(case: Nomination, record: SubjectRecord, cases: Iterable[Nomination]) -> Iterator[str]:
+def list_similar_deeds(case: Nomination, record: SubjectRecord, cases: Iterable[Nomination]) -> Iterator[str]:
     """Yield the names of a person's deeds that may be this one in other words, as two units seldom use the same."""
     summary = "-".join(re.findall(r"[a-z0-9]+", fold_for_search(case.summary))) if not case.achievement_id else ""
     for one in record.honours:
@@ -221,17 +88,37 @@ def _list_similar_deeds(case: Nomination, record: SubjectRecord, cases: Iterable
             yield other.achievement_name or other.achievement_id
 
 
+def list_cancelled_alike(case: Nomination, cases: Iterable[Nomination]) -> Iterator[Nomination]:
+    for other in (one for one in cases if one.stage in CANCELLED_STAGES and one.id != case.id):
+        is_same_deed = bool(case.achievement_id) and other.achievement_id == case.achievement_id
+        is_merit = case.kind is other.kind is CommendationKind.MERIT
+        is_same_merit = is_merit and (other.award_id, other.year) == (case.award_id, case.year)
+        if (
+            (is_same_deed and not case.period.is_separate_from(other.period))
+            or is_same_merit
+            or _may_be_same_deed(case, other)
+        ):
+            yield other
+
+
+def list_unnamed_awards(case: Nomination, record: SubjectRecord, rulebook: Rulebook | None) -> Iterator[Honour]:
+    """Yield the imported or declared awards that may be for the case's deed. A list seldom says for what they were."""
+    honours = resolve_imported_award_ids(record, rulebook.awards if rulebook else ()).honours
+    for one in honours if case.achievement_id else ():
+        is_unnamed = not (one.cancelled or one.nomination_id or one.achievement_id)
+        is_alike = one.year == case.year and (one.award_id == case.award_id or one.kind is case.kind)
+        if is_unnamed and is_alike and (one.decided_on or date.max) >= case.period.days[0]:
+            yield one
+
+
 def _may_be_same_deed(case: Nomination, other: Nomination) -> bool:
     """Return whether two names of one year may mean one deed. Few people do two sudden deeds in a year."""
     is_sudden = case.kind is other.kind is CommendationKind.SUDDEN and case.achievement_id != other.achievement_id
     return other.year == case.year and (is_sudden or _is_reworded(case.achievement_id, other.achievement_id))
 
 
-def _has_hold_or_measure(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None, at: datetime) -> bool:
-    if any(list_holds_and_measures(case, namesake.facts, namesake.cases, at)):
-        return True
-    if not (rulebook and namesake.record.disciplines and namesake.resemblance > Resemblance.NAME):
-        return False
-    verdict = appraisal.judge_nomination_eligibility(case, appraisal.Evidence(namesake.record), rulebook, at).verdict
-    failed = (one for one in verdict.findings if one.answer is Answer.NOT_ELIGIBLE)
-    return any(one.code.partition(".")[0] in _DISCIPLINE_RULES for one in failed)
+def _is_reworded(achievement_id: str, other_id: str) -> bool:
+    """Return whether two ids differ, but one has all the words of the other."""
+    words, other = set(achievement_id.split("-")), set(other_id.split("-"))
+    are_different = bool(achievement_id and other_id) and achievement_id != other_id
+    return are_different and (words <= other or other <= words)

@@ -28,7 +28,7 @@ from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.final_check.check import FinalCheck, FinalEvidence, SameDayPrizes, list_objections
-from suyton.domain.final_check.doubts import list_renaming_doubts
+from suyton.domain.final_check.namesakes import list_renaming_doubts
 from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, is_rival, list_claim_keys, may_repeat_an_award
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal

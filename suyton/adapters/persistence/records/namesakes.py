@@ -19,7 +19,7 @@ from suyton.adapters.persistence.records.subject_names import build_record_unit_
 from suyton.adapters.persistence.tables.bodies import UnitRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
-from suyton.domain.final_check.doubts import NamesakeEvidence, is_worth_comparing, may_repeat_namesake
+from suyton.domain.final_check.namesakes import NamesakeEvidence, is_worth_comparing, may_repeat_namesake
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.fact_acts import Subject

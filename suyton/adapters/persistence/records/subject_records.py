@@ -65,7 +65,7 @@ from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
-from suyton.domain.final_check.doubts import list_namesake_repeats
+from suyton.domain.final_check.namesakes import list_namesake_repeats
 from suyton.domain.final_check.repeats import Repeated
 from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion, build_nomination_subject
 from suyton.domain.nomination.nomination import Nomination

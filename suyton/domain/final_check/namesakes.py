@@ -1,0 +1,132 @@
+"""What would speak against a case if somebody of the same name were its nominee."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+
+from suyton.domain.final_check.doubts import (
+    build_doubt,
+    list_cancelled_alike,
+    list_holds_and_measures,
+    list_similar_deeds,
+    list_unnamed_awards,
+)
+from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, list_open_rivals, list_repeated_honours
+from suyton.domain.nomination import appraisal
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.reservations import RELEASING_STAGES
+from suyton.domain.record.fact_acts import RecordedFact
+from suyton.domain.record.identity import Resemblance
+from suyton.domain.record.record import NAMESAKE, Answer, Finding, SubjectRecord
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure
+
+_SLIP_IN_DATES = timedelta(days=31)
+_DISCIPLINE_RULES = GeneralRuleId.DISCIPLINE_PERIOD, Measure.NO_DISCIPLINE, Measure.NEVER_DISCIPLINED
+
+
+@dataclass(frozen=True)
+class NamesakeEvidence:
+    """Somebody whose records are not joined to the nominee's, but who may be the same person."""
+
+    resemblance: Resemblance
+    unit_name: str
+    record: SubjectRecord
+    facts: tuple[RecordedFact, ...]
+    cases: tuple[Nomination, ...]
+    """Their held and cancelled cases, and the open ones and those of the same year that this case could repeat."""
+
+
+def is_worth_comparing(case: Nomination, resemblance: Resemblance) -> bool:
+    """Return whether a namesake counts at all. Another spelling is suspect only beside a single deed."""
+    return resemblance > Resemblance.SPELLING or case.kind is CommendationKind.SUDDEN
+
+
+def may_repeat_namesake(case: Nomination, resemblance: Resemblance) -> bool:
+    """Return whether such a namesake's awards can matter. Thousands are rewarded for each year's merit."""
+    return resemblance is Resemblance.DETAILS or bool(case.achievement_id) or case.is_once_only
+
+
+def list_namesake_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None) -> list[Repeat]:
+    """List the namesake's awards and open cases for the same achievement or once-only award."""
+    return [
+        one for one in _list_repeats(case, namesake, rulebook) if one.what in {Repeated.ACHIEVEMENT, Repeated.AWARD}
+    ]
+
+
+def judge_namesake(
+    case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None, at: datetime
+) -> Iterator[Finding]:
+    """Yield what would speak against the case if the namesake were its nominee.
+
+    Names repeat across a province, so the same year's merit counts only for a namesake with the same details.
+    """
+    unit = namesake.unit_name or "–"
+    for repeat in _list_repeats(case, namesake, rulebook):
+        if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} or namesake.resemblance is Resemblance.DETAILS:
+            yield _describe_repeat(case, namesake, repeat)
+    if namesake.resemblance is Resemblance.SPELLING:
+        return
+    is_likely = namesake.resemblance is Resemblance.DETAILS
+    near = [
+        one
+        for one in namesake.cases
+        if is_likely or _are_dates_near(case, one) or one.achievement_id == case.achievement_id
+    ]
+    for name in dict.fromkeys(list_similar_deeds(case, namesake.record, near)):
+        yield build_doubt(f"{NAMESAKE}.similar", unit=unit, achievement=name)
+    for other in list_cancelled_alike(case, near) if case.achievement_id else ():
+        yield build_doubt(f"{NAMESAKE}.cancelled", unit=unit, outcome=other.outcome)
+    for one in list_unnamed_awards(case, namesake.record, rulebook) if case.kind is CommendationKind.SUDDEN else ():
+        yield build_doubt(f"{NAMESAKE}.unnamed", unit=unit, award=one.award_id, year=str(one.year))
+    if _has_hold_or_measure(case, namesake, rulebook, at):
+        yield build_doubt(f"{NAMESAKE}.disciplined", unit=unit)
+
+
+def list_renaming_doubts(
+    case: Nomination, namesakes: tuple[NamesakeEvidence, ...], rulebook: Rulebook | None, *, is_name_taken: bool
+) -> Iterator[Finding]:
+    """Yield what speaks against a correction of the name. ``namesakes`` are those of the new name."""
+    if is_name_taken:
+        yield build_doubt(f"{NAMESAKE}.corrected_name")
+    for namesake in namesakes:
+        yield from (_describe_repeat(case, namesake, one) for one in list_namesake_repeats(case, namesake, rulebook))
+
+
+def _list_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None) -> Iterator[Repeat]:
+    yield from list_repeated_honours(case, namesake.record, rulebook)
+    pending = [one for one in namesake.cases if one.stage not in {*RELEASING_STAGES, NominationStage.AWARDED}]
+    yield from list_open_rivals(case, pending)
+    for other in pending:
+        is_annual = case.kind is other.kind is CommendationKind.MERIT and not case.is_once_only
+        if is_annual and (other.award_id, other.year) == (case.award_id, case.year):
+            yield Repeat(Repeated.ANNUAL, Progress.PROPOSED, other.id)
+
+
+def _describe_repeat(case: Nomination, namesake: NamesakeEvidence, repeat: Repeat) -> Finding:
+    what = repeat.what if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} else Repeated.YEAR
+    return build_doubt(
+        f"{NAMESAKE}.{what}_{'granted' if repeat.progress is Progress.GRANTED else 'pending'}",
+        unit=namesake.unit_name or "–",
+        achievement=case.achievement_name or case.achievement_id,
+        award=case.award_id,
+        year=str(case.year),
+        decision=repeat.decision_number or "–",
+    )
+
+
+def _are_dates_near(case: Nomination, other: Nomination) -> bool:
+    """Return whether two units may mean one deed by these dates. A deed without dates may have any."""
+    (first, last), (other_first, other_last) = case.period.days, other.period.days
+    return max(first, other_first) - min(last, other_last) <= _SLIP_IN_DATES
+
+
+def _has_hold_or_measure(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None, at: datetime) -> bool:
+    if any(list_holds_and_measures(case, namesake.facts, namesake.cases, at)):
+        return True
+    if not (rulebook and namesake.record.disciplines and namesake.resemblance > Resemblance.NAME):
+        return False
+    verdict = appraisal.judge_nomination_eligibility(case, appraisal.Evidence(namesake.record), rulebook, at).verdict
+    failed = (one for one in verdict.findings if one.answer is Answer.NOT_ELIGIBLE)
+    return any(one.code.partition(".")[0] in _DISCIPLINE_RULES for one in failed)
