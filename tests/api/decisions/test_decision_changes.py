@@ -14,9 +14,10 @@ MISPRINT = {"title": "Sửa đổi", "reason": "In sai tên"}
 
 
 async def issued(office: ApiClient) -> dict[str, Any]:
-    """A decision of the played story."""
+    """Find a digitally signed grant to a unit, as the story has. Other tests add other decisions."""
     items = await office.read_list("/decisions")
-    return next(one for one in items if one["stage"] == "issued" and one["kind"] == "grant")
+    grants = (one for one in items if (one["stage"], one["kind"], one["is_on_paper"]) == ("issued", "grant", False))
+    return next(one for one in grants if not one["recipients"][0]["name"])
 
 
 async def test_only_the_standing_body_drafts_a_change_and_only_of_what_was_granted(played, caller):
