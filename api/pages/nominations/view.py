@@ -150,7 +150,7 @@ class NominationView:
 
     @cached_property
     def earlier_attempt(self) -> Nomination | None:
-        """The cancelled case after which this one was proposed."""
+        """Find the cancelled case after which this one was proposed."""
         earlier = self._find_attempt(build_adjacent_attempt_ids(self.nomination.id)[0])
         return earlier if earlier and allows_new_attempt(earlier) else None
 
@@ -167,7 +167,7 @@ class NominationView:
 
     @property
     def new_attempt_url(self) -> str:
-        """The proposal form, filled in from this case, if its unit may now propose it again."""
+        """Build the URL of the proposal form, filled in from this case, if its unit may now propose it again."""
         case = self.nomination
         if self._ctx.on or not (self.is_own and is_ready_for_new_attempt(case)) or self.later_attempt:
             return ""

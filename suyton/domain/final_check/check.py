@@ -105,7 +105,7 @@ class FinalCheck:
 
     @property
     def nominee(self) -> Subject:
-        """The record that the case names, as it stands now."""
+        """Return the record that the case names, as it stands now."""
         stored = (one for one in self.evidence.records.records if one.id == self.case.honoured_id)
         return next(stored, appraisal.build_nomination_subject(self.case))
 

@@ -16,7 +16,7 @@ class AchievementPeriod:
 
     @property
     def days(self) -> tuple[date, date]:
-        """The first and last day that an award for it covers.
+        """Return the first and last day that an award for it covers.
 
         Without dates it may have happened at any time until the end of its year. The years of a movement that were
         still to come are not covered.

@@ -51,7 +51,7 @@ def map_printed_titles(session: Session, decisions: Collection[Decision]) -> dic
 
 
 def _map_title_ids(session: Session, nomination_ids: Iterable[str]) -> dict[str, str]:
-    """Map the nominations for a title to its id. A draft says that it is a title only once its prizes are calculated."""
+    """Map each nomination for a title to the title's id. A draft's `is_title` is set only with its prizes."""
     row = NominationRow
     columns = select(row.id, row.award_id, row.pack_id, row.pack_sha256)
     cases = [

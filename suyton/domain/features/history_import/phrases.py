@@ -129,11 +129,11 @@ class WrittenDecision:
     number: str = ""
     day: str = ""
     after: str = ""
-    """What stands between and after number and day."""
+    """The text between and after the number and the day."""
 
     @property
     def body(self) -> str:
-        """The deciding body, whether or not it is a known one."""
+        """Read the deciding body, whether or not it is a known one."""
         return _read_body(self.after)
 
 
