@@ -84,6 +84,7 @@ async def proposed(office: Office, unit: str, rulebooks: ArchivedRulebooks) -> N
     draft = replace(
         office.build_nomination(unit, MERIT, now),
         id=f"{now.year}.{unit}.{MERIT}.cuu-nguoi-{unit}",
+        year=in_hanoi(now).year,
         round_id="",
         bloc_id="",
         kind=SUDDEN,

@@ -335,7 +335,8 @@ async def test_the_council_does_not_vote_before_the_bloc_on_entry_or_confirmatio
 async def test_one_scan_answers_many_cases_but_neither_two_bodies_nor_both_ways(site):
     office = await sign_in_client(site.visitor, "so-noi-vu")
     objection, consent = [(await office.upload("a.pdf", "agency_answer", pdf(one))).json() for one in ("no", "yes")]
-    first, second = await site.propose(), await site.propose(subject_name="Khoa Dược")
+    # Not the unit itself, whose similar deeds in the other tests would be shown to the signer too.
+    first, second = await site.propose(subject_name="Khoa Nhi"), await site.propose(subject_name="Khoa Dược")
     for case, agency in ((first, "Ban Thường vụ"), (second, "Ban Thường vụ"), (second, "Bộ Công an")):
         asking = {"agency_id": agency, "question": "Xin ý kiến", "letter": "12/SNV"}
         await site.do("so-noi-vu", f"/nominations/{case.id}/consultations", asking)
