@@ -52,7 +52,11 @@ draft = {"award_id": AWARD, "title": f"Tặng Bằng khen năm {YEAR}", "signer_
 decision = step("The standing body drafts", office.decisions.draft(nomination_ids=[case], **draft))
 step("The vice-chairman signs", signer.decisions.sign(decision, secret=PASSWORD))
 step("The records clerk seals and issues", user("van-thu").decisions.issue(decision, secret=PASSWORD))
-print("\nThe nomination's history, as the auditor reads it:")
-for line in user("kiem-toan").nominations.history(case):
-    print(" ", line["entry"]["tag"].ljust(36) + (line["caused_by"] or {"name": line["entry"]["account_name"]})["name"])
+summary = user("kiem-toan").nominations.summary(case)
+print(f"\n{summary['nominee']}, {summary['award_name']}: {summary['status']}")
+print("The bloc:", summary["bloc_vote"]["text"])
+print("The council:", summary["council_vote"]["text"])
+print(summary["decision"]["text"])
+for one in summary["history"]:
+    print(f"  {one['at'][:19]}  {one['step_name']:<48}{one['details']}")
 print("\nIts workflow:", user("kiem-toan").nominations.workflow(case)["temporal_url"])

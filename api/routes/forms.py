@@ -42,7 +42,8 @@ router = create_json_router(route_class=FormRoute, include_in_schema=False)
 
 def parse_form_as_model(model: type[ModelT], form: FormData) -> ModelT:
     """Validate the form as `model`; raise RequestValidationError for invalid fields, as for a JSON body."""
-    fields: dict[str, object] = {name: value for name, value in form.items() if isinstance(value, str)}
+    # A browser also sends the fields that were left empty.
+    fields: dict[str, object] = {name: value for name, value in form.items() if value and isinstance(value, str)}
     if "initiatives" in fields:
         fields["initiatives"] = form.getlist("initiatives")
     try:
@@ -61,6 +62,15 @@ async def issue_api_token_as_plain_text(
         body = parse_form_as_model(ProgramSignIn, form)
     issued = await issue_api_token(body, request, response, container)
     return PlainTextResponse(issued.token, 201, {"Location": response.headers["location"]})
+
+
+@router.post("/tokens/oauth2", name="token_for_swagger")
+async def issue_api_token_for_swagger(request: Request, response: Response, container: AppContainer) -> dict[str, str]:
+    """Issue a token for a day, as the password flow of OAuth 2 does. Swagger UI signs in with it."""
+    async with request.form(max_files=0) as form:
+        fields = {"login": form.get("username", ""), "password": form.get("password", "")}
+    body = parse_form_as_model(ProgramSignIn, FormData(fields, name="Swagger UI", days="1"))
+    return {"access_token": (await issue_api_token(body, request, response, container)).token, "token_type": "bearer"}
 
 
 @router.post("/nominations", name="propose_with_papers", status_code=201)

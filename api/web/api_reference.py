@@ -27,6 +27,7 @@ GROUPS: Mapping[str, Sequence[str]] = {
         "subjects-due",
     ),
     "follow": (
+        "nominations-summary",
         "nominations-list",
         "nominations-get",
         "nominations-history",
@@ -61,29 +62,41 @@ GROUPS: Mapping[str, Sequence[str]] = {
 }
 """The reference's sections. An item is an operation id, or a tag for its remaining operations."""
 
-WHOLE_ROUTE: Sequence[tuple[str, Role | None]] = (
-    ("sign_in-issue_token", None),
-    ("work-tasks", None),
-    ("units-rotate", Role.STANDING_OFFICER),
-    ("rounds-open_round", Role.BLOC_LEADER),
-    ("documents-store", Role.UNIT_OFFICER),
-    ("nominations-propose", Role.UNIT_OFFICER),
-    ("rounds-submit_self_score", Role.UNIT_OFFICER),
-    ("rounds-adopt_scores", Role.BLOC_LEADER),
-    ("rounds-open_ballot", Role.BLOC_LEADER),
-    ("ballots-cast", Role.UNIT_OFFICER),
-    ("rounds-report_round", Role.BLOC_LEADER),
-    ("nominations-pass_appraisal", Role.STANDING_OFFICER),
-    ("sittings-convene", Role.COUNCIL_SECRETARY),
-    ("sittings-record_presence", Role.COUNCIL_SECRETARY),
-    ("ballots-cast", Role.COUNCIL_MEMBER),
-    ("decisions-draft", Role.STANDING_OFFICER),
-    ("decisions-sign", Role.VICE_CHAIRMAN),
-    ("decisions-issue", Role.RECORDS_CLERK),
-    ("nominations-get", None),
-    ("nominations-history", None),
-)
+ROUTE_SECTIONS: Mapping[str, Sequence[tuple[str, Role | None]]] = {
+    "Begin": (("sign_in-issue_token", None), ("organisation-awards", None), ("work-tasks", None)),
+    "A bloc opens its year": (("units-rotate", Role.STANDING_OFFICER), ("rounds-open_round", Role.BLOC_LEADER)),
+    "A unit nominates": (
+        ("documents-store", Role.UNIT_OFFICER),
+        ("nominations-propose", Role.UNIT_OFFICER),
+        ("nominations-summary", None),
+    ),
+    "The bloc scores and votes": (
+        ("rounds-submit_self_score", Role.UNIT_OFFICER),
+        ("rounds-adopt_scores", Role.BLOC_LEADER),
+        ("rounds-open_ballot", Role.BLOC_LEADER),
+        ("rounds-get", None),
+        ("ballots-cast", Role.UNIT_OFFICER),
+    ),
+    "The standing body appraises what the bloc reports": (
+        ("rounds-report_round", Role.BLOC_LEADER),
+        ("nominations-pass_appraisal", Role.STANDING_OFFICER),
+    ),
+    "The council votes": (
+        ("sittings-convene", Role.COUNCIL_SECRETARY),
+        ("sittings-record_presence", Role.COUNCIL_SECRETARY),
+        ("sittings-get", None),
+        ("ballots-cast", Role.COUNCIL_MEMBER),
+    ),
+    "The vice-chairman signs": (
+        ("decisions-draft", Role.STANDING_OFFICER),
+        ("decisions-sign", Role.VICE_CHAIRMAN),
+        ("decisions-issue", Role.RECORDS_CLERK),
+    ),
+    "Audit": (("nominations-history", None), ("work-history", Role.AUDITOR)),
+}
 """The operations that take a nomination from its proposal to its award, in order, and who calls each; None is anyone."""
+
+WHOLE_ROUTE = tuple(step for steps in ROUTE_SECTIONS.values() for step in steps)
 
 _GROUP_OF = {name: group for group, names in GROUPS.items() for name in names}
 

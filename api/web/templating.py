@@ -1,9 +1,8 @@
 """The Jinja environment, and template helpers for names, URLs and pending tasks."""
 
 import json
-from collections.abc import Iterable
 from contextlib import suppress
-from dataclasses import asdict, dataclass
+from dataclasses import asdict
 from datetime import datetime
 from functools import cache
 from hashlib import sha256
@@ -14,13 +13,11 @@ from urllib.parse import quote, unquote, urlencode
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from jinja2.bccache import Bucket, FileSystemBytecodeCache
 
-from api.services.queries.display_names import DisplayNames
-from api.services.queries.explanations import DeadlineSources
+from api.services.queries.pending_acts import group_pending_tasks
 from suyton.domain.calendar import HANOI
 from suyton.domain.case_types import CASE_TYPES
 from suyton.domain.consistency.remedies import REMEDY_CODES
 from suyton.domain.documents import DocumentReference
-from suyton.domain.rules.terms import Citation
 from suyton.domain.task import Task
 
 TEMPLATES = Path(__file__).parents[1] / "templates"
@@ -122,32 +119,6 @@ def build_task_url(task: Task) -> str:
 def build_paper_download_url(paper: DocumentReference) -> str:
     query = urlencode({"name": paper.name}) if paper.name else ""
     return f"/papers/{paper.sha256}" + (f"?{query}" if query else "")
-
-
-@dataclass(frozen=True)
-class PendingAct:
-    act: str
-    role: str
-    since: datetime
-    until: datetime | None
-    people: tuple[str, ...]
-    """The names of the units, bodies or people who have to act."""
-    source: Citation | None = None
-    """The clause behind the deadline; None if the deadline was set by hand."""
-
-
-def group_pending_tasks(
-    tasks: Iterable[Task], names: DisplayNames, deadline_sources: DeadlineSources
-) -> list[PendingAct]:
-    """Group tasks with the same act, role and times into one row each, keeping the order."""
-    groups: dict[tuple[str, str, datetime, datetime | None], list[str]] = {}
-    sources: dict[tuple[str, str, datetime, datetime | None], Citation | None] = {}
-    for task, source in deadline_sources.find_clauses_for_tasks(tasks).items():
-        who = names.names_by_account_id.get(task.account_id) or names.get_role_scope_name(task.role, task.scope_id)
-        same = (task.act, task.role, task.since, task.until)
-        groups.setdefault(same, []).append(who)
-        sources.setdefault(same, source)
-    return [PendingAct(*same, tuple(dict.fromkeys(people)), sources[same]) for same, people in groups.items()]
 
 
 def serialize_file_reference_to_json(paper: DocumentReference) -> str:

@@ -146,6 +146,10 @@ def list_tasks(ctx: ClientContext) -> int:
 @click.argument("case", default="", help="A nomination's id, or TYPE:ID. Default: the latest acts.")
 def show_history(ctx: ClientContext, case: str) -> int:
     terminal, chain = ctx.terminal, case if ":" in case or not case else f"nomination:{case}"
+    case_type, _, case_id = chain.partition(":")
+    if case_type == "nomination" and not terminal.prints_json:
+        _print_summary(terminal, ctx.connect().nominations.summary(case_id))
+        return DONE
     entries = ctx.connect().work.history(chain=chain)
     found = list(entries if chain else islice(entries, LATEST_ENTRIES))
     rows = (
@@ -161,6 +165,34 @@ def show_history(ctx: ClientContext, case: str) -> int:
     columns = ("at", "who", "act", "reason", *([] if chain else ["case"]))
     terminal.print_results(found, *columns, rows=rows)
     return DONE
+
+
+def _print_summary(terminal: Terminal, summary: Mapping[str, Any]) -> None:
+    say, results = terminal.format_message, ("bloc_vote", "council_vote", "decision")
+    terminal.print_lines(
+        f"{summary['nominee']}: {summary['award_name']}, {summary['year']}",
+        summary["status"],
+        *summary["warnings"],
+        *(_format_awaited(terminal, one) for one in summary["waiting_for"]),
+        *(say(f"summary.{name}", text=summary[name]["text"]) for name in results if summary[name]),
+        "",
+    )
+    steps = summary["history"][::-1]
+    rows = (
+        (
+            terminal.format_time(one["at"]),
+            one["details"],
+            say("summary.undone", step=one["step_name"]) if one["is_undone"] else one["step_name"],
+            one["reason"],
+        )
+        for one in steps
+    )
+    terminal.print_results(steps, "at", "who", "act", "reason", rows=rows)
+
+
+def _format_awaited(terminal: Terminal, awaited: Mapping[str, Any]) -> str:
+    key = "summary.awaited_by" if awaited["due_at"] else "summary.awaited"
+    return terminal.format_message(key, act=awaited["action_name"], who="; ".join(awaited["who"]), at=awaited["due_at"])
 
 
 def _format_actor(terminal: Terminal, line: Json) -> str:

@@ -315,7 +315,7 @@ def _build_page_urls(options: ServeOptions, temporal: TemporalServer, *, is_encr
     note = f"  ({options.format_message('encrypted')})" if is_encrypted else ""
     return {
         "product": options.base_url,
-        "api": f"{options.base_url}/api/v1/docs",
+        "api": f"{options.base_url}/docs",
         "temporal": f"{temporal.web_ui_url}{note}",
     }
 

@@ -16,7 +16,7 @@ class Terminal:
     """Prints output in one language, as tables or as JSON."""
 
     def __init__(self, language: Language, as_json: bool = False) -> None:
-        self._wording, self._language, self._as_json = Wording.load(), language, as_json
+        self._wording, self._language, self.prints_json = Wording.load(), language, as_json
 
     def format_message(self, key: str, **facts: object) -> str:
         return self._wording.format_message(self._language, f"client.{key}", **facts)
@@ -39,6 +39,9 @@ class Terminal:
     def print_message(self, message: str) -> None:
         sys.stderr.writelines(f"{make_printable(line)}\n" for line in message.splitlines())
 
+    def print_lines(self, *lines: str) -> None:
+        sys.stdout.writelines(f"{make_printable(line)}\n" for line in lines)
+
     def print_progress(self, message: str) -> None:
         """Overwrite the progress line, if standard error is a terminal."""
         if sys.stderr.isatty():
@@ -48,7 +51,7 @@ class Terminal:
     def print_results(self, results: Sequence[Any], *columns: str, rows: Iterable[Sequence[str]]) -> None:
         """Print the results as JSON, or as a table with these columns."""
         self.print_progress("")
-        if self._as_json:
+        if self.prints_json:
             sys.stdout.write(json.dumps(results, ensure_ascii=False, indent=2) + "\n")
             return
         table = [[self.format_message(f"column.{one}") for one in columns], *map(list, rows)]
@@ -58,7 +61,7 @@ class Terminal:
         widths = [max(map(len, column)) for column in zip(*table, strict=True)]
         for row in table:
             cells = (cell.ljust(width) for cell, width in zip(row, widths, strict=True))
-            sys.stdout.write(make_printable("  ".join(cells).rstrip()) + "\n")
+            self.print_lines("  ".join(cells).rstrip())
 
 
 def load_wording_with_awards(language: Language, packs: "Iterable[Pack]") -> Wording:

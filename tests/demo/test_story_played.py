@@ -278,8 +278,13 @@ async def test_every_link_of_a_task_or_a_case_is_a_route(played, users):
 async def test_the_first_example_takes_the_whole_route_and_can_be_run_again(played, monkeypatch):
     monkeypatch.setitem(vars(played.app.state.container.settings), "temporal_ui_url", "http://temporal.test")
     first = await run_from_root(sys.executable, "docs/whole_route.py", played.base_url)
-    for tag in ("bloc:nomination:acclaimed", "council:nomination:recommended", "decision:nomination:awarded"):
-        assert tag in first
+    for words in (
+        "The bloc: 3/3 in favour",
+        "The council: 15/15 in favour",
+        "An, for the Chairman",
+        "Passed appraisal",
+    ):
+        assert words in first
     assert "http://temporal.test/namespaces/default/workflows/nomination%3A" in first
     assert await run_from_root(sys.executable, "docs/whole_route.py", played.base_url) == first
 
@@ -347,12 +352,9 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
 @needs_curl
 async def test_the_shell_lines_of_the_readme_work_as_written(played):
     lines = blocks("README.md", "A first API call")["sh"].replace("http://127.0.0.1:8080", played.base_url)
-    lines = lines.replace("$api/awards", "$api/awards?year=2025")  # this year's round is the previous test's
-    refusal, receipt, _, proposed, tasks = map(json.loads, (await run_from_root("sh", "-ec", lines)).splitlines())
-    assert (refusal["status"], refusal["next_steps"][0]["act"]) == (409, "rotate_bloc")
-    assert receipt["id"] == "kinh-te"
-    assert proposed["stage"] == "in_bloc"
-    assert all(task["href"] for task in tasks["items"])
+    receipt, summary = map(json.loads, (await run_from_root("sh", "-ec", lines)).splitlines())
+    assert (summary["id"], summary["stage"]) == (receipt["id"], "in_appraisal")
+    assert summary["waiting_for"][0]["action_name"] == "Appraise the dossier"
 
 
 async def test_every_chain_holds_afterwards(played):

@@ -118,7 +118,7 @@ def _format_author(ctx: PageContext, sealed: SealedEntry) -> str:
     """Name who did the act. For a signature entered from paper, that is not the signer."""
     if sealed.signature and sealed.signature.entered_by and not sealed.caused_by:
         sealed = replace(sealed, signature=None, entry=replace(sealed.entry, on_behalf_of=""))
-    return ctx.format_actor_and_capacity(sealed)
+    return ctx.actors.format_name_and_capacity(sealed)
 
 
 def _describe_details(ctx: PageContext, one: AuditException) -> Iterator[str]:

@@ -10,10 +10,10 @@ from functools import cached_property, partial
 
 from api.pages.base.forms import PAPER_FIELD_PREFIX, FieldError, FormError
 from api.services.queries import summary_text
+from api.services.queries.actor_text import ActorFormatter
 from api.services.queries.case_names import replace_ids_with_names
 from api.services.queries.display_names import DisplayNames
 from api.services.queries.finding_text import (
-    format_entry_actor,
     format_findings,
     format_refusal_facts,
 )
@@ -27,12 +27,10 @@ from suyton.domain.audit import (
     INPUT_HASH_FACT,
     OPEN_DOSSIERS_FACT,
     UNMET_CONDITIONS_FACT,
-    Cause,
     Entry,
     SealedEntry,
-    SignatureStatus,
 )
-from suyton.domain.authority import BLOC_ROLES, Actor, Appointment, Role
+from suyton.domain.authority import BLOC_ROLES, Actor, Appointment
 from suyton.domain.calendar import HANOI, end_of_day, to_local_date
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DomainError
@@ -193,7 +191,7 @@ class PageFormatter:
         return self._find_first_label(("button", "act"), act) or act
 
     def get_task_label(self, act: str) -> str:
-        return self._find_first_label(("todo", "act"), act) or act
+        return summary_text.get_task_label(self.container.wording, self.language, act)
 
     def get_field_help_text(self, name: str) -> str:
         key = f"hint.{name}"
@@ -262,36 +260,9 @@ class PageFormatter:
     def format_unmet_conditions(self, summary: CaseSummary) -> str:
         return format_unmet_conditions(self.container.wording, self.language, summary)
 
-    def format_actor_name(self, hashed_entry: SealedEntry, *extra_phrases: str) -> str:
-        """Name who made the audit entry; for an automatic entry, the person who caused it."""
-        entry = hashed_entry.entry
-        if name := format_entry_actor(self.container.wording, self.language, hashed_entry, *extra_phrases):
-            return name
-        if entry.role == Role.PROCESS:
-            return self.get_label("role", entry.role)
-        return ", ".join((entry.account_name or self.say("page.history.destroyed"), *extra_phrases))
-
-    def format_actor_and_capacity(self, hashed_entry: SealedEntry) -> str:
-        """Say who did an act, in whose place, and on behalf of which unit or body."""
-        entry, by = hashed_entry.entry, hashed_entry.caused_by or hashed_entry.entry
-        absent = by.in_place_of if isinstance(by, Cause) else entry.author.in_place_of
-        besides = []
-        if parent_id := entry.author.inherited_from:
-            besides.append(self.say("page.of_parent", parent=self.name_lookup.get_unit_name(parent_id)))
-        if absent:
-            besides.append(self.say("page.in_place_of", name=self.name_lookup.names_by_account_id[absent]))
-        is_entered = hashed_entry.signature is not None and bool(hashed_entry.signature.entered_by)
-        if by.on_behalf_of and not is_entered:
-            besides.append(self.say("page.on_behalf_of", scope=self.format_represented_party(hashed_entry)))
-        return self.format_actor_name(hashed_entry, *besides)
-
-    def format_represented_party(self, hashed_entry: SealedEntry) -> str:
-        """Name on whose behalf an act was done; for a signature, on whose behalf its signer signed."""
-        signature, by = hashed_entry.signature, hashed_entry.caused_by or hashed_entry.entry
-        if signature and signature.entered_by:
-            is_current = signature.status is SignatureStatus.CURRENT
-            return self.name_lookup.names_by_account_id.get(signature.on_behalf_of, "") if is_current else ""
-        return self.name_lookup.get_role_scope_name(by.role, by.on_behalf_of) if by.on_behalf_of else ""
+    @property
+    def actors(self) -> ActorFormatter:
+        return ActorFormatter(self.container.wording, self.language, self.name_lookup)
 
     def format_undone_act(self, act: LinkedAct | None) -> str:
         """Say which act an undo reversed; empty for None."""

@@ -183,10 +183,10 @@ def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple
             entry, link = one.entry, undo_links.get_link(one)
             yield (
                 format_export_time(ctx, entry.at, kind),
-                ctx.format_actor_name(one),
+                ctx.actors.format_name(one),
                 ctx.get_label("tag", entry.tag),
                 titles.format_case_title(entry.chain),
-                ctx.format_represented_party(one),
+                ctx.actors.format_represented_party(one),
                 ctx.translate_stored_reason(entry.reason),
                 one.sequence,
                 "; ".join(filter(None, (ctx.format_undone_act(link.undoes), ctx.format_undone_by(link.undone_by)))),
@@ -341,8 +341,8 @@ def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry)
     if signature:
         chairman = ctx.name_lookup.names_by_account_id.get(signature.on_behalf_of, "")
         return ActionPerformer(signature.account_id, signature.name, chairman)
-    name = cause.name if cause and cause.name else ctx.format_actor_name(audit_entry)
-    return ActionPerformer((cause or entry).account_id, name, ctx.format_represented_party(audit_entry))
+    name = cause.name if cause and cause.name else ctx.actors.format_name(audit_entry)
+    return ActionPerformer((cause or entry).account_id, name, ctx.actors.format_represented_party(audit_entry))
 
 
 def has_valid_entry_hash(audit_entry: SealedEntry) -> bool:

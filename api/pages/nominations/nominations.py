@@ -25,12 +25,13 @@ from api.pages.rounds.leading_places import list_awards_of_leaders
 from api.pages.rounds.scores import build_score_grid
 from api.services.papers import of_decisions, of_nominations, previews, sources
 from api.services.queries.finding_text import translate_fact_used_by_rule
+from api.services.queries.pending_acts import group_pending_tasks
 from api.services.shared_rounds import limit_actor_to_case
 from api.services.visibility import (
     check_visible,
 )
 from api.web.routing import create_page_router
-from api.web.templating import build_case_url, build_paper_download_url, group_pending_tasks
+from api.web.templating import build_case_url, build_paper_download_url
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.domain.authority import Role
 from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference

@@ -6,7 +6,7 @@ from datetime import datetime
 from api.pages.base.case_page import ProgressStep, StepStatus
 from api.pages.base.context import PageContext
 from api.pages.nominations.view import NominationView
-from api.web.templating import PendingAct
+from api.services.queries.pending_acts import PendingAct
 from suyton.domain.authority import Role
 from suyton.domain.nomination.explanation import (
     ROUTE_COMPLETED_STAGES,

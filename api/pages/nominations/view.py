@@ -11,9 +11,9 @@ from api.pages.base.context import PageContext
 from api.pages.base.grouping import group_by
 from api.pages.nominations.proposal_facts import describe_fact, load_nominee_facts, load_unconfirmed_facts
 from api.pages.nominations.subject_records import PLACEHOLDER_EVIDENCE
-from api.services.annulled_votes import mark_annulled_results
 from api.services.queries.allowances import AllowanceStatus, list_case_allowances
 from api.services.queries.case_history import CaseHistory, load_case_history
+from api.services.queries.case_summaries import find_readable_round
 from api.services.queries.casework import CaseworkStatus, get_casework_status
 from api.services.queries.explanations import (
     EligibilityShown,
@@ -23,11 +23,12 @@ from api.services.queries.explanations import (
     judge_eligibility_for_reader,
     list_nomination_and_parent_tasks,
 )
+from api.services.queries.pending_acts import drop_tasks_of_other_units, is_units_own_task
 from api.services.queries.retention import HandoverStatus, find_handover_status, list_missing_papers
+from api.services.queries.summary_text import format_status
 from api.services.visibility import (
     get_visible_nomination,
     log_verdict_read,
-    may_read_round,
     may_read_unit_data,
 )
 from api.web.templating import build_case_url
@@ -72,7 +73,7 @@ from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.record import Answer, Fact, FactKind, Verdict, build_fact_code
 from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.round.procedure import RoundAct, RoundStage
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import ScoreLine, compute_unit_ranks
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import Station
@@ -193,22 +194,17 @@ class NominationView:
     def open_tasks(self) -> tuple[Task, ...]:
         """The tasks on the case and its round or sitting; a unit sees no other unit's."""
         found = list_nomination_and_parent_tasks(self._records, self.nomination, self._ctx.visibility)
-        if not self.is_own:
-            return found
-        return tuple(one for one in found if one.role != Role.UNIT_OFFICER or self._is_nominating_units_task(one))
-
-    def _is_nominating_units_task(self, task: Task) -> bool:
-        """Return whether the task is the nominating unit's own work, not its cross-check of another unit."""
-        return task.scope_id == self.nomination.unit_id and task.act != RoundAct.CROSS_CHECK_SCORE
+        return drop_tasks_of_other_units(found, self.nomination.unit_id) if self.is_own else found
 
     @property
     def own_tasks(self) -> list[Task]:
         """The user's own tasks; those of the round only if they fall to the case's unit."""
+        unit_id = self.nomination.unit_id
         return [
             task
             for task in self._ctx.list_tasks_for_same_acts(*dict.fromkeys(one.subject for one in self.open_tasks))
             if task in self.open_tasks
-            and (not task.subject.startswith("round:") or (self.is_own and self._is_nominating_units_task(task)))
+            and (not task.subject.startswith("round:") or (self.is_own and is_units_own_task(task, unit_id)))
         ]
 
     @cached_property
@@ -234,11 +230,7 @@ class NominationView:
 
     @cached_property
     def bloc_round(self) -> BlocRound | None:
-        """The case's round, if it has one and the user may read it."""
-        if not self.nomination.round_id:
-            return None
-        round_ = self._records.get_round(self.nomination.round_id)
-        return mark_annulled_results(self._records, round_) if may_read_round(self._ctx.visibility, round_) else None
+        return find_readable_round(self._records, self._ctx.visibility, self.nomination)
 
     @cached_property
     def sitting(self) -> Sitting | None:
@@ -341,6 +333,18 @@ class NominationView:
         open_ = list_decisive_findings(self._judgement.verdict, Answer.CANNOT_TELL) if self._judgement else ()
         unknown = [code for one in open_ for code in one.would_change]
         return replace(summary, merit=format_merit_citation(case, self.eligibility.ground, unknown))
+
+    @property
+    def status(self) -> str:
+        wording, language = self._ctx.container.wording, self._ctx.language
+        return format_status(
+            wording,
+            language,
+            self.nomination,
+            self.summary.grant,
+            is_own=self.is_own,
+            is_off_ballot=self.has_missed_ballot,
+        )
 
     @cached_property
     def facts_to_confirm(self) -> list[tuple[RecordedFact, str]]:

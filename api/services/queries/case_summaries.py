@@ -106,6 +106,14 @@ def load_summaries_for_today(
     return {id_: replace(one, unmet=unmet.get(id_, ())) for id_, one in summaries.items()}
 
 
+def find_readable_round(records: CaseQueries, visibility: Visibility, case: Nomination) -> BlocRound | None:
+    """Return the case's round, if it has one and the reader may read it."""
+    if not case.round_id:
+        return None
+    round_ = records.get_round(case.round_id)
+    return mark_annulled_results(records, round_) if may_read_round(visibility, round_) else None
+
+
 def _list_readable_rounds(
     records: CaseQueries, visibility: Visibility, cases: Collection[Nomination]
 ) -> list[BlocRound]:

@@ -7,6 +7,7 @@ from textwrap import shorten
 from api.services.queries.finding_text import format_finding, format_what_would_change_finding
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.calendar import to_local_date
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.summary import AwardGrant, CaseSummary, LaterDecision, UnclearPass, VoteResult
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.record import FactKind
@@ -24,12 +25,42 @@ def list_summary_lines(wording: Wording, language: Language, summary: CaseSummar
         yield say("summary.results"), format_results(summary)
     for vote in summary.votes:
         yield label("voted_in", vote.body), format_vote(wording, language, vote)
-    if summary.unclear:
-        yield say("summary.unclear"), format_unclear_conditions(wording, language, summary.unclear)
-    if summary.unmet:
-        yield label("unusual", "conditions_unmet"), format_unmet_conditions(wording, language, summary)
+    yield from list_warning_lines(wording, language, summary)
     if summary.grant:
         yield from list_grant_lines(wording, language, summary.grant)
+
+
+def list_warning_lines(wording: Wording, language: Language, summary: CaseSummary) -> Iterator[tuple[str, str]]:
+    if summary.unclear:
+        heading = wording.format_message(language, "summary.unclear")
+        yield heading, format_unclear_conditions(wording, language, summary.unclear)
+    if summary.unmet:
+        heading = wording.get_label(language, "unusual", "conditions_unmet")
+        yield heading, format_unmet_conditions(wording, language, summary)
+
+
+def get_task_label(wording: Wording, language: Language, act: str) -> str:
+    return wording.get_label(language, "todo" if wording.has_message(language, f"todo.{act}") else "act", act)
+
+
+def format_status(
+    wording: Wording,
+    language: Language,
+    case: Nomination,
+    grant: AwardGrant | None,
+    *,
+    is_own: bool,
+    is_off_ballot: bool,
+) -> str:
+    """Say where a case is: its stage, unless a hold, a missed ballot or a signature says more."""
+    label, reader = partial(wording.get_label, language), "unit" if is_own else "office"
+    if case.is_held and not case.is_closed:
+        return label(f"outcome.{reader}", "held" if case.open_holds else "hold_confirmed")
+    if is_off_ballot:
+        return wording.format_message(language, "page.nomination.off_ballot")
+    if grant and not grant.is_issued:
+        return label("stage.decision", "signed")
+    return label(f"stage.{reader}", case.stage)
 
 
 def format_unmet_conditions(wording: Wording, language: Language, summary: CaseSummary) -> str:

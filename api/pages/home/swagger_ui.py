@@ -1,0 +1,51 @@
+"""Swagger UI at `/docs`, served without a CDN."""
+
+from dataclasses import replace
+from pathlib import Path
+from typing import Literal
+
+import fastapi_offline
+from starlette.responses import FileResponse, JSONResponse, RedirectResponse, Response
+
+from api.pages.base.context import AnyContext, PageContext
+from api.web.routing import API_PREFIX, create_page_router
+from api.web.swagger import Occasion, build_swagger_document
+
+router = create_page_router()
+
+SWAGGER_FILES = Path(fastapi_offline.__file__).with_name("static")
+
+
+@router.get("/openapi.json")
+def redirect_to_openapi_document() -> Response:
+    return RedirectResponse(f"{API_PREFIX}/openapi.json")
+
+
+@router.get("/docs")
+def show_swagger_ui(ctx: AnyContext) -> Response:
+    return ctx.render_page("manual/swagger.html")
+
+
+@router.get("/docs/{operations}.json")
+def get_swagger_document(operations: Literal["route", "all"], ctx: AnyContext) -> Response:
+    occasion = Occasion(ctx.year, ctx.now)
+    if demonstration := ctx.container.demonstration:
+        occasion = replace(occasion, password=demonstration.password, logins=_map_logins(ctx, demonstration.logins))
+    return JSONResponse(
+        build_swagger_document(ctx.request.app.openapi(), occasion, is_route_only=operations == "route")
+    )
+
+
+def _map_logins(ctx: PageContext, logins: tuple[str, ...]) -> dict[str, str]:
+    """Map the name of each role to the first of these usernames that has it."""
+    accounts, found = ctx.container.database.accounts, dict[str, str]()
+    ids = {one.login: one.id for one in accounts.list_accounts() if one.active}
+    for login in filter(ids.__contains__, logins):
+        for held in accounts.get_actor(ids[login]).appointments[:1]:
+            found.setdefault(ctx.container.wording.get_label("en", "role", held.role), login)
+    return found
+
+
+@router.get("/docs/swagger-ui{ending}")
+def serve_swagger_file(ending: Literal[".css", "-bundle.js"]) -> Response:
+    return FileResponse(SWAGGER_FILES / f"swagger-ui{ending}", headers={"Cache-Control": "no-cache"})

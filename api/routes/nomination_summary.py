@@ -1,0 +1,176 @@
+"""A nomination's summary: what its page shows, from the same queries, as JSON."""
+
+from collections.abc import Iterator
+from functools import partial
+
+from fastapi import Request
+
+from api.routes.query_params import CallerVisibility
+from api.schemas import examples
+from api.schemas.nomination_summary import (
+    AwaitedAction,
+    DecisionChange,
+    DecisionSummary,
+    HistoryStep,
+    NominationSummary,
+    VoteSummary,
+)
+from api.services.queries import summary_text
+from api.services.queries.actor_text import ActorFormatter
+from api.services.queries.case_history import load_case_history
+from api.services.queries.case_summaries import find_readable_round, load_summaries_for_today
+from api.services.queries.display_names import DisplayNames
+from api.services.queries.explanations import DeadlineSources, list_nomination_and_parent_tasks
+from api.services.queries.pending_acts import drop_tasks_of_other_units, group_pending_tasks
+from api.services.visibility import get_visible_nomination
+from api.web.auth.identity import Caller, SignedIn, get_request_language
+from api.web.container import AppContainer, Container
+from api.web.openapi import build_route_openapi_args
+from api.web.routing import create_json_router
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.domain.audit import SealedEntry
+from suyton.domain.authority import Role
+from suyton.domain.nomination.summary import AwardGrant, CaseSummary, VoteResult
+from suyton.domain.round.ballot import has_missed_ballot
+from suyton.domain.rules.terms import Station
+from suyton.domain.undo_links import UndoLinks
+from suyton.wording import Language
+
+router = create_json_router("/nominations", tags=["nominations"])
+
+
+@router.get(
+    "/{nomination_id}/summary",
+    name="summary",
+    **build_route_openapi_args(
+        "Where a nomination is, and who approved it", examples.NOMINATION_SUMMARY, "unknown", "rules_missing"
+    ),
+)
+def get_nomination_summary(
+    nomination_id: str, request: Request, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
+) -> NominationSummary:
+    """Get the nominee, the award, who must act by when, both votes, the decision and every step so far.
+
+    Each reader gets what the nomination's page shows them. Words are in the language of `Accept-Language`.
+    """
+    return SummaryBuilder(container, caller, visibility, get_request_language(request), nomination_id).build()
+
+
+class SummaryBuilder:
+    """Builds one nomination's summary for one reader; raises `Unknown` if they may not read it."""
+
+    def __init__(
+        self, container: Container, caller: Caller, visibility: Visibility, language: Language, nomination_id: str
+    ) -> None:
+        self._container, self._visibility, self._now = container, visibility, caller.at
+        self._case = get_visible_nomination(container.records, visibility, nomination_id)
+        self._is_own = caller.actor.holds(Role.UNIT_OFFICER, self._case.unit_id, caller.at)
+        self._wording, self._language = container.wording, language
+        self._label = partial(container.wording.get_label, language)
+        self._names = DisplayNames(
+            container.records, container.database.accounts, caller.today_in_vietnam, partial(self._label, "role")
+        )
+
+    def build(self) -> NominationSummary:
+        case, container, visibility = self._case, self._container, self._visibility
+        (summary,) = load_summaries_for_today(
+            container.database, container.rulebooks, visibility, [case], self._now
+        ).values()
+        round_ = find_readable_round(container.records, visibility, case)
+        is_off_ballot = round_ is not None and has_missed_ballot(round_, case)
+        votes = {one.body is Station.BLOC: self._build_vote(one) for one in summary.votes}
+        return NominationSummary(
+            id=case.id,
+            nominee=summary.name,
+            nominated_by=case.unit_name,
+            award_id=case.award_id,
+            award_name=self._label("award", summary.award_id),
+            year=summary.year,
+            stage=case.stage,
+            status=summary_text.format_status(
+                self._wording, self._language, case, summary.grant, is_own=self._is_own, is_off_ballot=is_off_ballot
+            ),
+            is_closed=case.is_closed,
+            reason=case.reason,
+            warnings=tuple(self._list_warnings(summary)),
+            waiting_for=tuple(self._list_awaited()),
+            bloc_vote=votes.get(True),
+            council_vote=votes.get(False),
+            decision=self._build_decision(summary.grant) if summary.grant else None,
+            history=tuple(self._list_steps()),
+        )
+
+    def _list_warnings(self, summary: CaseSummary) -> Iterator[str]:
+        return (": ".join(line) for line in summary_text.list_warning_lines(self._wording, self._language, summary))
+
+    def _list_awaited(self) -> Iterator[AwaitedAction]:
+        records = self._container.records
+        tasks = list_nomination_and_parent_tasks(records, self._case, self._visibility)
+        if self._is_own:
+            tasks = drop_tasks_of_other_units(tasks, self._case.unit_id)
+        for one in group_pending_tasks(tasks, self._names, DeadlineSources(records, self._container.rulebooks)):
+            yield AwaitedAction(
+                action=one.act,
+                action_name=summary_text.get_task_label(self._wording, self._language, one.act),
+                role=one.role,
+                role_name=self._label("role", one.role),
+                who=one.people,
+                due_at=one.until,
+                is_late=one.until is not None and one.until < self._now,
+            )
+
+    def _build_vote(self, vote: VoteResult) -> VoteSummary:
+        return VoteSummary(
+            result=vote.result,
+            yes=vote.yes,
+            out_of=vote.of,
+            no=vote.no,
+            abstained=vote.abstain,
+            recused=vote.recused,
+            did_not_vote=vote.not_cast,
+            counted_at=vote.counted_at,
+            is_superseded=vote.is_superseded,
+            text=summary_text.format_vote(self._wording, self._language, vote),
+        )
+
+    def _build_decision(self, grant: AwardGrant) -> DecisionSummary:
+        return DecisionSummary(
+            is_issued=grant.is_issued,
+            number=grant.number or None,
+            date=grant.decided_on,
+            signer=grant.signer_name or None,
+            is_signed_for_chairman=grant.is_signed_for_chairman,
+            prize_vnd=grant.prize_vnd,
+            later_changes=tuple(
+                DecisionChange(one.kind, one.number, one.decided_on, one.signer_name, one.recovered_vnd)
+                for one in grant.changes
+            ),
+            text=" · ".join(map(": ".join, summary_text.list_grant_lines(self._wording, self._language, grant))),
+        )
+
+    def _list_steps(self) -> Iterator[HistoryStep]:
+        case, container = self._case, self._container
+        history = load_case_history(container.database, self._visibility, case, container.rulebooks.of(case), None)
+        undos, actors = UndoLinks(history.entries), ActorFormatter(self._wording, self._language, self._names)
+        for one in history.entries:
+            person, role = _find_person_and_role(one)
+            yield HistoryStep(
+                at=one.entry.at,
+                step=one.entry.tag,
+                step_name=self._label("tag", one.entry.tag),
+                person=person or None,
+                role=role or None,
+                role_name=self._label("role", role) if role else None,
+                details=actors.format_name_and_capacity(one),
+                reason=one.entry.reason,
+                is_undone=undos.get_link(one).undone_by is not None,
+            )
+
+
+def _find_person_and_role(sealed: SealedEntry) -> tuple[str, str]:
+    """Return who signed, else who caused or made the entry; empty strings if it was the service."""
+    entry, cause, signature = sealed.entry, sealed.caused_by, sealed.signature
+    if signature:
+        return signature.name, Role.CHAIRMAN if signature.capacity == "chairman" else Role.VICE_CHAIRMAN
+    person, role = (cause.name, cause.role) if cause else (entry.account_name, entry.role)
+    return ("", "") if role == Role.PROCESS else (person, role)

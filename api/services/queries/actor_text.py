@@ -1,0 +1,50 @@
+"""Names who is responsible for an audit entry, in the reader's language."""
+
+from dataclasses import dataclass
+
+from api.services.queries.display_names import DisplayNames
+from api.services.queries.finding_text import format_entry_actor
+from suyton.domain.audit import Cause, SealedEntry, SignatureStatus
+from suyton.domain.authority import Role
+from suyton.wording import Language, Wording
+
+
+@dataclass(frozen=True)
+class ActorFormatter:
+    wording: Wording
+    language: Language
+    names: DisplayNames
+
+    def format_name(self, sealed: SealedEntry, *extra_phrases: str) -> str:
+        """Name who made the audit entry; for an automatic entry, the person who caused it."""
+        entry = sealed.entry
+        if name := format_entry_actor(self.wording, self.language, sealed, *extra_phrases):
+            return name
+        if entry.role == Role.PROCESS:
+            return self.wording.get_label(self.language, "role", entry.role)
+        return ", ".join((entry.account_name or self._say("page.history.destroyed"), *extra_phrases))
+
+    def format_name_and_capacity(self, sealed: SealedEntry) -> str:
+        """Say who did an act, in whose place, and on behalf of which unit or body."""
+        entry, by = sealed.entry, sealed.caused_by or sealed.entry
+        absent = by.in_place_of if isinstance(by, Cause) else entry.author.in_place_of
+        besides = []
+        if parent_id := entry.author.inherited_from:
+            besides.append(self._say("page.of_parent", parent=self.names.get_unit_name(parent_id)))
+        if absent:
+            besides.append(self._say("page.in_place_of", name=self.names.names_by_account_id[absent]))
+        is_entered = sealed.signature is not None and bool(sealed.signature.entered_by)
+        if by.on_behalf_of and not is_entered:
+            besides.append(self._say("page.on_behalf_of", scope=self.format_represented_party(sealed)))
+        return self.format_name(sealed, *besides)
+
+    def format_represented_party(self, sealed: SealedEntry) -> str:
+        """Name on whose behalf an act was done; for a signature, on whose behalf its signer signed."""
+        signature, by = sealed.signature, sealed.caused_by or sealed.entry
+        if signature and signature.entered_by:
+            is_current = signature.status is SignatureStatus.CURRENT
+            return self.names.names_by_account_id.get(signature.on_behalf_of, "") if is_current else ""
+        return self.names.get_role_scope_name(by.role, by.on_behalf_of) if by.on_behalf_of else ""
+
+    def _say(self, key: str, /, **facts: object) -> str:
+        return self.wording.format_message(self.language, key, **facts)

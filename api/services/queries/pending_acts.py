@@ -1,0 +1,47 @@
+"""The acts that a case waits for, with the names of those who must do them."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from datetime import datetime
+
+from api.services.queries.display_names import DisplayNames
+from api.services.queries.explanations import DeadlineSources
+from suyton.domain.authority import Role
+from suyton.domain.round.procedure import RoundAct
+from suyton.domain.rules.terms import Citation
+from suyton.domain.task import Task
+
+
+@dataclass(frozen=True)
+class PendingAct:
+    act: str
+    role: str
+    since: datetime
+    until: datetime | None
+    people: tuple[str, ...]
+    """The names of the units, bodies or people who have to act."""
+    source: Citation | None = None
+    """The clause behind the deadline; None if the deadline was set by hand."""
+
+
+def group_pending_tasks(
+    tasks: Iterable[Task], names: DisplayNames, deadline_sources: DeadlineSources
+) -> list[PendingAct]:
+    """Group tasks with the same act, role and times into one row each, keeping the order."""
+    groups: dict[tuple[str, str, datetime, datetime | None], list[str]] = {}
+    sources: dict[tuple[str, str, datetime, datetime | None], Citation | None] = {}
+    for task, source in deadline_sources.find_clauses_for_tasks(tasks).items():
+        who = names.names_by_account_id.get(task.account_id) or names.get_role_scope_name(task.role, task.scope_id)
+        same = (task.act, task.role, task.since, task.until)
+        groups.setdefault(same, []).append(who)
+        sources.setdefault(same, source)
+    return [PendingAct(*same, tuple(dict.fromkeys(people)), sources[same]) for same, people in groups.items()]
+
+
+def is_units_own_task(task: Task, unit_id: str) -> bool:
+    """Return whether the task is the unit's own work, not its cross-check of another unit."""
+    return task.scope_id == unit_id and task.act != RoundAct.CROSS_CHECK_SCORE
+
+
+def drop_tasks_of_other_units(tasks: Iterable[Task], unit_id: str) -> tuple[Task, ...]:
+    return tuple(one for one in tasks if one.role != Role.UNIT_OFFICER or is_units_own_task(one, unit_id))

@@ -1,0 +1,32 @@
+// Starts Swagger UI on /docs, and switches between the ordinary route and all operations.
+"use strict";
+
+const operations = document.getElementById("operations");
+
+function makeKey() {
+  // crypto.randomUUID is missing on plain HTTP.
+  return Array.from(crypto.getRandomValues(new Uint32Array(3)), (part) => part.toString(16)).join("-");
+}
+
+function prepareRequest(request) {
+  // Without the cookie of the pages, the caller is whoever pressed Authorize.
+  request.credentials = "omit";
+  if (!["GET", undefined].includes(request.method?.toUpperCase())) request.headers["Idempotency-Key"] ||= makeKey();
+  return request;
+}
+
+const swagger = SwaggerUIBundle({
+  dom_id: "#swagger",
+  url: operations.value,
+  validatorUrl: null,
+  tryItOutEnabled: true,
+  defaultModelsExpandDepth: -1,
+  requestInterceptor: prepareRequest,
+});
+
+operations.addEventListener("change", () => {
+  // Drawing all operations at once takes seconds, so their sections begin closed.
+  swagger.getConfigs().docExpansion = operations.selectedIndex ? "none" : "list";
+  swagger.specActions.updateUrl(operations.value);
+  swagger.specActions.download(operations.value);
+});

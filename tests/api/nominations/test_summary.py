@@ -1,0 +1,72 @@
+"""One request says where a nomination is and who approved it, as its page does."""
+
+import pytest
+
+from tests.api.callers import API, code, sign_in_client
+from tests.pages.signing_in import open_as
+
+AWARDED = "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag"
+
+
+async def read_summary(caller, login, path):
+    return await (await sign_in_client(caller, login)).read(f"{path}/summary")
+
+
+@pytest.fixture
+def english(caller):
+    caller.headers["Accept-Language"] = "en"
+    return caller
+
+
+@pytest.mark.timeout(300)
+@pytest.mark.usefixtures("played")
+async def test_an_award_names_both_votes_its_signer_and_every_step(english):
+    summary = await read_summary(english, "kiem-toan", AWARDED)
+    assert (summary["nominee"], summary["award_name"]) == ("Ban Dân tộc", "Provincial emulation flag")
+    assert (summary["stage"], summary["is_closed"], summary["waiting_for"]) == ("awarded", True, [])
+    assert [summary[vote]["out_of"] for vote in ("bloc_vote", "council_vote")] == [10, 15]
+    decision = summary["decision"]
+    assert (decision["signer"], decision["is_signed_for_chairman"]) == ("Vi Thị Hoài An", True)
+    assert decision["number"].endswith("/QĐ-UBND")
+    assert decision["prize_vnd"] > 0
+    steps = {one["step"]: (one["person"], one["role"]) for one in summary["history"]}
+    assert steps["standing:nomination:appraised"] == ("Đặng Thu Trà", "standing_officer")
+    assert steps["signer:decision:signed"] == ("Vi Thị Hoài An", "vice_chairman")
+    assert steps["decision:nomination:awarded"] == (None, None)
+    times = [one["at"] for one in summary["history"]]
+    assert times == sorted(times)
+
+
+@pytest.mark.timeout(300)
+@pytest.mark.usefixtures("played")
+@pytest.mark.parametrize(("login", "sees_council"), [("kiem-toan", True), ("ban-dan-toc", False), ("so-y-te", False)])
+async def test_each_reader_gets_what_the_page_shows_them(english, login, sees_council):
+    summary = await read_summary(english, login, AWARDED)
+    assert (summary["council_vote"] is not None) == sees_council
+    page = (await open_as(english, login, f"{AWARDED}/history")).words
+    votes = [summary[name]["text"] for name in ("bloc_vote", "council_vote") if summary[name]]
+    steps = [one[name] for one in summary["history"] for name in ("step_name", "details", "reason")]
+    assert [one for one in (summary["status"], *votes, *steps) if one not in page] == []
+    assert page.count("Details") == len(summary["history"])
+
+
+async def test_an_open_case_says_who_must_act_and_marks_what_was_undone(english):
+    unit, office = await sign_in_client(english, "so-y-te"), await sign_in_client(english, "so-noi-vu")
+    proposed = await unit.do("/nominations", await unit.sudden_proposal("so-y-te", "Cấp cứu tại chỗ"), 201)
+    path = f"/nominations/{proposed['id']}"
+    await office.do(f"{path}/return", {"reason": "Thiếu chữ ký"})
+    summary = await unit.read(f"{path}/summary")
+    assert (summary["reason"], summary["decision"], summary["bloc_vote"]) == ("Thiếu chữ ký", None, None)
+    assert [(one["action"], one["who"]) for one in summary["waiting_for"]] == [("resubmit", ["Sở Y tế"])]
+
+    await office.do(f"{path}/taking-back", {})
+    summary = await unit.read(f"{path}/summary")
+    assert [one["is_undone"] for one in summary["history"]] == [False, True, False]
+    (awaited,) = summary["waiting_for"]
+    assert (awaited["action"], awaited["who"], awaited["is_late"]) == ("pass_appraisal", ["Sở Nội vụ"], False)
+    assert awaited["due_at"] == (await unit.read(path))["due_at"]
+
+    stranger = await sign_in_client(english, "so-tai-chinh")
+    assert code(await stranger.ask(f"{path}/summary")) == (404, "unknown")
+    assert (await english.get(f"{API}{path}/summary")).status_code == 401
+    await unit.do(f"{path}/withdrawal", {"reason": "Đã thử xong"})

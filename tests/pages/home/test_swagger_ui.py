@@ -1,0 +1,99 @@
+"""A developer tries the API at /docs, which needs nothing from another host."""
+
+import json
+
+from jsonschema import Draft202012Validator
+from openapi_spec_validator import validate
+
+from api.web.api_reference import ROUTE_SECTIONS
+from api.web.swagger import EXAMPLE_PAPERS, TOKEN_PATH
+from tests.api.callers import API, sign_in_client
+from tests.architecture.source import ROOT
+from tests.fixtures.browser import window
+from tests.fixtures.province import PASSWORD
+from tests.support.not_run import needs_chromium
+
+
+def list_operations(document):
+    return [spec for methods in document["paths"].values() for spec in methods.values()]
+
+
+async def test_it_opens_on_the_route_in_order_and_has_every_operation_besides(without_temporal):
+    route, every = [(await without_temporal.get(f"/docs/{name}.json")).json() for name in ("route", "all")]
+    validate(route)
+    shown = [
+        [one["operationId"] for one in list_operations(route) if tag["name"] in one["tags"]] for tag in route["tags"]
+    ]
+    assert shown == [[name for name, _ in steps] for steps in ROUTE_SECTIONS.values()]
+    published = (await without_temporal.get("/openapi.json", follow_redirects=True)).json()
+    assert every["paths"].keys() == published["paths"].keys()
+    assert TOKEN_PATH not in json.dumps(published), "the published document must stay as it is"
+
+
+async def test_each_example_of_the_route_fits_its_schema(without_temporal):
+    document = (await without_temporal.get("/docs/route.json")).json()
+    bodies = [
+        one.get("requestBody", {}).get("content", {}).get("application/json", {}) for one in list_operations(document)
+    ]
+    with_example = [one for one in bodies if "example" in one]
+    assert len(with_example) > 10
+    for body in with_example:
+        Draft202012Validator(body["schema"] | {"components": document["components"]}).validate(body["example"])
+
+
+async def test_the_page_has_the_strict_content_policy_of_all_others(without_temporal):
+    docs, other = [
+        (await without_temporal.get(one)).headers["content-security-policy"] for one in ("/docs", "/sign-in")
+    ]
+    assert docs == other
+
+
+async def test_its_sign_in_needs_the_password_and_gives_a_token_that_expires(without_temporal):
+    form = {"grant_type": "password", "username": "kiem-toan"}
+    assert (await without_temporal.post(TOKEN_PATH, data=form | {"password": "wrong"})).status_code == 401
+    token = (await without_temporal.post(TOKEN_PATH, data=form | {"password": PASSWORD})).json()["access_token"]
+    tokens = (await without_temporal.get(f"{API}/tokens", headers={"Authorization": f"Bearer {token}"})).json()["items"]
+    assert [one["expires_at"] is not None for one in tokens if one["name"] == "Swagger UI"] == [True]
+
+
+async def open_operation(page, operation_id):
+    operation = page.locator(f'.opblock[id$="{operation_id}"]')
+    await operation.locator(".opblock-summary-control").click()
+    return operation
+
+
+async def execute(operation):
+    await operation.locator(".execute").click()
+    return json.loads(await operation.locator(".live-responses-table .highlight-code pre").inner_text())
+
+
+@needs_chromium
+async def test_a_developer_signs_in_proposes_and_reads_the_summary_without_a_network(browser, whole_site, caller):
+    async with window(browser, whole_site, script=True) as page:
+        page.set_default_timeout(60_000)
+        problems = []
+        page.on("console", lambda message: message.type == "error" and problems.append(message.text))
+        page.on("pageerror", lambda error: problems.append(error))
+        await page.route(lambda url: not url.startswith(whole_site), lambda route: problems.append(route.request.url))
+        await page.goto("/docs")
+        await page.locator("button.authorize").click()
+        await page.get_by_label("username").fill("so-xay-dung")
+        await page.get_by_label("password:").fill(PASSWORD)
+        await page.locator(".modal-btn.authorize").first.click()
+        await page.get_by_text("Logout", exact=True).last.wait_for()
+        await page.locator(".btn-done").first.click()
+
+        proposal = await open_operation(page, "nominations-propose")
+        for kind in EXAMPLE_PAPERS:
+            field = proposal.locator(f"[data-property-name={kind}] [type=file]")
+            await field.set_input_files(ROOT / "docs" / "dossier" / f"{kind}.pdf")
+        case_id = (await execute(proposal))["id"]
+        reading = await open_operation(page, "nominations-summary")
+        await reading.get_by_placeholder("nomination_id").fill(case_id)
+        summary = await execute(reading)
+        await (await sign_in_client(caller, "so-xay-dung")).do(f"/nominations/{case_id}/withdrawal", {"reason": "Thử"})
+        assert (summary["nominee"], summary["waiting_for"][0]["who"]) == ("Sở Xây dựng", ["Sở Nội vụ"])
+
+        await page.get_by_label("Show").select_option(label="all operations")
+        await page.get_by_text("Set up the province").wait_for()
+        assert problems == []
