@@ -15,7 +15,7 @@ from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
 from suyton.adapters.persistence.maintenance.page_check import DatabaseDamaged
 from suyton.adapters.toml_reader import DataFileFault
-from suyton.domain.errors import DomainError
+from suyton.domain.errors import DomainError, StoreUnavailable
 from suyton.process import CannotStart
 from suyton.settings import SettingsFault
 from suyton.wording import Language, Wording
@@ -63,6 +63,8 @@ def describe_operator_error(error: BaseException, language: Language) -> str | N
             return one.format_message(language)
         if isinstance(one, SettingsFault | DataFileFault):
             return str(one)
+        if isinstance(one, StoreUnavailable) and isinstance(one.__cause__, OSError):
+            continue  # its cause names the folder
         if isinstance(one, DomainError):
             return Wording.load().format_message(language, f"error.{one.code}", **one.facts)
         if cause := _classify_error(one):

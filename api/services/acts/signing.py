@@ -23,6 +23,7 @@ from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import (
+    CheckerBusy,
     DocumentMissing,
     DocumentNotPrepared,
     DomainError,
@@ -202,7 +203,10 @@ class SigningActs:
             return
         Number(actor).require_permission(state, datetime.now(UTC))
         with self._paperwork.store.open(state.signed_paper.sha256) as content:
-            self._paperwork.checker.examine(content.read()).check_signatures()
+            found = self._paperwork.checker.examine(content.read())
+        if not found.signatures:  # the file was accepted with one, so the check broke off
+            raise CheckerBusy(variant="signatures_unchecked")
+        found.check_signatures()
 
     async def _assign_decision_number(self, actor: Actor, key: str, state: Decision) -> Decision:
         """Assign a number and fill it into the PDF, resuming an interrupted attempt.

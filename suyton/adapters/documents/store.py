@@ -6,17 +6,30 @@ import math
 import os
 import re
 import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import IO, BinaryIO
 
 from suyton.domain.documents import DocumentReference, sanitize_file_name
-from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreFull
+from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreFull, StoreUnavailable
 
 CHUNK_BYTES = 256 * 1024
 BYTES_PER_MB = 1024 * 1024
 DISK_FULL_ERRNOS = frozenset({errno.ENOSPC, errno.EDQUOT, errno.EFBIG})
 
 _SHA256 = re.compile(r"[0-9a-f]{64}")
+
+
+@contextmanager
+def _convert_file_errors() -> Iterator[None]:
+    """Report a full disk, or a folder that does not answer, as a bucket's outage is reported."""
+    try:
+        yield
+    except ConnectionError:  # of the stream that is being stored
+        raise
+    except OSError as error:
+        raise (StoreFull() if error.errno in DISK_FULL_ERRNOS else StoreUnavailable()) from error
 
 
 class FolderStore:
@@ -26,6 +39,7 @@ class FolderStore:
         self._directory = directory
         self._limit_mb = limit_mb
 
+    @_convert_file_errors()
     def put(self, content: BinaryIO, media_type: str, name: str, kind: str) -> DocumentReference:
         """Store a stream atomically, durably and idempotently; on FileTooLarge or StoreFull nothing is stored."""
         self._directory.mkdir(parents=True, exist_ok=True)
@@ -36,13 +50,12 @@ class FolderStore:
                 file.flush()
                 os.fsync(file.fileno())
             self._move_into_place(Path(temporary), sha256)
-        except BaseException as error:
+        except BaseException:
             Path(temporary).unlink(missing_ok=True)
-            if isinstance(error, OSError) and error.errno in DISK_FULL_ERRNOS:
-                raise StoreFull() from error
             raise
         return DocumentReference(sha256, size, media_type, sanitize_file_name(name), kind)
 
+    @_convert_file_errors()
     def open(self, sha256: str) -> BinaryIO:
         """Verify and open a document; raise DocumentMissing, or DocumentDamaged if it is unreadable or altered."""
         try:
@@ -62,6 +75,7 @@ class FolderStore:
             raise
         return file
 
+    @_convert_file_errors()
     def has(self, sha256: str) -> bool:
         """Return whether a document is stored; False for an invalid hash."""
         try:

@@ -4,11 +4,13 @@ import errno
 import hashlib
 import io
 from pathlib import Path
+from unittest.mock import Mock, patch
 
 import pytest
 
 from suyton.adapters.documents.store import FolderStore
-from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreFull
+from suyton.adapters.operator_errors import describe_operator_error
+from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreFull, StoreUnavailable
 
 MEGABYTE = 1024 * 1024
 CONTENT = "Tờ trình".encode()
@@ -87,3 +89,15 @@ def test_a_full_disk_is_reported_and_leaves_nothing(store, tmp_path):
     with pytest.raises(StoreFull):
         store.put(NoRoom(CONTENT), "text/plain", "a", "other")
     assert files(tmp_path) == []
+
+
+def test_a_folder_that_does_not_answer_is_an_outage_and_the_operator_learns_why(store):
+    stale = Mock(side_effect=OSError(errno.ESTALE, "Stale file handle"))
+    for use in (
+        lambda: store.open(SHA256),
+        lambda: store.has(SHA256),
+        lambda: store.put(io.BytesIO(CONTENT), "text/plain", "a.txt", "other"),
+    ):
+        with pytest.raises(StoreUnavailable) as outage, patch.multiple(Path, open=stale, exists=stale, mkdir=stale):
+            use()
+        assert "Stale file handle" in (describe_operator_error(outage.value, "en") or "")

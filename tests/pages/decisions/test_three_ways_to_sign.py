@@ -11,6 +11,7 @@ from datetime import UTC, date, datetime, timedelta
 from hashlib import sha256
 from io import BytesIO
 from pathlib import Path
+from unittest.mock import patch
 
 import httpx
 import pytest
@@ -450,6 +451,8 @@ async def test_a_signature_that_turns_out_revoked_gets_no_number_and_is_sent_bac
     issuer, keys = await keep_keys(province)
     decision = await bring_to_signer(province)
     await province.do(SIGNER, f"{decision}/signature", {"secret": PIN})
+    with patch("suyton.adapters.documents.signing.checker.SignedFile", side_effect=MemoryError):
+        assert code(await province.act(CLERK, f"{decision}/number", {})) == (503, "checker_busy")
 
     now = datetime.now(UTC)
     issuer.revoke(keys[SIGNATURE], now - timedelta(days=1))

@@ -64,6 +64,8 @@ def require_one_added_signature(
     if len(signatures) > 1:
         raise DocumentAltered(cause="several_signatures", variant="several_signatures")
     if not _adds_only_signatures(old, new, signature):
+        if _has_moved_prepared_field(old, signature):
+            raise DocumentAltered(cause="other_changes", variant="field_moved")
         known = _list_object_numbers(old)
         if (first := min(_list_object_numbers(new) - known, default=max(known))) < max(known):
             raise DocumentMalformed(
@@ -72,6 +74,12 @@ def require_one_added_signature(
         raise DocumentAltered(cause="other_changes")
     _check_content_not_covered(before, old, new)
     return SignedFile(after, new), signature
+
+
+def _has_moved_prepared_field(old: PdfFileReader, signature: EmbeddedPdfSignature) -> bool:
+    """Return whether the signing tool changed the field's box, as PDFBox does to sign invisibly."""
+    prepared = (field.get_object() for _, _, field in enumerate_sig_fields(old, with_name=signature.field_name))
+    return any(one.get("/Rect") != signature.sig_field.get("/Rect") for one in prepared)
 
 
 def _list_object_numbers(reader: PdfFileReader) -> set[int]:

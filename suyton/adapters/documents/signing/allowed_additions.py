@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from pyhanko.pdf_utils.generic import DictionaryObject, IndirectObject
+from pyhanko.pdf_utils.generic import ArrayObject, DictionaryObject, IndirectObject
 from pyhanko.pdf_utils.reader import HistoricalResolver, PdfFileReader
 from pyhanko.sign.diff_analysis import (
     DEFAULT_DIFF_POLICY,
@@ -63,6 +63,12 @@ class _CertificationRule(CatalogModificationRule):
             raise SuspiciousModification("/Perms holds more than a certification.")
         if isinstance(entry, IndirectObject) and old.is_ref_unassignable(entry.reference):
             yield ModificationLevel.FORM_FILLING, ReferenceUpdate(entry.reference)
+        # PDFBox writes the signature's reference dictionaries as objects of their own, which pyHanko does not follow.
+        references = permissions["/DocMDP"].get("/Reference", ArrayObject()).get_object()
+        for listed in map(references.raw_get, range(len(references))):
+            for one in (listed, listed.get_object().get("/TransformParams")):
+                if isinstance(one, IndirectObject) and old.is_ref_unassignable(one.reference):
+                    yield ModificationLevel.FORM_FILLING, ReferenceUpdate(one.reference)
 
 
 def _make_diff_policy(catalog_rule: CatalogModificationRule) -> StandardDiffPolicy:

@@ -47,16 +47,16 @@ class PadesChecker:
         self, before: bytes, after: bytes, field_name: str, fingerprints: tuple[str, ...]
     ) -> SignatureFacts:
         """Verify and return the one signature that ``after`` adds to ``before``; see the port."""
+        trusted = self._trust.require_snapshot()
         try:
-            return self._verify_added_signature(before, after, field_name, fingerprints)
+            return self._verify_added_signature(before, after, field_name, fingerprints, trusted)
         except DomainError as refusal:
             _log.warning("signed_file.refused %s", refusal.code, extra={"cause": refusal.facts.get("cause", "")})
             raise
 
     def _verify_added_signature(
-        self, before: bytes, after: bytes, field_name: str, fingerprints: tuple[str, ...]
+        self, before: bytes, after: bytes, field_name: str, fingerprints: tuple[str, ...], trusted: TrustSnapshot
     ) -> SignatureFacts:
-        trusted = self._trust.load_snapshot()
         try:
             file, signature = require_one_added_signature(before, after, field_name)
             evidence = file.verify_signature(signature, trusted)
@@ -79,7 +79,7 @@ class PadesChecker:
         if not evidence.stamped:
             _require_trusted_signer(evidence, trusted, now)
         # Never accept a file that the public verification would reject.
-        found = self.examine(after)
+        found = _examine_file(after, trusted)
         if not found.whole or any(one.fault == DocumentAltered.code for one in found.signatures):
             raise DocumentAltered(cause="earlier_signature_broken")
         found.check_signatures()
@@ -87,35 +87,40 @@ class PadesChecker:
 
     def examine(self, pdf: bytes) -> Examination:
         """Report the verification results of every signature; see the port."""
-        sha256 = hashlib.sha256(pdf).hexdigest()
-        try:
-            file = SignedFile(pdf, PdfFileReader(BytesIO(pdf)))
-            signatures = file.signatures
-            if len(signatures) > MAX_SIGNATURES:
-                return Examination(sha256, readable=False)
-            found = tuple(self._examine_signature(file, one) for one in signatures)
-            whole, proof = file.last_signature_covers_whole_file(), read_log_proof_field(file.reader) if found else ""
-            return Examination(sha256, True, found, whole, proof)
-        except Exception as error:
-            # The input is untrusted, so a broken file is a result, not an error.
-            _log.info("a file cannot be examined: %s", type(error).__name__)
-            return Examination(sha256, readable=_is_unsigned_pdf(pdf))
+        return _examine_file(pdf, self._trust.require_snapshot())
 
-    def _examine_signature(self, file: SignedFile, signature: EmbeddedPdfSignature) -> SignatureFacts:
-        trusted = self._trust.load_snapshot()
-        try:
-            evidence = file.verify_signature(signature, trusted)
-        except (PdfError, ValueError, TypeError, KeyError):
-            return _build_broken_signature_facts(signature.field_name)
-        error_code = distrust = _find_trust_error(evidence, trusted)
-        try:
-            _require_intact_signature(evidence)
-        except DomainError as error:
-            error_code = error.code
-        return replace(
-            _build_signature_facts(evidence, distrust, error_code=error_code),
-            sha256=file.hash_up_to_signature(signature),
-        )
+
+def _examine_file(pdf: bytes, trusted: TrustSnapshot) -> Examination:
+    """Verify every signature. Any error counts against the file, so nothing here may use the database or a store."""
+    sha256 = hashlib.sha256(pdf).hexdigest()
+    try:
+        file = SignedFile(pdf, PdfFileReader(BytesIO(pdf)))
+        signatures = file.signatures
+        if len(signatures) > MAX_SIGNATURES:
+            return Examination(sha256, readable=False)
+        found = tuple(_examine_signature(file, one, trusted) for one in signatures)
+        whole, proof = file.last_signature_covers_whole_file(), read_log_proof_field(file.reader) if found else ""
+        return Examination(sha256, True, found, whole, proof)
+    except Exception as error:
+        # The input is untrusted, so a broken file is a result, not an error.
+        _log.info("a file cannot be examined: %s", type(error).__name__)
+        return Examination(sha256, readable=_is_unsigned_pdf(pdf))
+
+
+def _examine_signature(file: SignedFile, signature: EmbeddedPdfSignature, trusted: TrustSnapshot) -> SignatureFacts:
+    try:
+        evidence = file.verify_signature(signature, trusted)
+    except (PdfError, ValueError, TypeError, KeyError):
+        return _build_broken_signature_facts(signature.field_name)
+    error_code = distrust = _find_trust_error(evidence, trusted)
+    try:
+        _require_intact_signature(evidence)
+    except DomainError as error:
+        error_code = error.code
+    return replace(
+        _build_signature_facts(evidence, distrust, error_code=error_code),
+        sha256=file.hash_up_to_signature(signature),
+    )
 
 
 def _require_intact_signature(evidence: SignatureEvidence) -> None:

@@ -9,6 +9,7 @@ A holder such as ``chu-tich`` or ``seal:bac-kan`` (``seal_bac-kan`` in file name
 Passwords and PINs are never stored, logged or included in an exception.
 """
 
+import re
 import threading
 import tomllib
 from collections import defaultdict
@@ -42,6 +43,9 @@ _WRONG_PIN_ERRORS = (
     exceptions.PinExpired,
     exceptions.UserPinNotInitialized,
 )
+
+_UNUSABLE_IN_SECRET = re.compile(r"[\x00\ud800-\udfff]")
+"""A NUL makes the PKCS#12 loader panic, and a lone surrogate cannot be encoded."""
 
 _module_locks: dict[str, threading.Lock] = defaultdict(threading.Lock)
 """One lock per PKCS#11 module: a login is process-wide, so a concurrent session would accept any PIN."""
@@ -105,6 +109,8 @@ class KeyRing:
     def unlock_key(self, holder: str, secret: str) -> Iterator[Signer]:
         """Unlock the holder's key for the ``with`` block. Raises KeyMissing, WrongSecret, TokenAbsent."""
         location = self._locate_key(holder)
+        if _UNUSABLE_IN_SECRET.search(secret):
+            raise WrongSecret(holder=holder)
         if isinstance(location, TokenKey):
             with open_token_key(location, holder, secret) as key:
                 yield key

@@ -50,10 +50,7 @@ class SandboxedExaminer:
 
     def _pickle_trust_snapshot(self) -> bytes:
         """Serialize the parsed trust store, so that the subprocess need not parse it again."""
-        try:
-            trusted = self._trust.load_snapshot()
-        except (ValueError, OSError):
-            trusted = TrustSnapshot()  # the service status names the unreadable file
+        trusted = self._trust.require_snapshot()
         if self._pickled is None or self._pickled[0] is not trusted:
             out = BytesIO()
             _DerPickler(out).dump(trusted)

@@ -116,7 +116,7 @@ class PadesSigner:
                 return asyncio.run(self._sign_revision(revision, wish, key))
 
     def _require_valid_key_certificate(self, key: Key, at: datetime) -> None:
-        require_valid_certificate(_get_key_certificate(key), self._trust.load_snapshot(), at, key.cert_registry)
+        require_valid_certificate(_get_key_certificate(key), self._trust.require_snapshot(), at, key.cert_registry)
 
     def _start_revision_with_appearance(self, pdf: bytes, wish: SigningWish, signer_name: str) -> Revision:
         """Start the revision to be signed, with the signature's appearance in its field."""
@@ -143,7 +143,7 @@ class PadesSigner:
         session.system_time = wish.at
         validation = await session.perform_presign_validation(revision)
         for path in (validation and validation.ts_validation_paths) or ():
-            await require_unrevoked(path, self._trust.load_snapshot(), wish.at)
+            await require_unrevoked(path, self._trust.require_snapshot(), wish.at)
         certificate = _get_key_certificate(key).sha256
         if certificate not in self._reserved_bytes:  # estimated with a throwaway signature
             size = await session.estimate_signature_container_size(validation)
@@ -167,7 +167,7 @@ class PadesSigner:
             app_build_props=BuildProps("Suy Tôn"),
             embed_validation_info=is_long_term,
             validation_context=(
-                self._trust.load_snapshot().build_long_term_signing_context(wish.at, key.cert_registry)
+                self._trust.require_snapshot().build_long_term_signing_context(wish.at, key.cert_registry)
                 if is_long_term
                 else None
             ),

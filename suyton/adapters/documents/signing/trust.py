@@ -37,6 +37,7 @@ from suyton.adapters.documents.signing.revocation_lists import (
     parse_crl_cached,
 )
 from suyton.domain.decision.revocation import RevocationSource, SourceKind
+from suyton.domain.errors import CheckerBusy
 from suyton.ports.documents import RevocationStore
 
 Kind = TypeVar("Kind")
@@ -265,6 +266,13 @@ class TrustFolder:
             )
             self._last = state, trusted
         return trusted
+
+    def require_snapshot(self) -> TrustSnapshot:
+        """Return the snapshot for a check that gives a verdict; raise CheckerBusy if a file is unreadable."""
+        try:
+            return self.load_snapshot()
+        except (ValueError, OSError) as error:  # the service status names the file
+            raise CheckerBusy(variant="signatures_unchecked") from error
 
     def list_fetched_sources(self) -> Sequence[RevocationSource]:
         return self._fetched.list_sources() if self._fetched else ()

@@ -27,6 +27,11 @@ def test_a_wrong_password_is_distinguished_from_a_missing_key(kit):
     assert refused(lambda: kit.signer.ready("ai-do", SECRET, AT)) == "key_missing"
 
 
+@pytest.mark.parametrize("secret", ["a\0b", f"{SECRET}\0", "a\ud800"], ids=ascii)
+def test_a_password_that_no_key_can_have_is_wrong(kit, secret):
+    assert refused(lambda: kit.signer.ready(CHAIRMAN, secret, AT)) == "wrong_secret"
+
+
 @pytest.mark.parametrize("holder", ["../keys/chu-tich", "", "chu-tich\n", "a/b", ".", "chu tich"])
 def test_a_holder_never_leads_out_of_the_folder(kit, holder):
     assert refused(lambda: kit.signer.ready(holder, SECRET, AT)) == "key_missing"
