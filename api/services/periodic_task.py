@@ -3,11 +3,24 @@
 import asyncio
 import logging
 from abc import ABC, abstractmethod
-from collections.abc import Coroutine
-from contextlib import suppress
+from collections.abc import Coroutine, Iterator
+from contextlib import contextmanager, suppress
 from typing import Any, ClassVar
 
 SHUTDOWN_WAIT_SECONDS = 10.0
+
+
+@contextmanager
+def log_and_survive_failure(name: str) -> Iterator[None]:
+    """Keep a background loop alive, also after a library's panic or the cancellation of something that it awaited."""
+    try:
+        yield
+    except (KeyboardInterrupt, SystemExit, GeneratorExit):
+        raise
+    except BaseException as error:
+        if (task := asyncio.current_task()) and task.cancelling():
+            raise asyncio.CancelledError from error
+        logging.getLogger(f"suyton.{name}").warning("%s.failed %s", name, type(error).__name__)
 
 
 class PeriodicTask(ABC):
@@ -34,16 +47,13 @@ class PeriodicTask(ABC):
         """Run the task repeatedly until cancelled, logging and retrying failures."""
         while True:
             self._nudged.clear()
-            try:
+            with log_and_survive_failure(self.name):
                 await self.run_once()
-            except Exception as error:
-                log = logging.getLogger(f"suyton.{self.name}")
-                log.warning("%s.failed %s", self.name, type(error).__name__)
-                await asyncio.sleep(self.retry_seconds or self.pause_seconds)
+                with suppress(TimeoutError):
+                    async with asyncio.timeout(self.pause_seconds):
+                        await self._nudged.wait()
                 continue
-            with suppress(TimeoutError):
-                async with asyncio.timeout(self.pause_seconds):
-                    await self._nudged.wait()
+            await asyncio.sleep(self.retry_seconds or self.pause_seconds)
 
 
 class RunningTasks:

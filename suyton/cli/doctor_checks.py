@@ -148,8 +148,7 @@ class ServiceChecks(ExitStack):
     # --- the checks ---
 
     def _check_database(self) -> Iterable[Diagnosis]:
-        self._get_database()
-        return ()
+        return self._describe_troubles(self._build_ready_health().check_database_writable())
 
     def _check_payload_keys(self) -> Iterator[Diagnosis]:
         settings = self._read_settings()

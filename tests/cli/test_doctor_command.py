@@ -83,6 +83,7 @@ def test_a_stopped_service_is_checked_as_far_as_possible_and_stays_unchanged(hom
     status, printed = doctor()
     assert (status, printed.count("Start `suyton serve`"), printed.count("\n? ")) == (2, 1, 3)
     assert "✓ Audit log and documents" in printed
+    assert "damage is not ruled out" in printed.splitlines()[-1]
     assert "`suyton repair data`" in find_line(printed, "! Invariants")  # the case's units have no officers
     assert (dump(home), [file.name for file in home.iterdir()]) == (before, ["suyton.db"])
 

@@ -30,7 +30,7 @@ async def call_activity(activity: Callable[[Any, A], R], argument: A) -> R:
         except (ActivityError, ApplicationError) as failure:
             if find_refusal_in_causes(failure) is not None:
                 raise
-            workflow.logger.warning("database.unavailable", extra={"activity": activity.__name__})
+            workflow.logger.warning("local_activity.failed", extra={"activity": activity.__name__})
             return await workflow.execute_activity_method(
                 activity, argument, **options.RETRY_FOREVER_OPTIONS, summary=_get_activity_summary(argument)
             )

@@ -5,13 +5,13 @@ does. An update says only that something changed, and so which pages to reload.
 """
 
 import asyncio
-import logging
 from collections import Counter
 from collections.abc import AsyncIterator, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 
 from api.errors import ApiFault
+from api.services.periodic_task import log_and_survive_failure
 from suyton.adapters.persistence.history.order import AuditLogOrder
 from suyton.adapters.persistence.queries.change_queries import ChangeQueries
 from suyton.adapters.threads import run_in_threadpool
@@ -23,8 +23,6 @@ MAX_STREAM_SECONDS = 300.0
 """Streams are limited because reconnecting checks the session and permissions again."""
 
 MAX_STREAMS_PER_USER = 20
-
-log = logging.getLogger("suyton.live")
 
 
 @dataclass(frozen=True)
@@ -82,10 +80,8 @@ class ChangeWatcher:
         """Poll while anyone listens, until cancelled. Errors are logged and retried."""
         while True:
             await self._wanted.wait()
-            try:
+            with log_and_survive_failure("live_updates"):
                 await self._poll_and_notify()
-            except Exception as error:
-                log.warning("live_updates.failed %s", type(error).__name__)
             await asyncio.sleep(POLL_INTERVAL_SECONDS)
 
     async def stream_updates(self, actor: Actor, lengths: Mapping[str, int]) -> AsyncIterator[LiveUpdate]:
@@ -136,10 +132,8 @@ class AuditLogWatcher:
     async def run(self) -> None:
         while True:
             await self._wanted.wait()
-            try:
+            with log_and_survive_failure("live_updates"):
                 self._advance_position_and_wake(await run_in_threadpool(self._order.get_last_public_position))
-            except Exception as error:
-                log.warning("live_updates.failed %s", type(error).__name__)
             await asyncio.sleep(POLL_INTERVAL_SECONDS)
 
     async def wait_for_growth(self, position: int, until: float, account_id: str) -> bool:

@@ -16,7 +16,7 @@ from sqlalchemy import make_url
 from sqlalchemy.exc import SQLAlchemyError
 from temporalio.client import Client
 
-from api.services.periodic_task import PeriodicTask
+from api.services.periodic_task import PeriodicTask, log_and_survive_failure
 from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
 from suyton.adapters.documents.signing.authorities import Authority, iter_authorities
 from suyton.adapters.documents.signing.binding import find_signing_certificate_problem
@@ -25,7 +25,8 @@ from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.monitoring.metrics import TROUBLE
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job, ScheduledJobs
-from suyton.adapters.temporal.connection import TEMPORAL_UNAVAILABLE_ERRORS
+from suyton.adapters.persistence.transactions import is_read_only
+from suyton.adapters.temporal.connection import TEMPORAL_UNAVAILABLE_ERRORS, is_credential_rejected
 from suyton.adapters.temporal.worker_status import WorkerStatus, list_key_ids, list_worker_statuses, sample_keys_in_use
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.decision.certificates import Certificate
@@ -101,7 +102,7 @@ class ServiceHealth:
         """Run the checks until cancelled, to keep the metrics current without requests."""
         while True:
             await asyncio.sleep(METRICS_INTERVAL_SECONDS)
-            with suppress(Exception):  # callers of troubles() get the error
+            with log_and_survive_failure("health"):
                 await self.list_failed_checks()
 
     def _update_health_metrics(self) -> None:
@@ -116,8 +117,8 @@ class ServiceHealth:
             return (Trouble("engine_away"),)
         try:
             workers = await list_worker_statuses(self._client, within=TEMPORAL_CHECK_TIMEOUT)
-        except TEMPORAL_UNAVAILABLE_ERRORS:
-            return (Trouble("engine_away"),)
+        except TEMPORAL_UNAVAILABLE_ERRORS as error:
+            return (Trouble("engine_away", {"variant": "rejected"} if is_credential_rejected(error) else {}),)
         if not workers:
             return (Trouble("worker_away"),)
         if wanted := [one for one in workers if one.gets_tasks or one.waits_for_migration]:
@@ -141,6 +142,7 @@ class ServiceHealth:
         try:
             if self._database.records.is_database_ready():
                 return (
+                    *self.check_database_writable(),
                     *self.check_audit_log(),
                     *self.check_certificates(),
                     *self.check_portal_backlog(),
@@ -149,6 +151,10 @@ class ServiceHealth:
         except SQLAlchemyError:
             pass  # the database went down between two queries
         return (Trouble(DATABASE_UNAVAILABLE),)
+
+    def check_database_writable(self) -> Iterator[Trouble]:
+        if is_read_only(self._database.engine):
+            yield Trouble("register_read_only")
 
     def check_audit_log(self) -> Iterator[Trouble]:
         since = self._began_at
@@ -183,7 +189,7 @@ class ServiceHealth:
         now = datetime.now(UTC)
         try:
             trusted = self._trust.load_snapshot()
-        except (ValueError, OSError) as error:
+        except (ValueError, OSError, DomainError) as error:  # uploaded files come from the document store
             yield Trouble("trust_unreadable", named=(str(error),))
             return
         certificates = {
@@ -226,7 +232,7 @@ class ServiceHealth:
         """List the trusted certificate authorities; empty if their files are unreadable."""
         try:
             return tuple(iter_authorities(self._trust))
-        except (ValueError, OSError):
+        except (ValueError, OSError, DomainError):
             return ()
 
     def is_certificate_accepted(self, certificate: Certificate) -> bool:

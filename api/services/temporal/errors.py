@@ -17,11 +17,9 @@ NON_RETRYABLE_STATUSES = frozenset(
         RPCStatusCode.ALREADY_EXISTS,
         RPCStatusCode.OUT_OF_RANGE,
         RPCStatusCode.UNIMPLEMENTED,
-        RPCStatusCode.UNAUTHENTICATED,
-        RPCStatusCode.PERMISSION_DENIED,
     }
 )
-"""Statuses that no retry fixes. After any other, such as a server crash, the act's outcome is unknown."""
+"""Statuses that no retry fixes. Any other is an outage, such as a server crash or an expired API key."""
 
 
 class NotRunning(Exception):

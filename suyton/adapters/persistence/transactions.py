@@ -150,6 +150,14 @@ def _is_unstorable_value_error(error: StatementError) -> bool:
     return isinstance(error.orig, ValueError | OverflowError)
 
 
+def is_read_only(engine: Engine) -> bool:
+    """Return whether PostgreSQL refuses every write, as a standby does."""
+    if engine.dialect.name != "postgresql":
+        return False
+    with engine.connect() as connection:
+        return bool(connection.scalar(select(func.current_setting("transaction_read_only"))) == "on")
+
+
 def take_advisory_lock(connection: Connection, lock: int) -> None:
     """Take a PostgreSQL advisory lock until the transaction ends; a no-op on single-writer SQLite."""
     if connection.dialect.name == "postgresql":

@@ -1,6 +1,7 @@
 """Create the Temporal client, and list the workers that poll our task queue."""
 
 import asyncio
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
@@ -10,7 +11,7 @@ from temporalio.api.taskqueue.v1 import PollerInfo, TaskQueue
 from temporalio.api.workflowservice.v1 import DescribeTaskQueueRequest
 from temporalio.client import Client, Interceptor
 from temporalio.runtime import Runtime
-from temporalio.service import RetryConfig, RPCError, TLSConfig
+from temporalio.service import RetryConfig, RPCError, RPCStatusCode, TLSConfig
 
 from suyton.adapters.payloads.codec import with_payload_encryption
 from suyton.adapters.payloads.converter import DATA_CONVERTER
@@ -96,6 +97,15 @@ RPC_LIMIT = timedelta(seconds=10)
 """The timeout of one call to Temporal."""
 
 TEMPORAL_UNAVAILABLE_ERRORS = (RPCError, RuntimeError, TimeoutError)
+
+
+def is_credential_rejected(error: Exception) -> bool:
+    """Return whether Temporal refused the API key, or one side the other's certificate."""
+    if isinstance(error, RPCError):
+        return error.status in {RPCStatusCode.UNAUTHENTICATED, RPCStatusCode.PERMISSION_DENIED}
+    # A failed connection has only its message.
+    return bool(re.search("Unauthenticated|PermissionDenied|Certificate", str(error)))
+
 
 WORKER_POLLS_WITHIN = timedelta(seconds=90)
 """A live worker polls again within this time: one long poll lasts a minute at most."""

@@ -6,10 +6,12 @@ import time
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
-from unittest.mock import AsyncMock
+from unittest.mock import AsyncMock, Mock
 
 import httpx
-from sqlalchemy import event, text
+import pytest
+from sqlalchemy import event, make_url, text
+from temporalio.service import RPCError, RPCStatusCode
 
 from api.services.background import service_health
 from suyton.adapters.features.portal.store import PortalBacklogItem
@@ -18,14 +20,18 @@ from suyton.adapters.temporal.connection import connect
 from suyton.adapters.temporal.worker_status import WorkerStatus
 from suyton.cli.workers import check_local_workers
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
+from suyton.domain.errors import StoreUnavailable
 from suyton.settings import Settings
 from suyton.version import VERSION
 from tests.adapters.persistence import samples
+from tests.api.callers import code, in_days, sign_in_client
 from tests.factories.databases import settle
+from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import actor
 from tests.fixtures.service import NO_SERVER, application, running, settings_for
 from tests.fixtures.temporal import running_dev_server
 from tests.support.in_process import visit
+from tests.support.not_run import needs_postgresql
 from tests.support.papers.pki import Authority, write_trust
 from tests.support.waiting import until
 
@@ -185,3 +191,35 @@ async def test_a_stale_list_column_is_no_broken_audit_log(sqlite_database, tmp_p
     found = troubles(await readiness(settings_for(tmp_path), sqlite_database, NO_SERVER))
     assert "book_broken" not in found
     assert "Run `suyton migrate`" in found["columns_stale"]
+
+
+@pytest.mark.parametrize("status", [RPCStatusCode.UNAUTHENTICATED, RPCStatusCode.PERMISSION_DENIED])
+async def test_a_rejected_temporal_key_is_named_and_acts_may_be_retried(without_temporal, monkeypatch, status):
+    rejected = AsyncMock(side_effect=RPCError("Request unauthorized.", status, b""))
+    monkeypatch.setattr("temporalio.service._BridgeServiceClient._rpc_call", rejected)
+    answer = await without_temporal.get("/health/ready", headers={"Accept-Language": "en"})
+    assert "SUYTON_TEMPORAL_API_KEY" in troubles(answer)["engine_away"]
+    leader = await sign_in_client(without_temporal, "pho-khoi")
+    opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(5)}
+    assert code(await leader.act("/rounds", opening)) == (503, "engine_away")
+
+
+@needs_postgresql
+async def test_a_read_only_database_is_named_and_serves_readers(postgres_server, tmp_path, monkeypatch):
+    monkeypatch.setattr(service_health, "list_worker_statuses", AsyncMock(return_value=[]))
+    with new_postgres_database(postgres_server) as url, Database.connect(url) as database:
+        database.migrate()
+        assert "register_read_only" not in troubles(await readiness(settings_for(tmp_path), database, NO_SERVER))
+        standby = make_url(url).update_query_dict({"options": "-c default_transaction_read_only=on"})
+        with Database.connect(standby.render_as_string(hide_password=False)) as read_only:
+            answer = await readiness(settings_for(tmp_path), read_only, NO_SERVER)
+            read_only.credentials.record_last_use("a session", NOW)  # as on every page that is read
+    assert (answer.status_code, answer.json()["status"]) == (200, "degraded")
+    assert "Promote it" in troubles(answer)["register_read_only"]
+
+
+def test_authorities_in_a_store_that_does_not_answer_are_a_trouble(sqlite_database, tmp_path):
+    uploads = Mock(side_effect=StoreUnavailable())
+    health = service_health.ServiceHealth(settings_for(tmp_path), sqlite_database, None, get_mirrored_folder=uploads)
+    assert [one.code for one in health.check_certificates()] == ["trust_unreadable"]
+    assert health.list_trusted_authorities() == ()

@@ -10,7 +10,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from sqlalchemy import ColumnElement, Select, bindparam, delete, exists, func, select, update
-from sqlalchemy.exc import OperationalError
+from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.accounts.accounts import Account, require_account
@@ -271,9 +271,9 @@ class Credentials(Queries):
             return secret, SignInSession(account, csrf, expires_at, at, None, awaits_key)
 
     def record_last_use(self, secret: str, at: datetime, *, is_token: bool = False) -> None:
-        """Record a session's or token's last use, ignoring a failed write so that reads work on a full disk."""
+        """Record a session's or token's last use, if possible: reads must work on a full disk or a standby."""
         used = _UPDATE_TOKEN_USE if is_token else _UPDATE_SESSION_USE
-        with suppress(OperationalError), self._transactions.open_write_session() as session:
+        with suppress(DBAPIError), self._transactions.open_write_session() as session:
             session.connection().execute(used, {"sum": hash_secret(secret), "used_at": at})
 
     def end_session(self, secret: str) -> None:
