@@ -87,3 +87,28 @@ def test_documents_lie_in_one_place_and_in_no_second():
 def test_a_certificate_is_named_with_its_key():
     with pytest.raises(SettingsFault, match="belong together"):
         Settings.read(NEEDED | {"SUYTON_TEMPORAL_CERTIFICATE_FILE": __file__})
+
+
+@pytest.mark.parametrize("password", ["Thidua2026#x", "2026#x", "a?b", "a[b", "a/b", "mật", "m%E1%BA%ADt"])
+def test_an_smtp_password_that_cannot_be_sent_is_refused_with_advice_and_not_shown(password):
+    fault = fault_of(NEEDED | {"SUYTON_SMTP_URL": f"smtp://thidua:{password}@mail.example.vn:587"})
+    assert ("%23 for #" in fault, password in fault) == (True, False)
+
+
+@pytest.mark.parametrize("url", ["", "smtp://relay:25", "smtps://a@example.vn:p@s:s%23@[::1]:465"])
+def test_an_smtp_url_that_works_is_accepted(url):
+    assert Settings.read(NEEDED | {"SUYTON_SMTP_URL": url}).smtp_url == url
+
+
+@pytest.mark.parametrize(
+    "sender", ["Ban Thi đua, Khen thưởng <thidua@example.vn>", "a@example.vn, b@example.vn", "Ban Thi đua", ""]
+)
+def test_the_sender_is_one_address_if_mail_is_sent(sender):
+    assert Settings.read(NEEDED | {"SUYTON_MAIL_FROM": sender}).mail_from == sender
+    assert "in double quotes" in fault_of(NEEDED | {"SUYTON_MAIL_FROM": sender, "SUYTON_SMTP_URL": "smtp://relay:25"})
+
+
+@pytest.mark.parametrize("sender", ['"Ban Thi đua, Khen thưởng" <thidua@example.vn>', "TP. Bắc Kạn <a@example.vn>"])
+def test_the_sender_may_have_a_name(sender):
+    given = {"SUYTON_MAIL_FROM": sender, "SUYTON_SMTP_URL": "smtp://relay:25"}
+    assert Settings.read(NEEDED | given).mail_from == sender

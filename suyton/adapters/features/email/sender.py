@@ -9,7 +9,7 @@ import smtplib
 import ssl
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, timedelta
 from email import policy
@@ -71,19 +71,25 @@ class SmtpServer:
         host, port = parts.hostname or "", parts.port or 0
         needs_tls = parts.scheme == "smtps" or bool(parts.username or self.ca_file)
         tls_context = self._build_tls_context(verifies=needs_tls)
-        with (
+        server = (
             smtplib.SMTP_SSL(host, port, timeout=TIMEOUT_SECONDS, context=tls_context)
             if parts.scheme == "smtps"
             else smtplib.SMTP(host, port, timeout=TIMEOUT_SECONDS)
-        ) as server:
+        )
+        try:
             server.ehlo()
             if parts.scheme == "smtp" and (needs_tls or server.has_extn("starttls")):
-                # Never send a password in clear text: this fails if the server lacks TLS.
-                server.starttls(context=tls_context)
+                # Never send a password in clear text. Without one, a relay may decline the TLS that it offered.
+                with nullcontext() if needs_tls else suppress(smtplib.SMTPResponseException):
+                    server.starttls(context=tls_context)
                 server.ehlo()
             if parts.username:
                 server.login(unquote(parts.username), unquote(parts.password or ""))
             yield server
+        finally:
+            # An e-mail that was accepted is sent, whatever the answer to QUIT.
+            with closing(server), suppress(OSError):
+                server.quit()
 
     def _build_tls_context(self, *, verifies: bool) -> ssl.SSLContext:
         context = ssl.create_default_context(cafile=self.ca_file)
@@ -157,7 +163,7 @@ class SmtpMailer:
     def _recheck_outage(self) -> None:
         """End a recorded outage once the server works, even if there is nothing to send."""
         if self._database.letters.find_outage():
-            with suppress(smtplib.SMTPException, OSError):
+            with suppress(Exception):  # the outage lasts
                 if self._mailbox:
                     self._mailbox.check_accepts_sender()
                 self._database.letters.end_outage()
@@ -283,7 +289,7 @@ class SmtpMailer:
             (code, reply), *_ = refused.recipients.values()
         except smtplib.SMTPDataError as refused:
             code, reply = refused.smtp_code, cast(bytes, refused.smtp_error)
-        except (smtplib.SMTPException, OSError) as error:
+        except Exception as error:  # smtplib also raises ValueError and UnicodeError
             self._database.letters.record_outage(f"{type(error).__name__}: {error}")
             raise MailUnavailable(type(error).__name__) from error
         else:

@@ -4,6 +4,7 @@ import ssl
 from contextlib import contextmanager
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
+from unittest.mock import AsyncMock
 
 import pytest
 from aiosmtpd.controller import Controller
@@ -139,3 +140,31 @@ async def test_a_refusal_to_relay_shows_at_once_and_loses_no_news(database, tmp_
     with run_relay() as (port, _):
         assert build_mailer(database, f"smtp://127.0.0.1:{port}").deliver(TODAY + timedelta(1)) == is_servers_fault
     assert await list_mail_troubles(database, tmp_path) == {}
+
+
+async def test_any_failure_to_send_is_an_outage(database, certificate, tmp_path):
+    with run_relay(certificate) as (port, _):
+        mailer = build_mailer(database, f"smtp://thidua:m%E1%BA%ADt@localhost:{port}", certificate)
+        with pytest.raises(MailUnavailable):
+            mailer.deliver(TODAY)
+        assert mailer.hurry(TODAY) == 0
+    assert "mail_away" in await list_mail_troubles(database, tmp_path)
+
+
+def test_an_accepted_email_is_not_sent_again_if_the_relay_then_hangs_up(database, monkeypatch):
+    monkeypatch.setattr(Received, "handle_QUIT", AsyncMock(return_value="421 Closing"), raising=False)
+    with run_relay() as (port, letters):
+        mailer = build_mailer(database, f"smtp://127.0.0.1:{port}")
+        assert (mailer.deliver(TODAY), mailer.deliver(TODAY), len(letters)) == (1, 0, 1)
+
+
+def test_a_relay_that_declines_the_tls_it_offered_gets_mail_but_no_password(database, monkeypatch):
+    async def offer_tls(_handler, _server, session, _envelope, hostname, responses):
+        session.host_name = hostname
+        return [responses[0], "250-STARTTLS", *responses[1:]]
+
+    monkeypatch.setattr(Received, "handle_EHLO", offer_tls, raising=False)
+    with run_relay() as (port, letters):
+        with pytest.raises(MailUnavailable, match="SMTPResponseException"):
+            build_mailer(database, f"smtp://thidua:secret@127.0.0.1:{port}").deliver(TODAY)
+        assert build_mailer(database, f"smtp://127.0.0.1:{port}").deliver(TODAY) == len(letters) == 1
