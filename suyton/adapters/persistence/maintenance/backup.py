@@ -15,13 +15,17 @@ from typing import IO, cast
 from sqlalchemy import URL, Connection, func, inspect, select, text
 from sqlalchemy.exc import DBAPIError, OperationalError, SQLAlchemyError
 
+from suyton.adapters.lazy import psycopg
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.transactions import make_engine, parse_database_url
+from suyton.domain.hashing import hash_text
 from suyton.process import CannotStart
 
 RESTORE_WITHOUT_ROLES = ("--no-owner", "--no-privileges")
 """Owners and privileges are not restored, since another server may have other roles."""
 
+TEMPORARY_COPY_LOCK = 0x537559436F7079
+"""The advisory lock that lets one process at a time use the temporary database."""
 
 POSTGRES_DUMP_MAGIC = b"PGDMP"
 NEWER_SERVERS_SETTING = b"SET transaction_timeout = 0;\n"
@@ -188,15 +192,31 @@ def restore_to_temp_database(file: Path, server_url: str) -> Iterator[str]:
         return
     check_backup_fits_database(file, server_url)
     url = parse_database_url(server_url)
-    name = f"{url.database}_check_{os.getpid()}"
-    _create_postgres_database(url, name)
-    try:
-        temporary_url = url.set(database=name).render_as_string(hide_password=False)
-        restore_database(file, temporary_url)
-        yield temporary_url
-    finally:
-        with _connect_to_server(url) as server:
-            server.exec_driver_sql(f"DROP DATABASE {server.dialect.identifier_preparer.quote_identifier(name)}")
+    # Always the same name, so that a check removes what a killed one left. A long name would be cut off.
+    name = f"suyton_temporary_copy_{hash_text(url.database or '')[:8]}"
+    with _connect_to_server(url) as turn:
+        turn.execute(select(func.pg_advisory_lock(TEMPORARY_COPY_LOCK)))  # until the connection ends
+        _drop_postgres_database(url, name)
+        _create_postgres_database(url, name)
+        try:
+            temporary_url = url.set(database=name).render_as_string(hide_password=False)
+            restore_database(file, temporary_url)
+            yield temporary_url
+        finally:
+            _drop_postgres_database(url, name)
+
+
+END_OWN_CONNECTIONS = text(
+    "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = :name AND usename = session_user"
+)
+
+
+def _drop_postgres_database(server_url: URL, name: str) -> None:
+    """Drop the database if it exists, although a pooler keeps its connections open."""
+    with _connect_to_server(server_url) as server:
+        # Not WITH (FORCE), which only a superuser may use while autovacuum works there.
+        server.execute(END_OWN_CONNECTIONS, {"name": name})
+        server.exec_driver_sql(f"DROP DATABASE IF EXISTS {server.dialect.identifier_preparer.quote_identifier(name)}")
 
 
 def describe_act_count_and_last_time(database_url: str) -> str:
@@ -278,8 +298,9 @@ def check_no_connections(database_url: str) -> None:
 
 def _build_dbname_argument(url: URL) -> tuple[str, ...]:
     """Build the ``--dbname`` argument without the password, which a process list would show."""
-    bare = URL.create("postgresql", url.username, None, url.host, url.port, url.database, url.query)
-    return (f"--dbname={bare.render_as_string()}",)
+    bare = URL.create(url.drivername, url.username, None, url.host, url.port, url.database, url.query)
+    _, options = bare.get_dialect()().create_connect_args(bare)  # libpq lists several hosts in another way
+    return (f"--dbname={psycopg.conninfo.make_conninfo(**options)}",)
 
 
 def _build_postgres_environment(url: URL | None) -> dict[str, str]:
