@@ -12,11 +12,19 @@ from click.exceptions import Exit
 
 from suyton.cli.base import CommandGroup, print_error
 from suyton.process import detect_console_language, find_package_shadowing_error, flush_and_exit
+from suyton.version import VERSION
 
 cli = CommandGroup(
     "suyton",
     help="Run, administer or call Suy Tôn, the service for a province's awards.",
     context_settings={"help_option_names": ["-h", "--help"], "show_default": True},
+    headings={
+        "serve": "Demo Commands",
+        "api": "Production Commands",
+        "doctor": "Maintenance Commands",
+        "access": "Setup Commands",
+        "sign-in": "Client Commands",
+    },
     lazy_commands={
         "serve": ("demo:serve", "Run everything on this machine, with a demo province."),
         "story": ("demo:play_story", "Play a demo story through a running service's API."),
@@ -29,7 +37,7 @@ cli = CommandGroup(
         "verify": ("verify:verify_stored_data", "Verify the audit log, all cases and documents."),
         "backup": ("backup:backup", "Back up Temporal, the database and the documents."),
         "restore": ("restore:restore", "Restore a backup, while the service is stopped."),
-        "repair": ("repair:restart_lost_workflows", "Restart lost workflows; void ballots without a key."),
+        "repair": ("repair:restart_lost_workflows", "Restart lost workflows, void keyless ballots, or mend data."),
         "access": ("production:reset_password", "Reset a password that no administrator can."),
         "province": ("production:province_group", "Set up a province."),
         "payload-keys": ("payload_keys:payload_keys", "Manage the keys of Temporal's payloads."),
@@ -37,14 +45,14 @@ cli = CommandGroup(
         "witness": ("witness:run_transparency_log_witness", "Check and cosign another office's transparency log."),
         "certificate": ("certificates:certificate", "Link signing certificates to people."),
         "rules": ("rules:rules", "Check, list, explain and compare the rule packs."),
-        "sign-in": ("client:sign_in", "Save an API token for the commands below."),
+        "sign-in": ("client:sign_in", "Save an API token for the other client commands."),
         "tasks": ("client:list_tasks", "List the tasks that wait for you."),
         "submit": ("client:submit_nominations", "Submit nominations, one for each file."),
         "sign": ("client:sign_decisions", "Download decisions to read, then sign them."),
         "history": ("client:show_history", "Show who did what, from the audit log."),
     },
 )
-click.version_option(package_name="suyton", message="%(prog)s %(version)s")(cli)
+click.version_option(VERSION, message="%(prog)s %(version)s")(cli)
 
 
 def run(arguments: Sequence[str], environ: Mapping[str, str] = os.environ) -> int:

@@ -1,9 +1,19 @@
 """The release's version number, which pyproject.toml sets."""
 
 import re
+import tomllib
 from importlib.metadata import version
+from pathlib import Path
 
-VERSION = version("suyton")
+
+def _read_version() -> str:
+    """Prefer a checkout's own file: the installed metadata is stale after another release is checked out."""
+    file = Path(__file__).parents[1] / "pyproject.toml"
+    project = tomllib.loads(file.read_text("utf-8")).get("project", {}) if file.is_file() else {}
+    return str(project["version"]) if project.get("name") == "suyton" else version("suyton")
+
+
+VERSION = _read_version()
 
 
 def parse_version(text: str) -> tuple[int, ...]:

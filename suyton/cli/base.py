@@ -49,18 +49,41 @@ class StrictCommand(click.Command):
 
 
 class CommandGroup(StrictCommand, click.Group):
-    """A group whose ``lazy_commands`` map a name to ``module:attribute`` and a summary."""
+    """A group whose ``lazy_commands`` map a name to ``module:attribute`` and a summary.
+
+    In the help, each of the ``headings`` stands above the command of that name.
+    """
 
     command_class = StrictCommand
 
-    def __init__(self, *args: Any, lazy_commands: Mapping[str, tuple[str, str]] | None = None, **kwargs: Any) -> None:
+    def __init__(
+        self,
+        *args: Any,
+        lazy_commands: Mapping[str, tuple[str, str]] | None = None,
+        headings: Mapping[str, str] | None = None,
+        **kwargs: Any,
+    ) -> None:
         super().__init__(*args, **kwargs)
+        self._headings = headings or {}
         self._lazy_commands = lazy_commands or {}
         for name, (_, summary) in self._lazy_commands.items():  # placeholders, for --help
             self.add_command(click.Command(name, short_help=summary))
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         return list(self.commands)
+
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        if not self._headings:
+            super().format_commands(ctx, formatter)
+            return
+        sections: dict[str, list[tuple[str, str]]] = {}
+        heading = "Commands"
+        for name, (_, summary) in self._lazy_commands.items():
+            heading = self._headings.get(name, heading)
+            sections.setdefault(heading, []).append((name, summary))
+        for heading, rows in sections.items():
+            with formatter.section(heading):
+                formatter.write_dl(rows)
 
     def resolve_command(
         self, ctx: click.Context, args: list[str]

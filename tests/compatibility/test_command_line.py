@@ -109,3 +109,8 @@ def test_help_and_the_client_do_not_import_the_service():
     )
     done = subprocess.run([sys.executable, "-E", "-c", script], capture_output=True, text=True)
     assert (done.returncode, done.stderr) == (0, "")
+
+
+def test_the_help_groups_the_commands(capsys):
+    assert run(["--help"], {}) == 0
+    assert "\nClient Commands:\n  sign-in " in capsys.readouterr().out

@@ -1,6 +1,7 @@
 """The version that pyproject.toml sets is the one that every other place shows."""
 
 import re
+import runpy
 import tomllib
 
 from suyton.__main__ import run
@@ -22,3 +23,8 @@ def test_the_client_the_image_and_the_upgrade_page_follow_the_version():
     assert read_project_version(ROOT / "suyton/client") == version
     assert re.findall(r"IMAGE_VERSION:-(.*)}", (ROOT / "docker-compose.yml").read_text("utf-8")) == [version]
     assert (ROOT / "docs/upgrading.md").read_text("utf-8").startswith(f"# Upgrading to {version}\n")
+
+
+def test_a_checkout_knows_its_version_before_it_is_installed_again(monkeypatch):
+    monkeypatch.setattr("importlib.metadata.version", lambda _: "0.0.1")
+    assert runpy.run_path(str(ROOT / "suyton/version.py"))["VERSION"] == read_project_version(ROOT)
