@@ -59,11 +59,13 @@ def match_achievement(database: Database, candidature: Candidature) -> Candidatu
 
 def choose_attempt(database: Database, candidature: Candidature) -> Candidature:
     """Skip the ids of cases that were cancelled for the office's error, or are for another period of the year."""
-    id_ = candidature.nomination_id
-    stored = database.records.find_nominations_by_id([id_]).get(id_)
+    as_released = replace(candidature, keeps_long_id=True)
+    id_, long_id = candidature.nomination_id, as_released.nomination_id
+    found = database.records.find_nominations_by_id([id_, long_id])
+    stored = found.get(id_) or found.get(long_id)
     if stored and (is_ready_for_new_attempt(stored) or candidature.is_for_other_period(stored)):
-        return choose_attempt(database, replace(candidature, attempt=candidature.attempt + 1))
-    return candidature
+        return choose_attempt(database, replace(candidature, attempt=candidature.attempt + 1, keeps_long_id=False))
+    return as_released if stored and stored.id != id_ else candidature
 
 
 def check_movement_and_year(database: Database, candidature: Candidature, rule: AwardRule, today: date) -> None:

@@ -116,7 +116,8 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         if demonstration:
             await asyncio.to_thread(_create_demo_signing_keys, database, instance, demonstration)
         keys = _load_or_create_payload_keys(instance, database, options.payload_keys_file)
-        temporal = TemporalServer(instance.temporal_database_file, instance.home / "log" / "temporal.log")
+        log_file, has_long_ids = instance.home / "log" / "temporal.log", database.upgrades.has_overlong_nomination_id()
+        temporal = TemporalServer(instance.temporal_database_file, log_file, has_long_ids=has_long_ids)
         stack.push_async_callback(temporal.stop)
         await temporal.start()
         watching = asyncio.create_task(temporal.restart_whenever_it_exits())

@@ -12,10 +12,14 @@ from typing import IO
 
 from suyton.adapters.temporal.connection import connect
 from suyton.cli.temporal_download import find_or_download_temporal_cli
+from suyton.domain.hashing import MAX_TEMPORAL_ID_BYTES
 from suyton.process import CannotStart, reserve_port
 
 PORT, WEB_UI_PORT = 7233, 8233
 """The default ports of Temporal and its Web UI, which the Temporal CLI expects too."""
+
+DEFAULT_MAX_ID_LENGTH = 1000
+"""Temporal's own limit, which SQLite can store."""
 
 READY_WITHIN_SECONDS = 30
 STOP_WITHIN_SECONDS = 5
@@ -24,7 +28,9 @@ STOP_WITHIN_SECONDS = 5
 class TemporalServer:
     """Starts, watches and stops the dev server. A killed one is started again on the same state."""
 
-    def __init__(self, database: Path, log: Path) -> None:
+    def __init__(self, database: Path, log: Path, *, has_long_ids: bool = False) -> None:
+        """Limit ids as in production, unless cases of an earlier release have longer ones and must go on."""
+        self._max_id_length = DEFAULT_MAX_ID_LENGTH if has_long_ids else MAX_TEMPORAL_ID_BYTES
         self._database = database.resolve()
         self._pid_file = database.with_suffix(".pid")
         self._log_path = log
@@ -100,6 +106,7 @@ class TemporalServer:
             *("--sqlite-pragma", "journal_mode=WAL", "--sqlite-pragma", "synchronous=FULL"),
             # Otherwise a single user waits 25 ms for each task that the server dispatches.
             *("--dynamic-config-value", "history.transferProcessorMaxPollRPS=2000"),
+            *("--dynamic-config-value", f"limit.maxIDLength={self._max_id_length}"),
             *("--log-level", "warn"),
         ]
 

@@ -16,6 +16,7 @@ import yaml
 from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 
 from suyton.cli.temporal_download import find_or_download_temporal_cli
+from suyton.domain.hashing import MAX_TEMPORAL_ID_BYTES
 from suyton.settings import Settings, to_env_var_name
 from tests.support.command_line import parse
 from tests.support.servers.small_servers import closed_address, serving_text
@@ -216,3 +217,13 @@ def test_the_temporal_version_that_is_shipped_is_the_one_that_the_tests_run():
 
 def test_no_secret_has_a_default():
     assert not re.search(r"PASSWORD:-|PASSWORD-|PWD: [a-z]", COMPOSE)
+
+
+def test_doctor_asks_the_api_in_its_container():
+    doctor, api = Settings.read(given("backup")), Settings.read(given("api"))
+    assert (doctor.api_host, doctor.api_port) == ("api", api.api_port)
+
+
+def test_temporal_refuses_an_id_that_its_tables_cannot_hold():
+    limits = yaml.safe_load(compose()["configs"]["temporal-limits.yaml"]["content"])
+    assert limits["limit.maxIDLength"] == [{"value": MAX_TEMPORAL_ID_BYTES}]

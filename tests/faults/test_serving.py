@@ -10,6 +10,7 @@ from pathlib import Path
 
 import httpx
 import pytest
+from temporalio.service import RPCError
 
 from suyton.adapters.temporal.connection import connect
 from suyton.cli import temporal_server
@@ -90,12 +91,18 @@ def test_what_a_killed_service_of_a_province_left_running_is_ended_by_the_next(s
     assert process.wait(20) == 0
 
 
-async def test_a_temporal_server_that_has_started_takes_requests(tmp_path):
+@pytest.mark.parametrize(("has_long_ids", "longest_id"), [(False, 255), (True, 1000)])
+async def test_a_temporal_server_that_has_started_takes_requests_with_ids_that_fit(tmp_path, has_long_ids, longest_id):
     """Temporal listens before it can serve; a service that connected then could not start."""
-    temporal = temporal_server.TemporalServer(tmp_path / "temporal.db", tmp_path / "temporal.log")
+    temporal = temporal_server.TemporalServer(
+        tmp_path / "temporal.db", tmp_path / "temporal.log", has_long_ids=has_long_ids
+    )
     try:
         await temporal.start()
-        assert await connect(temporal.address)
+        client = await connect(temporal.address)
+        await client.start_workflow("any", id="x" * longest_id, task_queue="any")
+        with pytest.raises(RPCError, match="length exceeds limit"):
+            await client.start_workflow("any", id="x" * (longest_id + 1), task_queue="any")
     finally:
         await temporal.stop()
 

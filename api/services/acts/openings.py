@@ -188,7 +188,7 @@ class CaseOpener:
         request = Propose(actor, summary, tuple(dossier), allowance_reason=allowance_reason)
         request = request.with_input_hash(candidature.hashed_input)
         # On a retry the defaults may give another year, round or attempt, so look for the receipt first.
-        lookup = actor.account_id, build_update_id(actor.account_id, key), request.asked
+        lookup = actor.account_id, SentAct("", request, key).id, request.asked
         find_receipt = partial(self._records.find_receipt_on_any_case, *lookup)
         is_id_open = unsaid and not (candidature.unit_id and (candidature.round_id or candidature.year))
         if is_id_open and (done := await run_in_threadpool(find_receipt)):

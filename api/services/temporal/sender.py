@@ -5,8 +5,8 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from functools import partial
+from secrets import token_hex
 from typing import Any, NoReturn
-from uuid import uuid4
 
 from temporalio.client import Client, WithStartWorkflowOperation, WorkflowUpdateFailedError
 
@@ -28,12 +28,16 @@ from suyton.domain.errors import (
     Unavailable,
     Unsettled,
 )
+from suyton.domain.hashing import MAX_TEMPORAL_ID_BYTES, shorten_id
 from suyton.domain.request import Request, get_request_name
-from workflows.base.ids import build_retry_update_id, build_update_id
+from workflows.base.ids import build_retry_update_id, build_update_id, is_workflow_case_chain
 from workflows.messages import AnyCase
 
 UNHANDLED_UPDATE_FAILURES = frozenset({"AcceptedUpdateCompletedWorkflow", "UnprocessedUpdate"})
 """The update was never handled: its workflow ended, or a worker's cache is ahead of a restored Temporal."""
+
+ATTEMPT_DIGITS = 8
+MAX_ACT_ID_BYTES = MAX_TEMPORAL_ID_BYTES - len(build_retry_update_id("", "0" * ATTEMPT_DIGITS))
 
 
 @dataclass(frozen=True)
@@ -62,15 +66,16 @@ class SentAct:
 
     @property
     def id(self) -> str:
-        """The act's key in the audit log."""
-        return build_update_id(self.request.actor.account_id, self.key)
+        """The act's key in the audit log. For a workflow it must fit an update id, also if it contains a case's id."""
+        id_ = build_update_id(self.request.actor.account_id, self.key)
+        return shorten_id(id_, MAX_ACT_ID_BYTES) if is_workflow_case_chain(self.chain) else id_
 
     @property
     def update_id(self) -> str:
         return build_retry_update_id(self.id, self.attempt) if self.attempt else self.id
 
     def with_fresh_update_id(self) -> "SentAct":
-        return replace(self, attempt=uuid4().hex)
+        return replace(self, attempt=token_hex(ATTEMPT_DIGITS // 2))
 
 
 class ActSender:

@@ -6,6 +6,7 @@ from datetime import date
 
 from suyton.domain import errors
 from suyton.domain.calendar import to_local_date
+from suyton.domain.hashing import MAX_TEMPORAL_ID_BYTES, shorten_id
 from suyton.domain.merit import check_merit_length, normalize_merit
 from suyton.domain.names import slugify_name
 from suyton.domain.nomination.incidents import Outcome
@@ -26,6 +27,8 @@ from suyton.domain.rules.terms import (
 
 KINDS_DATED_BY_LAST_DAY = frozenset({CommendationKind.MERIT, CommendationKind.SUDDEN, CommendationKind.MOVEMENT})
 """The other kinds reward a career, which may also count in the year of its proposal."""
+
+MAX_ID_LENGTH = MAX_TEMPORAL_ID_BYTES - len("nomination:")
 
 
 @dataclass(frozen=True)
@@ -59,6 +62,8 @@ class Candidature:
     """The citation for the certificate; empty for the standard sentence."""
     attempt: int = 1
     """One more for each earlier case of this id that was cancelled for the office's error, or is for another period."""
+    keeps_long_id: bool = False
+    """True if the case already exists, from a release that did not shorten ids."""
 
     @property
     def record_unit_id(self) -> str:
@@ -79,6 +84,7 @@ class Candidature:
         """The fields that a retry must repeat. The hash is kept for ever, so it omits the record's personal details."""
         omitted = {
             "attempt",
+            "keeps_long_id",
             "workplace",
             "birth",
             "staff_number",
@@ -91,7 +97,7 @@ class Candidature:
         """The id: unique per subject, award and round or, outside a bloc, year and achievement."""
         base_id = build_nomination_id(self.round_id or str(self.year), self.unit_id, self.award_id, self.subject_id)
         suffix = self.achievement_id if not self.round_id else ""
-        return _build_attempt_id(f"{base_id}.{suffix}" if suffix else base_id, self.attempt)
+        return _build_attempt_id(f"{base_id}.{suffix}" if suffix else base_id, self.attempt, self.keeps_long_id)
 
     @property
     def stated_last_day(self) -> date | None:
@@ -113,15 +119,19 @@ class Candidature:
         return is_separate and not self.round_id and stored.stage is not NominationStage.WITHDRAWN
 
 
-def _build_attempt_id(first_id: str, attempt: int) -> str:
-    return first_id if attempt == 1 else f"{first_id}~{attempt}"
+def _build_attempt_id(first_id: str, attempt: int, keeps_long_id: bool = False) -> str:
+    suffix = "" if attempt == 1 else f"~{attempt}"
+    if keeps_long_id or len(first_id + suffix) <= MAX_ID_LENGTH:
+        return first_id + suffix
+    return shorten_id(first_id, MAX_ID_LENGTH - len("~999")) + suffix
 
 
 def build_adjacent_attempt_ids(nomination_id: str) -> tuple[str, str]:
     """Build the ids of the case that this one follows ("" if none), and of the one that would follow it."""
     first_id, _, suffix = nomination_id.partition("~")
     attempt = int(suffix or 1)
-    return _build_attempt_id(first_id, attempt - 1) if suffix else "", _build_attempt_id(first_id, attempt + 1)
+    earlier = _build_attempt_id(first_id, attempt - 1, keeps_long_id=True) if suffix else ""
+    return earlier, _build_attempt_id(first_id, attempt + 1)
 
 
 def allows_new_attempt(case: Nomination) -> bool:

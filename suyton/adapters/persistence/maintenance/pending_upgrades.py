@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterable
 
-from sqlalchemy import ColumnElement, delete, exists, or_, select, union
+from sqlalchemy import ColumnElement, delete, exists, func, or_, select, union
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import lock_audit_chains
@@ -16,6 +16,7 @@ from suyton.adapters.persistence.transactions import Queries
 from suyton.domain import unsent_messages
 from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.procedure import ENTRY_ANNULLED, ENTRY_CORRECTED
+from suyton.domain.nomination.candidature import MAX_ID_LENGTH
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.signals import Message, address_to_nominations, build_withdrawal, find_holding_chain
@@ -38,6 +39,11 @@ _LISTS_THAT_MAY_OWE = union(
 class PendingUpgrades(Queries):
     def is_pending(self, name: str) -> bool:
         return self._find_first_value(select(PendingUpgradeRow.name).filter_by(name=name)) is not None
+
+    def has_overlong_nomination_id(self) -> bool:
+        """Return whether an earlier release stored an id that Temporal accepts only on SQLite."""
+        overlong = select(NominationRow.id).where(func.length(NominationRow.id) > MAX_ID_LENGTH)
+        return self._find_first_value(overlong.limit(1)) is not None
 
     def mark_done(self, name: str) -> None:
         with self._transactions.open_write_session() as session:
