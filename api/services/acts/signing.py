@@ -204,7 +204,7 @@ class SigningActs:
         Number(actor).require_permission(state, datetime.now(UTC))
         with self._paperwork.store.open(state.signed_paper.sha256) as content:
             found = self._paperwork.checker.examine(content.read())
-        if not found.signatures:  # the file was accepted with one, so the check broke off
+        if not found.readable:  # it was readable when it was accepted, so the check broke off
             raise CheckerBusy(variant="signatures_unchecked")
         found.check_signatures()
 

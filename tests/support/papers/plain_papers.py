@@ -109,7 +109,7 @@ class PlainChecker:
         return SignatureFacts(field_name, subject, words[2], True, True, True, True, None, False, "B-B")
 
     def examine(self, pdf: bytes) -> Examination:
-        return Examination(hashlib.sha256(pdf).hexdigest(), readable=False)
+        return Examination(hashlib.sha256(pdf).hexdigest(), readable=True)
 
 
 def signed_by(pdf: bytes, field_name: str, fingerprint: str) -> bytes:
