@@ -376,6 +376,9 @@ class PageContext(PageFormatter):
                     if exemplar.is_public or may_read_unit_data(self.visibility, exemplar.unit_id)
                     else ""
                 )
+            if case_type == "sitting":
+                sitting = get_visible_sitting(records, self.visibility, subject)
+                return self.say("page.history.sitting", day=self.to_hanoi_date(sitting.meets_at))
             return records.get_round(subject).bloc_name if case_type == "round" else ""
         except Unknown:
             return ""

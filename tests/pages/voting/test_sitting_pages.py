@@ -115,3 +115,9 @@ async def test_nobody_is_asked_who_came_before_the_day_of_the_sitting(visitor, p
     offered = {form.action.rpartition("/")[2] for form in page.forms}
     assert "postpone" in offered
     assert "record_presence" not in offered
+
+
+async def test_the_confirmation_of_a_cancellation_says_which_sitting(clerk):
+    form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("cancel")
+    answer = await clerk.post(form.action, data=form.fields | {"reason": "Hoãn", "review": "first"})
+    assert re.search(r"Hồ sơ\W*Phiên họp.{0,20} \d\d?/\d\d?/\d{4}", read_page(answer.text).words)
