@@ -46,7 +46,7 @@ class YearWithScores(Opening):
     year: Year
     scores_due_at: datetime
     first_act = OpenRound
-    endpoint = Endpoint("", "Open a bloc's year")
+    endpoint = Endpoint("", "Open a bloc's round")
     example = {"bloc_id": "vhxh", "year": 2023, "scores_due_at": "2023-12-10T17:00:00+07:00"}
     refusals = "round_exists rules_missing deadline_in_past plan_needed"
 
@@ -63,7 +63,7 @@ class YearWithPlan(Opening):
     plan: Text
     papers: Files = ()
     first_act = LaunchYear
-    endpoint = Endpoint("/launches", "Launch a bloc's year with its plan")
+    endpoint = Endpoint("/launches", "Launch a bloc's round with its plan")
     example = {"bloc_id": "vhxh", "year": 2024, "plan": "Đẩy mạnh chuyển đổi số.",
                "papers": [example_file("year_plan", "ke-hoach.pdf")]}  # fmt: skip
     refusals = "round_exists rules_missing"
