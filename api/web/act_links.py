@@ -132,7 +132,7 @@ class ActLinks:
     def _list_ids_in_case(case: Any, step: NextStep, name: str) -> list[str]:
         if name == "unit_id":
             return [step.scope_id] if step.role is Role.UNIT_OFFICER else list(case.units_awaiting_confirmation)
-        if name == "consultation_id" and step.role is Role.AGENCY_OFFICER:
+        if name == "consultation_id" and step.scope_id and step.role in {Role.AGENCY_OFFICER, None}:
             return [one.id for one in case.open_consultations if one.agency_id == step.scope_id]
         if request_class := REQUEST_CLASSES.get((step.chain.partition(":")[0], step.act)):
             return list(request_class.list_path_values(case))

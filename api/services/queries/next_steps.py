@@ -67,11 +67,22 @@ def list_steps_of_caller(
             council_id = records.get_province(case.province_id).council_id
             convene = NextStep(case.chain, NominationAct.PLACE_ON_AGENDA, Role.COUNCIL_SECRETARY, council_id)
             steps += [convene] if actor.holds(Role.COUNCIL_SECRETARY, council_id, at) else []
-        steps += [NextStep(case.chain, one.act) for one in list_available_requests(case, actor, at)]
+        steps += _list_open_acts(case, actor, at)
     elif isinstance(case, BlocRound) and case.stage in bloc_round.STAGES_TAKING_NOMINATIONS:
         is_member = any(actor.holds(Role.UNIT_OFFICER, line.unit_id, at) for line in case.scores)
         steps += [NextStep(case.chain, NominationAct.PROPOSE)] if is_member else []
     return steps
+
+
+def _list_open_acts(case: Nomination, actor: Actor, at: datetime) -> Iterator[NextStep]:
+    for request in list_available_requests(case, actor, at):
+        if request.act != NominationAct.ANSWER_CONSULTATION:
+            yield NextStep(case.chain, request.act)
+            continue
+        enters_letters = actor.holds(Role.STANDING_OFFICER, case.standing_body_id, at)
+        for asked in case.open_consultations:
+            if (enters_letters and asked.is_on_paper) or actor.holds(Role.AGENCY_OFFICER, asked.agency_id, at):
+                yield NextStep(case.chain, request.act, scope_id=asked.agency_id)
 
 
 def _list_awaited_tasks(records: CaseQueries, visibility: Visibility, case: StoredCase) -> tuple[Task, ...]:
