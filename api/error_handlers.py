@@ -2,7 +2,7 @@
 
 import json
 import logging
-import re
+from asyncio import CancelledError
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import asdict
 from datetime import UTC, datetime
@@ -14,14 +14,17 @@ from fastapi.exceptions import RequestValidationError
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.exc import TimeoutError as PoolExhausted
 from starlette.concurrency import run_in_threadpool
+from starlette.datastructures import QueryParams
 from starlette.exceptions import HTTPException
+from starlette.middleware import Middleware
 from starlette.responses import JSONResponse, RedirectResponse, Response
 from starlette.routing import Match
-from starlette.types import ASGIApp, Scope
+from starlette.types import ASGIApp, Receive, Scope, Send
 
 from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES, RETRY_AFTER_SECONDS, ApiFault
 from api.pages.base.error_page import render_error_page
 from api.pages.base.forms import to_safe_local_path
+from api.schemas.request_bodies import Proposal
 from api.services.queries.case_names import replace_ids_with_names
 from api.services.queries.finding_text import format_refusal_facts
 from api.services.queries.next_steps import find_missing_steps
@@ -29,64 +32,47 @@ from api.services.visibility import redact_refusal
 from api.web.act_links import ActLink, ActLinks
 from api.web.auth.identity import get_request_language
 from api.web.container import READ_METHODS, get_app_container
-from api.web.files import MISSING_FIELD_MESSAGE
+from api.web.invalid_requests import (
+    NULL_CHARACTER_MESSAGE,
+    Facts,
+    build_validation_error,
+    collect_field_errors,
+    get_body_type,
+    list_fields_for_unknown_one,
+    pick_validation_message,
+    select_own_fields,
+)
 from api.web.middleware.body_limit import BodyRefused
 from api.web.middleware.request_metrics import note_error_code_for_request_log
 from api.web.middleware.security_headers import SecurityHeadersMiddleware
 from api.web.openapi import PROBLEM_MEDIA_TYPE, build_problem_document
-from api.web.routing import API_PREFIX
+from api.web.routing import API_PREFIX, JSON_PATH_PREFIXES, find_nearest_api_path, is_api_call_outside_api
 from suyton.adapters.monitoring.logs import request_id
 from suyton.domain.errors import (
     DomainError,
     StepMissing,
     SubjectElsewhere,
     TemplateFailed,
+    Unknown,
+    Unrecordable,
     WordTemplateFaulty,
     WordTemplateUnfit,
 )
-
-JSON_PATH_PREFIXES = ("/api/", "/health/", "/codec/")
-
-UNPARSED_BODY_MESSAGES = ("JSON decode error", "Input should be a valid dictionary")
-"""FastAPI's messages for a body that is not JSON or lacks the JSON content type."""
-
-ONE_OF_MESSAGE = re.compile(r"give either (?P<first>\w+) or (?P<second>\w+)")
-"""The message of a request body that takes exactly one of two fields."""
 
 LIST_FACTS = frozenset(
     {"agencies", "allowed", "awards", "kinds", "known", "missing", "names", "packs", "roles", "subjects", "units"}
 )
 JSON_LIST_FACTS = frozenset({"findings", "cells", "changes"})
 STEPS_IN_MESSAGE = 3
+DATABASE_OUTAGES = DBAPIError, PoolExhausted
 
 log = logging.getLogger("suyton.api")
 
-Facts = dict[str, str]
-
 
 def install_exception_handlers(app: FastAPI) -> None:
-    @app.exception_handler(DomainError)
-    async def refusal(request: Request, error: DomainError) -> Response:
-        error = await _mask_refusal_of_hidden_case(request, error)
-        error, next_steps = await _find_missing_steps(request, error)
-        return await build_error_response(request, error.code, error.facts, error.concerns, error.lists, next_steps)
-
-    @app.exception_handler(ApiFault)
-    async def fault(request: Request, error: ApiFault) -> Response:
-        return await build_error_response(request, error.code, error.facts)
-
-    @app.exception_handler(RequestValidationError)
-    async def invalid(request: Request, error: RequestValidationError) -> Response:
-        return await build_error_response(request, "request_invalid", _collect_field_errors(error))
-
-    app.exception_handler(HTTPException)(_handle_http_exception)
-
-    @app.exception_handler(DBAPIError)
-    @app.exception_handler(PoolExhausted)
-    async def register_away(request: Request, error: Exception) -> Response:
-        # Log only the type: the SQL statement may contain a secret vote.
-        log.warning("database.unavailable %s", type(error).__name__)
-        return await build_error_response(request, "register_away", {})
+    for kind in (DomainError, ApiFault, RequestValidationError, HTTPException, *DATABASE_OUTAGES):
+        app.exception_handler(kind)(_answer_error)
+    app.user_middleware.append(Middleware(_GuardMiddleware))  # innermost, so that its answers get every header
 
     @app.exception_handler(Exception)
     async def defect(request: Request, error: Exception) -> ASGIApp:
@@ -97,6 +83,67 @@ def install_exception_handlers(app: FastAPI) -> None:
         return SecurityHeadersMiddleware(response, over_https=get_app_container(request).settings.cookie_secure)
 
 
+class _GuardMiddleware:
+    """Refuses a NUL in the URL, which PostgreSQL cannot look up, and turns a library's panic into an Exception."""
+
+    def __init__(self, app: ASGIApp) -> None:
+        self._app = app
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        app = self._app
+        if scope["type"] == "http" and (error := _find_null_character(scope)):
+            app = await _answer_error(Request(scope, receive), error)
+        try:
+            await app(scope, receive, send)
+        except (Exception, CancelledError, GeneratorExit, KeyboardInterrupt, SystemExit):
+            raise
+        except BaseException as panic:
+            raise RuntimeError("a library panicked") from panic
+
+
+def _find_null_character(scope: Scope) -> Exception | None:
+    if "\0" in scope["path"]:
+        return ApiFault("not_found")
+    pairs = QueryParams(scope["query_string"]).multi_items()
+    names = (name for name, value in pairs if "\0" in value)
+    return next((build_validation_error(NULL_CHARACTER_MESSAGE, "query", name) for name in names), None)
+
+
+async def _answer_error(request: Request, error: Exception) -> Response:
+    """Answer an error, or the failure of a lookup for its answer, which might reveal a hidden case without it.
+
+    Never raises: Starlette would call the handlers again, and they would wait for a body that is already read.
+    """
+    try:
+        try:
+            return await _describe_error(request, error)
+        except Unrecordable:
+            return await build_error_response(request, Unrecordable.code, {})
+    except DATABASE_OUTAGES as outage:
+        return await _describe_error(request, outage)
+    except Exception:
+        log.exception("error_response.failed")
+        return await build_error_response(request, "internal_error", {})
+
+
+async def _describe_error(request: Request, error: Exception) -> Response:
+    match error:
+        case DomainError():
+            refusal = await _mask_refusal_of_hidden_case(request, error)
+            refusal, steps = await _find_missing_steps(request, refusal)
+            fields = select_own_fields(request, refusal.concerns)
+            return await build_error_response(request, refusal.code, refusal.facts, fields, refusal.lists, steps)
+        case ApiFault():
+            return await build_error_response(request, error.code, error.facts)
+        case RequestValidationError():
+            return await build_error_response(request, "request_invalid", collect_field_errors(error))
+        case HTTPException():
+            return await _handle_http_exception(request, error)
+    # Log only the type: the SQL statement may contain a secret vote.
+    log.warning("database.unavailable %s", type(error).__name__)
+    return await build_error_response(request, "register_away", {})
+
+
 async def _handle_http_exception(request: Request, error: HTTPException) -> Response:
     if error.status_code < HTTPStatus.BAD_REQUEST:
         return Response(status_code=error.status_code, headers=error.headers)
@@ -104,6 +151,8 @@ async def _handle_http_exception(request: Request, error: HTTPException) -> Resp
     if error.status_code == HTTPStatus.NOT_FOUND and path.endswith("/") and path.strip("/"):
         target = to_safe_local_path(path.rstrip("/")) + (f"?{query}" if query else "")
         return RedirectResponse(target, HTTPStatus.TEMPORARY_REDIRECT)
+    if is_api_call_outside_api(request):
+        return await build_error_response(request, "not_found", {})
     is_form = error.status_code == HTTPStatus.METHOD_NOT_ALLOWED
     if is_form and request.method == "GET" and not path.startswith(JSON_PATH_PREFIXES):
         return RedirectResponse(_find_parent_page_path(request), HTTPStatus.SEE_OTHER)
@@ -122,7 +171,7 @@ async def _mask_refusal_of_hidden_case(request: Request, error: DomainError) -> 
     named = [*request.path_params.items()][:1]
     if request.method not in READ_METHODS:
         named += await _list_body_string_fields(request)
-    if request.url.path == f"{API_PREFIX}/nominations" and not isinstance(error, SubjectElsewhere):
+    if get_body_type(request) is Proposal and not isinstance(error, SubjectElsewhere):
         named = [one for one in named if one[0] != "subject_id"]  # a proposal may choose the id of a new record
     database = get_app_container(request).database
     return await run_in_threadpool(redact_refusal, database, actor, named, error)
@@ -180,7 +229,7 @@ async def build_error_response(
     status = REFUSAL_STATUSES.get(code) or API_ERROR_STATUSES[code]
     key, values = f"error.{code}" if code in REFUSAL_STATUSES else f"problem.{code}", facts
     if code == "request_invalid":
-        key, values = _pick_validation_message_key(facts)
+        key, values = pick_validation_message(facts)
     elif code == "parameter_unknown" and (facts["nearest"] or not facts["known"]):
         key = "request.parameter_misspelt" if facts["nearest"] else "request.no_parameters"
     wait = str(RETRY_AFTER_SECONDS) if status == HTTPStatus.SERVICE_UNAVAILABLE else ""
@@ -188,7 +237,7 @@ async def build_error_response(
     language = get_request_language(request)
     sentence = await run_in_threadpool(_format_error_message, request, key, values)
     title = get_app_container(request).wording.format_message(language, f"problem_title.{status}")
-    if not request.url.path.startswith(JSON_PATH_PREFIXES):
+    if not (request.url.path.startswith(JSON_PATH_PREFIXES) or is_api_call_outside_api(request)):
         seconds = facts.get("seconds", "")
         page = await run_in_threadpool(render_error_page, request, status, title, sentence, seconds)
         if wait:
@@ -196,7 +245,7 @@ async def build_error_response(
         return page
     if code in {WordTemplateFaulty.code, WordTemplateUnfit.code}:
         code = TemplateFailed.code  # API clients know one code; only the messages differ
-    sentence = _append_api_advice(request, code, sentence, next_steps)
+    sentence = _append_api_advice(request, code, facts, sentence, next_steps)
     document = build_problem_document(code, status, title, sentence, facts, related_fields)
     document["lists"] = _split_list_facts(facts) | dict(lists or {})
     document["next_steps"] = [asdict(step) for step in next_steps]
@@ -208,12 +257,13 @@ async def build_error_response(
     return JSONResponse(document, status, headers, PROBLEM_MEDIA_TYPE)
 
 
-def _append_api_advice(request: Request, code: str, sentence: str, steps: Sequence[ActLink]) -> str:
+def _append_api_advice(request: Request, code: str, facts: Facts, sentence: str, steps: Sequence[ActLink]) -> str:
     """Add to a refusal's message what only an API client needs: fields to send, and the first steps with their URLs."""
     wording, language = get_app_container(request).wording, get_request_language(request)
     sentences = [sentence]
-    if wording.has_message(language, hint := f"request.hint.{code}"):
-        sentences.append(wording.format_message(language, hint))
+    hint, values = _pick_api_hint(request, code, facts)
+    if wording.has_message(language, hint):
+        sentences.append(wording.format_message(language, hint, **values))
     for step in steps[:STEPS_IN_MESSAGE]:
         call = f" ({step.method} {step.href})" if step.href else ""
         if code == StepMissing.code and step is steps[0]:  # its message names the step and the role
@@ -221,6 +271,16 @@ def _append_api_advice(request: Request, code: str, sentence: str, steps: Sequen
         else:
             sentences.append(wording.format_message(language, "request.next_step", call=call, **vars(step)))
     return " ".join(sentences)
+
+
+def _pick_api_hint(request: Request, code: str, facts: Facts) -> tuple[str, Facts]:
+    if code == "not_found" and (url := find_nearest_api_path(request.url.path)):
+        return "request.nearest_url", {"url": url}
+    if code == Unknown.code and facts.get("id", "").startswith(f"{facts.get('noun')}:"):
+        return "request.chain_for_id", facts
+    if code == "request_invalid" and (known := list_fields_for_unknown_one(request, facts)):
+        return "request.known_fields", {"known": ", ".join(known)}
+    return f"request.hint.{code}", facts
 
 
 def _split_list_facts(facts: Facts) -> dict[str, list[Any]]:
@@ -232,32 +292,10 @@ def _split_list_facts(facts: Facts) -> dict[str, list[Any]]:
 def _format_error_message(request: Request, key: str, facts: Facts) -> str:
     """Translate the error message, replacing ids with names where the user may read them."""
     container, language = get_app_container(request), get_request_language(request)
-    if actor := getattr(request.state, "actor", None):
+    if facts and (actor := getattr(request.state, "actor", None)):
         now = datetime.now(UTC)
         facts = replace_ids_with_names(container.database, container.wording, language, facts, actor, now)
     return container.wording.format_message(language, key, **format_refusal_facts(container.wording, language, facts))
-
-
-def _collect_field_errors(error: RequestValidationError) -> Facts:
-    """Map each invalid field to its message, without the input value, which may be a password or a vote."""
-    found = {}
-    for one in error.errors():
-        location, message = [*one["loc"]], one["msg"]
-        if one["type"] == "union_tag_not_found":
-            location, message = [*location, one["ctx"]["discriminator"].strip("'")], MISSING_FIELD_MESSAGE
-        found[".".join(map(str, location))] = str(message)
-    return found
-
-
-def _pick_validation_message_key(facts: Facts) -> tuple[str, Facts]:
-    wrong = {place.partition(".")[2]: why for place, why in facts.items()}
-    if wrong.get("") == MISSING_FIELD_MESSAGE or any(why.startswith(UNPARSED_BODY_MESSAGES) for why in wrong.values()):
-        return "request.unread", {}
-    if lacking := [name for name, why in wrong.items() if why == MISSING_FIELD_MESSAGE]:
-        return "request.lacking", {"fields": ", ".join(lacking)}
-    if one_of := ONE_OF_MESSAGE.search(wrong.get("", "")):
-        return "request.one_of", one_of.groupdict()
-    return "problem.request_invalid", {"fields": ", ".join(name or "body" for name in wrong)}
 
 
 def _find_parent_page_path(request: Request) -> str:

@@ -3,7 +3,7 @@
 from datetime import UTC, datetime, timedelta
 from typing import Annotated
 
-from fastapi import Depends, Request, Response
+from fastapi import Depends, Query, Request, Response
 from pydantic import AwareDatetime
 from starlette.concurrency import run_in_threadpool
 
@@ -17,6 +17,7 @@ from api.services.queries.recent_acts import RecentAct, list_recent_acts
 from api.web.act_links import Links
 from api.web.auth.identity import SignedIn, authenticate_with_password, end_browser_session, start_session
 from api.web.container import AppContainer, Container, get_app_container
+from api.web.invalid_requests import build_validation_error
 from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
 from suyton.adapters.persistence.accounts.accounts import Account
@@ -171,6 +172,7 @@ def build_audit_filter(
     visibility: CallerVisibility,
     noun: str = "",
     chain: str = "",
+    nomination_id: Annotated[str, Query(description="Short for `chain=nomination:…`.")] = "",
     unit_id: str = "",
     bloc_id: str = "",
     award_id: str = "",
@@ -181,8 +183,10 @@ def build_audit_filter(
     before: AwareDatetime | None = None,
     signer_id: str = "",
 ) -> HistoryFilter:
+    if nomination_id and chain not in {"", f"nomination:{nomination_id}"}:
+        raise build_validation_error("give either chain or nomination_id", "query")
     return HistoryFilter(
-        chain=chain,
+        chain=f"nomination:{nomination_id}" if nomination_id else chain,
         noun=noun,
         unit_id=unit_id,
         bloc_id=bloc_id,

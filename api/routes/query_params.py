@@ -1,7 +1,6 @@
 """Dependencies shared by read routes: pagination, visibility, past dates and rate limits."""
 
 from collections.abc import Callable
-from dataclasses import dataclass
 from datetime import date
 from typing import Annotated, Any
 
@@ -13,26 +12,10 @@ from api.services.visibility import compute_visibility, get_user_province_id
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn, get_client_ip
 from api.web.container import AppContainer
+from api.web.paging import PageParams
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.calendar import has_day_ended
-
-DEFAULT_PAGE_SIZE = 50
-MAX_PAGE_SIZE = 200
-
-
-@dataclass(frozen=True)
-class PageParams:
-    cursor: Annotated[str, Query(description="`next_cursor` of the page before.")] = ""
-    limit: Annotated[int, Query(ge=1, le=MAX_PAGE_SIZE)] = DEFAULT_PAGE_SIZE
-
-
-@dataclass(frozen=True)
-class OptionalPageParams:
-    """For a list that was released without paging, and so comes whole even to a caller that sends ``limit``."""
-
-    cursor: Annotated[str, Query(description="`next_cursor` of the page before.")] = ""
-    page_size: Annotated[int, Query(ge=0, description="The most items on a page; 0 for the whole list.")] = 0
 
 
 async def get_caller_visibility(caller: SignedIn, container: AppContainer) -> Visibility:
@@ -90,5 +73,4 @@ def get_year_or_default(
 YearOrDefault = Annotated[int, Depends(get_year_or_default)]
 RecordsAsOf = Annotated[CaseQueries, Depends(get_records_as_of)]
 RequestedPage = Annotated[PageParams, Depends()]
-OptionalPage = Annotated[OptionalPageParams, Depends()]
 CallerVisibility = Annotated[Visibility, Depends(get_caller_visibility)]

@@ -7,6 +7,7 @@ application adds them directly.
 import re
 import threading
 from collections.abc import Callable, Coroutine
+from difflib import SequenceMatcher
 from functools import cache, cached_property, wraps
 from inspect import isasyncgenfunction, iscoroutinefunction, isgeneratorfunction
 from typing import TYPE_CHECKING, Any
@@ -21,11 +22,21 @@ from starlette.routing import Match, compile_path
 from starlette.types import Scope
 
 from api.web.container import READ_SNAPSHOT, end_read_snapshot
+from api.web.invalid_requests import reject_endless_lists
 from api.web.openapi import build_operation_id
+from api.web.paging import add_paging
 from api.web.translated_reasons import translate_response
-from api.web.unknown_params import IGNORED_HEADER, find_query_params, format_ignored_header, reject_misleading_params
+from api.web.unknown_params import (
+    IGNORED_HEADER,
+    MIN_SIMILARITY,
+    find_query_params,
+    format_ignored_header,
+    reject_misleading_params,
+)
 
 API_PREFIX = "/api/v1"
+JSON_PATH_PREFIXES = ("/api/", "/health/", "/codec/")
+MAX_COMPARED_PATH_LENGTH = 300
 
 
 _BUILD_LOCK = threading.RLock()
@@ -58,9 +69,11 @@ class QuickRoute(APIRoute):
         with _BUILD_LOCK:
             if self._arguments:
                 (endpoint, options), self._arguments = self._arguments, None
-                others = iscoroutinefunction, isasyncgenfunction, isgeneratorfunction
-                is_plain = not any(is_kind(endpoint) for is_kind in others)
-                super().__init__(self.path, _wrap_in_single_thread_call(endpoint) if is_plain else endpoint, **options)
+                super().__init__(self.path, self._adapt_endpoint(endpoint), **options)
+
+    def _adapt_endpoint(self, endpoint: Callable[..., Any]) -> Callable[..., Any]:
+        others = iscoroutinefunction, isasyncgenfunction, isgeneratorfunction
+        return endpoint if any(is_kind(endpoint) for is_kind in others) else _wrap_in_single_thread_call(endpoint)
 
     @cached_property
     def path_regex(self) -> re.Pattern[str]:  # type: ignore[override]
@@ -85,11 +98,14 @@ class QuickRoute(APIRoute):
 
 
 class JsonRoute(QuickRoute):
-    """Refuses unknown query parameters that would mislead, and names the others in a response header."""
+    """Pages a whole list, refuses unknown query parameters that would mislead, and names the others in a header."""
 
     def __init__(self, path: str, endpoint: Callable[..., Any], **options: Any) -> None:
         super().__init__(path, endpoint, **options)
         _JSON_ENDPOINTS.append((self, endpoint))
+
+    def _adapt_endpoint(self, endpoint: Callable[..., Any]) -> Callable[..., Any]:
+        return super()._adapt_endpoint(add_paging(endpoint) if self.methods == {"GET"} else endpoint)
 
     @cached_property
     def query_param_names(self) -> frozenset[str]:
@@ -99,10 +115,14 @@ class JsonRoute(QuickRoute):
         respond = super().get_route_handler()
 
         async def check_params_and_respond(request: Request) -> Response:
+            if self.body_field and "json" in request.headers.get("content-type", ""):
+                await reject_endless_lists(request)
             unknown = [name for name in request.query_params if name not in self.query_param_names]
             if not unknown:
                 return await respond(request)
-            reject_misleading_params(unknown, self.query_param_names, list_query_params())
+            # One that only repeats a value of the path changes nothing.
+            added = [name for name in unknown if request.query_params[name] != request.path_params.get(name)]
+            reject_misleading_params(added, self.query_param_names, list_filters())
             response = await respond(request)
             response.headers[IGNORED_HEADER] = format_ignored_header(unknown)
             return response
@@ -111,14 +131,37 @@ class JsonRoute(QuickRoute):
 
 
 @cache
-def list_query_params() -> frozenset[str]:
-    """List the query parameters of all JSON routes."""
+def list_filters() -> frozenset[str]:
+    """List the query parameters that narrow the answer of some JSON route, or guard its act."""
     return frozenset(
         name
         for route, endpoint in _JSON_ENDPOINTS
-        for name in find_query_params(endpoint, takes_body=route.methods != {"GET"})
-        if name not in route.param_convertors
+        for name, is_filter in find_query_params(endpoint, takes_body=route.methods != {"GET"})
+        if is_filter and name not in route.param_convertors
     )
+
+
+def is_api_call_outside_api(request: Request) -> bool:
+    """Return whether a program, with a token or JSON and without cookies, has asked for a page's URL."""
+    headers = request.headers
+    is_program = headers.get("authorization", "").startswith("Bearer ") or "json" in headers.get("content-type", "")
+    return is_program and not request.cookies and not request.url.path.startswith(JSON_PATH_PREFIXES)
+
+
+def find_nearest_api_path(path: str) -> str:
+    """Return the path of the operation that a misspelt path, or one without the prefix, may mean; else ""."""
+    given = re.sub(r"^(/api)?(/v[0-9]+)?/", "", path).split("/")
+    if len(path) > MAX_COMPARED_PATH_LENGTH or not (path.isprintable() and all(given)):
+        return ""
+    best, nearest = 0.0, ""
+    for route, _ in _JSON_ENDPOINTS:
+        parts = route.path.removeprefix(API_PREFIX).split("/")[1:]
+        if len(parts) == len(given) and route.path.startswith(API_PREFIX):
+            meant = [own if part.startswith("{") else part for part, own in zip(parts, given, strict=True)]
+            similarity = min(SequenceMatcher(None, *pair).ratio() for pair in zip(meant, given, strict=True))
+            if similarity > best:
+                best, nearest = similarity, "/".join([API_PREFIX, *meant])
+    return nearest if best >= MIN_SIMILARITY and nearest != path else ""
 
 
 def _wrap_in_single_thread_call(endpoint: Callable[..., Any]) -> Callable[..., Any]:

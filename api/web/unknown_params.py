@@ -14,35 +14,39 @@ from api.errors import ApiFault
 IGNORED_HEADER = "X-Ignored-Parameters"
 IGNORED_PREFIX = "_"
 """Marks a parameter that is not meant for the service, such as a cache buster."""
-NOT_FILTERS = frozenset({"limit", "cursor", "page", "page_size", "wait", "name", "ending", "a", "b"})
-"""Every other query parameter of the API narrows some operation's answer, or guards an act."""
+NOT_A_FILTER = object()
+"""Marks a query parameter that neither narrows an answer nor guards an act, so that other operations ignore it."""
+ID_NAME = re.compile(
+    r"(?!(?i:(x.?)?(request|trace|span|correlation|client|session|utm)))\w+([_-](?i:id)|Id|ID)s?(\[\])?"
+)
+"""A name such as ``case_id`` or ``caseIds[]``, unless it only identifies the request or its sender."""
 MIN_SIMILARITY = 0.75
 """Two swapped letters in ``year`` are a near miss; ``page`` for ``stage`` is not."""
 MAX_ECHOED_LENGTH = 60
 MAX_ECHOED_NAMES = 20
 
 
-def reject_misleading_params(unknown: Iterable[str], known: Collection[str], of_all_routes: Set[str]) -> None:
-    """Raise ``parameter_unknown`` for a near miss of a known parameter, or for a filter of another operation."""
+def reject_misleading_params(unknown: Iterable[str], known: Collection[str], filters: Set[str]) -> None:
+    """Raise ``parameter_unknown`` for a near miss of a known parameter, an id, or a filter of another operation."""
     known_by_spelling = {_normalize(name): name for name in known}
     for name in (one[:MAX_ECHOED_LENGTH] for one in unknown if not one.startswith(IGNORED_PREFIX)):
         close = get_close_matches(_normalize(name), known_by_spelling, n=1, cutoff=MIN_SIMILARITY)
-        if close or _normalize(name) in map(_normalize, of_all_routes - NOT_FILTERS):
+        if close or ID_NAME.fullmatch(name) or _normalize(name) in map(_normalize, filters):
             nearest = known_by_spelling[close[0]] if close else ""
             raise ApiFault("parameter_unknown", given=name, nearest=nearest, known=", ".join(sorted(known)))
 
 
-def find_query_params(endpoint: Callable[..., Any], *, takes_body: bool) -> Iterator[str]:
-    """Yield the path and query parameters of an endpoint and its dependencies, without the cost of building its route."""
+def find_query_params(endpoint: Callable[..., Any], *, takes_body: bool) -> Iterator[tuple[str, bool]]:
+    """Yield each path and query parameter of an endpoint and whether it filters, without building the route."""
     for one in signature(endpoint, eval_str=True).parameters.values():
         kind, *marks = get_args(one.annotation) if get_origin(one.annotation) is Annotated else (one.annotation,)
         mark = next((each for each in marks if isinstance(each, params.Depends | params.Param)), None)
         if isinstance(mark, params.Depends):
             yield from find_query_params(mark.dependency or kind, takes_body=takes_body)
         elif isinstance(mark, params.Query):
-            yield mark.alias or one.name
+            yield mark.alias or one.name, NOT_A_FILTER not in marks
         elif not (mark or takes_body or one.name in {"request", "response"}):
-            yield one.name
+            yield one.name, NOT_A_FILTER not in marks
 
 
 def format_ignored_header(names: Sequence[str]) -> str:

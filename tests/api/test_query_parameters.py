@@ -4,8 +4,7 @@ import pytest
 
 from api.routes import events
 from api.routes.routers import ROUTES
-from api.web.routing import JsonRoute, list_query_params
-from api.web.unknown_params import NOT_FILTERS
+from api.web.routing import JsonRoute, list_filters
 from tests.api.callers import API, code
 
 IGNORED = "X-Ignored-Parameters"
@@ -24,6 +23,11 @@ IGNORED = "X-Ignored-Parameters"
         ("/nominations?type=x", "“type”"),
         ("/decisions?unit=so-y-te", "“unit”"),
         ("/me?year=2023", "Leave out “year”"),
+        ("/history?decision_id=d", "chain"),
+        ("/history?user_id=7", "account_id"),
+        ("/tasks?nomination_id=n", "“nomination_id”"),
+        ("/notices?caseIds[]=n", "“caseIds[]”"),
+        ("/rounds/2023.vhxh/history?round_id=2024.vhxh", "“round_id”"),
     ],
 )
 async def test_a_misspelt_filter_and_one_of_other_operations_are_refused_with_advice(unit, path, advice):
@@ -38,7 +42,9 @@ async def test_a_misspelt_filter_and_one_of_other_operations_are_refused_with_ad
         ("/tasks?limit=10", "limit"),
         ("/nominations?lang=en&year=2023&page=1&lang=vi", "lang, page"),
         ("/published?utm_source=zalo&fbclid=1", "utm_source, fbclid"),
-        ("/history?lang=en&size=5&user_id=7", "lang, size, user_id"),
+        ("/history?lang=en&size=5&request_id=7&traceId=8&valid=1", "lang, size, request_id, traceId, valid"),
+        ("/subjects/ban-dan-toc?subject_id=ban-dan-toc", "subject_id"),
+        ("/me?page_size=1&cursor=&wait=1&name=x&a=1", "page_size, cursor, wait, name, a"),
         ("/events?_=1766&_type=a", "_, _type"),
         ("/me?ng%C3%B4n%0D%0A,=1", "ng%C3%B4n%0D%0A%2C"),
         ("/nominations?year=2023&limit=1&on=2024-01-01", None),
@@ -61,8 +67,8 @@ def test_every_json_route_checks_its_parameters():
 
 def test_the_filters_are_those_that_fastapi_finds_in_the_routes():
     names = {name for route in (*ROUTES, *events.router.routes) for name in route.query_param_names}
-    assert list_query_params() - NOT_FILTERS == names - NOT_FILTERS
-    assert names >= NOT_FILTERS
+    assert list_filters() <= names
+    assert names - list_filters() == {"cursor", "page_size", "limit", "page", "wait", "name", "ending", "a", "b"}
 
 
 async def test_only_a_query_of_the_archive_must_name_the_year(unit):

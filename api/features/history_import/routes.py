@@ -1,5 +1,6 @@
 """Routes that import a province's earlier awards, ratings and initiatives, and undo such an import."""
 
+import re
 from typing import Annotated
 
 from fastapi import Query
@@ -20,9 +21,12 @@ from api.schemas.examples import example_receipt
 from api.schemas.responses import Listed
 from api.web.auth.identity import IdempotencyKey
 from api.web.openapi import build_database_act_openapi_args, build_list_route_openapi_args, build_route_openapi_args
+from api.web.paging import Cursor
 from api.web.routing import create_json_router
+from api.web.unknown_params import NOT_A_FILTER
 from suyton.adapters.features.history_import.store import RecordToReview
 from suyton.domain.audit import Receipt
+from suyton.domain.errors import CursorInvalid
 from suyton.domain.features.history_import.model import STARTED, UNDO_STARTED, HistoryImport, ImportStage
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.rules.terms import SubjectKind
@@ -94,12 +98,27 @@ def get_history_import(import_id: str, ctx: Importer) -> HistoryImportStatus:
     **build_list_route_openapi_args("Imported records to review", _TO_REVIEW, "unknown"),
 )
 def list_imported_records_to_review(
-    import_id: str, ctx: Importer, page: Annotated[int, Query(ge=1, le=10_000, description="From 1.")] = 1
+    import_id: str,
+    ctx: Importer,
+    cursor: Cursor = "",
+    page_size: Annotated[
+        int,
+        Query(ge=0, description=f"The most items on a page, up to {RECORDS_PER_PAGE}; 0 for that many."),
+        NOT_A_FILTER,
+    ] = 0,
+    page: Annotated[
+        int | None, Query(ge=1, le=10_000, deprecated=True, description="From 1, instead of `cursor`."), NOT_A_FILTER
+    ] = None,
 ) -> Listed[RecordToReview]:
-    """List, 200 to a page, the records that were kept apart from a possible namesake or have no unit."""
+    """List the records that were kept apart from a possible namesake or have no unit."""
     case = ctx.acts.history.get_visible_progress(ctx.visibility, import_id).case
-    offset = (page - 1) * RECORDS_PER_PAGE
-    return Listed(items=ctx.database.history_imports.list_records_to_review(case, offset, RECORDS_PER_PAGE))
+    size = min(page_size or RECORDS_PER_PAGE, RECORDS_PER_PAGE)
+    if cursor and not re.fullmatch("[0-9]{1,9}", cursor):
+        raise CursorInvalid()
+    offset = (page - 1) * size if page else int(cursor or 0)
+    found = ctx.database.history_imports.list_records_to_review(case, offset, size + 1)
+    # No cursor beside a page number: a client that follows cursors would read the later pages twice.
+    return Listed(items=found[:size], next_cursor=str(offset + size) if len(found) > size and not page else "")
 
 
 @router.post(

@@ -2,7 +2,7 @@
 
 from api.features.reports.honours_service import HonourList
 from api.features.reports.prospects_service import list_nominable_subjects, list_prospects
-from api.routes.query_params import CallerVisibility, OptionalPage
+from api.routes.query_params import CallerVisibility
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.schemas.subject_records import HonouredShown, ProspectShown
@@ -11,6 +11,7 @@ from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
 from api.web.openapi import build_list_route_openapi_args
+from api.web.paging import OptionalPage
 from api.web.routing import create_json_router
 from suyton.domain.record.prospects import ProspectFinder
 

@@ -29,7 +29,7 @@ from api.web.auth.identity import (
     start_session,
 )
 from api.web.middleware.body_limit import BYTES_PER_MB, MAX_BODY_WITHOUT_FILES_MB
-from api.web.routing import create_page_router
+from api.web.routing import create_page_router, is_api_call_outside_api
 from api.web.templating import STATIC, hash_static_files
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.accounts.credentials import SignInSession
@@ -64,6 +64,8 @@ class InterruptedForm:
 def install_sign_in_redirects(app: FastAPI) -> None:
     @app.exception_handler(SignInNeeded)
     async def ask(request: Request, needed: SignInNeeded) -> Response:
+        if is_api_call_outside_api(request):
+            raise ApiFault("not_found")
         if unsent := await _capture_interrupted_form(request):
             return await run_in_threadpool(
                 needed.ctx.render_page, "sign_in.html", next=needed.return_url, unsent=unsent

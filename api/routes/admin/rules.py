@@ -1,5 +1,7 @@
 """The rules: every pack, every provision with its source, and how two packs differ."""
 
+from typing import Annotated
+
 from api.routes.query_params import CallerProvince
 from api.schemas import examples
 from api.schemas.responses import AwardShown, EditionShown, Listed
@@ -7,9 +9,12 @@ from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
 from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
 from api.web.routing import create_json_router
+from api.web.unknown_params import NOT_A_FILTER
 from suyton.domain.rules.edition import Difference, Edition, list_edition_differences
 
 router = create_json_router("/rules", tags=["rules"])
+
+PackId = Annotated[str, NOT_A_FILTER]
 
 
 @router.get("", **build_list_route_openapi_args("The rule packs", examples.build_edition_summary))
@@ -24,7 +29,9 @@ def list_rule_packs(province_id: CallerProvince, container: AppContainer) -> Lis
     name="diff",
     **build_list_route_openapi_args("How two rule packs differ", examples.build_difference, "unknown"),
 )
-def compare_rule_packs(a: str, b: str, province_id: CallerProvince, container: AppContainer) -> Listed[Difference]:
+def compare_rule_packs(
+    a: PackId, b: PackId, province_id: CallerProvince, container: AppContainer
+) -> Listed[Difference]:
     """List the provisions that differ between packs `a` and `b`, or that only one has."""
     (before, _), (after, _) = (container.rulebooks.read(province_id, one) for one in (a, b))
     return Listed(items=list(list_edition_differences(before, after)))

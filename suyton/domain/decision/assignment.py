@@ -178,7 +178,7 @@ def record_paper_assignment(
     role_scopes = build_role_scopes(assignment, standing_body_id)
     permission = PROCEDURE.permit(AssignmentAct.ENTER, AssignmentStage.NEW, act.actor, role_scopes, act.at)
     if not paper.number.strip():
-        raise errors.ReasonMissing(act=AssignmentAct.ENTER.value)
+        raise errors.ReasonMissing(act=AssignmentAct.ENTER.value, field="number")
     if paper.decided_on > to_local_date(act.at):
         raise errors.DayAhead(day=f"{paper.decided_on:%d/%m/%Y}")
     if paper.scan is None:

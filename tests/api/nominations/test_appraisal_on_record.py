@@ -26,6 +26,32 @@ async def test_only_an_agency_with_somebody_to_answer_is_consulted(caller):
     await body.do(f"{where}/consultations", asked | {"agency_id": "bao-hiem"})
 
 
+async def test_a_refusal_names_only_fields_that_the_request_has(caller):
+    where = await proposed(await sign_in_client(caller, UNIT), "Cứu người")
+    body = await sign_in_client(caller, "so-noi-vu")
+    blank = (await body.act(f"{where}/consultations", {"agency_id": "bao-hiem", "question": " "})).json()
+    assert (blank["code"], blank["concerns"]) == ("reason_missing", ["question"])
+    assert "“question”" in blank["detail"]
+    assert "reason" not in blank["detail"]
+    late = await body.act(
+        f"{where}/consultations", {"agency_id": "bao-hiem", "question": "?", "answer_by": "2020-01-01"}
+    )
+    assert late.json()["concerns"] == ["answer_by"]
+    assert (await body.act(f"{where}/refusal", {"reason": " "})).json()["concerns"] == ["reason"]
+
+
+async def test_each_office_is_offered_only_the_answers_that_it_may_give(caller):
+    where = await proposed(await sign_in_client(caller, UNIT), "Dập lửa")
+    body, agency = await sign_in_client(caller, "so-noi-vu"), await sign_in_client(caller, "y-kien-bao-hiem")
+    for asked in ({"agency_id": "bao-hiem"}, {"agency_id": "Bộ Công an", "letter": "1"}):
+        await body.do(f"{where}/consultations", asked | {"question": "Xin ý kiến"})
+    for reader, own in ((agency, "c1"), (body, "c2")):
+        offered = [
+            one["href"] for one in (await reader.read(where))["next_acts"] if one["act"] == "answer_consultation"
+        ]
+        assert offered == [f"/api/v1{where}/consultations/{own}/answer"]
+
+
 async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struck(caller):
     unit, body = await sign_in_client(caller, UNIT), await sign_in_client(caller, "so-noi-vu")
     where = await proposed(unit, "Cứu hộ trong lũ")

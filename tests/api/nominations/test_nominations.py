@@ -174,6 +174,10 @@ async def test_a_case_is_read_only_by_those_to_whom_it_is_visible(client):
     chain = f"nomination:{ROUND}.so-khoa-hoc.{MERIT}"
     assert await outsider.read_list("/history", chain=chain) == []
     assert await unit.read_list("/history", chain=chain) != []
+    by_id = {"nomination_id": chain.partition(":")[2]}
+    assert await outsider.read_list("/history", **by_id) == []
+    assert await unit.read_list("/history", **by_id) == await unit.read_list("/history", chain=chain)
+    assert code(await unit.ask("/history", chain="round:x", **by_id)) == (422, "request_invalid")
 
 
 async def test_a_list_is_given_in_pages_that_miss_nothing(client):

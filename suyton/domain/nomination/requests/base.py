@@ -50,18 +50,19 @@ class OnNomination(Request[Nomination]):
 
     def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
         nomination_act = self.what(case)
-        return apply_nomination_act(
-            case,
-            nomination_act,
-            act,
-            to=self.leads_to(case),
-            outcome=self.outcome,
-            clock=compute_clock_after_act(case, nomination_act, act.at, rulebook),
-            apply_effects=lambda moved: opinions.advance_opinions(
-                case.stage, self.apply_change(moved, act, rulebook), act.at, rulebook
-            ),
-            role_scopes=self.get_role_scopes(case),
-        )
+        with self.name_missing_reason():
+            return apply_nomination_act(
+                case,
+                nomination_act,
+                act,
+                to=self.leads_to(case),
+                outcome=self.outcome,
+                clock=compute_clock_after_act(case, nomination_act, act.at, rulebook),
+                apply_effects=lambda moved: opinions.advance_opinions(
+                    case.stage, self.apply_change(moved, act, rulebook), act.at, rulebook
+                ),
+                role_scopes=self.get_role_scopes(case),
+            )
 
     @classmethod
     def is_called_for(cls, case: Nomination) -> bool:

@@ -67,7 +67,7 @@ class RecordUnitDecision(OnNomination):
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if not self.number.strip():
-            raise errors.ReasonMissing(act=self.act.value)
+            raise errors.ReasonMissing(act=self.act.value, field="number")
         return _set_outside_decision_and_date(case, self.number, self.decided_on)
 
 
@@ -108,7 +108,7 @@ class RecordHigherDecision(OnNomination):
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if not self.number.strip():
-            raise errors.ReasonMissing(act=self.act.value)
+            raise errors.ReasonMissing(act=self.act.value, field="number")
         if not case.is_decided_above:
             raise errors.WrongStage(
                 stage=NominationStage.AWARDED, act=self.act.value, allowed=NominationStage.FORWARDED.value

@@ -85,7 +85,11 @@ async def test_a_list_makes_marked_records_that_eligibility_uses(site):
     assert (await site.office.read("/statistics", year=2022))["honoured"] == []
     awards = [(await site.office.read("/statistics/imported-awards", year=year))["awards"] for year in (2019, 2020)]
     assert awards == [{"Bằng khen – Đại học Huế": 1}, {"Thầy thuốc Ưu tú": 1}]
-    apart, unplaced = await site.office.read_list(f"/history-imports/{status['id']}/records-to-review")
+    to_review = f"/history-imports/{status['id']}/records-to-review"
+    apart, unplaced = await site.office.read_list(to_review)
+    cursor = (await site.office.read(to_review, page_size=1))["next_cursor"]
+    assert await site.office.read(to_review, page_size=1, cursor=cursor) == {"items": [unplaced], "next_cursor": ""}
+    assert await site.office.read(to_review, page_size=1, page=1) == {"items": [apart], "next_cursor": ""}
     assert (apart["subject"]["workplace"], apart["namesake"]["id"]) == ("Trạm Y tế Nam Mẫu", hue["subject"]["id"])
     assert (unplaced["subject"]["workplace"], unplaced["subject"]["unit_id"]) == ("UBND huyện Ba Bể cũ", "bac-kan")
     site.check_log()

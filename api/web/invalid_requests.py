@@ -1,0 +1,104 @@
+"""Says what is wrong with a request's fields, briefly however much was sent."""
+
+import re
+from collections.abc import Collection, Iterator
+from contextlib import suppress
+from typing import Any, get_args
+
+from fastapi import Request
+from fastapi.exceptions import RequestValidationError
+from pydantic import BaseModel
+
+from api.web.files import MISSING_FIELD_MESSAGE
+from api.web.middleware.body_limit import MOST_FIELDS
+
+MAX_NAMED_FIELDS = 20
+MAX_NAME_LENGTH = 200
+
+UNPARSED_BODY_MESSAGES = ("JSON decode error", "Input should be a valid dictionary")
+"""FastAPI's messages for a body that is not JSON or lacks the JSON content type."""
+
+ONE_OF_MESSAGE = re.compile(r"give either (?P<first>\w+) or (?P<second>\w+)")
+"""The message of a request that takes exactly one of two fields."""
+
+UNKNOWN_FIELD_MESSAGE = "Extra inputs are not permitted"
+NULL_CHARACTER_MESSAGE = "holds the control character U+0000; leave it out"
+
+Facts = dict[str, str]
+
+
+def build_validation_error(message: str, *location: str) -> RequestValidationError:
+    return RequestValidationError([{"type": "value_error", "loc": location, "msg": message}])
+
+
+async def reject_endless_lists(request: Request) -> None:
+    """Refuse JSON with an overlong array or object, because validation would describe each of its invalid items."""
+    if len(await request.body()) <= MOST_FIELDS:
+        return
+    with suppress(ValueError, RecursionError):  # FastAPI refuses what is not JSON
+        for location in _find_endless_lists(await request.json(), ("body",)):
+            raise build_validation_error(f"has more than {MOST_FIELDS} items", *location)
+
+
+def _find_endless_lists(value: Any, location: tuple[str, ...]) -> Iterator[tuple[str, ...]]:
+    if not isinstance(value, list | dict):
+        return
+    if len(value) > MOST_FIELDS:
+        yield location
+    for name, one in value.items() if isinstance(value, dict) else enumerate(value):
+        yield from _find_endless_lists(one, (*location, str(name)))
+
+
+def collect_field_errors(error: RequestValidationError) -> Facts:
+    """Map the first invalid fields to their messages, without the input values, which may be passwords or votes."""
+    found = {}
+    for one in error.errors()[:MAX_NAMED_FIELDS]:
+        location, message = [*one["loc"]], one["msg"]
+        if one["type"] == "union_tag_not_found":
+            location, message = [*location, one["ctx"]["discriminator"].strip("'")], MISSING_FIELD_MESSAGE
+        found[".".join(map(str, location))[:MAX_NAME_LENGTH]] = str(message)
+    return found
+
+
+def pick_validation_message(facts: Facts) -> tuple[str, Facts]:
+    """Return the key of the sentence for these invalid fields, and its values."""
+    wrong = {place.partition(".")[2]: why for place, why in facts.items()}
+    if wrong.get("") == MISSING_FIELD_MESSAGE or any(why.startswith(UNPARSED_BODY_MESSAGES) for why in wrong.values()):
+        return "request.unread", {}
+    if lacking := [name for name, why in wrong.items() if why == MISSING_FIELD_MESSAGE]:
+        return "request.lacking", {"fields": ", ".join(lacking)}
+    if one_of := ONE_OF_MESSAGE.search(wrong.get("", "")):
+        return "request.one_of", one_of.groupdict()
+    fields = {"fields": ", ".join(name or "body" for name in wrong)}
+    if NULL_CHARACTER_MESSAGE in wrong.values():
+        return "request.null_character", fields
+    return "request.many_invalid" if len(facts) == MAX_NAMED_FIELDS else "problem.request_invalid", fields
+
+
+def get_body_type(request: Request) -> Any:
+    """Return the type of the matched route's body, or None if it has none."""
+    field = getattr(request.scope.get("route"), "body_field", None)
+    return field and field.field_info.annotation
+
+
+def list_fields_for_unknown_one(request: Request, facts: Facts) -> list[str]:
+    """List the fields of the operation's body if the request has sent another one."""
+    has_unknown = any(place.count(".") == 1 and why == UNKNOWN_FIELD_MESSAGE for place, why in facts.items())
+    return [*getattr(get_body_type(request), "model_fields", ())] if has_unknown else []
+
+
+def select_own_fields(request: Request, names: Collection[str]) -> list[str]:
+    """Keep those of the fields that the request's operation has, since one refusal serves many operations."""
+    if not (names and (body := get_body_type(request))):
+        return [*names]
+    own = {*request.path_params, *_list_field_names(body)}
+    return [name for name in names if name in own]
+
+
+def _list_field_names(hint: Any) -> Iterator[str]:
+    if isinstance(hint, type) and issubclass(hint, BaseModel):
+        for name, field in hint.model_fields.items():
+            yield from (name, *_list_field_names(field.annotation))
+    yield from getattr(hint, "__dataclass_fields__", ())
+    for one in get_args(hint):
+        yield from _list_field_names(one)

@@ -1,0 +1,68 @@
+"""Every collection takes ``page_size`` and ``cursor``."""
+
+import pytest
+
+from api.routes.routers import ROUTES
+from api.schemas.responses import Listed
+from api.web.paging import OptionalPageParams, cut_page
+from suyton.domain.errors import CursorInvalid
+from tests.api.callers import API, code
+
+
+def test_every_collection_takes_a_page_size_and_a_cursor():
+    collections = [one for one in ROUTES if one.methods == {"GET"} and Listed.__name__ in str(one.response_model)]
+    assert len(collections) > 30
+    assert [one.path for one in collections if not one.query_param_names >= {"page_size", "cursor"}] == []
+
+
+@pytest.mark.parametrize("path", ["/units", "/honours"])
+async def test_the_pages_of_a_collection_add_up_to_it(auditor, path):
+    first = await auditor.read(path, page_size=2)
+    second = await auditor.read(path, page_size=3, cursor=first["next_cursor"])
+    assert (len(first["items"]), len(second["items"])) == (2, 3)
+    assert first["items"] + second["items"] == (await auditor.read_list(path))[:5]
+
+
+async def test_limit_still_sets_the_size_unless_page_size_does(auditor):
+    for path in ("/history", "/events"):
+        assert len(await auditor.read_list(path, limit=1)) == 1
+        assert len(await auditor.read_list(path, page_size=1)) == 1
+        assert len(await auditor.read_list(path, limit=1, page_size=2)) == 2
+
+
+async def test_a_page_size_beyond_the_largest_gives_the_largest(auditor, monkeypatch):
+    monkeypatch.setattr("api.web.paging.MAX_PAGE_SIZE", 1)
+    assert len(await auditor.read_list("/history", page_size=500)) == 1
+
+
+async def test_a_collection_that_came_whole_still_does(auditor):
+    whole = await auditor.read("/units", limit=1)
+    assert (len(whole["items"]) > 1, whole["next_cursor"]) == (True, "")
+    assert await auditor.read("/units", page_size=len(whole["items"])) == whole
+    assert code(await auditor.ask("/units", cursor="2")) == (400, "cursor_invalid")
+
+
+def test_no_item_is_skipped_when_earlier_ones_leave_the_collection():
+    first = cut_page(Listed(items=[*"abcde"]), OptionalPageParams("", 2))
+    assert cut_page(Listed(items=[*"cde"]), OptionalPageParams(first.next_cursor, 2)).items == [*"cd"]
+    with pytest.raises(CursorInvalid):
+        cut_page(Listed(items=[*"abde"]), OptionalPageParams(first.next_cursor, 2))
+
+
+def test_equal_items_do_not_make_the_pages_endless():
+    equal = Listed(items=[*"aaa"])
+    last = cut_page(equal, OptionalPageParams(cut_page(equal, OptionalPageParams("", 2)).next_cursor, 2))
+    assert (last.items, last.next_cursor) == (["a"], "")
+
+
+async def test_every_collection_without_an_id_in_its_path_can_be_paged(auditor, admin):
+    paths = [one.path for one in ROUTES if one.methods == {"GET"} and "cursor" in one.query_param_names]
+    paged = 0
+    for path in (one.removeprefix(API) for one in paths if "{" not in one):
+        reader = admin if path in {"/people", "/subscriptions"} else auditor
+        first = await reader.ask(path, page_size=1)
+        assert first.status_code < 500, path
+        if cursor := first.json().get("next_cursor"):
+            assert len(await reader.read_list(path, page_size=1, cursor=cursor)) <= 1, path
+            paged += 1
+    assert paged > 5
