@@ -46,7 +46,7 @@ check: .venv/test ## Check lint, formatting, types, imports and templates
 	$(BIN)/lint-imports
 	$(BIN)/djlint --lint --quiet api/templates
 
-names: .venv/test ## Add new API and Temporal names to the snapshot that guards them
+names: .venv/test ## After a change of the API: record its names, OpenAPI document and client stubs
 	$(BIN)/python -m tests.compatibility.published_names
 
 bench: .venv/runtime ## Measure nominations per second, compared with Temporal alone

@@ -1,15 +1,17 @@
 """OpenAPI helpers: each operation documents an example response and its problems."""
 
+import gzip
+import json
 import re
-import threading
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
+from functools import cache
 from http import HTTPStatus
+from pathlib import Path
 from typing import Any
 from zlib import crc32
 
 from fastapi import FastAPI, Response
-from fastapi.responses import JSONResponse
 from fastapi.routing import APIRoute
 from pydantic import TypeAdapter
 
@@ -17,7 +19,11 @@ from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES
 from api.web.api_reference import GROUPS, get_operation_group
 from api.web.field_descriptions import describe_fields
 from suyton.domain.event import EVENT_TYPES, build_event_schema
+from suyton.version import VERSION
 from suyton.wording import Wording
+
+STORED_DOCUMENT = Path(__file__).with_name("openapi.json.gz")
+"""The document depends on the code alone. ``make names`` writes it, and a test fails if it is out of date."""
 
 PROBLEM_MEDIA_TYPE = "application/problem+json"
 PROBLEM_SCHEMA = {
@@ -214,41 +220,54 @@ def deduplicate_schema_titles(schemas: dict[str, Any]) -> None:
 
 
 def serve_openapi_document(app: FastAPI, url: str) -> None:
-    """Serve the customised document, which is built when it is first asked for."""
-    generate: Callable[[], dict[str, Any]] = app.openapi
-    lock = threading.Lock()
-
-    def get_document() -> dict[str, Any]:
-        with lock:  # FastAPI stores the document before `build_document` has changed it
-            return app.openapi_schema or build_document()
-
-    def build_document() -> dict[str, Any]:
-        document, wording = generate(), Wording.load()
-        describe_fields(document, app.routes)
-        restore_published_schema_names(document)
-        schemas = document.setdefault("components", {}).setdefault("schemas", {})
-        schemas["Problem"] = PROBLEM_SCHEMA
-        schemas["SealedEntry"]["properties"]["translated_reason"] = TRANSLATED_REASON_SCHEMA
-        deduplicate_schema_titles(schemas)
-        _add_webhooks(document)
-        document["tags"] = [{"name": wording.format_message("en", f"manual.{one}")} for one in GROUPS]
-        document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
-        for path in document["paths"].values():
-            for spec in path.values():
-                _add_examples(spec)
-                _replace_stream_item_schemas(spec)
-                _mark_idempotency_key_required(spec)
-                _add_size_and_cursor_error_docs(spec)
-                spec["tags"] = [wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
-        _share_problem_responses(document)
-        _extend_case_schemas(schemas)
-        _drop_generated_titles(document)
-        return document
-
-    app.openapi = get_document  # type: ignore[method-assign]
-    # FastAPI's own route would build the document on the event loop, and hold up all other requests.
+    """Serve the stored document, because building it from the routes takes seconds."""
+    app.openapi = load_openapi_document  # type: ignore[method-assign]
     app.openapi_url = url
-    app.add_route(url, lambda _: JSONResponse(app.openapi()), name="openapi", include_in_schema=False)
+    app.add_route(
+        url,
+        lambda _: Response(_encode_document(), media_type="application/json"),
+        name="openapi",
+        include_in_schema=False,
+    )
+
+
+@cache
+def load_openapi_document() -> dict[str, Any]:
+    """Read the stored document, and add the version that is running."""
+    document: dict[str, Any] = json.loads(gzip.decompress(STORED_DOCUMENT.read_bytes()))
+    document["info"]["version"] = VERSION
+    return document
+
+
+@cache
+def _encode_document() -> bytes:
+    return json.dumps(load_openapi_document(), ensure_ascii=False, separators=(",", ":")).encode()
+
+
+def build_openapi_document(app: FastAPI) -> dict[str, Any]:
+    """Build the document to store. It has no version, so that a release alone does not outdate it."""
+    document, wording = FastAPI.openapi(app), Wording.load()
+    del document["info"]["version"]
+    describe_fields(document, app.routes)
+    restore_published_schema_names(document)
+    schemas = document.setdefault("components", {}).setdefault("schemas", {})
+    schemas["Problem"] = PROBLEM_SCHEMA
+    schemas["SealedEntry"]["properties"]["translated_reason"] = TRANSLATED_REASON_SCHEMA
+    deduplicate_schema_titles(schemas)
+    _add_webhooks(document)
+    document["tags"] = [{"name": wording.format_message("en", f"manual.{one}")} for one in GROUPS]
+    document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
+    for path in document["paths"].values():
+        for spec in path.values():
+            _add_examples(spec)
+            _replace_stream_item_schemas(spec)
+            _mark_idempotency_key_required(spec)
+            _add_size_and_cursor_error_docs(spec)
+            spec["tags"] = [wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
+    _share_problem_responses(document)
+    _extend_case_schemas(schemas)
+    _drop_generated_titles(document)
+    return document
 
 
 def _share_problem_responses(document: dict[str, Any]) -> None:

@@ -1,9 +1,11 @@
 """The snapshot of the names that API clients and Temporal histories depend on.
 
-``make names`` adds what is new to ``published-names.json``. It never changes or removes an entry.
+``make names`` adds what is new to ``published-names.json``. It never changes or removes an entry. It also
+writes the OpenAPI document that the service ships.
 """
 
 import asyncio
+import gzip
 import json
 import tempfile
 from collections.abc import Iterator
@@ -18,6 +20,7 @@ import activities.ballots
 import activities.cases
 import activities.subject_records
 import workflows.messages
+from api.web.openapi import STORED_DOCUMENT, build_openapi_document
 from suyton import compatibility
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
@@ -103,11 +106,19 @@ def list_temporal_names() -> dict[str, set[str]]:
     }
 
 
-async def list_current_names() -> dict[str, set[str]]:
+async def build_current_document() -> bytes:
     with tempfile.TemporaryDirectory() as folder:
         settings = settings_for(Path(folder))
         with Database.connect(settings.database_url) as database:
-            document = application(settings, database, await connect(NO_SERVER, lazy=True)).openapi()
+            document = build_openapi_document(application(settings, database, await connect(NO_SERVER, lazy=True)))
+    return json.dumps(document, ensure_ascii=False, indent=1).encode()
+
+
+def read_stored_document() -> bytes:
+    return gzip.decompress(STORED_DOCUMENT.read_bytes()) if STORED_DOCUMENT.exists() else b""
+
+
+def list_current_names(document: dict[str, Any]) -> dict[str, set[str]]:
     operations = {one["operationId"] for path in document["paths"].values() for one in path.values()}
     return list_temporal_names() | {"operations": operations, "schemas": set(document["components"]["schemas"])}
 
@@ -117,6 +128,9 @@ def read_snapshot() -> dict[str, set[str]]:
 
 
 if __name__ == "__main__":
-    current = asyncio.run(list_current_names())
+    built = asyncio.run(build_current_document())
+    if built != read_stored_document():  # another version of zlib may compress the same text differently
+        STORED_DOCUMENT.write_bytes(gzip.compress(built, mtime=0))
+    current = list_current_names(json.loads(built))
     grown = {kind: sorted(names | current[kind]) for kind, names in read_snapshot().items()}
     SNAPSHOT.write_text(json.dumps(grown, indent=1, ensure_ascii=False) + "\n", "utf-8")

@@ -2,12 +2,24 @@
 
 from dataclasses import is_dataclass
 
-from tests.compatibility.published_names import TRAVELLING, list_current_names, read_snapshot
+from api.web.openapi import load_openapi_document
+from tests.compatibility.published_names import (
+    TRAVELLING,
+    build_current_document,
+    list_current_names,
+    read_snapshot,
+    read_stored_document,
+)
 
 
-async def test_no_published_name_is_lost_and_each_new_one_is_in_the_snapshot():
+async def test_the_stored_openapi_document_is_the_one_that_the_routes_give():
+    is_current = await build_current_document() == read_stored_document()  # too long for pytest to show a difference
+    assert is_current, "run `make names`"
+
+
+def test_no_published_name_is_lost_and_each_new_one_is_in_the_snapshot():
     published = read_snapshot()
-    for kind, current in (await list_current_names()).items():
+    for kind, current in list_current_names(load_openapi_document()).items():
         assert published[kind] - current == set(), f"clients or running cases depend on these {kind}"
         assert current - published[kind] == set(), "run `make names`"
 
