@@ -50,6 +50,12 @@ def test_production_gets_every_dependency_and_no_installation_tool():
     assert not locked & {"hatchling", "editables", "py-rattler", "uv"}
 
 
+def test_the_opentelemetry_packages_are_pinned_to_the_matching_set_in_the_lock():
+    """Their newest versions do not match on every day, and the pip of Python 3.11 then gives up."""
+    locked = set(re.findall(r"^\S+", (ROOT / "requirements.lock").read_text("utf-8"), re.M))
+    assert {one for one in PROJECT["dependencies"] if one.startswith("opentelemetry")} <= locked
+
+
 def test_every_folder_of_python_is_a_package():
     """A folder without ``__init__.py`` is neither checked by the contracts nor shipped whole."""
     folders = {Path(source.path).parent for source in sources(*PRODUCT, "tests")} - {Path()}
