@@ -118,6 +118,17 @@ class Proposal(RequestBody):
 
 
 MULTIPART_PROPOSAL = {
+    # Every operation takes this header. Without an optional parameter, openapi-python-client writes a module that
+    # cannot be imported for an operation with two media types.
+    "parameters": [
+        {
+            "name": "Accept-Language",
+            "in": "header",
+            "required": False,
+            "description": "The language of a refusal: `vi` or `en`.",
+            "schema": {"type": "string"},
+        }
+    ],
     "requestBody": {
         "content": {
             "multipart/form-data": {
@@ -133,7 +144,7 @@ MULTIPART_PROPOSAL = {
                 }
             }
         }
-    }
+    },
 }
 """The OpenAPI description of a proposal sent as a form, with one file field per kind of document."""
 

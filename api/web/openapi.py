@@ -4,7 +4,8 @@ import gzip
 import json
 import re
 from collections import Counter, defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from copy import deepcopy
 from functools import cache
 from http import HTTPStatus
 from pathlib import Path
@@ -36,8 +37,7 @@ PROBLEM_SCHEMA = {
         "status": {"type": "integer", "description": "The HTTP status."},
         "detail": {"type": "string", "description": "What stands in the way and what to do."},
         "code": {
-            "type": "string",
-            "enum": sorted({*REFUSAL_STATUSES, *API_ERROR_STATUSES}),
+            "$ref": "#/components/schemas/ProblemCode",
             "description": "Names the problem; it is stable, so programs can rely on it.",
         },
         "facts": {
@@ -107,7 +107,8 @@ _CASES_WITH_ACTS = {
     "DecisionWithActs": "Decision",
 }
 _STATUSES = REFUSAL_STATUSES | API_ERROR_STATUSES
-_PROBLEM_REFERENCE = {"$ref": "#/components/schemas/Problem"}
+_SCHEMAS = "#/components/schemas/"
+_PROBLEM_REFERENCE = {"$ref": f"{_SCHEMAS}Problem"}
 
 _ANYTHING: TypeAdapter[Any] = TypeAdapter(Any)
 
@@ -251,7 +252,8 @@ def build_openapi_document(app: FastAPI) -> dict[str, Any]:
     describe_fields(document, app.routes)
     restore_published_schema_names(document)
     schemas = document.setdefault("components", {}).setdefault("schemas", {})
-    schemas["Problem"] = PROBLEM_SCHEMA
+    schemas["Problem"] = deepcopy(PROBLEM_SCHEMA)
+    schemas["ProblemCode"] = {"type": "string", "enum": sorted(_STATUSES)}
     schemas["SealedEntry"]["properties"]["translated_reason"] = TRANSLATED_REASON_SCHEMA
     deduplicate_schema_titles(schemas)
     _add_webhooks(document)
@@ -261,13 +263,58 @@ def build_openapi_document(app: FastAPI) -> dict[str, Any]:
         for spec in path.values():
             _add_examples(spec)
             _replace_stream_item_schemas(spec)
+            _describe_file_response(spec)
             _mark_idempotency_key_required(spec)
             _add_size_and_cursor_error_docs(spec)
             spec["tags"] = [wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
     _share_problem_responses(document)
     _extend_case_schemas(schemas)
     _drop_generated_titles(document)
+    _open_response_enums(document)
+    _accept_uploaded_references(schemas)
     return document
+
+
+def _open_response_enums(document: dict[str, Any]) -> None:
+    """Allow any string beside an enum's values in a response, so that a generated client survives a new code."""
+    schemas = document["components"]["schemas"]
+    responses = [spec["responses"] for path in document["paths"].values() for spec in path.values()]
+    pending, seen = [responses, document["components"]["responses"]], set()
+    while pending:
+        for name, reference, union in list(_list_references(pending.pop())):
+            if "enum" in schemas[name]:
+                _add_alternative(reference, union, {"type": "string", "description": "A value of a later release."})
+            elif name not in seen:
+                seen.add(name)
+                pending.append(schemas[name])
+
+
+def _accept_uploaded_references(schemas: dict[str, Any]) -> None:
+    """Let a generated client pass on what an upload returned. Both schema names are published, so both stay."""
+    for name, reference, union in list(_list_references(schemas)):
+        if name == "DocumentReference-Input":
+            _add_alternative(reference, union, {"$ref": f"{_SCHEMAS}DocumentReference-Output"})
+
+
+def _list_references(
+    part: Any, union: list[Any] | None = None
+) -> Iterator[tuple[str, dict[str, Any], list[Any] | None]]:
+    """Yield each reference to a schema: the schema's name, the reference, and the `anyOf` that it is in, if any."""
+    if isinstance(part, list):
+        for one in part:
+            yield from _list_references(one, union)
+    elif isinstance(part, dict):
+        if str(part.get("$ref")).startswith(_SCHEMAS):
+            yield part["$ref"].removeprefix(_SCHEMAS), part, union
+        for key, value in part.items():
+            yield from _list_references(value, value if key == "anyOf" else None)
+
+
+def _add_alternative(reference: dict[str, Any], union: list[Any] | None, alternative: dict[str, Any]) -> None:
+    if union is None:
+        reference["anyOf"] = [{"$ref": reference.pop("$ref")}, alternative]
+    elif alternative not in union:
+        union.append(alternative)
 
 
 def _share_problem_responses(document: dict[str, Any]) -> None:
@@ -348,6 +395,13 @@ def _replace_stream_item_schemas(spec: dict[str, Any]) -> None:
             if "itemSchema" in content:
                 del content["itemSchema"]
                 content["schema"] = {"type": "string"}
+
+
+def _describe_file_response(spec: dict[str, Any]) -> None:
+    """Describe a download as bytes, or a generated client would return nothing."""
+    if "200" in spec["responses"]:
+        binary = {"application/octet-stream": {"schema": {"type": "string", "format": "binary"}}}
+        spec["responses"]["200"].setdefault("content", binary)
 
 
 def _mark_idempotency_key_required(spec: dict[str, Any]) -> None:

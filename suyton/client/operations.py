@@ -1,24 +1,26 @@
 """The API client. Its methods are generated from the OpenAPI description, so it never lags behind."""
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
 from datetime import date
 from functools import cached_property
 from inspect import Parameter, Signature
 from pathlib import Path
 from types import SimpleNamespace
-from typing import Any, Self
+from typing import TYPE_CHECKING, Any, Self
 from urllib.parse import quote
 from uuid import NAMESPACE_URL, uuid4, uuid5
 
 import httpx
 
-from suyton.client.connection import API, KEY, Json, ServiceConnection
+from suyton.client.connection import API, KEY, Json, NoAnswer, Refused, ServiceConnection
+from suyton.client.models import OperationGroups
 
 FORM = "multipart/form-data"
 
 
-class Suyton(ServiceConnection):
+class Suyton(ServiceConnection, OperationGroups):
     """The service, as whoever holds the token::
 
         with Suyton("https://thidua.example.vn", token) as suyton:
@@ -74,10 +76,17 @@ class Suyton(ServiceConnection):
                 found.setdefault(group, {})[name] = operation
         return {group: SimpleNamespace(**operations) for group, operations in found.items()}
 
-    def __getattr__(self, group: str) -> Any:
-        if group.startswith("_") or group not in self.groups:
-            raise AttributeError(f"there is no “{group}”; there are {', '.join(self.groups)}")
-        return self.groups[group]
+    def __dir__(self) -> list[str]:
+        with suppress(NoAnswer, Refused):
+            return [*self.groups, *super().__dir__()]
+        return [*super().__dir__()]
+
+    if not TYPE_CHECKING:  # or a type checker would accept a misspelt group
+
+        def __getattr__(self, group: str) -> Any:
+            if group.startswith("_") or group not in self.groups:
+                raise AttributeError(f"there is no “{group}”; there are {', '.join(self.groups)}")
+            return self.groups[group]
 
 
 def _build_operation_function(
@@ -106,7 +115,7 @@ def _build_operation_function(
         values = signature.bind(*given, **named).arguments
         url_path = path.format_map({name: quote(_extract_case_id(values.pop(name)), "") for name in in_path})
         query = {name: _to_json_value(client, values.pop(name)) for name in in_query if name in values}
-        content: Json = {"params": query}
+        content: Json = {"params": {name: value for name, value in query.items() if value is not None}}
         if KEY in parameters:
             content["headers"] = {KEY: values.pop("key", None) or client.make_key(url_path)}
         if kind == FORM:
@@ -163,6 +172,8 @@ def _to_json_value(client: Suyton, value: Any) -> Any:
         return value.isoformat()
     if isinstance(value, Path):
         return client.documents.store(file=value, kind=value.stem)
-    if isinstance(value, list | tuple | Iterator):
+    if isinstance(value, Mapping):
+        return {name: _to_json_value(client, one) for name, one in value.items()}
+    if isinstance(value, Iterable) and not isinstance(value, str | bytes):
         return [_to_json_value(client, one) for one in value]
     return value

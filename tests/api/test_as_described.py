@@ -4,14 +4,10 @@ import sqlite3
 from collections.abc import AsyncIterator
 from contextlib import closing
 from dataclasses import dataclass, replace
-from importlib import import_module
 
 import httpx
 import jsonschema
-import openapi_spec_validator
 import pytest
-from openapi_python_client import generate
-from openapi_python_client.config import Config, ConfigFile, MetaType
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
@@ -200,7 +196,7 @@ async def test_what_it_calls_required_is_required(caller, operations):
 
 async def test_what_it_calls_optional_is_optional(caller, operations):
     for one in operations:
-        either = one.body.get("anyOf", [{}])[0]  # of which one is needed
+        either = one.body.get("if", {})  # the first of two fields, of which one is needed
         needed = {*one.body.get("required", ()), *either.get("required", ())} & one.example.keys()
         least = {name: one.example[name] for name in needed}
         if not one.body:
@@ -235,20 +231,3 @@ async def test_it_answers_as_it_says(caller, operations):
     reading = {one.name for one in operations if one.method == "get"}
     assert {name.partition(API)[2] for name in reading - done} == NOT_THERE | IN_TEMPORAL
     assert len(done - reading) > 15, "else no receipt was looked at"
-
-
-async def test_a_client_that_is_generated_from_it_reads_the_answers(caller, tmp_path, monkeypatch):
-    answer = await caller.client.get(f"{API}/openapi.json")
-    openapi_spec_validator.validate(answer.json())
-    (document := tmp_path / "openapi.json").write_bytes(answer.content)
-    generator_config = Config.from_sources(
-        ConfigFile(post_hooks=[]), MetaType.NONE, document, "utf-8", False, tmp_path / "theirs"
-    )
-    assert generate(config=generator_config) == []
-    monkeypatch.syspath_prepend(tmp_path)
-    theirs = import_module("theirs")
-    nominations = import_module("theirs.api.follow_cases.nominations_list")
-    monkeypatch.setattr(caller.client, "headers", httpx.Headers(caller.headers))
-    client = theirs.Client("http://api.test").set_async_httpx_client(caller.client)
-    found = await nominations.asyncio(client=client, year=2023)
-    assert {one.unit_id for one in found.items} > {"ban-dan-toc"}

@@ -46,7 +46,6 @@ FILES = {
 
 @pytest.fixture(scope="module")
 async def described(tmp_path_factory: pytest.TempPathFactory) -> Json:
-    """Fetch the OpenAPI description once, because generating it takes a second."""
     folder = tmp_path_factory.mktemp("described")
     with Database.connect(settings_for(folder).database_url) as database:
         async with visit(await build_app(database, folder)) as client:

@@ -1,12 +1,17 @@
 """How the client handles responses and their absence: it retries with the same key or fails at once."""
 
+import ast
+import inspect
 import json
+from datetime import date
 from types import SimpleNamespace
 
 import httpx
 import pytest
 
+from api.web.openapi import load_openapi_document
 from suyton.client import NoAnswer, Refused, Suyton
+from tests.compatibility.client_stubs import STUBS, to_class_name
 
 DESCRIBED = {
     "components": {"schemas": {"Withdrawal": {"properties": {"reason": {}}, "required": ["reason"]}}},
@@ -113,6 +118,36 @@ def test_a_call_that_cannot_be_right_is_not_sent(wrong, named):
 def test_an_unknown_group_is_reported_with_the_known_ones():
     with Answers().suyton() as suyton, pytest.raises(AttributeError, match="nominations"):
         suyton.nominatoins  # noqa: B018
+
+
+def test_a_console_can_complete_groups_and_operations():
+    with Answers().suyton() as suyton:
+        assert {"nominations", "close"} <= {*dir(suyton)}
+        assert "withdraw" in dir(suyton.nominations)
+
+
+def test_the_stubs_have_the_parameters_of_every_operation():
+    classes = {one.name: one.body for one in ast.parse(STUBS.read_text("utf-8")).body if isinstance(one, ast.ClassDef)}
+    transport = httpx.MockTransport(lambda _: httpx.Response(200, json=load_openapi_document()))
+    with Suyton("https://suyton.test", "st_1", transport=transport) as suyton:
+        for group, operations in suyton.groups.items():
+            stubs = classes[f"{to_class_name(group)}Operations"]
+            typed = {one.name: [arg.arg for arg in (*one.args.args[1:], *one.args.kwonlyargs)] for one in stubs}
+            assert typed == {name: [*inspect.signature(one).parameters] for name, one in vars(operations).items()}
+
+
+def test_a_date_or_a_receipt_is_converted_at_any_depth():
+    answers, receipt = Answers(httpx.Response(200, json={})), {"chain": "round:r", "sequence": 1, "hash": ""}
+    with answers.suyton() as suyton:
+        suyton.nominations.withdraw("a", reason=[{"days": {date(2026, 1, 2)}, "round_id": receipt}])
+    assert json.loads(answers.asked[0].content) == {"reason": [{"days": ["2026-01-02"], "round_id": "r"}]}
+
+
+def test_a_filter_that_is_none_is_not_sent():
+    answers = Answers(httpx.Response(200, json={"items": [], "next_cursor": ""}))
+    with answers.suyton() as suyton:
+        suyton.nominations.list(year=None)
+    assert not answers.asked[0].url.params
 
 
 def test_a_list_is_gone_through_to_its_end():

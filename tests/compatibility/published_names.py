@@ -1,7 +1,7 @@
 """The snapshot of the names that API clients and Temporal histories depend on.
 
 ``make names`` adds what is new to ``published-names.json``. It never changes or removes an entry. It also
-writes the OpenAPI document that the service ships.
+writes the OpenAPI document that the service ships, and the client's stubs.
 """
 
 import asyncio
@@ -26,6 +26,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
 from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.request import LookedUp, Request, get_request_name, map_field_markers
+from tests.compatibility.client_stubs import STUBS, render_stubs
 from tests.factories.act_samples import ALL_REQUESTS, WORKFLOW_NOUNS
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from worker import WORKFLOWS
@@ -131,6 +132,7 @@ if __name__ == "__main__":
     built = asyncio.run(build_current_document())
     if built != read_stored_document():  # another version of zlib may compress the same text differently
         STORED_DOCUMENT.write_bytes(gzip.compress(built, mtime=0))
+    STUBS.write_text(render_stubs(json.loads(built)), "utf-8")
     current = list_current_names(json.loads(built))
     grown = {kind: sorted(names | current[kind]) for kind, names in read_snapshot().items()}
     SNAPSHOT.write_text(json.dumps(grown, indent=1, ensure_ascii=False) + "\n", "utf-8")

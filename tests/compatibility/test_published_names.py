@@ -3,6 +3,7 @@
 from dataclasses import is_dataclass
 
 from api.web.openapi import load_openapi_document
+from tests.compatibility.client_stubs import STUBS, render_stubs
 from tests.compatibility.published_names import (
     TRAVELLING,
     build_current_document,
@@ -14,6 +15,11 @@ from tests.compatibility.published_names import (
 
 async def test_the_stored_openapi_document_is_the_one_that_the_routes_give():
     is_current = await build_current_document() == read_stored_document()  # too long for pytest to show a difference
+    assert is_current, "run `make names`"
+
+
+def test_the_stubs_of_the_client_are_those_of_the_stored_document():
+    is_current = render_stubs(load_openapi_document()) == STUBS.read_text("utf-8")
     assert is_current, "run `make names`"
 
 
