@@ -271,7 +271,7 @@ def build_openapi_document(app: FastAPI) -> dict[str, Any]:
     _extend_case_schemas(schemas)
     _drop_generated_titles(document)
     _open_response_enums(document)
-    _accept_uploaded_references(schemas)
+    accept_uploaded_references(schemas)
     return document
 
 
@@ -289,7 +289,7 @@ def _open_response_enums(document: dict[str, Any]) -> None:
                 pending.append(schemas[name])
 
 
-def _accept_uploaded_references(schemas: dict[str, Any]) -> None:
+def accept_uploaded_references(schemas: dict[str, Any]) -> None:
     """Let a generated client pass on what an upload returned. Both schema names are published, so both stay."""
     for name, reference, union in list(_list_references(schemas)):
         if name == "DocumentReference-Input":
