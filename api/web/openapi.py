@@ -1,15 +1,18 @@
 """OpenAPI helpers: each operation documents an example response and its problems."""
 
+import gzip
+import json
 import re
-import threading
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable, Iterator
+from copy import deepcopy
+from functools import cache
 from http import HTTPStatus
+from pathlib import Path
 from typing import Any
 from zlib import crc32
 
 from fastapi import FastAPI, Response
-from fastapi.responses import JSONResponse
 from fastapi.routing import APIRoute
 from pydantic import TypeAdapter
 
@@ -17,7 +20,11 @@ from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES
 from api.web.api_reference import GROUPS, get_operation_group
 from api.web.field_descriptions import describe_fields
 from suyton.domain.event import EVENT_TYPES, build_event_schema
+from suyton.version import VERSION
 from suyton.wording import Wording
+
+STORED_DOCUMENT = Path(__file__).with_name("openapi.json.gz")
+"""The document depends on the code alone. ``make names`` writes it, and a test fails if it is out of date."""
 
 PROBLEM_MEDIA_TYPE = "application/problem+json"
 PROBLEM_SCHEMA = {
@@ -30,8 +37,7 @@ PROBLEM_SCHEMA = {
         "status": {"type": "integer", "description": "The HTTP status."},
         "detail": {"type": "string", "description": "What stands in the way and what to do."},
         "code": {
-            "type": "string",
-            "enum": sorted({*REFUSAL_STATUSES, *API_ERROR_STATUSES}),
+            "$ref": "#/components/schemas/ProblemCode",
             "description": "Names the problem; it is stable, so programs can rely on it.",
         },
         "facts": {
@@ -101,7 +107,8 @@ _CASES_WITH_ACTS = {
     "DecisionWithActs": "Decision",
 }
 _STATUSES = REFUSAL_STATUSES | API_ERROR_STATUSES
-_PROBLEM_REFERENCE = {"$ref": "#/components/schemas/Problem"}
+_SCHEMAS = "#/components/schemas/"
+_PROBLEM_REFERENCE = {"$ref": f"{_SCHEMAS}Problem"}
 
 _ANYTHING: TypeAdapter[Any] = TypeAdapter(Any)
 
@@ -214,41 +221,100 @@ def deduplicate_schema_titles(schemas: dict[str, Any]) -> None:
 
 
 def serve_openapi_document(app: FastAPI, url: str) -> None:
-    """Serve the customised document, which is built when it is first asked for."""
-    generate: Callable[[], dict[str, Any]] = app.openapi
-    lock = threading.Lock()
-
-    def get_document() -> dict[str, Any]:
-        with lock:  # FastAPI stores the document before `build_document` has changed it
-            return app.openapi_schema or build_document()
-
-    def build_document() -> dict[str, Any]:
-        document, wording = generate(), Wording.load()
-        describe_fields(document, app.routes)
-        restore_published_schema_names(document)
-        schemas = document.setdefault("components", {}).setdefault("schemas", {})
-        schemas["Problem"] = PROBLEM_SCHEMA
-        schemas["SealedEntry"]["properties"]["translated_reason"] = TRANSLATED_REASON_SCHEMA
-        deduplicate_schema_titles(schemas)
-        _add_webhooks(document)
-        document["tags"] = [{"name": wording.format_message("en", f"manual.{one}")} for one in GROUPS]
-        document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
-        for path in document["paths"].values():
-            for spec in path.values():
-                _add_examples(spec)
-                _replace_stream_item_schemas(spec)
-                _mark_idempotency_key_required(spec)
-                _add_size_and_cursor_error_docs(spec)
-                spec["tags"] = [wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
-        _share_problem_responses(document)
-        _extend_case_schemas(schemas)
-        _drop_generated_titles(document)
-        return document
-
-    app.openapi = get_document  # type: ignore[method-assign]
-    # FastAPI's own route would build the document on the event loop, and hold up all other requests.
+    """Serve the stored document, because building it from the routes takes seconds."""
+    app.openapi = load_openapi_document  # type: ignore[method-assign]
     app.openapi_url = url
-    app.add_route(url, lambda _: JSONResponse(app.openapi()), name="openapi", include_in_schema=False)
+    app.add_route(
+        url,
+        lambda _: Response(_encode_document(), media_type="application/json"),
+        name="openapi",
+        include_in_schema=False,
+    )
+
+
+@cache
+def load_openapi_document() -> dict[str, Any]:
+    """Read the stored document, and add the version that is running."""
+    document: dict[str, Any] = json.loads(gzip.decompress(STORED_DOCUMENT.read_bytes()))
+    document["info"]["version"] = VERSION
+    return document
+
+
+@cache
+def _encode_document() -> bytes:
+    return json.dumps(load_openapi_document(), ensure_ascii=False, separators=(",", ":")).encode()
+
+
+def build_openapi_document(app: FastAPI) -> dict[str, Any]:
+    """Build the document to store. It has no version, so that a release alone does not outdate it."""
+    document, wording = FastAPI.openapi(app), Wording.load()
+    del document["info"]["version"]
+    describe_fields(document, app.routes)
+    restore_published_schema_names(document)
+    schemas = document.setdefault("components", {}).setdefault("schemas", {})
+    schemas["Problem"] = deepcopy(PROBLEM_SCHEMA)
+    schemas["ProblemCode"] = {"type": "string", "enum": sorted(_STATUSES)}
+    schemas["SealedEntry"]["properties"]["translated_reason"] = TRANSLATED_REASON_SCHEMA
+    deduplicate_schema_titles(schemas)
+    _add_webhooks(document)
+    document["tags"] = [{"name": wording.format_message("en", f"manual.{one}")} for one in GROUPS]
+    document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
+    for path in document["paths"].values():
+        for spec in path.values():
+            _add_examples(spec)
+            _replace_stream_item_schemas(spec)
+            _describe_file_response(spec)
+            _mark_idempotency_key_required(spec)
+            _add_size_and_cursor_error_docs(spec)
+            spec["tags"] = [wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
+    _share_problem_responses(document)
+    _extend_case_schemas(schemas)
+    _drop_generated_titles(document)
+    _open_response_enums(document)
+    accept_uploaded_references(schemas)
+    return document
+
+
+def _open_response_enums(document: dict[str, Any]) -> None:
+    """Allow any string beside an enum's values in a response, so that a generated client survives a new code."""
+    schemas = document["components"]["schemas"]
+    responses = [spec["responses"] for path in document["paths"].values() for spec in path.values()]
+    pending, seen = [responses, document["components"]["responses"]], set()
+    while pending:
+        for name, reference, union in list(_list_references(pending.pop())):
+            if "enum" in schemas[name]:
+                _add_alternative(reference, union, {"type": "string", "description": "A value of a later release."})
+            elif name not in seen:
+                seen.add(name)
+                pending.append(schemas[name])
+
+
+def accept_uploaded_references(schemas: dict[str, Any]) -> None:
+    """Let a generated client pass on what an upload returned. Both schema names are published, so both stay."""
+    for name, reference, union in list(_list_references(schemas)):
+        if name == "DocumentReference-Input":
+            _add_alternative(reference, union, {"$ref": f"{_SCHEMAS}DocumentReference-Output"})
+
+
+def _list_references(
+    part: Any, union: list[Any] | None = None
+) -> Iterator[tuple[str, dict[str, Any], list[Any] | None]]:
+    """Yield each reference to a schema: the schema's name, the reference, and the `anyOf` that it is in, if any."""
+    if isinstance(part, list):
+        for one in part:
+            yield from _list_references(one, union)
+    elif isinstance(part, dict):
+        if str(part.get("$ref")).startswith(_SCHEMAS):
+            yield part["$ref"].removeprefix(_SCHEMAS), part, union
+        for key, value in part.items():
+            yield from _list_references(value, value if key == "anyOf" else None)
+
+
+def _add_alternative(reference: dict[str, Any], union: list[Any] | None, alternative: dict[str, Any]) -> None:
+    if union is None:
+        reference["anyOf"] = [{"$ref": reference.pop("$ref")}, alternative]
+    elif alternative not in union:
+        union.append(alternative)
 
 
 def _share_problem_responses(document: dict[str, Any]) -> None:
@@ -329,6 +395,13 @@ def _replace_stream_item_schemas(spec: dict[str, Any]) -> None:
             if "itemSchema" in content:
                 del content["itemSchema"]
                 content["schema"] = {"type": "string"}
+
+
+def _describe_file_response(spec: dict[str, Any]) -> None:
+    """Describe a download as bytes, or a generated client would return nothing."""
+    if "200" in spec["responses"]:
+        binary = {"application/octet-stream": {"schema": {"type": "string", "format": "binary"}}}
+        spec["responses"]["200"].setdefault("content", binary)
 
 
 def _mark_idempotency_key_required(spec: dict[str, Any]) -> None:
