@@ -1,11 +1,13 @@
 """Take a nomination from proposal to issued decision, beside `make run`: python docs/whole_route.py [URL]."""
 
 import sys
+from collections.abc import Sequence
 from datetime import datetime, timedelta
 from functools import cache
 from pathlib import Path
 
-from suyton.client import Suyton
+from suyton.client import Receipt, Suyton
+from suyton.client.models import FinalScoreSent
 
 URL, PASSWORD = sys.argv[1] if sys.argv[1:] else "http://127.0.0.1:8080", "suyton-demo"
 YEAR = Suyton.by_password(URL, "so-noi-vu", PASSWORD).organisation.awards()["year"]  # the year under review
@@ -15,16 +17,16 @@ DUE = f"{YEAR + 1}-04-30T17:00+07:00"
 
 
 @cache
-def user(login):
+def user(login: str) -> Suyton:
     return Suyton.by_password(URL, login, PASSWORD, language="en", job=f"whole-route-{YEAR}")
 
 
-def step(title, receipt):
+def step(title: str, receipt: Receipt) -> Receipt:
     print(f"{title:<38}{receipt['chain']} is {receipt['stage']}")
     return receipt
 
 
-def vote(title, ballot_id, logins):
+def vote(title: str, ballot_id: str, logins: Sequence[str]) -> None:
     for login in logins:
         user(login).ballots.cast(ballot_id, choices={}, rest="yes")
     print(f"{title:<38}{len(logins)} votes in ballot {ballot_id}")
@@ -35,28 +37,30 @@ step("The bloc's leaders are named", office.units.rotate(BLOC, YEAR, leader_unit
 round_ = step("The leader opens the round", leader.rounds.open_round(bloc_id=BLOC, year=YEAR, scores_due_at=DUE))
 papers = sorted(Path(__file__).with_name("dossier").iterdir())
 case = step("The unit proposes", unit.nominations.propose(award_id=AWARD, round_id=round_, dossier=papers))
-scores = [{"unit_id": one, "score": 95} for one in UNITS]
-for score in scores:
-    step(f"{score['unit_id']} scores itself", user(score["unit_id"]).rounds.submit_self_score(round_, **score))
+scores: list[FinalScoreSent] = [{"unit_id": one, "score": 95} for one in UNITS]
+for one in UNITS:
+    step(f"{one} scores itself", user(one).rounds.submit_self_score(round_, unit_id=one, score=95))
 step("The bloc adopts its scores", leader.rounds.adopt_scores(round_, finals=scores))
 step("The leader opens the ballot", leader.rounds.open_ballot(round_, closes_at=DUE))
 vote("The bloc votes", leader.rounds.get(round_)["ballot_id"], UNITS)
 step("The leader reports", leader.rounds.report_round(round_))
 passed = step("The standing body appraises", office.nominations.pass_appraisal(case, remark="Đã đối chiếu bản giấy."))
-meeting = {"council_id": "hoi-dong-tdkt", "meets_at": datetime.fromisoformat(passed["at"]) + timedelta(minutes=10)}
-sitting = step("The secretary convenes the council", secretary.sittings.convene(nomination_ids=[case], **meeting))
+soon = datetime.fromisoformat(passed["at"]) + timedelta(minutes=10)
+sitting = secretary.sittings.convene(nomination_ids=[case], council_id="hoi-dong-tdkt", meets_at=soon)
+step("The secretary convenes the council", sitting)
 members = [seat["account_id"] for seat in secretary.sittings.get(sitting)["seats"] if seat["votes"]]
 step("The sitting opens", secretary.sittings.record_presence(sitting, present=members, closes_at=DUE))
 vote("The council votes", secretary.sittings.get(sitting)["ballot_id"], members)
-draft = {"award_id": AWARD, "title": f"Tặng Bằng khen năm {YEAR}", "signer_id": "pho-chu-tich"}
-decision = step("The standing body drafts", office.decisions.draft(nomination_ids=[case], **draft))
+title = f"Tặng Bằng khen năm {YEAR}"
+decision = office.decisions.draft(nomination_ids=[case], award_id=AWARD, title=title, signer_id="pho-chu-tich")
+step("The standing body drafts", decision)
 step("The vice-chairman signs", signer.decisions.sign(decision, secret=PASSWORD))
 step("The records clerk seals and issues", user("van-thu").decisions.issue(decision, secret=PASSWORD))
 summary = user("kiem-toan").nominations.summary(case)
 print(f"\n{summary['nominee']}, {summary['award_name']}: {summary['status']}")
-print("The bloc:", summary["bloc_vote"]["text"])
-print("The council:", summary["council_vote"]["text"])
-print(summary["decision"]["text"])
-for one in summary["history"]:
-    print(f"  {one['at'][:19]}  {one['step_name']:<48}{one['details']}")
+for body, result in (("bloc", summary["bloc_vote"]), ("council", summary["council_vote"])):
+    print(f"The {body}:", result["text"] if result else "no vote")
+print(summary["decision"]["text"] if summary["decision"] else "No decision")
+for line in summary["history"]:
+    print(f"  {line['at'][:19]}  {line['step_name']:<48}{line['details']}")
 print("\nIts workflow:", user("kiem-toan").nominations.workflow(case)["temporal_url"])

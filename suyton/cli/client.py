@@ -195,7 +195,7 @@ def _format_awaited(terminal: Terminal, awaited: Mapping[str, Any]) -> str:
     return terminal.format_message(key, act=awaited["action_name"], who="; ".join(awaited["who"]), at=awaited["due_at"])
 
 
-def _format_actor(terminal: Terminal, line: Json) -> str:
+def _format_actor(terminal: Terminal, line: Mapping[str, Any]) -> str:
     """Return who made an audit entry; for a signature entered by the office, both people."""
     signature = line.get("signature") or {}
     if signature.get("entered_by"):
@@ -306,7 +306,7 @@ def sign_decisions(ctx: ClientContext, decision_ids: Sequence[str], folder: Path
     return _report_signing_results(terminal, batch["items"])
 
 
-def _report_signing_results(terminal: Terminal, items: Sequence[Json]) -> int:
+def _report_signing_results(terminal: Terminal, items: Sequence[Mapping[str, Any]]) -> int:
     terminal.print_progress("")
     for one in items:
         why = terminal.format_error(one["error"], one["facts"]) if one["error"] else ""

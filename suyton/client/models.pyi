@@ -32,6 +32,7 @@ class Attestation(TypedDict): year: int; what: str; holds: bool; evidence: str
 class AttestationInput(TypedDict): year: int; what: str; holds: NotRequired[bool]; evidence: NotRequired[str]
 class AuditException(TypedDict): kind: ExceptionKind; source: ExceptionSource; at: str; chain: str; entry: SealedEntry | None; details: dict[str, str]; undoes: LinkedAct | None; undone_by: LinkedAct | None; by: str; reason: str; due_at: str | None; stage: str; ended_on: str | None; awaited: list[Task]; allowance_size: int | None; allowance_used: int | None; allowance_per: str; name: str; other_record_id: str; other_record_name: str
 class Authority(TypedDict): name: str; valid_to: str; revocations_from: str | None; revocations_to: str | None; certified_by: str; ocsp_to: str | None; fetched_at: str | None; problem: str
+class AwaitedAction(TypedDict): action: str; action_name: str; role: str; role_name: str; who: list[str]; due_at: str | None; is_late: bool
 class AwaitedParty(TypedDict): act: str; role: Role; scope_id: str; account_id: str; since: str; until: str | None; late: bool; source: str; confirmed: bool
 AwardAdviser: TypeAlias = Literal['council', 'standing_committee', 'nobody']
 class AwardBallotRule(TypedDict): award_id: str; rule: BallotRule
@@ -83,9 +84,11 @@ CriterionKind: TypeAlias = Literal['points', 'bonus', 'deduction']
 class CriterionSent(TypedDict): code: str; name: str; group: NotRequired[str]; maximum: NotRequired[float | str]; kind: NotRequired[CriterionKind]; evidence: NotRequired[bool]
 class CutOff(TypedDict): month: int; day: int; years_later: int; citation: Citation; kinds: list[CommendationKind]; unit_kind: UnitKind | None
 class Decision(TypedDict): id: str; award_id: str; title: str; province_id: str; standing_body_id: str; recipients: list[Recipient]; signer_id: str; signer_name: str; stage: DecisionStage; stage_since: str; due_at: str | None; number: str; signed_at: str | None; capacity: str; assignment_id: str; reason: str; revision: int; signer_role: Role; kind: DecisionKind; refers_to: str; refers_to_number: str; explanation: str; ground: CancellationGround | None; exchange_due_at: str | None; is_title: bool; total_vnd: int; wage_vnd: int; fund: str; code: str; paper: DocumentReference | None; signed_paper: DocumentReference | None; numbered_paper: DocumentReference | None; issued_paper: DocumentReference | None; dated_on: str | None; issued_at: str | None; published_at: str | None; effective_on: str | None; proposal: str; copies_to: list[str]; issuer: str; is_taken_back: bool; is_on_paper: bool; numbers_before: list[str]; print_version: int; draft_signer: Signer | None; annulment_request: AnnulmentRequest | None; annulled_entries: list[AnnulledEntry]; refers_to_day: str | None
+class DecisionChange(TypedDict): kind: DecisionKind; number: str; date: str | None; signer: str; recovered_vnd: int
 DecisionKind: TypeAlias = Literal['grant', 'forward', 'correct', 'cancel']
 DecisionPaper: TypeAlias = Literal['draft', 'printed_draft', 'certificate', 'certificate_overprint', 'flag_order_sheet', 'money_table']
 DecisionStage: TypeAlias = Literal['new', 'in_signing', 'signed', 'numbered', 'issued', 'sent_back', 'lapsed']
+class DecisionSummary(TypedDict): is_issued: bool; number: str | None; date: str | None; signer: str | None; is_signed_for_chairman: bool; prize_vnd: int | None; later_changes: list[DecisionChange]; text: str
 class DecisionWithActs(Decision): next_acts: list[ActLink]
 class DeclarationTold(TypedDict): kind: FactKind; content: Mapping[str, Any]; evidence: NotRequired[Path | DocumentReferenceInput | DocumentReference | None]; subject_id: Id
 class Difference(TypedDict): path: str; before: Stated | None; after: Stated | None
@@ -137,6 +140,7 @@ class GuestSent(TypedDict): name: str; position: NotRequired[str]
 class Health(TypedDict): status: str; register: str; engine: str; troubles: list[TroubleShown]; version: str
 class Heard(TypedDict): items: list[Event]; reached: int
 class HistoryImportStatus(TypedDict): id: str; stage: ImportStage; file_sha256: str; is_finished: bool; batches_done: int; batches: int; facts_added: int; records_created: int; records_removed: int
+class HistoryStep(TypedDict): at: str; step: str; step_name: str; person: str | None; role: str | None; role_name: str | None; details: str; reason: str; is_undone: bool
 class Hold(TypedDict): id: str; cause: HoldCause; opened_at: str; reason: str; closed_at: str | None; conclusion: HoldConclusion | None; closing_reason: str; note: str
 HoldCause: TypeAlias = Literal['discipline', 'investigation', 'inspection', 'complaint', 'press', 'consultation', 'unsaid']
 HoldConclusion: TypeAlias = Literal['no_fault', 'fault']
@@ -199,6 +203,7 @@ class NominationCloseHoldTold(TypedDict): conclusion: HoldConclusion; reason: st
 class NominationOpenHoldTold(TypedDict): cause: HoldCause; reason: str; note: NotRequired[str]; nomination_id: Id
 NominationPaper: TypeAlias = Literal['submission_letter', 'achievement_report']
 NominationStage: TypeAlias = Literal['new', 'in_bloc', 'in_ballot', 'awaiting_fresh_ballot', 'acclaimed', 'awaiting_unit_decision', 'in_appraisal', 'awaiting_council', 'in_council', 'awaiting_opinions', 'awaiting_decision', 'in_signing', 'returned', 'awarded', 'forwarded', 'not_acclaimed', 'refused', 'not_recommended', 'withdrawn', 'in_recovery', 'award_cancelled', 'not_granted']
+class NominationSummary(TypedDict): id: str; nominee: str; nominated_by: str; award_id: str; award_name: str; year: int; stage: NominationStage; status: str; is_closed: bool; reason: str; warnings: list[str]; waiting_for: list[AwaitedAction]; bloc_vote: VoteSummary | None; council_vote: VoteSummary | None; decision: DecisionSummary | None; history: list[HistoryStep]
 class NominationWithActs(Nomination): next_acts: list[ActLink]
 class Notice(TypedDict): key: str; role: Role; scope_id: str; subject: str; code: str; at: str; account_id: str; facts: dict[str, str]
 NoticeInput: TypeAlias = Literal['notice_of_award', 'notice_of_non_award']
@@ -333,6 +338,7 @@ class Uptake(TypedDict): begun_on: str; until: str; before: str; aim: str; remin
 UptakeStanding: TypeAlias = Literal['applying', 'reported', 'confirmed']
 class Verdict(TypedDict): answer: Answer; findings: list[Finding]; ground_id: str
 VoteBy: TypeAlias = Literal['one_paper', 'item_by_item']
+class VoteSummary(TypedDict): result: LineResult; yes: int; out_of: int; no: int; abstained: int; recused: int; did_not_vote: int; counted_at: str | None; is_superseded: bool; text: str
 class Voter(TypedDict): id: str; name: str
 class WeighedCriterion(TypedDict): criterion: Criterion; lowest: str; highest: str; checked_otherwise: list[UnitRemark]; argued: list[UnitRemark]; moves: list[PlaceWithout]; advice: CriterionAdvice
 class Withdrawal(TypedDict): candidate: Candidate; at: str
@@ -342,21 +348,21 @@ class Working(TypedDict): year: int; people: int; workers: int
 class AssignmentsOperations:
     def assign(self, *, signer_id: Id, valid_from: dt.datetime | str | None = ..., valid_to: dt.datetime | str | None = ..., paper: PaperDecision | None = ..., key: str | None = ...) -> Receipt: "Assign signing authority to a vice-chairman"
     def end_authority(self, assignment_id: Id, *, key: str | None = ...) -> Receipt: "End a signing authority now, without a reason"
-    def list(self) -> Iterator[Assignment]: "Signing authorities"
+    def list(self, *, cursor: str = ..., page_size: int = ...) -> Iterator[Assignment]: "Signing authorities"
     def revoke(self, assignment_id: Id, *, reason: str, from_start: bool = ..., key: str | None = ...) -> Receipt: "End a signing authority now"
 
 class BallotsOperations:
     def cast(self, ballot_id: Id, *, choices: Mapping[str, Choice], rest: Choice | None = ..., key: str | None = ...) -> BallotReceipt: "Cast a vote"
     def count(self, ballot_id: Id) -> dict[str, Any]: "A ballot's published count"
     def get(self, ballot_id: Id, *, on: dt.date | str | None = ...) -> BallotShown: "A ballot"
-    def list(self, *, owner: str, on: dt.date | str | None = ...) -> Iterator[BallotShown]: "The ballots of a round or sitting"
-    def receipts(self, *, ballot_id: Id = ...) -> Iterator[BallotReceipt]: "My receipts"
+    def list(self, *, owner: str, on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[BallotShown]: "The ballots of a round or sitting"
+    def receipts(self, *, ballot_id: Id = ..., cursor: str = ..., page_size: int = ...) -> Iterator[BallotReceipt]: "My receipts"
 
 class CertificatesOperations:
-    def authorities(self) -> Iterator[Authority]: "Whose certificates are trusted, and until when"
+    def authorities(self, *, cursor: str = ..., page_size: int = ...) -> Iterator[Authority]: "Whose certificates are trusted, and until when"
     def bind(self, *, holder: str, certificate: str, key: str | None = ...) -> BindingReceipt: "Link a signing certificate to its holder"
     def enter_authority(self, *, file: Path, key: str | None = ...) -> Receipt: "Trust an authority, or enter its list of revoked certificates"
-    def list(self) -> Iterator[BoundCertificate]: "Who signs with which certificate"
+    def list(self, *, cursor: str = ..., page_size: int = ...) -> Iterator[BoundCertificate]: "Who signs with which certificate"
     def revocation_fetching(self) -> RevocationFetching: "Whether revocation data is fetched, and with what result"
     def test_page(self, fingerprint: str) -> bytes: "The page on which a certificate is tried"
     def try_certificate(self, fingerprint: str, *, secret: str | None = ..., document: Path | DocumentReferenceInput | DocumentReference | None = ..., key: str | None = ...) -> Receipt: "Try a certificate on the test page"
@@ -377,10 +383,10 @@ class DecisionsOperations:
     def draft(self, *, title: str, signer_id: Id, award_id: Id, nomination_ids: Many[Id], proposal: str = ..., effective_on: dt.date | str | None = ..., copies_to: Many[str] = ..., key: str | None = ...) -> Receipt: "Send a draft decision for signature"
     def get(self, decision_id: Id, *, on: dt.date | str | None = ...) -> DecisionWithActs: "A decision"
     def hand_in_signed(self, decision_id: Id, *, document: Path | DocumentReferenceInput | DocumentReference | None = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Hand in what the signer has signed elsewhere"
-    def history(self, decision_id: Id, *, on: dt.date | str | None = ...) -> Iterator[SealedEntry]: "A decision's history"
+    def history(self, decision_id: Id, *, on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[SealedEntry]: "A decision's history"
     def issue(self, decision_id: Id, *, secret: str | None = ..., document: Path | DocumentReferenceInput | DocumentReference | None = ..., publish: bool = ..., key: str | None = ...) -> Receipt: "Seal and issue a decision"
     def issue_on_paper(self, decision_id: Id, *, number: int, signed_on: dt.date | str, signer_id: Id = ..., scan: Path | DocumentReferenceInput | DocumentReference | None = ..., photos: Many[Path | DocumentReferenceInput | DocumentReference] = ..., golden_number: int | None = ..., publish: bool = ..., print_version: int | None = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Issue a decision signed by hand"
-    def list(self, *, on: dt.date | str | None = ..., cursor: str = ..., limit: int = ...) -> Iterator[Decision]: "Decisions that I may read"
+    def list(self, *, on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ..., limit: int = ...) -> Iterator[Decision]: "Decisions that I may read"
     def number(self, decision_id: Id, *, number: int | None = ..., golden_number: int | None = ..., remark: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Number a signed decision"
     def paper(self, decision_id: Id, stage: PaperStage, *, on: dt.date | str | None = ...) -> bytes: "A decision's file"
     def prepare(self, decision_id: Id, *, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Prepare the signing copy"
@@ -409,18 +415,18 @@ class EventsOperations:
     def change_key(self, subscription_id: Id, *, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Sign with a new key"
     def end_subscription(self, subscription_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "End a subscription"
     def get(self, place: int) -> SealedEntry: "What an event is about"
-    def list(self, *, after: int = ..., limit: int = ..., wait: int = ..., type: Many[str] = ..., case: str = ...) -> Heard: "Follow what is done"
-    def secrets(self, subscription_id: Id) -> Iterator[str]: "The secrets that a receiver may share with the service"
+    def list(self, *, after: int = ..., wait: int = ..., type: Many[str] = ..., case: str = ..., page_size: int = ..., limit: int = ...) -> Heard: "Follow what is done"
+    def secrets(self, subscription_id: Id, *, cursor: str = ..., page_size: int = ...) -> Iterator[str]: "The secrets that a receiver may share with the service"
     def send_again(self, subscription_id: Id, *, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Send again what has not arrived"
     def stream(self, *, type: Many[str] = ..., case: str = ..., after: int = ...) -> bytes: "Follow what is done as a stream"
     def subscribe(self, *, name: str, address: str, types: Many[str] = ..., key: str | None = ...) -> Receipt: "Subscribe another system to events"
     def subscription(self, subscription_id: Id) -> SubscriptionShown: "A subscription with its keys"
-    def subscriptions(self) -> Iterator[SubscriptionShown]: "The subscriptions"
-    def unsent(self, subscription_id: Id, *, case: str = ..., tag: str = ..., cursor: str = ..., limit: int = ...) -> Iterator[Unsent]: "What has not arrived"
+    def subscriptions(self, *, cursor: str = ..., page_size: int = ...) -> Iterator[SubscriptionShown]: "The subscriptions"
+    def unsent(self, subscription_id: Id, *, case: str = ..., tag: str = ..., cursor: str = ..., page_size: int = ..., limit: int = ...) -> Iterator[Unsent]: "What has not arrived"
 
 class ExceptionsOperations:
     def count_exceptions(self, *, year: int | None = ..., unit_id: Id = ...) -> ExceptionCounts: "Count a year's exceptions"
-    def list(self, *, kind: ExceptionKind | None = ..., year: int | None = ..., unit_id: Id = ..., cursor: str = ..., limit: int = ...) -> Iterator[AuditException]: "A year's exceptions"
+    def list(self, *, kind: ExceptionKind | None = ..., year: int | None = ..., unit_id: Id = ..., cursor: str = ..., page_size: int = ..., limit: int = ...) -> Iterator[AuditException]: "A year's exceptions"
 
 class ExemplarsOperations:
     def confirm_uptake(self, exemplar_id: Id, unit_id: Id, *, is_confirmed: bool, reason: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Confirm a unit's result"
@@ -430,15 +436,15 @@ class ExemplarsOperations:
     def get(self, exemplar_id: Id) -> Exemplar: "A model"
     def get_published(self, exemplar_id: Id) -> ShownExemplar: "A published model"
     def give_up_exemplar(self, exemplar_id: Id, unit_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Stop applying a model"
-    def list(self) -> Iterator[Exemplar]: "The models of the units that I may read"
-    def list_published(self, *, sector: str = ..., year: int = ..., unit_id: Id = ..., province_id: Id = ..., q: str = ...) -> Iterator[ShownExemplar]: "Published models"
+    def list(self, *, cursor: str = ..., page_size: int = ...) -> Iterator[Exemplar]: "The models of the units that I may read"
+    def list_published(self, *, sector: str = ..., year: int = ..., unit_id: Id = ..., province_id: Id = ..., q: str = ..., cursor: str = ..., page_size: int = ...) -> Iterator[ShownExemplar]: "Published models"
     def open_exemplar(self, *, nomination_id: Id, title: str, sector: Sector, key: str | None = ...) -> Receipt: "Make a model of an awarded case"
     def publish_exemplar(self, exemplar_id: Id, *, revision: int, remark: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Publish a model"
     def record_consent(self, exemplar_id: Id, *, person: str, paper: Path | DocumentReferenceInput | DocumentReference | None = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Record a person's consent"
     def report_uptake(self, exemplar_id: Id, unit_id: Id, *, reached: float | str, proof: Path | DocumentReferenceInput | DocumentReference | None = ..., remark: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Report a result with a model"
     def retire_exemplar(self, exemplar_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "End a model"
     def return_exemplar(self, exemplar_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Return a model to its unit"
-    def suggestions(self, *, year: int | None = ...) -> Iterator[ExemplarSuggestion]: "Cases that could be models"
+    def suggestions(self, *, year: int | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[ExemplarSuggestion]: "Cases that could be models"
     def take_up_exemplar(self, exemplar_id: Id, *, unit_id: Id, before: float | str, aim: float | str, until: dt.date | str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Take up a model"
     def uptake(self, exemplar_id: Id, unit_id: Id) -> Uptake: "How a unit applies a model"
     def withdraw_consent(self, exemplar_id: Id, *, person: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Record that a person withdraws consent"
@@ -457,8 +463,8 @@ class ListsOperations:
     def get_import_progress(self, import_id: Id) -> ImportProgress: "How far an import is"
     def import_history(self, *, file: Path | DocumentReferenceInput | DocumentReference | None = ..., pasted: str = ..., mapping: ListMappingBody = ..., confirms: Many[str] | None = ..., complete_from: int | None = ..., complete_to: int | None = ..., again: str = ..., show: RowState | None = ..., find: str = ..., page: int = ..., key: str | None = ...) -> Receipt: "Import earlier awards"
     def import_list(self, list_kind: Literal['units', 'people', 'proposals'], *, file: Path | DocumentReferenceInput | DocumentReference | None = ..., pasted: str = ..., mapping: ListMappingBody = ..., confirms: Many[str] | None = ..., unit_id: Id = ..., year: int | None = ..., kind: CommendationKind = ..., achievement_name: str = ..., achieved_from: dt.date | str | None = ..., achieved_to: dt.date | str | None = ..., allowance_reason: str = ..., dossier: Many[Path | DocumentReferenceInput | DocumentReference] = ..., key: str | None = ...) -> ImportProgress: "Import a list"
-    def list_history_imports(self) -> Iterator[HistoryImportStatus]: "Imports of earlier awards"
-    def list_imported_records_to_review(self, import_id: Id, *, page: int = ...) -> Iterator[RecordToReview]: "Imported records to review"
+    def list_history_imports(self, *, cursor: str = ..., page_size: int = ...) -> Iterator[HistoryImportStatus]: "Imports of earlier awards"
+    def list_imported_records_to_review(self, import_id: Id, *, cursor: str = ..., page_size: int = ..., page: int | None = ...) -> Iterator[RecordToReview]: "Imported records to review"
     def preview_history_import(self, *, file: Path | DocumentReferenceInput | DocumentReference | None = ..., pasted: str = ..., mapping: ListMappingBody = ..., confirms: Many[str] | None = ..., complete_from: int | None = ..., complete_to: int | None = ..., again: str = ..., show: RowState | None = ..., find: str = ..., page: int = ...) -> ListPreview: "Preview a list of earlier awards"
     def preview_list(self, list_kind: Literal['units', 'people', 'proposals'], *, file: Path | DocumentReferenceInput | DocumentReference | None = ..., pasted: str = ..., mapping: ListMappingBody = ..., confirms: Many[str] | None = ..., unit_id: Id = ..., year: int | None = ..., kind: CommendationKind = ..., achievement_name: str = ..., achieved_from: dt.date | str | None = ..., achieved_to: dt.date | str | None = ..., allowance_reason: str = ..., dossier: Many[Path | DocumentReferenceInput | DocumentReference] = ...) -> ListPreview: "Preview a list"
     def undo_history_import(self, import_id: Id, *, reason: str, key: str | None = ...) -> Receipt: "Undo an import of earlier awards"
@@ -466,7 +472,7 @@ class ListsOperations:
 class MovementsOperations:
     def join_movement(self, movement_id: Id, *, unit_id: Id, award_ids: Many[Id], targets: str, headcount: int | None = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Join a movement"
     def launch_movement(self, *, name: str, begins_on: dt.date | str, ends_on: dt.date | str, plan: str, papers: Many[Path | DocumentReferenceInput | DocumentReference] = ..., key: str | None = ...) -> Receipt: "Launch a movement"
-    def list(self, *, on: dt.date | str | None = ...) -> Iterator[Movement]: "The movements"
+    def list(self, *, on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[Movement]: "The movements"
     def remove_movement_allowance(self, movement_id: Id, *, name: str, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Remove an allowance of a movement"
     def report_movement(self, movement_id: Id, *, unit_id: Id, percent: int, achieved: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Report a unit's result in a movement"
     def review_movement(self, movement_id: Id, *, findings: str, honours: Many[MovementHonourSent] = ..., exemplary: Many[str] = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Review a movement at its end"
@@ -479,7 +485,7 @@ class NominationsOperations:
     def answer_consultation(self, nomination_id: Id, consultation_id: Id, *, agrees: bool, remark: str = ..., paper: Path | DocumentReferenceInput | DocumentReference | None = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Answer for an agency"
     def answer_objection(self, nomination_id: Id, objection_id: Id, *, answer: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Answer an objection"
     def assign_officer(self, nomination_id: Id, *, instead_of: str | None = ..., officer_id: Id | None = ..., key: str | None = ...) -> Receipt: "Take a dossier, or give it to a colleague"
-    def awaited(self, nomination_id: Id) -> Iterator[TaskShown]: "Who is awaited on a nomination"
+    def awaited(self, nomination_id: Id, *, cursor: str = ..., page_size: int = ...) -> Iterator[TaskShown]: "Who is awaited on a nomination"
     def case_file(self, nomination_id: Id) -> bytes: "A nomination's case file"
     def close_consultation(self, nomination_id: Id, consultation_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Continue without an agency's answer"
     def close_hold(self, nomination_id: Id, hold_id: Id, *, conclusion: HoldConclusion, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "End a hold"
@@ -491,21 +497,21 @@ class NominationsOperations:
     def eligibility(self, nomination_id: Id) -> EligibilityShown: "What the rules say of a nomination"
     def explain(self, nomination_id: Id) -> Explanation: "Why a nomination is where it is"
     def get(self, nomination_id: Id, *, on: dt.date | str | None = ...) -> NominationWithActs: "A nomination"
-    def history(self, nomination_id: Id, *, on: dt.date | str | None = ...) -> Iterator[SealedEntry]: "A nomination's history"
+    def history(self, nomination_id: Id, *, on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[SealedEntry]: "A nomination's history"
     def invite_objections(self, nomination_id: Id, *, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Publish a name for objections"
     def justify_excess(self, nomination_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Give the reason for going over an allowance"
     def keep_dossier(self, nomination_id: Id, *, until: dt.date | str, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Keep a dossier longer"
     def letter(self, nomination_id: Id) -> bytes: "The submission letter as a Word draft"
-    def list(self, *, round_id: Id = ..., bloc_id: Id = ..., unit_id: Id = ..., award_id: Id = ..., year: int = ..., stage: Many[NominationStage] | None = ..., text: str = ..., officer: OfficerFilter | None = ..., cursor: str = ..., limit: int = ..., on: dt.date | str | None = ...) -> Iterator[Nomination]: "Nominations that I may read"
-    def list_cases_over_allowance(self, *, year: int | None = ...) -> Iterator[CaseOverAllowance]: "Nominations over an allowance"
-    def list_nomination_allowances(self, nomination_id: Id) -> Iterator[AllowanceStatus]: "A nomination's allowances"
+    def list(self, *, round_id: Id = ..., bloc_id: Id = ..., unit_id: Id = ..., award_id: Id = ..., year: int = ..., stage: Many[NominationStage] | None = ..., text: str = ..., officer: OfficerFilter | None = ..., cursor: str = ..., page_size: int = ..., limit: int = ..., on: dt.date | str | None = ...) -> Iterator[Nomination]: "Nominations that I may read"
+    def list_cases_over_allowance(self, *, year: int | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[CaseOverAllowance]: "Nominations over an allowance"
+    def list_nomination_allowances(self, nomination_id: Id, *, cursor: str = ..., page_size: int = ...) -> Iterator[AllowanceStatus]: "A nomination's allowances"
     def nomination_paper(self, nomination_id: Id, kind: NominationPaper) -> bytes: "A document of a nomination as a PDF"
     def notice(self, nomination_id: Id, kind: NoticeInput) -> bytes: "The notice to a unit as a PDF"
     def officer(self, nomination_id: Id) -> CaseworkStatus: "Who works on a dossier"
-    def officer_history(self, nomination_id: Id) -> Iterator[SealedEntry]: "Who took, gave and released a dossier"
+    def officer_history(self, nomination_id: Id, *, cursor: str = ..., page_size: int = ...) -> Iterator[SealedEntry]: "Who took, gave and released a dossier"
     def open_hold(self, nomination_id: Id, *, cause: HoldCause, reason: str, note: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Put on hold"
     def pass_appraisal(self, nomination_id: Id, *, remark: str = ..., papers: Many[Path | DocumentReferenceInput | DocumentReference] = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Pass a dossier at appraisal"
-    def possible_copies(self, nomination_id: Id) -> Iterator[CopyHint]: "Cases with the same report or summary"
+    def possible_copies(self, nomination_id: Id, *, cursor: str = ..., page_size: int = ...) -> Iterator[CopyHint]: "Cases with the same report or summary"
     def preview_allowances(self, *, award_id: Id, unit_id: Id = ..., round_id: Id = ..., year: int = ..., kind: CommendationKind = ..., subject_kind: SubjectKind = ..., subject_id: Id = ..., subject_name: str = ..., honorific: Honorific | None = ..., post: str = ..., address: str = ..., birth: str = ..., staff_number: str = ..., home_unit_id: Id = ..., ask_about_namesakes: bool = ..., nationality: str = ..., is_posthumous: bool = ..., state_order: str = ..., occupation: Occupation | None = ..., ground_id: Id = ..., achievement_id: Id = ..., achievement: str = ..., initiatives: Many[str] = ..., achieved_from: dt.date | str | None = ..., achieved_to: dt.date | str | None = ..., summary: str = ..., merit: str = ..., dossier: Many[Path | DocumentReferenceInput | DocumentReference] = ..., allowance_reason: str = ...) -> Iterator[AllowanceStatus]: "The allowances of a nomination before it is sent"
     def propose(self, *, award_id: Id, unit_id: Id = ..., round_id: Id = ..., year: int = ..., kind: CommendationKind = ..., subject_kind: SubjectKind = ..., subject_id: Id = ..., subject_name: str = ..., honorific: Honorific | None = ..., post: str = ..., address: str = ..., birth: str = ..., staff_number: str = ..., home_unit_id: Id = ..., ask_about_namesakes: bool = ..., nationality: str = ..., is_posthumous: bool = ..., state_order: str = ..., occupation: Occupation | None = ..., ground_id: Id = ..., achievement_id: Id = ..., achievement: str = ..., initiatives: Many[str] = ..., achieved_from: dt.date | str | None = ..., achieved_to: dt.date | str | None = ..., summary: str = ..., merit: str = ..., dossier: Many[Path | DocumentReferenceInput | DocumentReference] = ..., allowance_reason: str = ..., key: str | None = ...) -> Receipt: "Nominate for an award"
     def record_higher_decision(self, nomination_id: Id, *, granted: bool, number: str, decided_on: dt.date | str, paper: Path | DocumentReferenceInput | DocumentReference | None = ..., remark: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Record what a higher level has decided"
@@ -518,17 +524,18 @@ class NominationsOperations:
     def resubmit(self, nomination_id: Id, *, summary: str = ..., dossier: Many[Path | DocumentReferenceInput | DocumentReference] = ..., remark: str = ..., honorific: Honorific | None = ..., post: str = ..., address: str = ..., merit: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Send the updated dossier"
     def return_for_supplement(self, nomination_id: Id, *, reason: str, to_bring: Many[str] = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Return a dossier for changes"
     def set_day_of_receipt(self, nomination_id: Id, *, received_on: dt.date | str, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Enter the real day of receipt"
+    def summary(self, nomination_id: Id) -> NominationSummary: "Where a nomination is, and who approved it"
     def take_back(self, nomination_id: Id, *, remark: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Undo the last step"
     def waive_lateness(self, nomination_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Accept a late dossier"
     def withdraw(self, nomination_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Withdraw a nomination"
     def workflow(self, nomination_id: Id) -> WorkflowShown: "How the workflow of a nomination runs"
 
 class OrganisationOperations:
-    def archive(self, province_id: Id, *, year: int) -> Iterator[DossierShown]: "Dossiers to hand over to the historical archive"
+    def archive(self, province_id: Id, *, year: int, cursor: str = ..., page_size: int = ...) -> Iterator[DossierShown]: "Dossiers to hand over to the historical archive"
     def archive_package(self, province_id: Id, *, year: int) -> bytes: "The package for the historical archive"
     def awards(self, *, year: int = ...) -> AwardsShown: "The awards of a year"
     def bloc(self, bloc_id: Id) -> BlocShown: "A bloc with its years"
-    def blocs(self) -> Iterator[Bloc]: "The blocs"
+    def blocs(self, *, cursor: str = ..., page_size: int = ...) -> Iterator[Bloc]: "The blocs"
     def choose_signing_mode(self, province_id: Id, *, signing_mode: SigningMode, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Choose how decisions are signed"
     def continue_numbers(self, province_id: Id, *, symbol: str, number: int, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Set the next number of a series"
     def council(self, council_id: Id) -> Council: "A council with its seats"
@@ -542,7 +549,7 @@ class OrganisationOperations:
     def numbers(self, province_id: Id) -> dict[str, int]: "The next number of each series"
     def office(self, province_id: Id) -> OfficeShown: "What is printed on a province's documents"
     def own_rules(self, province_id: Id) -> OwnRules: "Provincial rules"
-    def provinces(self) -> Iterator[Province]: "The provinces"
+    def provinces(self, *, cursor: str = ..., page_size: int = ...) -> Iterator[Province]: "The provinces"
     def seat_council(self, province_id: Id, *, founding_decision: str, chair: str, vice_chairs: Many[str] = ..., committee: Many[str] = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Assign the posts of the council"
     def set_allowance(self, province_id: Id, *, per: AllowanceScope, if_exceeded: IfExceeded, recipients: RecipientGroup | None = ..., number: int | None = ..., share: str = ..., share_of: ShareBase | None = ..., rounding: Rounding | None = ..., counted_from: Milestone | None = ..., unit_ids: Many[Id] = ..., unit_kind: UnitKind | None = ..., other_units: bool = ..., commendation: CommendationKind | None = ..., of_award: str = ..., except_ground: str = ..., bloc_ids: Many[Id] = ..., name: str, award_id: Id, source: str, is_checked: bool, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Set a provincial allowance"
     def set_award(self, province_id: Id, *, name_vi: str, category: AwardCategory, subjects: Many[str], kinds: Many[str], advised_by: AwardAdviser, dossier: Many[str], source: str, is_checked: bool, name_en: str = ..., begins_in_bloc: bool = ..., conditions: Many[str] = ..., standards: Many[str] = ..., prize_multiple: str = ..., prize_vnd: str = ..., award_id: Id = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Create or change a provincial award"
@@ -563,7 +570,7 @@ class PeopleOperations:
     def end_absence(self, account_id: Id, *, remark: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "End an absence now"
     def enter_absence(self, account_id: Id, *, substitute: str, begins_on: dt.date | str, ends_on: dt.date | str, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Name a substitute for an absent person"
     def link(self, account_id: Id) -> LinkShown: "The link to choose a password"
-    def list(self) -> Iterator[Person]: "Who works for the province"
+    def list(self, *, cursor: str = ..., page_size: int = ...) -> Iterator[Person]: "Who works for the province"
     def readmit_person(self, account_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Reopen a person's account"
     def relieve(self, account_id: Id, *, office: str, reason: str, last_day: dt.date | str | None = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "End a role now"
     def rename_person(self, account_id: Id, *, name: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Enter a person's new name"
@@ -580,29 +587,29 @@ class RoundsOperations:
     def extend_ballot(self, round_id: Id, *, until: dt.datetime | str, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Extend the bloc's voting"
     def extend_scoring(self, round_id: Id, *, until: dt.datetime | str, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Extend scoring"
     def get(self, round_id: Id, *, on: dt.date | str | None = ...) -> RoundWithActs: "A round"
-    def history(self, round_id: Id, *, on: dt.date | str | None = ...) -> Iterator[SealedEntry]: "A round's history"
+    def history(self, round_id: Id, *, on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[SealedEntry]: "A round's history"
     def hold_second_ballot(self, round_id: Id, *, closes_at: dt.datetime | str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Hold a second ballot in the bloc"
-    def launch_year(self, *, bloc_id: Id, year: int, plan: str, papers: Many[Path | DocumentReferenceInput | DocumentReference] = ..., key: str | None = ...) -> Receipt: "Launch a bloc's year with its plan"
-    def list(self, *, bloc_id: Id = ..., year: int = ..., on: dt.date | str | None = ..., cursor: str = ..., limit: int = ...) -> Iterator[BlocRound]: "Rounds that I may read"
+    def launch_year(self, *, bloc_id: Id, year: int, plan: str, papers: Many[Path | DocumentReferenceInput | DocumentReference] = ..., key: str | None = ...) -> Receipt: "Launch a bloc's round with its plan"
+    def list(self, *, bloc_id: Id = ..., year: int = ..., on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ..., limit: int = ...) -> Iterator[BlocRound]: "Rounds that I may read"
     def open_ballot(self, round_id: Id, *, closes_at: dt.datetime | str, place: str = ..., tellers: Many[str] = ..., reason: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Open the bloc's secret ballot"
-    def open_round(self, *, bloc_id: Id, year: int, scores_due_at: dt.datetime | str, key: str | None = ...) -> Receipt: "Open a bloc's year"
+    def open_round(self, *, bloc_id: Id, year: int, scores_due_at: dt.datetime | str, key: str | None = ...) -> Receipt: "Open a bloc's round"
     def open_scoring(self, round_id: Id, *, scores_due_at: dt.datetime | str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Open scoring"
     def refuse_paper_count(self, round_id: Id, ballot_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Refuse a round's count from paper"
     def register(self, round_id: Id, *, unit_id: Id, award_ids: Many[Id], targets: str, reason: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Register a unit's goals"
     def report_round(self, round_id: Id, *, minutes: Many[Path | DocumentReferenceInput | DocumentReference] = ..., remark: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Report the bloc's result"
-    def review_year(self, round_id: Id, *, findings: str, minutes: Many[Path | DocumentReferenceInput | DocumentReference] = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Review a bloc's year at half-time"
+    def review_year(self, round_id: Id, *, findings: str, minutes: Many[Path | DocumentReferenceInput | DocumentReference] = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Review a bloc's round at half-time"
     def round_minutes(self, round_id: Id, *, on: dt.date | str | None = ...) -> RoundMinutes: "The figures for the minutes of a bloc's ballot"
-    def round_paper(self, round_id: Id, kind: RoundPaper) -> bytes: "A document of a bloc's year as a PDF"
+    def round_paper(self, round_id: Id, kind: RoundPaper) -> bytes: "A document of a bloc's round as a PDF"
     def round_placing(self, round_id: Id, *, on: dt.date | str | None = ...) -> PlacingProgress: "Progress of a round's last act"
     def submit_self_score(self, round_id: Id, *, unit_id: Id, score: float | str, remark: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Enter a unit's self-score"
-    def take_back_round_act(self, round_id: Id, *, remark: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Undo the last step in a bloc's year"
+    def take_back_round_act(self, round_id: Id, *, remark: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Undo the last step in a bloc's round"
     def workflow(self, round_id: Id) -> WorkflowShown: "How the workflow of a round runs"
 
 class RulesOperations:
     def award(self, edition: str, award_id: Id) -> AwardShown: "An award in a rule pack"
-    def diff(self, *, a: str, b: str) -> Iterator[Difference]: "How two rule packs differ"
+    def diff(self, *, a: str, b: str, cursor: str = ..., page_size: int = ...) -> Iterator[Difference]: "How two rule packs differ"
     def get(self, edition: str) -> Edition: "A rule pack"
-    def list(self) -> Iterator[EditionShown]: "The rule packs"
+    def list(self, *, cursor: str = ..., page_size: int = ...) -> Iterator[EditionShown]: "The rule packs"
     def what_if(self, *, award_id: Id, year: int, kind: CommendationKind = ..., subject_kind: SubjectKind = ..., subject_id: Id = ..., ground_id: Id = ..., achievement_id: Id = ..., initiatives: Many[str] = ..., received_on: dt.date | str | None = ..., leads_bloc: bool | None = ..., movement_years: int | None = ..., facts: FactsByHand = ...) -> Foresight: "Check eligibility"
 
 class ScoreTablesOperations:
@@ -623,7 +630,7 @@ class SignInOperations:
     def me(self) -> Me: "Who I am, and the appointments I hold now"
     def open_session(self, *, login: str, password: str) -> SessionOpened: "Sign in with a browser's session"
     def revoke_token(self, token_id: Id) -> bytes: "End a token"
-    def tokens(self) -> Iterator[TokenInfo]: "My tokens"
+    def tokens(self, *, cursor: str = ..., page_size: int = ...) -> Iterator[TokenInfo]: "My tokens"
 
 class SittingsOperations:
     def add_items(self, sitting_id: Id, *, nomination_ids: Many[Id], expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Add items to an agenda"
@@ -637,9 +644,9 @@ class SittingsOperations:
     def extend_sitting(self, sitting_id: Id, *, until: dt.datetime | str, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Extend the council's voting"
     def get(self, sitting_id: Id, *, on: dt.date | str | None = ...) -> SittingWithActs: "A sitting"
     def give_opinion(self, sitting_id: Id, *, choices: Mapping[str, Choice], remark: str = ..., rest: Choice | None = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Give a written opinion"
-    def history(self, sitting_id: Id, *, on: dt.date | str | None = ...) -> Iterator[SealedEntry]: "A sitting's history"
+    def history(self, sitting_id: Id, *, on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[SealedEntry]: "A sitting's history"
     def hold_second_ballot(self, sitting_id: Id, *, closes_at: dt.datetime | str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Hold a second ballot at a sitting"
-    def list(self, *, on: dt.date | str | None = ..., cursor: str = ..., limit: int = ...) -> Iterator[Sitting]: "The council's sittings"
+    def list(self, *, on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ..., limit: int = ...) -> Iterator[Sitting]: "The council's sittings"
     def open_item(self, sitting_id: Id, nomination_id: Id, *, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Open the vote on one item"
     def postpone(self, sitting_id: Id, *, meets_at: dt.datetime | str, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Postpone a sitting"
     def record_differing(self, sitting_id: Id, *, text: str, nomination_id: Id = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Record a differing opinion"
@@ -669,7 +676,7 @@ class SubjectsOperations:
     def due(self, *, year: int = ..., unit_id: Id = ..., cursor: str = ..., page_size: int = ...) -> Iterator[ProspectShown]: "Award suggestions"
     def get(self, subject_id: Id) -> SubjectShown: "A subject's record"
     def join(self, subject_id: Id, *, earlier_id: Id, reason: str, key: str | None = ...) -> Receipt: "Join a duplicate record"
-    def list(self, *, unit_id: Id) -> Iterator[Subject]: "The subjects of a unit"
+    def list(self, *, unit_id: Id, cursor: str = ..., page_size: int = ...) -> Iterator[Subject]: "The subjects of a unit"
     def list_awards_by_year(self, *, award_id: Id = ..., unit_id: Id = ..., cursor: str = ..., page_size: int = ...) -> Iterator[HonouredShown]: "Who was honoured in which year"
     def part(self, subject_id: Id, *, reason: str, key: str | None = ...) -> Receipt: "Separate records joined by mistake"
     def strike(self, subject_id: Id, fact_id: Id, *, reason: str, key: str | None = ...) -> Receipt: "Remove a fact"
@@ -680,7 +687,7 @@ class UnitsOperations:
     def found_bloc(self, *, name: str, key: str | None = ...) -> Receipt: "Enter a new bloc"
     def found_unit(self, *, name: str, decision_number: str, short_name: str = ..., kind: UnitKind | None = ..., key: str | None = ...) -> Receipt: "Enter a new unit"
     def get(self, unit_id: Id) -> UnitShown: "A unit over time"
-    def list(self, *, on: dt.date | str | None = ...) -> Iterator[UnitNow]: "The units"
+    def list(self, *, on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[UnitNow]: "The units"
     def merge(self, unit_id: Id, *, successor_id: Id, ended_on: dt.date | str, decision_number: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Enter the merger of a unit"
     def rename(self, unit_id: Id, *, name: str, valid_from: dt.date | str, decision_number: str, short_name: str = ..., key: str | None = ...) -> Receipt: "Enter a unit's new name"
     def respell(self, unit_id: Id, *, name: str, short_name: str = ..., key: str | None = ...) -> Receipt: "Correct a typing mistake in a unit's name"
@@ -692,13 +699,13 @@ class VerificationOperations:
     def by_file(self, *, file: Path) -> CheckedFile: "Check a PDF"
     def paper(self, code: str) -> bytes: "A published document"
     def proof(self, code: str) -> bytes: "The proof that a document is in the transparency log"
-    def published(self, *, cursor: str = ..., limit: int = ...) -> Iterator[PaperStanding]: "Published decisions"
+    def published(self, *, cursor: str = ..., page_size: int = ..., limit: int = ...) -> Iterator[PaperStanding]: "Published decisions"
 
 class WorkOperations:
-    def history(self, *, noun: str = ..., chain: str = ..., unit_id: Id = ..., bloc_id: Id = ..., award_id: Id = ..., stage: str = ..., account_id: Id = ..., tag: str = ..., since: dt.datetime | str | None = ..., before: dt.datetime | str | None = ..., signer_id: Id = ..., cursor: str = ..., limit: int = ...) -> Iterator[SealedEntry]: "Search the audit log"
-    def notices(self, *, cursor: str = ..., limit: int = ...) -> Iterator[Notice]: "My notices"
+    def history(self, *, noun: str = ..., chain: str = ..., nomination_id: Id = ..., unit_id: Id = ..., bloc_id: Id = ..., award_id: Id = ..., stage: str = ..., account_id: Id = ..., tag: str = ..., since: dt.datetime | str | None = ..., before: dt.datetime | str | None = ..., signer_id: Id = ..., cursor: str = ..., page_size: int = ..., limit: int = ...) -> Iterator[SealedEntry]: "Search the audit log"
+    def notices(self, *, cursor: str = ..., page_size: int = ..., limit: int = ...) -> Iterator[Notice]: "My notices"
     def recent_acts(self) -> builtins.list[RecentAct]: "My recent acts"
-    def tasks(self) -> Iterator[TaskShown]: "My tasks"
+    def tasks(self, *, cursor: str = ..., page_size: int = ...) -> Iterator[TaskShown]: "My tasks"
 
 class OperationGroups:
     assignments: AssignmentsOperations
