@@ -1,6 +1,7 @@
 """A nomination's summary: what its page shows, from the same queries, as JSON."""
 
 from collections.abc import Iterator
+from datetime import date
 from functools import partial
 
 from fastapi import Request
@@ -30,6 +31,7 @@ from api.web.routing import create_json_router
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role
+from suyton.domain.nomination.explanation import forecast_decision
 from suyton.domain.nomination.summary import AwardGrant, CaseSummary, VoteResult
 from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.rules.terms import Station
@@ -78,6 +80,7 @@ class SummaryBuilder:
         ).values()
         round_ = find_readable_round(container.records, visibility, case)
         is_off_ballot = round_ is not None and has_missed_ballot(round_, case)
+        expected_by, forecast = self._forecast_decision() if self._is_own and not is_off_ballot else (None, None)
         votes = {one.body is Station.BLOC: self._build_vote(one) for one in summary.votes}
         return NominationSummary(
             id=case.id,
@@ -86,6 +89,7 @@ class SummaryBuilder:
             award_id=case.award_id,
             award_name=self._label("award", summary.award_id),
             year=summary.year,
+            achievement=summary.results,
             stage=case.stage,
             status=summary_text.format_status(
                 self._wording, self._language, case, summary.grant, is_own=self._is_own, is_off_ballot=is_off_ballot
@@ -94,11 +98,21 @@ class SummaryBuilder:
             reason=case.reason,
             warnings=tuple(self._list_warnings(summary)),
             waiting_for=tuple(self._list_awaited()),
+            decision_expected_by=expected_by,
+            decision_forecast=forecast,
             bloc_vote=votes.get(True),
             council_vote=votes.get(False),
             decision=self._build_decision(summary.grant) if summary.grant else None,
             history=tuple(self._list_steps()),
         )
+
+    def _forecast_decision(self) -> tuple[date | None, str | None]:
+        line = forecast_decision(self._case, self._container.rulebooks.of(self._case), self._now)
+        if line is None:
+            return None, None
+        facts = dict(line.facts)
+        text = self._wording.format_message(self._language, f"explanation.{line.code}", **facts)
+        return date.fromisoformat(facts["day"]) if "day" in facts else None, text
 
     def _list_warnings(self, summary: CaseSummary) -> Iterator[str]:
         return (": ".join(line) for line in summary_text.list_warning_lines(self._wording, self._language, summary))

@@ -69,8 +69,8 @@ class DecisionChange:
     """That decision's date."""
     signer: str
     """The name of whoever signed it."""
-    recovered_vnd: int
-    """The prize money that must be paid back, in đồng."""
+    to_recover_vnd: int
+    """The prize money that it orders to be paid back, in đồng, whether or not that has happened."""
 
 
 @dataclass(frozen=True)
@@ -135,6 +135,8 @@ class NominationSummary:
     """The award, in words."""
     year: int
     """The year that the award is for."""
+    achievement: str
+    """What the nominee has achieved, in the unit's own words."""
     stage: NominationStage
     """The code of its stage."""
     status: str
@@ -147,6 +149,10 @@ class NominationSummary:
     """The conditions that were not proven at the appraisal, or are not met today."""
     waiting_for: tuple[AwaitedAction, ...]
     """Who must act, and by when. Only the province's central offices see council votes and signatures here."""
+    decision_expected_by: dt.date | None
+    """For the nominating unit: the day of the decision if every step keeps its deadline; null if that is not known."""
+    decision_forecast: str | None
+    """For the nominating unit: that day in words, or what it depends on."""
     bloc_vote: VoteSummary | None
     """The vote of the bloc of peer units; null before the count, or if its route has no bloc."""
     council_vote: VoteSummary | None

@@ -27,6 +27,7 @@ from api.web.openapi import build_operation_id
 from api.web.paging import add_paging
 from api.web.translated_reasons import translate_response
 from api.web.unknown_params import (
+    FIRST_PAGE,
     IGNORED_HEADER,
     MIN_SIMILARITY,
     find_query_params,
@@ -120,8 +121,8 @@ class JsonRoute(QuickRoute):
             unknown = [name for name in request.query_params if name not in self.query_param_names]
             if not unknown:
                 return await respond(request)
-            # One that only repeats a value of the path changes nothing.
-            added = [name for name in unknown if request.query_params[name] != request.path_params.get(name)]
+            harmless = {*request.path_params.items(), *FIRST_PAGE}
+            added = [name for name in unknown if (name, request.query_params[name]) not in harmless]
             reject_misleading_params(added, self.query_param_names, list_filters())
             response = await respond(request)
             response.headers[IGNORED_HEADER] = format_ignored_header(unknown)

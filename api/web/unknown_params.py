@@ -20,6 +20,17 @@ ID_NAME = re.compile(
     r"(?!(?i:(x.?)?(request|trace|span|correlation|client|session|utm)))\w+([_-](?i:id)|Id|ID)s?(\[\])?"
 )
 """A name such as ``case_id`` or ``caseIds[]``, unless it only identifies the request or its sender."""
+SYNONYMS = {
+    "status": "stage",
+    "search": "text",
+    "query": "text",
+    "skip": "cursor",
+    "offset": "cursor",
+    "page": "cursor",
+}
+"""What other APIs call our parameters."""
+FIRST_PAGE = {("skip", "0"), ("offset", "0"), ("page", "0"), ("page", "1")}
+"""These ask for what comes anyway."""
 MIN_SIMILARITY = 0.75
 """Two swapped letters in ``year`` are a near miss; ``page`` for ``stage`` is not."""
 MAX_ECHOED_LENGTH = 60
@@ -30,7 +41,8 @@ def reject_misleading_params(unknown: Iterable[str], known: Collection[str], fil
     """Raise ``parameter_unknown`` for a near miss of a known parameter, an id, or a filter of another operation."""
     known_by_spelling = {_normalize(name): name for name in known}
     for name in (one[:MAX_ECHOED_LENGTH] for one in unknown if not one.startswith(IGNORED_PREFIX)):
-        close = get_close_matches(_normalize(name), known_by_spelling, n=1, cutoff=MIN_SIMILARITY)
+        meant = _normalize(SYNONYMS.get(name, name))
+        close = get_close_matches(meant, known_by_spelling, n=1, cutoff=MIN_SIMILARITY)
         if close or ID_NAME.fullmatch(name) or _normalize(name) in map(_normalize, filters):
             nearest = known_by_spelling[close[0]] if close else ""
             raise ApiFault("parameter_unknown", given=name, nearest=nearest, known=", ".join(sorted(known)))

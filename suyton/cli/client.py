@@ -174,20 +174,18 @@ def _print_summary(terminal: Terminal, summary: Mapping[str, Any]) -> None:
         summary["status"],
         *summary["warnings"],
         *(_format_awaited(terminal, one) for one in summary["waiting_for"]),
+        *filter(None, [summary["decision_forecast"]]),
         *(say(f"summary.{name}", text=summary[name]["text"]) for name in results if summary[name]),
         "",
     )
     steps = summary["history"][::-1]
-    rows = (
-        (
-            terminal.format_time(one["at"]),
-            one["details"],
-            say("summary.undone", step=one["step_name"]) if one["is_undone"] else one["step_name"],
-            one["reason"],
-        )
-        for one in steps
-    )
-    terminal.print_results(steps, "at", "who", "act", "reason", rows=rows)
+    terminal.print_results(steps, "at", "who", "act", "reason", rows=(_format_step(terminal, one) for one in steps))
+
+
+def _format_step(terminal: Terminal, step: Mapping[str, Any]) -> tuple[str, ...]:
+    act = terminal.format_message("summary.undone", step=step["step_name"]) if step["is_undone"] else step["step_name"]
+    who, act = (step["details"], act) if step["person"] else ("", f"{act}: {step['details']}")
+    return terminal.format_time(step["at"]), who, act, step["reason"]
 
 
 def _format_awaited(terminal: Terminal, awaited: Mapping[str, Any]) -> str:

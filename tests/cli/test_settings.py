@@ -112,3 +112,8 @@ def test_the_sender_is_one_address_if_mail_is_sent(sender):
 def test_the_sender_may_have_a_name(sender):
     given = {"SUYTON_MAIL_FROM": sender, "SUYTON_SMTP_URL": "smtp://relay:25"}
     assert Settings.read(NEEDED | given).mail_from == sender
+
+
+@pytest.mark.parametrize("proxy", ["10.0.0.0/33", "10.0.0.7/24", "proxy.example.vn"])
+def test_a_trusted_proxy_that_no_address_can_match_is_refused(proxy):
+    assert "IP addresses or networks" in fault_of(NEEDED | {"SUYTON_TRUSTED_PROXIES": f"127.0.0.1, {proxy}"})

@@ -73,6 +73,8 @@ KNOWN = {
     "provider_id": "vneid",
     "what": "units",
     "group": "propose",
+    "operations": "route",
+    "ending": ".css",
     "fingerprint": "0" * 64,  # stands in every paper that the certificate has signed
     "fact_id": "1",
 }

@@ -61,6 +61,8 @@ class FolderStore:
         try:
             file = self._get_document_path(sha256).open("rb")
         except FileNotFoundError:
+            if not any(self._directory.iterdir()):  # as a share that is not mounted
+                raise
             raise DocumentMissing(sha256=sha256) from None
         try:
             if hash_stream(file) != sha256:
@@ -110,7 +112,7 @@ class FolderStore:
     def has_intact(self, sha256: str) -> bool:
         try:
             self.open(sha256).close()
-        except (DocumentMissing, DocumentDamaged):
+        except (DocumentMissing, DocumentDamaged, StoreUnavailable):
             return False
         return True
 

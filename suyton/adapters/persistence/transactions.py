@@ -93,7 +93,15 @@ def make_engine(
     if is_sqlite:
         event.listen(engine, "connect", _set_sqlite_pragmas)
         event.listen(engine, "begin", _begin_sqlite_transaction)
+    else:
+        event.listen(engine, "checkin", _forget_access_mode)
     return engine
+
+
+def _forget_access_mode(connection: Any, _record: object) -> None:
+    # After a read-only session, SQLAlchemy would have each transaction begin with READ WRITE, which a standby refuses.
+    if connection is not None and getattr(connection, "read_only", None) is False:
+        connection.read_only = None
 
 
 def parse_database_url(database_url: str) -> URL:

@@ -89,6 +89,7 @@ def test_a_file_over_the_limit_leaves_nothing(store):
 
 @pytest.mark.parametrize("sha256", ["0" * 64, "", "../../etc/passwd", SHA256.upper()])
 def test_what_is_not_there_is_missing(store, sha256):
+    store.put(io.BytesIO(b"another"), "text/plain", "a.txt", "other")
     assert not store.has(sha256)
     with pytest.raises(DocumentMissing):
         store.open(sha256)

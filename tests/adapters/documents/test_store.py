@@ -76,6 +76,7 @@ def test_a_damaged_file_is_reported_and_not_returned_and_storing_it_again_repair
 
 @pytest.mark.parametrize("sha256", ["0" * 64, "", "../../etc/passwd", SHA256.upper(), "0" * 63])
 def test_what_is_not_stored_or_no_sha256_is_missing(store, sha256):
+    store.put(io.BytesIO(b"another"), "text/plain", "a.txt", "other")
     assert not store.has(sha256)
     with pytest.raises(DocumentMissing):
         store.open(sha256)
@@ -101,3 +102,15 @@ def test_a_folder_that_does_not_answer_is_an_outage_and_the_operator_learns_why(
         with pytest.raises(StoreUnavailable) as outage, patch.multiple(Path, open=stale, exists=stale, mkdir=stale):
             use()
         assert "Stale file handle" in (describe_operator_error(outage.value, "en") or "")
+
+
+def test_a_folder_that_is_gone_or_not_mounted_is_an_outage_and_no_missing_document(tmp_path):
+    folder = tmp_path / "documents"
+    store = FolderStore(folder, 1)
+    stored = store.put(io.BytesIO(b"signed"), "text/plain", "a.txt", "other")
+    folder.rename(tmp_path / "elsewhere")
+    with pytest.raises(StoreUnavailable):
+        store.open(stored.sha256)
+    folder.mkdir()
+    with pytest.raises(StoreUnavailable):
+        store.open(stored.sha256)

@@ -212,6 +212,8 @@ async def test_a_read_only_database_is_named_and_serves_readers(postgres_server,
         assert "register_read_only" not in troubles(await readiness(settings_for(tmp_path), database, NO_SERVER))
         standby = make_url(url).update_query_dict({"options": "-c default_transaction_read_only=on"})
         with Database.connect(standby.render_as_string(hide_password=False)) as read_only:
+            with read_only.read_snapshot():
+                read_only.records.list_provinces()  # which must not leave its connection asking for READ WRITE
             answer = await readiness(settings_for(tmp_path), read_only, NO_SERVER)
             read_only.credentials.record_last_use("a session", NOW)  # as on every page that is read
     assert (answer.status_code, answer.json()["status"]) == (200, "degraded")

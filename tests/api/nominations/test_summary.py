@@ -66,6 +66,13 @@ async def test_an_open_case_says_who_must_act_and_marks_what_was_undone(english)
     assert (awaited["action"], awaited["who"], awaited["is_late"]) == ("pass_appraisal", ["Sở Nội vụ"], False)
     assert awaited["due_at"] == (await unit.read(path))["due_at"]
 
+    await office.do(f"{path}/appraisal", {"remark": "Đã xem bản giấy"})
+    summary, page = await unit.read(f"{path}/summary"), (await open_as(english, "so-y-te", path)).words
+    assert summary["achievement"] == (await unit.read(path))["summary"]
+    assert summary["decision_forecast"] in page
+    assert summary["decision_expected_by"] >= summary["waiting_for"][0]["due_at"][:10]
+    english.cookies.clear()
+
     stranger = await sign_in_client(english, "so-tai-chinh")
     assert code(await stranger.ask(f"{path}/summary")) == (404, "unknown")
     assert (await english.get(f"{API}{path}/summary")).status_code == 401

@@ -17,7 +17,7 @@ from suyton.domain.errors import TemporalUnavailable
         (RPCStatusCode.FAILED_PRECONDITION, TemporalUnavailable),
         (RPCStatusCode.NOT_FOUND, NotRunning),
         (RPCStatusCode.INVALID_ARGUMENT, RPCError),
-        (RPCStatusCode.PERMISSION_DENIED, RPCError),
+        (RPCStatusCode.PERMISSION_DENIED, TemporalUnavailable),
     ],
 )
 def test_only_what_may_pass_is_answered_with_try_again(status, told):
