@@ -25,6 +25,8 @@ ON_A_DECISION = 100
 OPEN_OF_THE_LAST_YEAR = 12
 """One in this many cases of the last year is still open."""
 ENTRIES_EACH = 10
+OVER_AN_ALLOWANCE = 101
+"""One in this many cases stays over an allowance after `make_excesses_rare`."""
 
 _NOMINATIONS = """
 INSERT INTO nominations (
@@ -225,6 +227,19 @@ def fill(engine: Engine, nominations: int) -> None:
         connection.execute(text("ALTER TABLE audit_entries ENABLE TRIGGER USER"))
     with engine.connect().execution_options(isolation_level="AUTOCOMMIT") as connection:
         connection.execute(text("VACUUM ANALYZE"))
+
+
+def make_excesses_rare(engine: Engine) -> None:
+    """Take most cases of the last two years out of their blocs' rounds, whose quotas nearly all of them exceed."""
+    outside = text(
+        "UPDATE nominations SET round_id = '', state = state || '{\"round_id\": \"\"}' "
+        "WHERE year >= :year AND id LIKE '%.crowd-%' AND split_part(id, '.crowd-', 2) :: int % :one_in > 0"
+    )
+    year = FIRST_YEAR + YEARS - 2
+    with engine.connect().execution_options(isolation_level="AUTOCOMMIT") as connection:
+        connection.execute(outside, {"year": year, "one_in": OVER_AN_ALLOWANCE})
+        connection.execute(text("DELETE FROM excess_years WHERE year >= :year"), {"year": year})
+        connection.execute(text("VACUUM ANALYZE nominations"))
 
 
 def _units_and_people(connection: Connection) -> None:

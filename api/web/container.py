@@ -23,7 +23,14 @@ from api.services.award_labels import AwardLabelRefresher, collect_award_labels
 from api.services.background.live_updates import AuditLogWatcher, ChangeWatcher
 from api.services.background.revocations import RevocationRefresher
 from api.services.background.service_health import AdministratorNotifier, ServiceHealth
-from api.services.background.tasks import BatchSigner, BulkActRunner, DepartureWatch, DraftTaskRefresher, TurnoutRelay
+from api.services.background.tasks import (
+    BatchSigner,
+    BulkActRunner,
+    DepartureWatch,
+    DraftTaskRefresher,
+    ExcessRefresher,
+    TurnoutRelay,
+)
 from api.services.files import FileAccess, PublicFileVerifier, store_upload
 from api.services.papers.sources import PaperSources
 from api.services.periodic_task import PeriodicTask
@@ -135,6 +142,7 @@ class Container:
                 LostUpdateRecovery(database.records, client, repairs.restart_if_lost),
                 DraftTaskRefresher(database.laid_drafts),
                 DepartureWatch(database.records, client),
+                ExcessRefresher(database),
                 changes,
                 audit_log_watcher,
                 portal_intake,

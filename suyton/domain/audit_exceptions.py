@@ -46,20 +46,19 @@ class ExceptionRule:
 
     facts: tuple[str, ...] = ()
     """Every audit entry that has one of these facts is one, whatever its act."""
-    case_sources: tuple[ExceptionSource, ...] = ()
     shown_facts: tuple[str, ...] = ()
     """The facts of an audit entry that say what was unusual."""
 
 
 EXCEPTION_RULES: Mapping[ExceptionKind, ExceptionRule] = {
     ExceptionKind.UNDONE: ExceptionRule(shown_facts=("member", "number_before", "own_rule")),
-    ExceptionKind.LATE: ExceptionRule(case_sources=(ExceptionSource.LATE_DOSSIER, ExceptionSource.MISSED_DEADLINE)),
+    ExceptionKind.LATE: ExceptionRule(),
     ExceptionKind.AGAINST_RECORD: ExceptionRule(
         (UNMET_CONDITIONS_FACT,), shown_facts=("verdict", "open_questions", UNMET_CONDITIONS_FACT)
     ),
     ExceptionKind.ON_PAPER: ExceptionRule(shown_facts=("member", "agency", "number", "dated_on")),
     ExceptionKind.SUBSTITUTE: ExceptionRule((IN_PLACE_OF_FACT,), shown_facts=("member", "stand_in", "own_unit")),
-    ExceptionKind.OVER_ALLOWANCE: ExceptionRule(case_sources=(ExceptionSource.ALLOWANCE,)),
+    ExceptionKind.OVER_ALLOWANCE: ExceptionRule(),
     ExceptionKind.CORRECTED: ExceptionRule(
         shown_facts=(
             *("number_before", "number", "day_of_receipt_before", "day_of_receipt", "before", "after"),

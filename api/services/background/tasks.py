@@ -228,6 +228,21 @@ class DraftTaskRefresher(PeriodicTask):
         await run_in_threadpool(self._drafts.refresh_draft_tasks, datetime.now(UTC))
 
 
+class ExcessRefresher(PeriodicTask):
+    """Stores which cases are over an allowance, so that the auditor's pages judge only the latest changes."""
+
+    name = "excesses"
+    pause_seconds = 60.0
+
+    def __init__(self, database: Database) -> None:
+        super().__init__()
+        self._database = database
+
+    async def run_once(self) -> None:
+        await run_in_threadpool(self._database.order.assign_and_get_last_position)
+        await run_in_threadpool(self._database.excesses.refresh)
+
+
 MAX_CONCURRENT_CASES = 8
 INLINE_WAIT_SECONDS = 2.0
 """A bulk act that finishes within this time needs no progress page."""

@@ -85,7 +85,7 @@ def list_draft_allowances(database: Database, draft: Nomination) -> list[Allowan
 def list_cases_over_allowance(database: Database, visibility: Visibility, year: int) -> list[CaseOverAllowance]:
     """List a year's cases that are over an allowance, with their reasons, for the units that the reader may read."""
     found = []
-    for excess in database.allowances.list_cases_over_allowance(year):
+    for excess in database.excesses.list_cases_over_allowance(year):
         if may_read_unit_data(visibility, excess.case.unit_id):
             case = redact_nomination(visibility, excess.case)
             status = AllowanceStatus.from_use(excess.use, case)

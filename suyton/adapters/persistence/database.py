@@ -36,6 +36,7 @@ from suyton.adapters.persistence.cases.ballot_box import SqlBallotBox, TurnoutOu
 from suyton.adapters.persistence.cases.casework import Casework
 from suyton.adapters.persistence.cases.complaints import ComplaintChecks
 from suyton.adapters.persistence.cases.documents import UploadRecords
+from suyton.adapters.persistence.cases.excesses import Excesses
 from suyton.adapters.persistence.cases.messages import SqlMessages
 from suyton.adapters.persistence.cases.movements import Movements
 from suyton.adapters.persistence.cases.repository import SqlCaseRepository
@@ -90,7 +91,7 @@ class Database:
         self.box: BallotBox = SqlBallotBox(transactions, self.ballot_keys)
         self.outbox = TurnoutOutbox(transactions)
         self.records = CaseQueries(transactions)
-        self.exceptions = ExceptionQueries(transactions)
+        self.exceptions, self.excesses = ExceptionQueries(transactions), Excesses(transactions)
         self.marks = AuditMarks(transactions)
         self.order = AuditLogOrder(transactions)
         self.log = TransparencyLog(transactions, self.order, log_keys)

@@ -94,8 +94,15 @@ def make_engine(
         event.listen(engine, "connect", _set_sqlite_pragmas)
         event.listen(engine, "begin", _begin_sqlite_transaction)
     else:
+        event.listen(engine, "connect", _turn_off_jit)
         event.listen(engine, "checkin", _forget_access_mode)
     return engine
+
+
+def _turn_off_jit(connection: Any, _record: object) -> None:
+    # PostgreSQL would spend seconds compiling a long filter that then runs in milliseconds.
+    connection.cursor().execute("SET jit = off")
+    connection.commit()
 
 
 def _forget_access_mode(connection: Any, _record: object) -> None:

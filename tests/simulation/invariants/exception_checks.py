@@ -4,6 +4,8 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
+from suyton.adapters.persistence.cases.excesses import find_wrong_excess_rows
+from suyton.adapters.persistence.transactions import Transactions
 from tests.factories.blanks import MERIT
 from tests.simulation.checks import Finding, Turn
 from tests.simulation.invariants.actor_checks import is_done_by_parent
@@ -22,7 +24,7 @@ class ExceptionChecks:
 
     async def check_act(self, turn: Turn, irregular: list[Irregular]) -> list[Finding]:
         """Check an accepted act, and the awards that it has made despite something."""
-        found, year = [], turn.step.at.year
+        found, year = self._check_stored_excesses(), turn.step.at.year
         departures = list(self._list_departures(turn))
         rows = await self._read(f"year={year}") if departures else []
         for what, entry in departures:
@@ -35,6 +37,15 @@ class ExceptionChecks:
         for one in irregular:
             if not await self._is_award_listed(one.case, year):
                 found.append(Finding(_RULE, f"{one.why} is not listed", one.case.id))
+        return found
+
+    def _check_stored_excesses(self) -> list[Finding]:
+        """Check that the act has outdated no stored excess unnoticed, then store them as the API does every minute."""
+        database = self._world.database
+        with Transactions(database.engine).open_read_session() as session:
+            found = [Finding(_RULE, one.detail, one.subject) for one in find_wrong_excess_rows(session)]
+        database.order.assign_and_get_last_position()
+        database.excesses.refresh()
         return found
 
     def _list_departures(self, turn: Turn) -> Iterator[tuple[str, Any]]:

@@ -1,19 +1,26 @@
 """Finds a year's exceptions in the audit log and the cases."""
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from enum import Enum, auto
-from typing import Any
+from heapq import nlargest
+from itertools import compress
+from typing import Any, Protocol, cast
 
-from sqlalchemy import ColumnElement, and_, literal, or_, select, true
+from sqlalchemy import ColumnElement, and_, func, or_, select, true
 from sqlalchemy.orm import Session
 
 from suyton.adapters.features.reports.case_names import read_case_names
 from suyton.adapters.features.reports.lateness import SearchScope, find_late_dossiers, find_missed_deadlines
 from suyton.adapters.persistence.audit.log import chained_entry_from_row
-from suyton.adapters.persistence.cases.allowances import AllowanceReader
+from suyton.adapters.persistence.cases.excesses import (
+    CaseExcess,
+    compute_excesses,
+    match_current_rows,
+    match_outdated_cases,
+)
 from suyton.adapters.persistence.history.queries import (
     HistoryFilter,
     build_audit_filter_conditions,
@@ -22,7 +29,7 @@ from suyton.adapters.persistence.history.queries import (
 from suyton.adapters.persistence.maintenance.actor_checks import find_parent_acts
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.tables.audit_log import EntryRow
-from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.adapters.persistence.tables.cases import ExcessRow, NominationRow
 from suyton.adapters.persistence.transactions import (
     Page,
     Queries,
@@ -44,6 +51,7 @@ from suyton.domain.departures import Departure, ExceptionKind
 from suyton.domain.undo_links import LINKED_TAGS, UNDO_RULES, UndoLinks
 
 _NEVER = datetime(9000, 1, 1, tzinfo=HANOI)
+_SortKey = tuple[datetime, int, str]
 
 
 class ExceptionPeriod(Enum):
@@ -86,7 +94,7 @@ class _Match:
     entry_id: int = 0
 
     @property
-    def sort_key(self) -> tuple[datetime, int, str]:
+    def sort_key(self) -> _SortKey:
         one = self.outline
         return one.at, self.entry_id, f"{one.kind} {one.source} {one.chain}"
 
@@ -94,26 +102,105 @@ class _Match:
 _CURSOR_COLUMNS = (SortColumn(EntryRow.at, datetime), SortColumn(EntryRow.id, int), SortColumn(EntryRow.chain, str))
 
 
-class YearExceptions(Queries):
-    """One year's exceptions, newest first. Audit entries are loaded a page at a time."""
+class _Source(Protocol):
+    """One of the places where exceptions are found."""
 
-    def __init__(self, transactions: Transactions, visibility: Visibility, matches: Iterable[_Match]) -> None:
+    def count_by_kind(self, session: Session) -> Counter[ExceptionKind]: ...
+
+    def list_newest(
+        self, session: Session, kind: ExceptionKind | None, after: _SortKey, limit: int
+    ) -> Iterable[_Match]:
+        """List at least the newest ``limit`` matches of this kind that come after the key; more do no harm."""
+        ...
+
+
+@dataclass(frozen=True)
+class _Entries:
+    """The audit entries that are exceptions."""
+
+    conditions: Mapping[ExceptionKind, ColumnElement[bool]]
+    where: Sequence[ColumnElement[bool]]
+
+    def count_by_kind(self, session: Session) -> Counter[ExceptionKind]:
+        counts = select(*(func.count().filter(one) for one in self.conditions.values())).select_from(EntryRow)
+        found = session.execute(counts.where(or_(*self.conditions.values()), *self.where)).one()
+        return Counter(dict(zip(self.conditions, found, strict=True)))
+
+    def list_newest(
+        self, session: Session, kind: ExceptionKind | None, after: _SortKey, limit: int
+    ) -> Iterator[_Match]:
+        wanted = {one: condition for one, condition in self.conditions.items() if kind in {None, one}}
+        if not wanted:
+            return
+        is_older = or_(EntryRow.at < after[0], and_(EntryRow.at == after[0], EntryRow.id <= after[1]))
+        matching = select(EntryRow.id, EntryRow.at, EntryRow.chain, *wanted.values())
+        # Without the fence, PostgreSQL walks the whole log by time in the hope of an early match.
+        found = (
+            matching.where(or_(*wanted.values()), is_older, *self.where)
+            .cte()
+            .prefix_with("MATERIALIZED", dialect="postgresql")
+        )
+        newest = select(found).order_by(found.c.at.desc(), found.c.id.desc()).limit(limit + 1)
+        for entry_id, at, chain, *answers in session.execute(newest):
+            for one in compress(wanted, answers):
+                yield _Match(AuditException(one, ExceptionSource.AUDIT_ENTRY, at, chain), entry_id)
+
+
+@dataclass(frozen=True)
+class _StoredExcesses:
+    where: Sequence[ColumnElement[bool]]
+
+    def count_by_kind(self, session: Session) -> Counter[ExceptionKind]:
+        count = session.scalar(select(func.count()).select_from(ExcessRow).where(*self.where))
+        return Counter({ExceptionKind.OVER_ALLOWANCE: count or 0})
+
+    def list_newest(
+        self, session: Session, kind: ExceptionKind | None, after: _SortKey, limit: int
+    ) -> Iterable[_Match]:
+        if kind not in {None, ExceptionKind.OVER_ALLOWANCE}:
+            return ()
+        # Take all rows of the first and the last moment, since the database may order their ids otherwise.
+        older = select(ExcessRow.at).where(ExcessRow.at < after[0], *self.where).order_by(ExcessRow.at.desc())
+        oldest = session.scalar(older.offset(limit).limit(1))
+        rows = select(ExcessRow).where(ExcessRow.at <= after[0], *([ExcessRow.at >= oldest] if oldest else []))
+        return map(_match_excess, session.scalars(rows.where(*self.where)))
+
+
+@dataclass(frozen=True)
+class _Computed:
+    """The exceptions that SQL alone cannot tell."""
+
+    matches: Sequence[_Match]
+
+    def count_by_kind(self, session: Session) -> Counter[ExceptionKind]:
+        return Counter(one.outline.kind for one in self.matches)
+
+    def list_newest(
+        self, session: Session, kind: ExceptionKind | None, after: _SortKey, limit: int
+    ) -> Iterable[_Match]:
+        return (one for one in self.matches if kind in {None, one.outline.kind})
+
+
+class YearExceptions(Queries):
+    """One year's exceptions, newest first."""
+
+    def __init__(self, transactions: Transactions, visibility: Visibility, sources: Sequence[_Source]) -> None:
         super().__init__(transactions)
         self._visibility = visibility
-        self._matches = sorted(matches, key=lambda one: one.sort_key, reverse=True)
+        self._sources = sources
 
     def count_by_kind(self) -> dict[ExceptionKind, int]:
-        counts = Counter(one.outline.kind for one in self._matches)
+        with self._transactions.open_read_session() as session:
+            counts = sum((one.count_by_kind(session) for one in self._sources), Counter[ExceptionKind]())
         return {kind: counts[kind] for kind in ExceptionKind}
 
     def load_page(self, kind: ExceptionKind | None, cursor: str = "", limit: int = 50) -> Page[AuditException]:
         """Load the exceptions after ``cursor``; raise CursorInvalid if it is not one of this list."""
-        after = decode_cursor(cursor, _CURSOR_COLUMNS) if cursor else None
-        rest = [
-            one for one in self._matches if kind in {None, one.outline.kind} and (after is None or one.sort_key < after)
-        ]
-        page = rest[:limit]
+        after = cast(_SortKey, decode_cursor(cursor, _CURSOR_COLUMNS)) if cursor else (_NEVER, 0, "")
         with self._transactions.open_read_session() as session:
+            found = (one for source in self._sources for one in source.list_newest(session, kind, after, limit + 1))
+            rest = nlargest(limit + 1, (one for one in found if one.sort_key < after), key=lambda one: one.sort_key)
+            page = rest[:limit]
             rows = session.scalars(select(EntryRow).where(EntryRow.id.in_({one.entry_id for one in page}))).all()
             readable = build_entries_for_reader(session, self._visibility, rows)
             entries = {row.id: entry for row, entry in zip(rows, readable, strict=True)}
@@ -121,7 +208,7 @@ class YearExceptions(Queries):
             items = [
                 _add_entry(one.outline, entries[one.entry_id], links) if one.entry_id else one.outline for one in page
             ]
-            named = _add_names(session, items)
+            named = _add_names(session, _add_allowance_reasons(session, items))
         return Page(named, encode_cursor(page[-1].sort_key) if len(rest) > limit else "")
 
 
@@ -140,13 +227,19 @@ class ExceptionQueries(Queries):
         def match_chain(column: Any) -> ColumnElement[bool]:
             return select(EntryRow.id).where(EntryRow.chain == column, *readable).exists() if readable else true()
 
-        scope, matches = SearchScope(since, before, filters.now, match_chain, filters.allowance_years), list[_Match]()
+        scope, wanted = SearchScope(since, before, filters.now, match_chain), list(kinds)
+        where = [EntryRow.at >= since, EntryRow.at < before, *readable]
+        conditions = {kind: or_(*found) for kind in wanted if (found := _list_entry_conditions(kind))}
+        sources: list[_Source] = [_Entries(conditions, where)] if conditions else []
         with self._transactions.open_read_session() as session:
-            for kind in kinds:
-                rule = EXCEPTION_RULES[kind]
-                matches += _find_entries(session, kind, [EntryRow.at >= since, EntryRow.at < before, *readable])
-                matches += (_Match(one) for source in rule.case_sources for one in _FINDERS[source](session, scope))
-        return YearExceptions(self._transactions, filters.visible_to, matches)
+            if ExceptionKind.LATE in wanted:
+                late = (*find_late_dossiers(session, scope), *find_missed_deadlines(session, scope))
+                sources.append(_Computed([_Match(one) for one in late]))
+            if ExceptionKind.BY_PARENT in wanted:
+                sources.append(_Computed([*_find_unmarked_parent_acts(session, where)]))
+            if ExceptionKind.OVER_ALLOWANCE in wanted:
+                sources += _list_excess_sources(session, filters)
+        return YearExceptions(self._transactions, filters.visible_to, sources)
 
     def find_undo_links(self, entries: Iterable[SealedEntry]) -> UndoLinks:
         """Find what these entries undid and what undid them, anywhere in their chains."""
@@ -154,20 +247,18 @@ class ExceptionQueries(Queries):
             return _read_undo_links(session, {one.entry.chain for one in entries if one.entry.tag in LINKED_TAGS})
 
 
-def _find_entries(session: Session, kind: ExceptionKind, where: Sequence[ColumnElement[bool]]) -> Iterator[_Match]:
+def _list_entry_conditions(kind: ExceptionKind) -> list[ColumnElement[bool]]:
+    """List the ways in which an audit entry is of this kind. Migration 0056 indexes the entries with these facts."""
     tags = list_tags_of_kind(kind)
-    matching: list[ColumnElement[bool]] = [EntryRow.tag.in_(tags)] if tags else []
-    matching += (EntryRow.facts[fact].as_string() != "" for fact in EXCEPTION_RULES[kind].facts)
-    matching += (
-        _match_departure(tag, one)
-        for tag, one in DECLARED_DEPARTURES
-        if one.kind is kind and tag not in tags and not one.is_listed_with_case
-    )
-    query = select(EntryRow.id, EntryRow.at, EntryRow.chain).where(*where)
-    for entry_id, at, chain in session.execute(query.where(or_(*matching))) if matching else ():
-        yield _Match(AuditException(kind, ExceptionSource.AUDIT_ENTRY, at, chain), entry_id)
-    if kind is ExceptionKind.BY_PARENT:
-        yield from _find_unmarked_parent_acts(session, where)
+    return [
+        *([EntryRow.tag.in_(tags)] if tags else []),
+        *(EntryRow.facts[fact].as_string() != "" for fact in EXCEPTION_RULES[kind].facts),
+        *(
+            _match_departure(tag, one)
+            for tag, one in DECLARED_DEPARTURES
+            if one.kind is kind and tag not in tags and not one.is_listed_with_case
+        ),
+    ]
 
 
 def _match_departure(tag: str, departure: Departure) -> ColumnElement[bool]:
@@ -187,30 +278,43 @@ def _find_unmarked_parent_acts(session: Session, where: Sequence[ColumnElement[b
         yield _Match(replace(outline, details=details), one.act.id)
 
 
-def _find_excesses(session: Session, scope: SearchScope) -> Iterator[AuditException]:
-    """Yield each case that is over an allowance once, with the one that it exceeds most."""
-    readable = scope.match_chain(literal("nomination:").concat(NominationRow.id))
-    found = AllowanceReader(session).list_excesses(NominationRow.year.in_(scope.allowance_years), readable)
-    for excess in {one.case.id: one for one in sorted(found, key=lambda one: one.use.used - one.use.size)}.values():
-        case, given = excess.case, excess.case.allowance_reason
-        yield AuditException(
-            ExceptionKind.OVER_ALLOWANCE,
-            ExceptionSource.ALLOWANCE,
-            given.at if given else case.proposed_at or case.stage_since,
-            case.chain,
-            by=given.given_by if given else "",
-            reason=given.text if given else "",
-            allowance_size=excess.use.size,
-            allowance_used=excess.use.used,
-            allowance_per=excess.use.pool.allowance.per.value,
-        )
+def _list_excess_sources(session: Session, filters: ExceptionFilter) -> list[_Source]:
+    """Use the stored excesses that are still right, and judge the other cases afresh."""
+    outdated = {year: match_outdated_cases(session, year) for year in filters.allowance_years}
+    where = [or_(*(match_current_rows(*one) for one in outdated.items()))]
+    fresh = [*compute_excesses(session, or_(*outdated.values())).values()]
+    if filters.unit_id:
+        where.append(ExcessRow.unit_id == filters.unit_id)
+        fresh = [one for one in fresh if one.unit_id == filters.unit_id]
+    if not (reader := filters.visible_to).everything:
+        where.append(ExcessRow.province_id.in_(reader.province_ids) | ExcessRow.unit_id.in_(reader.unit_ids))
+        fresh = [one for one in fresh if one.province_id in reader.province_ids or one.unit_id in reader.unit_ids]
+    return [_StoredExcesses(where), _Computed([*map(_match_excess, fresh)])]
 
 
-_FINDERS = {
-    ExceptionSource.LATE_DOSSIER: find_late_dossiers,
-    ExceptionSource.MISSED_DEADLINE: find_missed_deadlines,
-    ExceptionSource.ALLOWANCE: _find_excesses,
-}
+def _match_excess(excess: CaseExcess | ExcessRow) -> _Match:
+    outline = AuditException(
+        ExceptionKind.OVER_ALLOWANCE,
+        ExceptionSource.ALLOWANCE,
+        excess.at,
+        f"nomination:{excess.nomination_id}",
+        allowance_size=excess.size,
+        allowance_used=excess.used,
+        allowance_per=excess.per,
+    )
+    return _Match(outline)
+
+
+def _add_allowance_reasons(session: Session, items: Sequence[AuditException]) -> list[AuditException]:
+    ids = {one.chain.partition(":")[2] for one in items if one.source is ExceptionSource.ALLOWANCE}
+    cases = session.scalars(select(NominationRow.state).where(NominationRow.id.in_(ids))) if ids else ()
+    reasons = {case.chain: case.allowance_reason for case in cases}
+    return [
+        replace(one, by=given.given_by, reason=given.text)
+        if one.source is ExceptionSource.ALLOWANCE and (given := reasons[one.chain])
+        else one
+        for one in items
+    ]
 
 
 def _read_undo_links(session: Session, chains: Collection[str]) -> UndoLinks:

@@ -36,7 +36,6 @@ class SearchScope:
     now: datetime
     match_chain: Callable[[Any], ColumnElement[bool]]
     """Builds the condition that a column names one of the cases."""
-    allowance_years: range
 
 
 @dataclass(frozen=True)
@@ -57,7 +56,7 @@ def find_late_dossiers(session: Session, scope: SearchScope) -> Iterator[AuditEx
         # Columns narrow the search before any state is read. A day of receipt may precede the proposal.
         NominationRow.proposed_at < scope.before + timedelta(days=366),
         or_(NominationRow.stage_since >= scope.since, ~NominationRow.is_closed),
-        parts[0].is_not(None),
+        parts[0] != "",  # in this form PostgreSQL uses the index of late dossiers
         scope.match_chain(chain),
     )
     for case, received, last_day, waived_by, reason in session.execute(query):
@@ -98,10 +97,12 @@ def _build_missed_deadline(chain: str, due_at: datetime, stage: str, until: date
 def _read_nomination_spans(session: Session, scope: SearchScope, latest: datetime) -> Iterator[_DeadlineSpan]:
     row = NominationHistoryRow
     chain = literal("nomination:").concat(row.nomination_id)
+    # PostgreSQL has an index for exactly this comparison; SQLite stores times in UTC.
+    due_at = func.timezone("UTC", row.due_at) if session.get_bind().dialect.name == "postgresql" else row.due_at
     query = select(chain, row.stage, row.due_at, row.until).where(
         row.due_at < latest,
         row.until >= scope.since.date(),
-        row.until >= func.date(row.due_at),
+        row.until >= func.date(due_at),
         scope.match_chain(chain),
     )
     return (_DeadlineSpan(case, stage.value, due, until) for case, stage, due, until in session.execute(query) if due)

@@ -58,7 +58,7 @@ _CLAIM_COLUMNS: dict[str, Any] = {
 }
 
 
-def _match_movement(movement_id: str) -> ColumnElement[bool]:
+def match_movement(movement_id: str) -> ColumnElement[bool]:
     return and_(NominationRow.kind == CommendationKind.MOVEMENT, _CLAIM_COLUMNS["achievement_id"] == movement_id)
 
 
@@ -118,16 +118,22 @@ class AllowanceReader:
             self._uses[pool] = AllowanceUse(pool, size, tuple(dict.fromkeys((*earlier, *later))), outside)
         return self._uses[pool]
 
-    def list_excesses(self, *where: ColumnElement[bool], only_binding: bool = False) -> Iterator[Excess]:
+    def list_exceeded_uses(
+        self, *where: ColumnElement[bool], only_binding: bool = False
+    ) -> Iterator[tuple[PlaceClaim, AllowanceUse]]:
         """Yield each matching case that is over one of its allowances, once for each."""
-        found = [
-            (claim.id, use)
+        return (
+            (claim, use)
             for claim in self._read_claims(NominationRow.stage.in_(LIVE_STAGES), *where)
             for pool in self.list_pools(claim)
             if pool.allowance.is_binding or not only_binding
             for use in [self.read_use(pool)]
             if claim.id in use.excess_ids
-        ]
+        )
+
+    def list_excesses(self, *where: ColumnElement[bool], only_binding: bool = False) -> Iterator[Excess]:
+        """Do the same, and load the whole cases."""
+        found = [(claim.id, use) for claim, use in self.list_exceeded_uses(*where, only_binding=only_binding)]
         query = select(NominationRow.state).where(NominationRow.id.in_({case_id for case_id, _ in found}))
         cases = {case.id: case for case in self._session.scalars(query)} if found else {}
         excesses = (Excess(cases[case_id], use) for case_id, use in found)
@@ -177,7 +183,7 @@ class AllowanceReader:
             if value := getattr(pool, name):
                 yield _CLAIM_COLUMNS[name] == value
         if pool.movement_id:
-            yield _match_movement(pool.movement_id)
+            yield match_movement(pool.movement_id)
 
     def _read_outside_awards(self, pool: Pool, *award_ids: str) -> list[_OutsideAward]:
         """List these awards of the pool's year that are on record without a case, such as by an import, each once."""
@@ -298,10 +304,10 @@ def list_unjustified_excesses(session: Session, *where: ColumnElement[bool]) -> 
 
 def save_movement_within_allowances(session: Session, movement: Movement) -> None:
     """Store a movement; raise AllowanceBelowUse if that puts a decided case over an allowance."""
-    known = {one.case.id for one in list_unjustified_excesses(session, _match_movement(movement.id))}
+    known = {one.case.id for one in list_unjustified_excesses(session, match_movement(movement.id))}
     session.merge(MovementRow(state=movement))
     session.flush()
-    for excess in list_unjustified_excesses(session, _match_movement(movement.id)):
+    for excess in list_unjustified_excesses(session, match_movement(movement.id)):
         if excess.case.id not in known:
             raise AllowanceBelowUse(used=excess.use.used, size=excess.use.size)
 
@@ -318,11 +324,6 @@ class AllowanceQueries(Queries):
         uses = {one.pool: one for one in self.list_uses([step.state], are_pending=True)[step.state.id]}
         checked = allowance_use.list_pools_to_check(None, step, list(uses))
         allowance_use.check_within_allowances(step.state, (uses[pool] for pool in checked))
-
-    def list_cases_over_allowance(self, year: int) -> list[Excess]:
-        """List the live and awarded cases of a year that are over an allowance, with or without a reason."""
-        with self._transactions.open_read_session() as session:
-            return list(AllowanceReader(session).list_excesses(NominationRow.year == year))
 
     def count_places_for_council(self, agenda: Sequence[Nomination]) -> dict[str, int]:
         """Count, by award, the most items that a council may recommend under refusing allowances.

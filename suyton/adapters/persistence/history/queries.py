@@ -9,7 +9,6 @@ from sqlalchemy import (
     JSON,
     ColumnElement,
     CompoundSelect,
-    Select,
     Text,
     and_,
     bindparam,
@@ -349,37 +348,43 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
 
 def _match_award_year(year: int) -> ColumnElement[bool]:
     """Match a year's nominations, rounds, sittings, ballots and decisions. Any other entry goes by its date."""
-    of_year = NominationRow.year == year
-    own = union(
-        *(select(literal(f"{noun}:").concat(NominationRow.id)).where(of_year) for noun in ("nomination", "casework")),
-        *_select_list_chains(of_year),
-    )
     since, before = (datetime(one, 1, 1, tzinfo=HANOI) for one in (year, year + 1))
     return or_(
-        EntryRow.chain.in_(own),
-        *(EntryRow.chain.startswith(f"{noun}:{year}.") for noun in ("round", "ballot")),
+        *(EntryRow.chain.startswith(f"{noun}:{year}.") for noun in (*_NOUNS_WITH_YEAR, "ballot")),
+        _match_lists_of(NominationRow.year == year),
         and_(
             EntryRow.at >= since,
             EntryRow.at < before,
-            EntryRow.noun.not_in(("nomination", "casework", "round")),
-            EntryRow.chain.not_in(union(*_select_list_chains(true()), _SELECT_BLOC_BALLOT_CHAINS)),
+            EntryRow.noun.not_in(_NOUNS_WITH_YEAR),
+            EntryRow.chain.not_in(_SELECT_BLOC_BALLOT_CHAINS),
+            ~_match_lists_of(true()),
         ),
     )
 
 
+_NOUNS_WITH_YEAR = "nomination", "casework", "round"
+"""The types of case whose id begins with its award year."""
 _SELECT_BLOC_BALLOT_CHAINS = select(literal("ballot:").concat(BallotRow.id)).where(BallotRow.owner.startswith("round:"))
 
 
-def _select_list_chains(cases: ColumnElement[bool]) -> list[Select[str]]:
-    """Select the chains of these nominations' sittings and decisions, with their ballots and corrections."""
-    sittings = select(literal("sitting:").concat(NominationRow.sitting_id)).where(cases)
-    grant_ids = select(NominationRow.decision_id).where(cases, NominationRow.decision_id != "")
-    is_own_decision = or_(DecisionRow.id.in_(grant_ids), DecisionRow.refers_to.in_(grant_ids))
-    return [
-        sittings,
-        select(literal("ballot:").concat(BallotRow.id)).where(BallotRow.owner.in_(sittings)),
-        select(literal("decision:").concat(DecisionRow.id)).where(is_own_decision),
-    ]
+def _match_lists_of(cases: ColumnElement[bool]) -> ColumnElement[bool]:
+    """Match the entries of these nominations' sittings and decisions, with their ballots and corrections."""
+    own_id = func.substr(EntryRow.chain, func.length(EntryRow.noun) + 2)
+    owner_id = func.substr(BallotRow.owner, len("sitting:") + 1)
+    joins = {
+        "sitting": [NominationRow.sitting_id == own_id],
+        "ballot": [BallotRow.id == own_id, NominationRow.sitting_id == owner_id],
+        "decision": [
+            DecisionRow.id == own_id,
+            NominationRow.decision_id == func.coalesce(func.nullif(DecisionRow.refers_to, ""), DecisionRow.id),
+        ],
+    }
+    return or_(
+        *(
+            and_(EntryRow.noun == noun, select(NominationRow.id).where(cases, *join).correlate(EntryRow).exists())
+            for noun, join in joins.items()
+        )
+    )
 
 
 def _build_signature_conditions(filters: HistoryFilter) -> list[ColumnElement[bool]]:
@@ -471,4 +476,7 @@ def _build_case_entry_conditions(filters: HistoryFilter) -> list[ColumnElement[b
     chains = union(
         *(select(literal(f"{case_type}:").concat(column)).where(*cases) for case_type, column in id_columns.items())
     )
-    return [EntryRow.chain.in_(chains), or_(of_unit, EntryRow.unit_id.is_(None))]
+    of_cases: ColumnElement[bool] = EntryRow.chain.in_(chains)
+    if filters.signatures:  # PostgreSQL expects one such entry, and would compare each with every chain in a join
+        of_cases = of_cases.is_(true())
+    return [of_cases, or_(of_unit, EntryRow.unit_id.is_(None))]

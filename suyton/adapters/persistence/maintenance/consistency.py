@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.accounts.accounts import add_derived_appointments
 from suyton.adapters.persistence.cases.allowances import list_unjustified_excesses
+from suyton.adapters.persistence.cases.excesses import find_wrong_excess_rows
 from suyton.adapters.persistence.decisions.changes import is_change_obsolete
 from suyton.adapters.persistence.maintenance import people_consistency
 from suyton.adapters.persistence.maintenance.actor_checks import find_actor_violations
@@ -132,6 +133,7 @@ class ConsistencyChecks(Queries):
             found = [*find_actor_violations(session, datetime.now(UTC))]
             found += _find_tasks_without_holder(session, datetime.now(UTC))
             found += self._check_features(session)
+            found += find_wrong_excess_rows(session)
         yield from found
 
         def pages(ids: Select[str], size: int, check: Check) -> Iterator[Violation]:

@@ -22,6 +22,7 @@ from suyton.adapters.persistence.audit.log import (
     replace_tasks,
 )
 from suyton.adapters.persistence.audit.state_hashes import compute_state_hashes
+from suyton.adapters.persistence.cases.excesses import forget_stored_excesses
 from suyton.adapters.persistence.cases.member_notices import build_council_member_notices
 from suyton.adapters.persistence.decisions.stalled_drafts import update_decision_tasks
 from suyton.adapters.persistence.maintenance.consistency import (
@@ -82,6 +83,8 @@ class DataRepairs(Queries):
                     _repair_recorded_honour(session, session.get_one(NominationRow, id_).state, at)
                 case Invariant.ONE_SOURCE, "subject":
                     _repair_subject_name(session, head, id_, at)
+                case Invariant.WITHIN_ALLOWANCE, _:
+                    forget_stored_excesses(session)
                 case Invariant.MONEY_FOLLOWS_DATE, "decision":
                     _recalculate_prizes(session, head, session.get_one(DecisionRow, id_), at)
                 case Invariant.NO_DEAD_END, "decision":

@@ -9,6 +9,7 @@ from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, mapped_column, validates
 
 from suyton.adapters.persistence.tables.base import (
+    BIG_ID,
     Base,
     DeadlineDateTime,
     EnumText,
@@ -100,6 +101,8 @@ class NominationRow(NominationListColumns, CaseRow):
     __table_args__ = (
         Index(None, "year", "id"),
         Index(None, "round_id"),
+        Index(None, "sitting_id"),
+        Index(None, "decision_id"),
         Index(None, "proposed_at", "id"),
         # A filtered list nearly always shows the newest first.
         Index(None, "year", "proposed_at"),
@@ -199,6 +202,34 @@ class StateBeforeRow(Base):
     chain: Mapped[str] = mapped_column(primary_key=True)
     revision: Mapped[int]
     state: Mapped[Any] = deferred_json_column(object)
+
+
+class ExcessRow(Base):
+    """A case that is over an allowance, with the one that it exceeds most; ``cases/excesses.py`` writes it."""
+
+    __tablename__ = "excesses"
+    __table_args__ = (Index(None, "year", "at"),)
+
+    nomination_id: Mapped[str] = mapped_column(primary_key=True)
+    province_id: Mapped[str]
+    unit_id: Mapped[str]
+    year: Mapped[int]
+    at: Mapped[datetime]
+    size: Mapped[int]
+    used: Mapped[int]
+    per: Mapped[str]
+
+
+class ExcessYearRow(Base):
+    """How recent a year's rows in ``excesses`` are."""
+
+    __tablename__ = "excess_years"
+
+    year: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    position: Mapped[int] = mapped_column(BIG_ID)
+    """The last position in the audit log that the rows take into account."""
+    basis: Mapped[str]
+    """The version and the number of archived rulebooks, which change without an audit entry."""
 
 
 class NominationCountRow(Base):

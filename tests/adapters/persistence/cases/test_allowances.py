@@ -7,6 +7,8 @@ from threading import Barrier
 
 import pytest
 
+from suyton.adapters.persistence.cases.excesses import find_wrong_excess_rows
+from suyton.adapters.persistence.transactions import Transactions
 from suyton.adapters.rules import RulePacks
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionKind
@@ -47,6 +49,17 @@ YEAR = 2026
 
 
 class Office(Registrar):
+    def act(self, *args):
+        """Check the stored excesses after the last act, and refresh them. So every test here tries them too."""
+        self.refresh_excesses()
+        return super().act(*args)
+
+    def refresh_excesses(self):
+        with Transactions(self.database.engine).open_read_session() as session:
+            assert list(find_wrong_excess_rows(session)) == []
+        self.database.order.assign_and_get_last_position()
+        self.database.excesses.refresh()
+
     def use_rules(self, award_id="", **terms):
         own = OwnRules()
         if terms:
@@ -107,7 +120,7 @@ class Office(Registrar):
         return [(one.used, one.size) for one in self.database.allowances.list_uses([case])[case.id]]
 
     def list_excesses(self):
-        found = self.database.allowances.list_cases_over_allowance(YEAR)
+        found = self.database.excesses.list_cases_over_allowance(YEAR)
         return [(one.case.id, one.case.allowance_reason and one.case.allowance_reason.text) for one in found]
 
     def list_violations(self):
@@ -240,7 +253,7 @@ def test_a_second_flag_after_a_fresh_ballot_goes_on_and_is_shown_as_over_the_all
     assert office.count_use(loser) == [(2, 1)]
     office.appraise(winner)
     office.by_office(office.appraise(loser), JustifyExcess, "Bỏ phiếu lại")
-    (excess,) = office.database.allowances.list_cases_over_allowance(2023)
+    (excess,) = office.database.excesses.list_cases_over_allowance(2023)
     assert (excess.case.id, excess.case.allowance_reason.text) == (loser.id, "Bỏ phiếu lại")
 
 

@@ -35,7 +35,13 @@ from tests.adapters.persistence.plain_sql import read_column, run_sql
 from tests.fixtures.database import new_postgres_database
 from tests.support.not_run import needs_postgresql
 
-ONLY_POSTGRESQL = ("ix_nominations_words", "ix_nominations_stood_under_way")
+ONLY_POSTGRESQL = (
+    "ix_nominations_words",
+    "ix_nominations_stood_under_way",
+    "ix_audit_entries_departures",
+    "ix_nominations_late",
+    "ix_nominations_stood_overdue",
+)
 """Indexes that SQLite does not have; the first not every installation of PostgreSQL either."""
 ROOT = Path(__file__).parents[4]
 

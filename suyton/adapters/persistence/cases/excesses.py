@@ -1,0 +1,194 @@
+"""Stores which cases are over an allowance, because judging a whole year takes seconds.
+
+The table is right as of a position in the audit log. A reader judges afresh the cases that later entries may have
+changed, and so gets today's answer however old the table is.
+"""
+
+from collections.abc import Collection, Iterator
+from dataclasses import asdict, dataclass
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import ColumnElement, and_, delete, false, func, insert, or_, select, true, update
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.cases.allowances import AllowanceReader, match_movement
+from suyton.adapters.persistence.mapping import from_row
+from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, EntryRow
+from suyton.adapters.persistence.tables.cases import ExcessRow, ExcessYearRow, NominationCountRow, NominationRow
+from suyton.adapters.persistence.tables.rules import RulebookRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.consistency import remedies
+from suyton.domain.invariants import Invariant, Violation
+from suyton.domain.nomination.allowance_use import Excess
+from suyton.domain.record.linking import CARRIED, JOINED, PARTED
+from suyton.domain.rules.allowance import AllowanceScope
+from suyton.domain.rules.terms import CommendationKind
+from suyton.version import VERSION
+
+MAX_CHANGES = 5000
+"""After more entries than this, the whole year is judged afresh."""
+_AFFECTS_ALL = EntryRow.noun.in_(("province", "unit", "history_import")) | EntryRow.tag.in_((CARRIED, JOINED, PARTED))
+_AFFECTS_SOME = EntryRow.noun.in_(("nomination", "subject", "round", "movement"))
+
+
+@dataclass(frozen=True)
+class CaseExcess:
+    """A case with the allowance that it exceeds most."""
+
+    nomination_id: str
+    province_id: str
+    unit_id: str
+    year: int
+    at: datetime
+    """When the excess was explained, or else when the case was proposed."""
+    size: int
+    used: int
+    per: str
+
+
+def compute_excesses(session: Session, *where: ColumnElement[bool]) -> dict[str, CaseExcess]:
+    """Judge the matching cases, and map those that are over an allowance by their ids."""
+    found = sorted(AllowanceReader(session).list_exceeded_uses(*where), key=lambda one: one[1].used - one[1].size)
+    explained_at = NominationRow.state["allowance_reason", "at"].as_string()
+    explained = select(NominationRow.id, explained_at).where(explained_at.is_not(None), *where)
+    times = {id_: datetime.fromisoformat(at) for id_, at in session.execute(explained)} if found else {}
+    return {
+        claim.id: CaseExcess(
+            nomination_id=claim.id,
+            province_id=claim.province_id,
+            unit_id=claim.unit_id,
+            year=claim.year,
+            at=times.get(claim.id) or claim.proposed_at or claim.stage_since,
+            size=use.size,
+            used=use.used,
+            per=use.pool.allowance.per.value,
+        )
+        for claim, use in found
+    }
+
+
+def match_outdated_cases(session: Session, year: int) -> ColumnElement[bool]:
+    """Match the year's cases of which the table may be wrong by now."""
+    stored = session.get(ExcessYearRow, year)
+    is_usable = stored is not None and stored.basis == _read_basis(session)
+    changed = _match_cases_affected_after(session, stored.position) if stored and is_usable else true()
+    return and_(NominationRow.year == year, changed)
+
+
+def match_current_rows(year: int, outdated: ColumnElement[bool]) -> ColumnElement[bool]:
+    """Match the year's rows of the table that are still right."""
+    return and_(ExcessRow.year == year, ExcessRow.nomination_id.not_in(select(NominationRow.id).where(outdated)))
+
+
+def _read_basis(session: Session) -> str:
+    return f"{VERSION}:{session.scalar(select(func.count()).select_from(RulebookRow))}"
+
+
+def _match_cases_affected_after(session: Session, position: int) -> ColumnElement[bool]:
+    """Match every case that may share an allowance with something that has changed since that position."""
+    place = AuditPositionRow.place
+    later = select(AuditPositionRow.entry_id).where(or_(place > position, place.is_(None)))
+    query = select(EntryRow.chain, EntryRow.unit_id, _AFFECTS_ALL).where(EntryRow.id.in_(later))
+    entries = session.execute(query.where(_AFFECTS_ALL | _AFFECTS_SOME).limit(MAX_CHANGES)).all()
+    if len(entries) == MAX_CHANGES or any(affects_all for *_, affects_all in entries):
+        return true()
+    if not entries:
+        return false()
+
+    def list_ids(case_type: str) -> set[str]:
+        return {chain.partition(":")[2] for chain, *_ in entries if chain.startswith(f"{case_type}:")}
+
+    row = NominationRow
+    columns = row.unit_id, row.round_id, row.award_id, row.kind, row.state["achievement_id"].as_string().label("deed")
+    cases = session.execute(select(*columns).where(row.id.in_(list_ids("nomination")))).all()
+    record_units = {unit_id for chain, unit_id, _ in entries if chain.startswith("subject:")}
+    movements = list_ids("movement") | {one.deed for one in cases if one.kind is CommendationKind.MOVEMENT}
+    awards = _list_shared_awards(session, {one.award_id for one in cases}, has_new_facts=bool(record_units))
+    return or_(
+        row.unit_id.in_(record_units | {one.unit_id for one in cases}),
+        row.round_id.in_((list_ids("round") | {one.round_id for one in cases}) - {""}),
+        row.award_id.in_(awards),
+        *map(match_movement, movements),
+    )
+
+
+def _list_shared_awards(session: Session, changed_ids: Collection[str], *, has_new_facts: bool) -> set[str]:
+    """List the awards whose places all units share, if a changed case or an award on a record may count for them."""
+    editions = session.execute(select(RulebookRow.edition, RulebookRow.sha256)).all()
+    rulebooks = (find_archived_rulebook(session, *one) for one in editions)
+    return {
+        one.award_id
+        for rulebook in filter(None, rulebooks)
+        for rule in rulebook.awards
+        for one in rule.list_allowances()
+        if one.per in {AllowanceScope.YEAR, AllowanceScope.SITTING}
+        if has_new_facts or one.award_id in changed_ids or one.of_award in changed_ids
+    }
+
+
+def _read_rows(session: Session, *where: ColumnElement[bool]) -> dict[str, CaseExcess]:
+    return {row.nomination_id: from_row(row, CaseExcess) for row in session.scalars(select(ExcessRow).where(*where))}
+
+
+def find_wrong_excess_rows(session: Session) -> Iterator[Violation]:
+    """Compare the rows that a reader would trust with a fresh judgement."""
+    for year in session.scalars(select(ExcessYearRow.year)).all():
+        outdated = match_outdated_cases(session, year)
+        stored = _read_rows(session, match_current_rows(year, outdated))
+        fresh = compute_excesses(session, NominationRow.year == year, ~outdated)
+        wrong = [id_ for id_ in stored.keys() | fresh.keys() if stored.get(id_) != fresh.get(id_)]
+        if wrong:
+            detail = f"the stored excesses of {year} are wrong for this case and {len(wrong) - 1} more"
+            yield Violation(Invariant.WITHIN_ALLOWANCE, f"nomination:{min(wrong)}", detail, remedies.REPAIR_DATA)
+
+
+def forget_stored_excesses(session: Session) -> None:
+    """Have every year judged afresh."""
+    session.execute(delete(ExcessYearRow))
+
+
+class Excesses(Queries):
+    def list_cases_over_allowance(self, year: int) -> list[Excess]:
+        """List the live and awarded cases of a year that are over an allowance, with or without a reason."""
+        with self._transactions.open_read_session() as session:
+            stored = select(ExcessRow.nomination_id).where(ExcessRow.year == year)
+            candidates = or_(NominationRow.id.in_(stored), match_outdated_cases(session, year))
+            return list(AllowanceReader(session).list_excesses(NominationRow.year == year, candidates))
+
+    def refresh(self) -> None:
+        """Bring the table up to the last position of the audit log. Any number of processes may try at once."""
+        for year in self._list_values(
+            select(NominationCountRow.year).distinct().order_by(NominationCountRow.year.desc())
+        ):
+            self._refresh_year(year)
+
+    def _refresh_year(self, year: int) -> None:
+        with self._transactions.open_read_session() as session:
+            before = session.get(ExcessYearRow, year)
+            was = {"position": before.position, "basis": before.basis} if before else None
+            position = session.scalar(select(func.max(AuditPositionRow.place))) or 0
+            now = {"position": position, "basis": _read_basis(session)}
+            if was == now:
+                return
+            outdated = match_outdated_cases(session, year)
+            old = _read_rows(session, ExcessRow.nomination_id.in_(select(NominationRow.id).where(outdated)))
+            new = compute_excesses(session, outdated)
+        changed = sorted(id_ for id_ in old.keys() | new.keys() if old.get(id_) != new.get(id_))
+        with self._transactions.open_write_session() as session:
+            if _move_position(session, year, was, now):
+                for start in range(0, len(changed), MAX_CHANGES):
+                    ids = changed[start : start + MAX_CHANGES]
+                    session.execute(delete(ExcessRow).where(ExcessRow.nomination_id.in_(ids)))
+                    if rows := [asdict(new[id_]) for id_ in ids if id_ in new]:
+                        session.execute(insert(ExcessRow), rows)
+
+
+def _move_position(session: Session, year: int, was: dict[str, Any] | None, now: dict[str, Any]) -> bool:
+    """Return False if another process has refreshed the year meanwhile."""
+    if was is None:
+        return insert_if_absent(session, ExcessYearRow, year=year, **now)
+    moved = update(ExcessYearRow).filter_by(year=year, **was).values(now).returning(ExcessYearRow.year)
+    return session.scalar(moved) is not None

@@ -1,0 +1,52 @@
+"""Store the cases that are over an allowance, and index the rare rows that the auditor's exceptions list."""
+
+import sqlalchemy as sa
+from alembic import op
+
+revision = "0056"
+down_revision = "0055"
+branch_labels = None
+depends_on = None
+
+COUNTED = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
+MOMENT = sa.DateTime(timezone=True).with_variant(sa.String(32), "sqlite")
+
+FACTS = [f"facts ->> '{one}'" for one in ("unmet_conditions", "in_place_of", "inherited_from", "open_dossiers")]
+RARE_VALUES = {
+    "audit_entries_departures": ("audit_entries", "at", FACTS),
+    "nominations_late": ("nominations", "proposed_at", ["state #>> '{lateness,received_at}'"]),
+}
+"""The JSON values that few rows have, with the column to index. SQLite holds too little to need these indexes."""
+
+
+def upgrade() -> None:
+    op.create_table(
+        "excesses",
+        sa.Column("nomination_id", sa.Text(), primary_key=True),
+        sa.Column("province_id", sa.Text(), nullable=False),
+        sa.Column("unit_id", sa.Text(), nullable=False),
+        sa.Column("year", sa.Integer(), nullable=False),
+        sa.Column("at", MOMENT, nullable=False),
+        sa.Column("size", sa.Integer(), nullable=False),
+        sa.Column("used", sa.Integer(), nullable=False),
+        sa.Column("per", sa.Text(), nullable=False),
+    )
+    op.create_index("ix_excesses_year_at", "excesses", ["year", "at"])
+    op.create_table(
+        "excess_years",
+        sa.Column("year", sa.Integer(), primary_key=True, autoincrement=False),
+        sa.Column("position", COUNTED, nullable=False),
+        sa.Column("basis", sa.Text(), nullable=False),
+    )
+    for column in ("sitting_id", "decision_id"):
+        op.create_index(f"ix_nominations_{column}", "nominations", [column])
+    if op.get_bind().dialect.name != "postgresql":
+        return
+    overdue = sa.text("until >= date(timezone('UTC', due_at))")
+    op.create_index("ix_nominations_stood_overdue", "nominations_stood", ["due_at"], postgresql_where=overdue)
+    for name, (table, column, values) in RARE_VALUES.items():
+        has_one = sa.text(" OR ".join(f"{one} IS NOT NULL" for one in values))
+        op.create_index(f"ix_{name}", table, [column], postgresql_where=has_one)
+        # Without statistics, the planner assumes that every row has the value, and ignores the index.
+        op.execute(f"CREATE STATISTICS st_{name} ON {', '.join(f'({one})' for one in values)} FROM {table}")
+        op.execute(f"ANALYZE {table}")

@@ -1,0 +1,70 @@
+"""The stored excesses give the same exceptions as a fresh judgement, however old they are."""
+
+from datetime import UTC, datetime
+
+import pytest
+
+from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
+from suyton.domain.departures import ExceptionKind
+from suyton.domain.nomination.requests import JustifyExcess, Withdraw
+from suyton.domain.rules.allowance import AllowanceScope, IfExceeded
+from tests.adapters.persistence.cases.test_allowances import FIGHTER, OTHER, UNIT, YEAR, Office
+from tests.adapters.persistence.plain_sql import read_column, run_sql
+
+OVER = ExceptionKind.OVER_ALLOWANCE
+
+
+@pytest.fixture
+def office(database):
+    office = Office.begin(database)
+    office.use_rules(FIGHTER, number=1, per=AllowanceScope.UNIT, if_exceeded=IfExceeded.WARN)
+    return office
+
+
+def list_excesses(office, reader=EVERYTHING, unit_id=""):
+    """Read the exceptions one to a page, as pairs of nominee and reason."""
+    filters = ExceptionFilter(YEAR, datetime.now(UTC), reader, unit_id)
+    found = office.database.exceptions.find_procedure_departures(filters, [OVER])
+    pages = [found.load_page(None, limit=1)]
+    while pages[-1].next_cursor:
+        pages.append(found.load_page(None, pages[-1].next_cursor, 1))
+    rows = [(one.name, one.reason) for page in pages for one in page.items]
+    assert found.count_by_kind()[OVER] == len(rows)
+    return rows
+
+
+def list_stored(office):
+    return read_column(office.database, "SELECT nomination_id FROM excesses ORDER BY nomination_id")
+
+
+def test_an_act_shows_at_once_and_the_same_after_the_next_refresh(office):
+    first, second, _ = map(office.propose, ("an", "binh", "chi"))
+    *_, last = (office.propose(name, unit_id=OTHER) for name in ("dung", "em"))
+    office.by_unit(first, Withdraw, "Rút")
+    assert second.id in list_stored(office)
+    assert list_excesses(office) == [("em", ""), ("chi", "")]
+    office.refresh_excesses()
+    assert second.id not in list_stored(office)
+    assert list_excesses(office) == [("em", ""), ("chi", "")]
+
+    office.by_office(last, JustifyExcess, "Chống dịch")
+    for _ in ("fresh", "stored"):
+        assert list_excesses(office) == [("em", "Chống dịch"), ("chi", "")]
+        assert list_excesses(office, unit_id=UNIT) == [("chi", "")]
+        assert list_excesses(office, unit_id=OTHER) == [("em", "Chống dịch")]
+        assert list_excesses(office, Visibility(everything=False, province_ids=("son-ha",))) == []
+        assert len(list_excesses(office, Visibility(everything=False, province_ids=("bac-kan",)))) == 2
+        office.refresh_excesses()
+
+
+def test_verify_finds_a_wrong_row_and_the_repair_mends_it(office):
+    _, over = map(office.propose, ("an", "binh"))
+    office.refresh_excesses()
+    run_sql(office.database, "DELETE FROM excesses")
+    assert list_excesses(office) == []
+    (violation,) = (one for one in office.database.consistency.find_violations() if "stored excesses" in one.detail)
+    office.database.data_repairs.repair_violation(violation, datetime.now(UTC))
+    assert list_excesses(office) == [("binh", "")]
+    office.refresh_excesses()
+    assert list_stored(office) == [over.id]
