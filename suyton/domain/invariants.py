@@ -1,6 +1,6 @@
 """The named invariants that must hold after any sequence of acts.
 
-docs/invariants.md says where each is enforced and how a violation is repaired.
+docs/invariants.md says how they are checked and how a violation is repaired.
 """
 
 from dataclasses import dataclass

@@ -2,7 +2,7 @@
 
 How a new one is written, in both languages:
 
-- One thing has one name: docs/glossary.md. A new name goes in there first.
+- One thing has one name: docs/glossary.md. A new name that needs explaining goes in there.
 - A refusal says what stands in the way, then what to do: “Hãy …”, “Choose …”. Two short sentences.
 - A button begins with its verb and names the thing. Labels and column heads are nouns, no questions.
 - English speaks to “you”. Vietnamese has no pronoun, and “tôi” only on what people press themselves.

@@ -195,6 +195,21 @@ def test_every_setting_stands_in_the_handbook_and_no_other_does():
     assert documented == SETTINGS
 
 
+def list_stated_defaults():
+    """Yield each setting whose default the handbook's table or a comment in the Compose file states."""
+    for names, defaults in re.findall(r"(?m)^\| (`SUYTON_[^|]+) \| (`[^|]+) \|", OPERATIONS):
+        yield from zip(re.findall(r"`(\w+)`", names), re.findall(r"`(.+?)`", defaults), strict=False)
+    yield from ((name, value) for value, name in re.findall(r"Default: (\S+)\.\n +(SUYTON_\w+):", COMPOSE))
+
+
+def test_every_stated_default_is_the_settings_own_and_the_handbook_omits_none():
+    needed = {"SUYTON_DATABASE_URL": "sqlite://", "SUYTON_TEMPORAL_ADDRESS": "temporal:7233", "SUYTON_STORE_DIR": "/a"}
+    defaults, stated = Settings.read(needed), list(list_stated_defaults())
+    assert [(name, value) for name, value in stated if Settings.read(needed | {name: value}) != defaults] == []
+    with_default = {to_env_var_name(one.name) for one in fields(Settings) if getattr(defaults, one.name)}
+    assert with_default - needed.keys() <= {name for name, _ in stated}
+
+
 def test_temporal_has_its_tables_and_its_namespace_before_a_worker_needs_them():
     services = compose()["services"]
     waits = {name: service.get("depends_on", {}) for name, service in services.items()}

@@ -1,4 +1,4 @@
-"""Names in OpenAPI and in Temporal histories are only ever added. See ``docs/deploying-changes.md``."""
+"""Names in OpenAPI and in Temporal histories are only ever added. See ``CONTRIBUTING.md``."""
 
 from dataclasses import is_dataclass
 

@@ -1,7 +1,6 @@
 """The main tasks in a real browser, from each user's home page, with every click counted.
 
-``docs/main-tasks.md`` gives the same numbers. Typing and choosing a file do not count as clicks. Most are done without
-JavaScript.
+Typing and choosing a file do not count as clicks. Most tasks are done without JavaScript.
 """
 
 import asyncio
