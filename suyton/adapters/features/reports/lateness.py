@@ -2,15 +2,14 @@
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, fields
 from datetime import date, datetime, timedelta
-from itertools import pairwise
+from itertools import pairwise, starmap
 from typing import Any
 
 from sqlalchemy import ColumnElement, func, literal, or_, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow, TaskRow
 from suyton.adapters.persistence.tables.cases import (
     CaseSnapshotRow,
@@ -75,23 +74,29 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
         return
     spans = [*_read_nomination_spans(session, scope, latest), *_read_list_spans(session, scope)]
     last = {(one.chain, one.due_at): one for one in sorted(spans, key=lambda one: one.until) if one.due_at < latest}
-    found = {
-        (one.chain, one.due_at): _build_missed_deadline(one.chain, one.due_at, one.stage, one.until, scope.now)
-        for one in _select_overdue_spans(session, [one for one in last.values() if one.until >= scope.since.date()])
-    }
+    overdue = _select_overdue_spans(session, [one for one in last.values() if one.until >= scope.since.date()])
+    by_deadline = {(one.chain, one.due_at): one for one in overdue}
     # The daily states hold only a case's first deadline; the tasks hold all that run now.
-    tasks = select(TaskRow).where(TaskRow.until < latest, scope.match_chain(TaskRow.subject)).order_by(TaskRow.id)
-    for row in session.scalars(tasks):
-        key = row.subject, row.until or latest
-        known = found.get(key) or _build_missed_deadline(*key, "", date.max, scope.now)
-        found[key] = replace(known, ended_on=None, awaited=(*known.awaited, from_row(row, Task)))
-    yield from found.values()
+    tasks = select(*_TASK_COLUMNS).where(TaskRow.until < latest, scope.match_chain(TaskRow.subject))
+    awaited: dict[tuple[str, datetime], list[Task]] = {key: [] for key in by_deadline}
+    for task in starmap(Task, session.execute(tasks.order_by(TaskRow.id))):
+        awaited.setdefault((task.subject, task.until or latest), []).append(task)
+    today = _to_day(scope.now)
+    for (chain, due_at), open_tasks in awaited.items():
+        span = by_deadline.get((chain, due_at))
+        yield AuditException(
+            ExceptionKind.LATE,
+            ExceptionSource.MISSED_DEADLINE,
+            due_at,
+            chain,
+            due_at=due_at,
+            stage=span.stage if span else "",
+            ended_on=span.until if span and not open_tasks and span.until <= today else None,
+            awaited=tuple(open_tasks),
+        )
 
 
-def _build_missed_deadline(chain: str, due_at: datetime, stage: str, until: date, now: datetime) -> AuditException:
-    ended_on = until if until <= _to_day(now) else None
-    source = ExceptionSource.MISSED_DEADLINE
-    return AuditException(ExceptionKind.LATE, source, due_at, chain, due_at=due_at, stage=stage, ended_on=ended_on)
+_TASK_COLUMNS = [getattr(TaskRow, one.name) for one in fields(Task)]
 
 
 def _read_nomination_spans(session: Session, scope: SearchScope, latest: datetime) -> Iterator[_DeadlineSpan]:
@@ -116,12 +121,12 @@ _DEADLINE_FIELD_BY_STAGE = {
 
 
 def _read_list_spans(session: Session, scope: SearchScope) -> Iterator[_DeadlineSpan]:
-    row, fields = CaseSnapshotRow, ("stage", "scores_due_at", "due_at")
+    row, names = CaseSnapshotRow, ("stage", "scores_due_at", "due_at")
     decisions = select(literal("decision:").concat(DecisionRow.id)).where(
         DecisionRow.drafted_at < scope.before, or_(DecisionRow.stage_since >= scope.since, ~DecisionRow.is_closed)
     )
     chains = decisions.union_all(select(literal("round:").concat(RoundRow.id)))
-    query = select(row.chain, row.since, *(row.state[name].as_string().label(name) for name in fields))
+    query = select(row.chain, row.since, *(row.state[name].as_string().label(name) for name in names))
     query = query.where(row.chain.in_(chains), scope.match_chain(row.chain)).order_by(row.chain, row.since)
     for one, following in pairwise([*session.execute(query), None]):
         name = _DEADLINE_FIELD_BY_STAGE.get(one.stage) if one else None

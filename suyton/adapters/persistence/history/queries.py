@@ -371,9 +371,10 @@ def _match_lists_of(cases: ColumnElement[bool]) -> ColumnElement[bool]:
     """Match the entries of these nominations' sittings and decisions, with their ballots and corrections."""
     own_id = func.substr(EntryRow.chain, func.length(EntryRow.noun) + 2)
     owner_id = func.substr(BallotRow.owner, len("sitting:") + 1)
+    had_sitting = NominationRow.sitting_id > ""  # tells the planner that the index is worth using
     joins = {
-        "sitting": [NominationRow.sitting_id == own_id],
-        "ballot": [BallotRow.id == own_id, NominationRow.sitting_id == owner_id],
+        "sitting": [had_sitting, NominationRow.sitting_id == own_id],
+        "ballot": [had_sitting, BallotRow.id == own_id, NominationRow.sitting_id == owner_id],
         "decision": [
             DecisionRow.id == own_id,
             NominationRow.decision_id == func.coalesce(func.nullif(DecisionRow.refers_to, ""), DecisionRow.id),

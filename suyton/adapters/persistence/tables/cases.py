@@ -101,8 +101,8 @@ class NominationRow(NominationListColumns, CaseRow):
     __table_args__ = (
         Index(None, "year", "id"),
         Index(None, "round_id"),
-        Index(None, "sitting_id"),
-        Index(None, "decision_id"),
+        Index(None, "sitting_id", "year"),
+        Index(None, "decision_id", "year"),
         Index(None, "proposed_at", "id"),
         # A filtered list nearly always shows the newest first.
         Index(None, "year", "proposed_at"),

@@ -40,6 +40,7 @@ ONLY_POSTGRESQL = (
     "ix_nominations_stood_under_way",
     "ix_audit_entries_departures",
     "ix_nominations_late",
+    "ix_nominations_gone_wrong",
     "ix_nominations_stood_overdue",
 )
 """Indexes that SQLite does not have; the first not every installation of PostgreSQL either."""

@@ -11,10 +11,11 @@ depends_on = None
 COUNTED = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True).with_variant(sa.String(32), "sqlite")
 
-FACTS = [f"facts ->> '{one}'" for one in ("unmet_conditions", "in_place_of", "inherited_from", "open_dossiers")]
+FACTS = ("unmet_conditions", "in_place_of", "inherited_from", "open_dossiers")
+DEPARTURES = {f"facts ->> '{one}'": "IS NOT NULL" for one in FACTS} | {"facts ->> 'verdict'": "<> 'eligible'"}
 RARE_VALUES = {
-    "audit_entries_departures": ("audit_entries", "at", FACTS),
-    "nominations_late": ("nominations", "proposed_at", ["state #>> '{lateness,received_at}'"]),
+    "audit_entries_departures": ("audit_entries", "at", DEPARTURES),
+    "nominations_late": ("nominations", "proposed_at", {"state #>> '{lateness,received_at}'": "IS NOT NULL"}),
 }
 """The JSON values that few rows have, with the column to index. SQLite holds too little to need these indexes."""
 
@@ -39,13 +40,15 @@ def upgrade() -> None:
         sa.Column("basis", sa.Text(), nullable=False),
     )
     for column in ("sitting_id", "decision_id"):
-        op.create_index(f"ix_nominations_{column}", "nominations", [column])
+        op.create_index(f"ix_nominations_{column}_year", "nominations", [column, "year"])
     if op.get_bind().dialect.name != "postgresql":
         return
     overdue = sa.text("until >= date(timezone('UTC', due_at))")
     op.create_index("ix_nominations_stood_overdue", "nominations_stood", ["due_at"], postgresql_where=overdue)
+    gone_wrong = sa.text("is_held OR outcome = 'refused_violation'")
+    op.create_index("ix_nominations_gone_wrong", "nominations", ["unit_id"], postgresql_where=gone_wrong)
     for name, (table, column, values) in RARE_VALUES.items():
-        has_one = sa.text(" OR ".join(f"{one} IS NOT NULL" for one in values))
+        has_one = sa.text(" OR ".join(f"{one} {test}" for one, test in values.items()))
         op.create_index(f"ix_{name}", table, [column], postgresql_where=has_one)
         # Without statistics, the planner assumes that every row has the value, and ignores the index.
         op.execute(f"CREATE STATISTICS st_{name} ON {', '.join(f'({one})' for one in values)} FROM {table}")
