@@ -39,6 +39,7 @@ from api.web.invalid_requests import (
     collect_field_errors,
     get_body_type,
     list_fields_for_unknown_one,
+    list_invalid_fields,
     pick_validation_message,
     select_own_fields,
 )
@@ -48,11 +49,13 @@ from api.web.middleware.security_headers import SecurityHeadersMiddleware
 from api.web.openapi import PROBLEM_MEDIA_TYPE, build_problem_document
 from api.web.routing import API_PREFIX, JSON_PATH_PREFIXES, find_nearest_api_path, is_api_call_outside_api
 from suyton.adapters.monitoring.logs import request_id
+from suyton.adapters.persistence.transactions import is_read_only
 from suyton.domain.errors import (
     DomainError,
     StepMissing,
     SubjectElsewhere,
     TemplateFailed,
+    TemporalUnavailable,
     Unknown,
     Unrecordable,
     WordTemplateFaulty,
@@ -128,6 +131,8 @@ async def _answer_error(request: Request, error: Exception) -> Response:
 
 async def _describe_error(request: Request, error: Exception) -> Response:
     match error:
+        case TemporalUnavailable() if await run_in_threadpool(is_read_only, get_app_container(request).database.engine):
+            pass  # the workflow did not answer because it cannot record the act
         case DomainError():
             refusal = await _mask_refusal_of_hidden_case(request, error)
             refusal, steps = await _find_missing_steps(request, refusal)
@@ -136,7 +141,8 @@ async def _describe_error(request: Request, error: Exception) -> Response:
         case ApiFault():
             return await build_error_response(request, error.code, error.facts)
         case RequestValidationError():
-            return await build_error_response(request, "request_invalid", collect_field_errors(error))
+            facts = collect_field_errors(error)
+            return await build_error_response(request, "request_invalid", facts, list_invalid_fields(facts))
         case HTTPException():
             return await _handle_http_exception(request, error)
     # Log only the type: the SQL statement may contain a secret vote.

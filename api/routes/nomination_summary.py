@@ -89,7 +89,8 @@ class SummaryBuilder:
             award_id=case.award_id,
             award_name=self._label("award", summary.award_id),
             year=summary.year,
-            achievement=summary.results,
+            achievement=case.achievement_name,
+            results=summary.results,
             stage=case.stage,
             status=summary_text.format_status(
                 self._wording, self._language, case, summary.grant, is_own=self._is_own, is_off_ballot=is_off_ballot

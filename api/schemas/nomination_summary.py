@@ -136,7 +136,9 @@ class NominationSummary:
     year: int
     """The year that the award is for."""
     achievement: str
-    """What the nominee has achieved, in the unit's own words."""
+    """The name of the deed or movement that is rewarded; empty for a year's merit."""
+    results: str
+    """What the nominee has achieved, in the unit's own words: the proposal's `summary`."""
     stage: NominationStage
     """The code of its stage."""
     status: str

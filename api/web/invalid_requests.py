@@ -60,6 +60,12 @@ def collect_field_errors(error: RequestValidationError) -> Facts:
     return found
 
 
+def list_invalid_fields(facts: Facts) -> list[str]:
+    """List the request's own fields and parameters, without the place (``body``) or any part within them."""
+    places = (place.split(".") for place, why in facts.items() if not why.startswith(UNPARSED_BODY_MESSAGES))
+    return list(dict.fromkeys(parts[1] for parts in places if parts[1:]))
+
+
 def pick_validation_message(facts: Facts) -> tuple[str, Facts]:
     """Return the key of the sentence for these invalid fields, and its values."""
     wrong = {place.partition(".")[2]: why for place, why in facts.items()}

@@ -91,11 +91,13 @@ def _map_example_bodies(occasion: Occasion) -> Json:
         "sign_in-issue_token": {"login": units[0], "password": occasion.password, "days": 1},
         "units-rotate": {"leader_unit_id": units[0], "deputy_unit_id": units[1]},
         "rounds-open_round": {"bloc_id": "kinh-te", "year": occasion.year, "scores_due_at": later},
+        # Its refusal says how to upload the documents.
+        "nominations-propose": {"award_id": PROPOSAL_EXAMPLE["award_id"], "dossier": []},
         "rounds-submit_self_score": {"unit_id": units[0], "score": 95},
         "rounds-adopt_scores": {"finals": [{"unit_id": one, "score": 95} for one in units]},
         "rounds-open_ballot": {"closes_at": later},
         "ballots-cast": {"choices": {}, "rest": "yes"},
-        "rounds-report_round": {},
+        "rounds-report_round": {"remark": "Kính gửi cơ quan thường trực."},
         "sittings-convene": {"council_id": "hoi-dong-tdkt", "meets_at": soon, **cases},
         "sittings-record_presence": {"present": [f"uy-vien-{one:02}" for one in range(1, 16)], "closes_at": later},
         "decisions-draft": {

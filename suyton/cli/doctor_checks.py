@@ -148,7 +148,8 @@ class ServiceChecks(ExitStack):
     # --- the checks ---
 
     def _check_database(self) -> Iterable[Diagnosis]:
-        return self._describe_troubles(self._build_ready_health().check_database_writable())
+        found = self._describe_troubles(self._build_ready_health().check_database_writable())
+        return [replace(one, severity=Severity.UNCHECKED) for one in found]  # as for a database that is down
 
     def _check_payload_keys(self) -> Iterator[Diagnosis]:
         settings = self._read_settings()

@@ -21,9 +21,11 @@ class Mailer(Protocol):
         ...
 
 
+AFTER_DATA = "in reply to DATA"
+"""Marks the refusal of a message whose mailbox the server had accepted."""
 _RELAY_REFUSAL = re.compile(
     r"^530 |relay(ing)? (access )?(denied|not (permitted|allowed))|(unable|not permitted) to relay"
-    r"|(client host|sender address) rejected",
+    rf"|(client host|sender address) rejected|{AFTER_DATA}",
     re.IGNORECASE,
 )
 """Servers answer these to a recipient, and share no status code for them that a mailbox does not use too."""

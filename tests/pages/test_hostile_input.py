@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
+from io import BytesIO
 from typing import Any
 
 import pytest
@@ -88,7 +89,7 @@ def put(there: Registrar, case: Any) -> Any:
 
 
 @pytest.fixture
-def at_once(populated: Registrar, monkeypatch: pytest.MonkeyPatch) -> None:
+def at_once(populated: Registrar, app: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     """Validate and record acts inline, then restore the case for the next act."""
 
     async def act(engine: ActSender, sending: SentAct, *_, **__) -> Receipt:
@@ -110,6 +111,8 @@ def at_once(populated: Registrar, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(ActSender, "send_opening_act", act)
     # The papers of the examples lie in no store.
     monkeypatch.setattr(FileAccess, "check_may_attach", lambda *_: None)
+    # An empty folder would count as an outage of the store.
+    app.state.container.store.put(BytesIO(b"another"), "text/plain", "a.txt", "other")
 
 
 # --- as people send them -------------------------------------------------------------------------

@@ -6,6 +6,7 @@ from api.services.queries.display_names import DisplayNames
 from api.services.queries.finding_text import format_entry_actor
 from suyton.domain.audit import Cause, SealedEntry, SignatureStatus
 from suyton.domain.authority import Role
+from suyton.domain.rules.terms import Station
 from suyton.wording import Language, Wording
 
 
@@ -21,7 +22,9 @@ class ActorFormatter:
         if name := format_entry_actor(self.wording, self.language, sealed, *extra_phrases):
             return name
         if entry.role == Role.PROCESS:
-            return self.wording.get_label(self.language, "role", entry.role)
+            source = entry.tag.partition(":")[0]  # a reader who may not know who acted there still knows the body
+            label = ("voted_in", source) if source in {Station.BLOC, Station.COUNCIL} else ("role", entry.role)
+            return self.wording.get_label(self.language, *label)
         return ", ".join((entry.account_name or self._say("page.history.destroyed"), *extra_phrases))
 
     def format_name_and_capacity(self, sealed: SealedEntry) -> str:

@@ -43,6 +43,8 @@ async def test_an_award_names_both_votes_its_signer_and_every_step(english):
 async def test_each_reader_gets_what_the_page_shows_them(english, login, sees_council):
     summary = await read_summary(english, login, AWARDED)
     assert (summary["council_vote"] is not None) == sees_council
+    (recommended,) = (one for one in summary["history"] if one["step"] == "council:nomination:recommended")
+    assert "The system" not in recommended["details"]
     page = (await open_as(english, login, f"{AWARDED}/history")).words
     votes = [summary[name]["text"] for name in ("bloc_vote", "council_vote") if summary[name]]
     steps = [one[name] for one in summary["history"] for name in ("step_name", "details", "reason")]
@@ -68,7 +70,7 @@ async def test_an_open_case_says_who_must_act_and_marks_what_was_undone(english)
 
     await office.do(f"{path}/appraisal", {"remark": "Đã xem bản giấy"})
     summary, page = await unit.read(f"{path}/summary"), (await open_as(english, "so-y-te", path)).words
-    assert summary["achievement"] == (await unit.read(path))["summary"]
+    assert (summary["achievement"], summary["results"]) == ("Cấp cứu tại chỗ", (await unit.read(path))["summary"])
     assert summary["decision_forecast"] in page
     assert summary["decision_expected_by"] >= summary["waiting_for"][0]["due_at"][:10]
     english.cookies.clear()

@@ -30,6 +30,7 @@ from suyton.domain.calendar import is_working_day
 from suyton.domain.email_preferences import EMAIL_ADDRESS_PATTERN, EmailFrequency, EmailPreferences, EmailTopic
 from suyton.domain.task import Task
 from suyton.ports import MailUnavailable
+from suyton.ports.mail import AFTER_DATA
 from suyton.settings import Settings
 from suyton.wording import Wording
 
@@ -289,6 +290,8 @@ class SmtpMailer:
             (code, reply), *_ = refused.recipients.values()
         except smtplib.SMTPDataError as refused:
             code, reply = refused.smtp_code, cast(bytes, refused.smtp_error)
+            if code in {550, 554}:  # not a full mailbox, and no request to try later
+                reply += f" ({AFTER_DATA})".encode()
         except Exception as error:  # smtplib also raises ValueError and UnicodeError
             self._database.letters.record_outage(f"{type(error).__name__}: {error}")
             raise MailUnavailable(type(error).__name__) from error

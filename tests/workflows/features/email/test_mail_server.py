@@ -168,3 +168,13 @@ def test_a_relay_that_declines_the_tls_it_offered_gets_mail_but_no_password(data
         with pytest.raises(MailUnavailable, match="SMTPResponseException"):
             build_mailer(database, f"smtp://thidua:secret@127.0.0.1:{port}").deliver(TODAY)
         assert build_mailer(database, f"smtp://127.0.0.1:{port}").deliver(TODAY) == len(letters) == 1
+
+
+async def test_a_message_that_the_relay_rejects_shows_at_once_and_is_sent_later(database, tmp_path, monkeypatch):
+    with monkeypatch.context() as patch:
+        patch.setattr(Received, "handle_DATA", AsyncMock(return_value="554 5.7.1 Rejected by policy"))
+        with run_relay() as (port, _):
+            assert build_mailer(database, f"smtp://127.0.0.1:{port}").deliver(TODAY) == 0
+    assert "Rejected by policy" in (await list_mail_troubles(database, tmp_path))["mail_refused"][0]
+    with run_relay() as (port, _):
+        assert build_mailer(database, f"smtp://127.0.0.1:{port}").deliver(TODAY + timedelta(1)) == 1
