@@ -21,7 +21,8 @@ def to_application_error(error: DomainError) -> ApplicationError:
         str(error),
         error.facts,
         error.revision,
-        *([error.lists] if error.lists else []),
+        error.lists,
+        error.input_hash,
         type=error.code,
         non_retryable=True,
         category=ApplicationErrorCategory.BENIGN,
@@ -35,6 +36,7 @@ def find_refusal_in_causes(failure: BaseException | None) -> DomainError | None:
             refusal = ALL_ERRORS[failure.type](**facts)
             refusal.revision = others[0] if others else None
             refusal.lists = others[1] if others[1:] else {}
+            refusal.input_hash = others[2] if others[2:] else ""
             return refusal
         failure = failure.__cause__
     return None
@@ -46,11 +48,11 @@ def is_stale(failure: BaseException) -> bool:
 
 
 @contextmanager
-def refusals_as_application_errors(revision: int | None = None) -> Iterator[None]:
+def refusals_as_application_errors(revision: int | None = None, input_hash: str = "") -> Iterator[None]:
     try:
         yield
     except DomainError as error:
-        error.revision = revision
+        error.revision, error.input_hash = revision, input_hash
         raise to_application_error(error) from error
 
 

@@ -183,6 +183,7 @@ def build_audit_filter(
     before: AwareDatetime | None = None,
     signer_id: str = "",
 ) -> HistoryFilter:
+    nomination_id = nomination_id.removeprefix("nomination:")  # as in a receipt's `chain`
     if nomination_id and chain not in {"", f"nomination:{nomination_id}"}:
         raise build_validation_error("give either chain or nomination_id", "query")
     return HistoryFilter(

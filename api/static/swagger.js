@@ -15,6 +15,14 @@ function prepareRequest(request) {
   return request;
 }
 
+function explainFailedSignIn(response) {
+  // The dialogue shows only the fields that OAuth 2 has for errors.
+  if (!response.ok && response.url.endsWith("/tokens/oauth2")) {
+    response.data = { error_description: JSON.parse(response.text).detail };
+  }
+  return response;
+}
+
 const swagger = SwaggerUIBundle({
   dom_id: "#swagger",
   url: operations.value,
@@ -22,6 +30,7 @@ const swagger = SwaggerUIBundle({
   tryItOutEnabled: true,
   defaultModelsExpandDepth: -1,
   requestInterceptor: prepareRequest,
+  responseInterceptor: explainFailedSignIn,
 });
 
 operations.addEventListener("change", () => {

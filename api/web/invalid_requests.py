@@ -15,7 +15,8 @@ from api.web.middleware.body_limit import MOST_FIELDS
 MAX_NAMED_FIELDS = 20
 MAX_NAME_LENGTH = 200
 
-UNPARSED_BODY_MESSAGES = ("JSON decode error", "Input should be a valid dictionary")
+BROKEN_JSON_MESSAGE = "JSON decode error"
+UNPARSED_BODY_MESSAGES = (BROKEN_JSON_MESSAGE, "Input should be a valid dictionary")
 """FastAPI's messages for a body that is not JSON or lacks the JSON content type."""
 
 ONE_OF_MESSAGE = re.compile(r"give either (?P<first>\w+) or (?P<second>\w+)")
@@ -69,6 +70,8 @@ def list_invalid_fields(facts: Facts) -> list[str]:
 def pick_validation_message(facts: Facts) -> tuple[str, Facts]:
     """Return the key of the sentence for these invalid fields, and its values."""
     wrong = {place.partition(".")[2]: why for place, why in facts.items()}
+    if position := next((place for place, why in wrong.items() if why == BROKEN_JSON_MESSAGE), ""):
+        return "request.broken_json", {"position": position}
     if wrong.get("") == MISSING_FIELD_MESSAGE or any(why.startswith(UNPARSED_BODY_MESSAGES) for why in wrong.values()):
         return "request.unread", {}
     if lacking := [name for name, why in wrong.items() if why == MISSING_FIELD_MESSAGE]:

@@ -67,7 +67,7 @@ class RunningCase(Generic[T]):
             if act.key in self._receipts:
                 return WrittenAct(self._receipts[act.key])
             before = self._state
-            with refusals_as_application_errors(before.revision):
+            with refusals_as_application_errors(before.revision, act.asked):
                 step = transition(act)
             await before_write()
             receipt, after = await self._save_step(step, cause)

@@ -65,8 +65,9 @@ async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struc
     assert code(refused) == (409, "not_eligible")
     assert "thanh tra" in refused.json()["detail"]
     await body.act(f"{RECORD}/facts/{fact}/strike", {"reason": "Đã có kết luận"})
-    assert code(await body.act(f"{where}/appraisal", {})) == (409, "pass_unexplained")
-    await body.do(f"{where}/appraisal", {"remark": "Đã xem bản giấy"})
+    assert code(await body.act(f"{where}/appraisal", {}, key="same")) == (409, "pass_unexplained")
+    # A refusal uses up no key, although Temporal remembers its answer to that update.
+    await body.do(f"{where}/appraisal", {"remark": "Đã xem bản giấy"}, key="same")
 
 
 async def test_one_deed_typed_otherwise_is_the_same_deed(caller):

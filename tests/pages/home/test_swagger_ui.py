@@ -7,6 +7,7 @@ from openapi_spec_validator import validate
 
 from api.web.api_reference import ROUTE_SECTIONS
 from api.web.swagger import EXAMPLE_PAPERS, TOKEN_PATH
+from suyton.wording import Wording
 from tests.api.callers import API, sign_in_client
 from tests.architecture.source import ROOT
 from tests.fixtures.browser import window
@@ -78,6 +79,10 @@ async def test_a_developer_signs_in_proposes_and_reads_the_summary_without_a_net
         await page.goto("/docs")
         await page.locator("button.authorize").click()
         await page.get_by_label("username").fill("so-xay-dung")
+        await page.get_by_label("password:").fill("wrong")
+        await page.locator(".modal-btn.authorize").first.click()
+        await page.get_by_text(Wording.load().format_message("vi", "problem.sign_in_refused")).last.wait_for()
+        problems.remove(next(one for one in problems if "401" in one))
         await page.get_by_label("password:").fill(PASSWORD)
         await page.locator(".modal-btn.authorize").first.click()
         await page.get_by_text("Logout", exact=True).last.wait_for()
