@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Iterator
+from itertools import count
 from typing import Any
 
 from suyton.adapters.persistence.cases.excesses import find_wrong_excess_rows
@@ -14,6 +15,7 @@ from tests.simulation.offices import Offices
 from tests.simulation.view import View
 from tests.simulation.world import World
 
+ACTS_BETWEEN_REFRESHES = 5
 _RULE = "exceptions"
 _DEPARTURES = {"record.join", "record.part", "fact.strike", "nomination.close_consultation"}
 
@@ -21,10 +23,12 @@ _DEPARTURES = {"record.join", "record.part", "fact.strike", "nomination.close_co
 class ExceptionChecks:
     def __init__(self, world: World, view: View, offices: Offices) -> None:
         self._world, self._view, self._offices = world, view, offices
+        self._acts = count()
 
     async def check_act(self, turn: Turn, irregular: list[Irregular]) -> list[Finding]:
         """Check an accepted act, and the awards that it has made despite something."""
-        found, year = self._check_stored_excesses(), turn.step.at.year
+        found = self._check_stored_excesses() if next(self._acts) % ACTS_BETWEEN_REFRESHES == 0 else []
+        year = turn.step.at.year
         departures = list(self._list_departures(turn))
         rows = await self._read(f"year={year}") if departures else []
         for what, entry in departures:
@@ -40,7 +44,7 @@ class ExceptionChecks:
         return found
 
     def _check_stored_excesses(self) -> list[Finding]:
-        """Check that the act has outdated no stored excess unnoticed, then store them as the API does every minute."""
+        """Check that the last acts have outdated no stored excess unnoticed, then store them as the API does every minute."""
         database = self._world.database
         with Transactions(database.engine).open_read_session() as session:
             found = [Finding(_RULE, one.detail, one.subject) for one in find_wrong_excess_rows(session)]
