@@ -52,7 +52,7 @@ names: .venv/test ## After a change of the API: record its names, OpenAPI docume
 bench: .venv/runtime ## Measure nominations per second, compared with Temporal alone
 	$(BIN)/python -m bench
 
-pictures: .venv/test provide ## Retake the README's screenshots, in both languages
+pictures: .venv/test provide ## Retake the user guide's screenshots, in both languages
 	$(BIN)/python -m tests.support.gallery
 
 lock: .venv/test ## Upgrade the lock files from pyproject.toml

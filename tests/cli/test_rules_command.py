@@ -152,9 +152,13 @@ def test_check_takes_a_provinces_file_and_fails_if_its_rules_conflict(capsys, tm
     assert "ends in .toml" in _refused(capsys, "check", str(tmp_path / "rules.txt"))
 
 
-def test_the_page_of_rule_keys_is_what_the_command_prints(capsys):
-    page = (ROOT / "docs" / "rule-keys.md").read_text("utf-8")
-    assert page == _told(capsys, "keys"), "Run: suyton rules keys > docs/rule-keys.md"
+def test_the_keys_of_a_real_file_are_all_explained(capsys):
+    printed = _told(capsys, "keys")
+    explained = set(re.findall(r"\w+", " ".join(re.findall(r"^\| (`.+?`) \|", printed, re.MULTILINE))))
+    assert set(re.findall(r"[{,] (\w+) = ", HUNG_YEN.read_text("utf-8"))) <= explained
+    assert "| `per` | Who shares the places. Required. | one of `year`, `unit`, `bloc`," in printed
+    sections = {title.lower().replace(" ", "-") for title in re.findall(r"^## (.+)$", printed, re.MULTILINE)}
+    assert set(re.findall(r"\]\(#(.+?)\)", printed)) == sections - {"file"}
 
 
 def test_an_unknown_province_is_refused(sqlite_database, sqlite_url, capsys):

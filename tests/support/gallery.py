@@ -1,4 +1,4 @@
-"""Take the README's screenshots of the story that ``make run`` plays: ``make pictures``.
+"""Take the user guide's screenshots of the story that ``make run`` plays: ``make pictures``.
 
 Each is taken in English and in Vietnamese. With a URL, ``python -m tests.support.gallery http://127.0.0.1:8080`` takes
 them of a service that is already running.
@@ -34,7 +34,6 @@ QUESTIONS = {
 }
 
 TAKEN = (
-    ("office", "so-noi-vu", "/tasks", SCREEN),
     ("appraisal", "so-noi-vu", "a[href^='/nominations/2024.noi-chinh.so-tu-phap']", SCREEN),
     (
         "proposal",
@@ -42,14 +41,10 @@ TAKEN = (
         "/proposals?subject_kind=individual&subject_name=Lý Thị Lan&occasion=merit:{year}",
         SCREEN,
     ),
-    ("scores", "so-giao-duc", "/rounds/2023.vhxh/scores", SCREEN),
     ("ballot", "uy-vien-01", "a[href^='/ballots/']", PHONE),
-    ("sitting", "thu-ky", "a[href^='/sittings/']", SCREEN),
     ("signing", "pho-chu-tich", "/signing", SCREEN),
     ("history", "kiem-toan", "/history?q={question}", SCREEN),
     ("exceptions", "kiem-toan", "/exceptions", SCREEN),
-    ("statistics", "kiem-toan", "/statistics", SCREEN),
-    ("verification", "", "/published", PHONE),
 )
 """Name, whose page, its address or the link on their first page that leads there, window."""
 
@@ -69,13 +64,12 @@ async def take_all(site: str) -> None:
 async def take(chromium: Browser, site: str, locale: str, login: str, where: str, window: tuple[int, int]) -> bytes:
     width, height = window
     page = await chromium.new_page(base_url=site, locale=locale, viewport={"width": width, "height": height})
-    if login:
-        await enter(page, login)
+    await enter(page, login)
     if where.startswith("/"):
         await page.goto(where)
     else:
         await page.locator("main").locator(where).first.click()
-    await page.wait_for_load_state("networkidle" if not login else "load")
+    await page.wait_for_load_state("load")
     picture = await page.screenshot()
     await page.close()
     return picture

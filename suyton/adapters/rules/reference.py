@@ -1,4 +1,4 @@
-"""Every key that a rule file may have. The parser's "Allowed:" messages and ``docs/rule-keys.md`` come from here."""
+"""Every key that a rule file may have. The parser's "Allowed:" messages and ``suyton rules keys`` come from here."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-"""Renders the reference of rule keys as the Markdown of ``docs/rule-keys.md``."""
+"""Renders the reference of rule keys as Markdown, for ``suyton rules keys``."""
 
 from collections.abc import Iterator
 from itertools import groupby
@@ -7,7 +7,7 @@ from suyton.adapters.rules.reference import RULE_FILE, SOURCE, KeySpec, TableSpe
 
 _INTRODUCTION = """# Keys of a rule file
 
-`suyton rules keys` writes this page from the code. [Moving in](moving-in.md#2-set-your-own-rules) has examples.
+There are examples in docs/moving-in.md.
 
 A key that ends in `.value` stands in a table with the keys of its [source](#source), for example
 `quota = { value = 2, citation = "Điều 5", confirmed = false }`. You choose each `<name>`.
