@@ -11,6 +11,7 @@ import xdist
 from hypothesis import settings
 
 gc.set_threshold(50_000)  # as the command ``suyton`` has it
+os.environ.setdefault("GOGC", "400")  # likewise for Temporal's servers, which are written in Go
 
 # A worker gives a workflow two seconds of wall clock before it calls it deadlocked. Beside a
 # database, a browser and two Temporal servers on two cores that is a measure of the machine, and

@@ -32,6 +32,7 @@ from sqlalchemy import (
     select,
     tuple_,
     type_coerce,
+    union_all,
 )
 from sqlalchemy.exc import ArgumentError, DataError, DBAPIError, StatementError
 from sqlalchemy.orm import InstrumentedAttribute, Session
@@ -345,12 +346,25 @@ class SortColumn:
 
 
 def fetch_page(
-    session: Session, statement: Select[ItemT], order: Sequence[SortColumn], cursor: str, limit: int
+    session: Session,
+    statement: Select[ItemT],
+    order: Sequence[SortColumn],
+    cursor: str,
+    limit: int,
+    *,
+    any_of: Sequence[ColumnElement[bool]] = (),
 ) -> Page[ItemT]:
-    """Fetch the page of results after ``cursor``; raise CursorInvalid if it is not one of this list."""
+    """Fetch the page of results after ``cursor``; raise CursorInvalid if it is not one of this list.
+
+    ``any_of`` is a filter with OR. Each of its conditions is searched by itself, so that an index gives its order.
+    """
     if cursor:
         statement = statement.where(_build_after_cursor_filter(order, decode_cursor(cursor, order)))
     ordered = statement.order_by(*(by.build_order_clause() for by in order)).limit(limit + 1)
+    if any_of:
+        unique = order[-1].column
+        firsts = (select(ordered.with_only_columns(unique).where(one).subquery()) for one in any_of)
+        ordered = ordered.where(unique.in_(union_all(*firsts)))
     rows = session.execute(ordered.add_columns(*(_build_cursor_column(by) for by in order))).all()
     page_rows = rows[:limit]
     next_cursor = encode_cursor(page_rows[-1][1:]) if len(rows) > limit else ""

@@ -220,6 +220,19 @@ def test_a_decision_is_listed_under_the_award_year_of_its_nominations(database):
     assert listed == {year - 1: {"granted", "correction"}, year: {"sent-back"}}
 
 
+@pytest.mark.parametrize("oldest_first", [False, True])
+def test_pages_of_an_award_year_merge_its_nominations_with_its_decisions(filled, oldest_first):
+    case = samples.store(filled, NominationStage.AWAITING_DECISION, "u10", year=2023, decision_id="granted")
+    filled.cases.record_decision(samples.drafted((case,), "granted"))
+    read = partial(filled.records.list_audit_entries, oldest_first=oldest_first)
+    chains = ("nomination:2023.", case.chain, "decision:granted")
+    expected = [one for one in read(HistoryFilter()).items if one.entry.chain.startswith(chains)]
+    assert {one.entry.chain.partition(":")[0] for one in expected} == {"nomination", "decision"}
+    pages = list(iterate_pages(partial(read, HistoryFilter(award_year=2023), limit=2)))
+    assert [one for page in pages for one in page] == expected
+    assert {len(page) for page in pages[:-1]} == {2}
+
+
 def test_a_missing_subject_is_unknown(database):
     records = database.records
     for ask in (

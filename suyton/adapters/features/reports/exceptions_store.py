@@ -225,7 +225,10 @@ class ExceptionQueries(Queries):
             readable += build_audit_filter_conditions(HistoryFilter(visible_to=filters.visible_to))
 
         def match_chain(column: Any) -> ColumnElement[bool]:
-            return select(EntryRow.id).where(EntryRow.chain == column, *readable).exists() if readable else true()
+            found = select(EntryRow.id).where(EntryRow.chain == column, *readable).exists() if readable else true()
+            if cases.award_year:  # most cases are ruled out by their ids, without reading their entries
+                return (column.startswith(f"nomination:{filters.year}.") | ~column.startswith("nomination:")) & found
+            return found
 
         scope, wanted = SearchScope(since, before, filters.now, match_chain), list(kinds)
         where = [EntryRow.at >= since, EntryRow.at < before, *readable]

@@ -18,7 +18,7 @@ from suyton.adapters.persistence.records.record_links import (
 )
 from suyton.adapters.persistence.records.subject_files import ReaderUnits, build_subject_records, read_subject_files
 from suyton.adapters.persistence.records.title_prizes import map_printed_titles, read_same_day_prizes
-from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.audit_log import EntryRow, match_chains_and_tags
 from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, ReservationRow, RoundRow
 from suyton.adapters.persistence.transactions import Queries
@@ -299,7 +299,7 @@ def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
     if not checks:
         return []
     passes = select(EntryRow.chain, EntryRow.facts).where(
-        EntryRow.chain.in_([one.case.chain for one in checks]), EntryRow.tag.in_(APPRAISAL_TAGS)
+        match_chains_and_tags([one.case.chain for one in checks], APPRAISAL_TAGS)
     )
     facts = dict(session.execute(passes.order_by(EntryRow.id)).all())
     round_ids = {one.case.round_id for one in checks if not one.case.subject_id} - {""}

@@ -42,7 +42,7 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     select_visible_bloc_ids,
 )
 from suyton.adapters.persistence.tables import STATE_ROWS
-from suyton.adapters.persistence.tables.audit_log import ON_BEHALF_OF_ANOTHER, ChainRow, EntryRow
+from suyton.adapters.persistence.tables.audit_log import ON_BEHALF_OF_ANOTHER, ChainRow, EntryRow, match_chains_and_tags
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.adapters.persistence.tables.bodies import AssignmentRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
@@ -133,10 +133,11 @@ class AuditQueries(DatedQueries):
         self, wanted: HistoryFilter, cursor: str = "", limit: int = 50, *, oldest_first: bool = False
     ) -> Page[SealedEntry]:
         """Return a page of audit entries, newest first by default; a single chain is in sequence."""
-        statement = select(EntryRow).where(*build_audit_filter_conditions(wanted))
+        statement = select(EntryRow).where(*build_audit_filter_conditions(replace(wanted, award_year=0)))
+        years = _list_award_year_conditions(wanted.award_year) if wanted.award_year else ()
         order = _OLDEST_FIRST if oldest_first else _NEWEST_FIRST
         with self._transactions.open_read_session() as session:
-            page = fetch_page(session, statement, _IN_ORDER if wanted.chain else order, cursor, limit)
+            page = fetch_page(session, statement, _IN_ORDER if wanted.chain else order, cursor, limit, any_of=years)
             visibility = wanted.visible_to or EVERYTHING
             return Page(build_entries_for_reader(session, visibility, page.items), page.next_cursor)
 
@@ -168,7 +169,7 @@ class AuditQueries(DatedQueries):
 
     def map_entries_by_chain(self, chains: Collection[str], tags: Collection[str]) -> Mapping[str, Sequence[Entry]]:
         """Map these chains to their unredacted entries with these tags, in order."""
-        query = select(EntryRow).where(EntryRow.chain.in_(chains), EntryRow.tag.in_(tags)).order_by(EntryRow.sequence)
+        query = select(EntryRow).where(match_chains_and_tags(chains, tags)).order_by(EntryRow.sequence)
         if self.day is not None:
             query = query.where(EntryRow.at <= end_of_day(self.day))
         found = defaultdict(list)
@@ -334,7 +335,7 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
     if is_about_cases:
         wheres.extend(_build_case_entry_conditions(filters))
     if filters.award_year:
-        wheres.append(_match_award_year(filters.award_year))
+        wheres.append(or_(*_list_award_year_conditions(filters.award_year)))
     if filters.signatures or filters.signer_id:
         wheres.extend(_build_signature_conditions(filters))
     else:
@@ -346,24 +347,28 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
     return wheres
 
 
-def _match_award_year(year: int) -> ColumnElement[bool]:
-    """Match a year's nominations, rounds, sittings, ballots and decisions. Any other entry goes by its date."""
+def _list_award_year_conditions(year: int) -> list[ColumnElement[bool]]:
+    """Match a year's nominations and rounds, and secondly its sittings, ballots and decisions.
+
+    Any other entry goes by its date.
+    """
     since, before = (datetime(one, 1, 1, tzinfo=HANOI) for one in (year, year + 1))
-    return or_(
-        *(EntryRow.chain.startswith(f"{noun}:{year}.") for noun in (*_NOUNS_WITH_YEAR, "ballot")),
-        _match_lists_of(NominationRow.year == year),
-        and_(
-            EntryRow.at >= since,
-            EntryRow.at < before,
-            EntryRow.noun.not_in(_NOUNS_WITH_YEAR),
-            EntryRow.chain.not_in(_SELECT_BLOC_BALLOT_CHAINS),
-            ~_match_lists_of(true()),
-        ),
+    dated = and_(
+        EntryRow.at >= since,
+        EntryRow.at < before,
+        EntryRow.chain.not_in(_SELECT_BLOC_BALLOT_CHAINS),
+        ~_match_lists_of(true()),
     )
+    others = or_(EntryRow.chain.startswith(f"ballot:{year}."), _match_lists_of(NominationRow.year == year), dated)
+    return [_case_year == str(year), and_(_case_year == "", others)]
 
 
-_NOUNS_WITH_YEAR = "nomination", "casework", "round"
-"""The types of case whose id begins with its award year."""
+_case_year = literal_column(
+    "(CASE WHEN audit_entries.noun IN ('nomination', 'casework', 'round')"
+    " THEN substr(audit_entries.chain, length(audit_entries.noun) + 2, 4) ELSE '' END)",
+    Text,
+)
+"""The award year with which a case's id begins, if any. The index of migration 0056 needs exactly this expression."""
 _SELECT_BLOC_BALLOT_CHAINS = select(literal("ballot:").concat(BallotRow.id)).where(BallotRow.owner.startswith("round:"))
 
 

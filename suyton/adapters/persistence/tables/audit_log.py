@@ -1,8 +1,9 @@
 """Tables for the audit log, which triggers protect from changes, and for tasks and notices."""
 
+from collections.abc import Collection
 from datetime import datetime
 
-from sqlalchemy import Index, UniqueConstraint
+from sqlalchemy import ColumnElement, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.adapters.persistence.tables.base import BIG_ID, Base, EnumText, Json, Structured, partial_index_where
@@ -74,6 +75,11 @@ class EntryRow(Base):
     unit_id: Mapped[str | None]
     bloc_id: Mapped[str | None]
     award_id: Mapped[str | None]
+
+
+def match_chains_and_tags(chains: Collection[str], tags: Collection[str]) -> ColumnElement[bool]:
+    """Match these chains' entries with these tags, without the index of tags: a common tag has years of entries."""
+    return EntryRow.chain.in_(chains) & EntryRow.tag.concat("").in_(tags)
 
 
 class AuditPositionRow(Base):

@@ -39,6 +39,7 @@ ONLY_POSTGRESQL = (
     "ix_nominations_words",
     "ix_nominations_stood_under_way",
     "ix_audit_entries_departures",
+    "ix_audit_entries_case_year",
     "ix_nominations_late",
     "ix_nominations_gone_wrong",
     "ix_nominations_stood_overdue",

@@ -1,4 +1,4 @@
-"""Store the cases that are over an allowance, and index the rare rows that the auditor's exceptions list."""
+"""Store the cases that are over an allowance, and index what the auditor's pages search."""
 
 import sqlalchemy as sa
 from alembic import op
@@ -18,6 +18,7 @@ RARE_VALUES = {
     "nominations_late": ("nominations", "proposed_at", {"state #>> '{lateness,received_at}'": "IS NOT NULL"}),
 }
 """The JSON values that few rows have, with the column to index. SQLite holds too little to need these indexes."""
+CASE_YEAR = "CASE WHEN noun IN ('nomination', 'casework', 'round') THEN substr(chain, length(noun) + 2, 4) ELSE '' END"
 
 
 def upgrade() -> None:
@@ -43,6 +44,7 @@ def upgrade() -> None:
         op.create_index(f"ix_nominations_{column}_year", "nominations", [column, "year"])
     if op.get_bind().dialect.name != "postgresql":
         return
+    op.create_index("ix_audit_entries_case_year", "audit_entries", [sa.text(f"({CASE_YEAR})"), "at"])
     overdue = sa.text("until >= date(timezone('UTC', due_at))")
     op.create_index("ix_nominations_stood_overdue", "nominations_stood", ["due_at"], postgresql_where=overdue)
     gone_wrong = sa.text("is_held OR outcome = 'refused_violation'")
