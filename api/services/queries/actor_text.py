@@ -37,8 +37,8 @@ class ActorFormatter:
         if absent:
             besides.append(self._say("page.in_place_of", name=self.names.names_by_account_id[absent]))
         is_entered = sealed.signature is not None and bool(sealed.signature.entered_by)
-        if by.on_behalf_of and not is_entered:
-            besides.append(self._say("page.on_behalf_of", scope=self.format_represented_party(sealed)))
+        if not is_entered and (party := self.format_represented_party(sealed)):
+            besides.append(self._say("page.on_behalf_of", scope=party))
         return self.format_name(sealed, *besides)
 
     def format_represented_party(self, sealed: SealedEntry) -> str:
@@ -47,7 +47,8 @@ class ActorFormatter:
         if signature and signature.entered_by:
             is_current = signature.status is SignatureStatus.CURRENT
             return self.names.names_by_account_id.get(signature.on_behalf_of, "") if is_current else ""
-        return self.names.get_role_scope_name(by.role, by.on_behalf_of) if by.on_behalf_of else ""
+        is_own_vote = by.role == Role.COUNCIL_MEMBER and by.on_behalf_of == by.account_id
+        return self.names.get_role_scope_name(by.role, by.on_behalf_of) if by.on_behalf_of and not is_own_vote else ""
 
     def _say(self, key: str, /, **facts: object) -> str:
         return self.wording.format_message(self.language, key, **facts)

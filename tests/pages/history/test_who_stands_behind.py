@@ -1,9 +1,15 @@
 """A case's history names the people behind its automatic entries, on pages and in the API."""
 
+from dataclasses import replace
+
 import httpx
 import pytest
 
+from api.services.queries.actor_text import ActorFormatter
+from api.services.queries.display_names import DisplayNames
 from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.domain.ballot.published import CAST_TAG
+from suyton.wording import Wording
 from tests.api.callers import Json, sign_in_client
 from tests.factories.blanks import FLAG, MERIT
 from tests.pages.page_reading import open_page
@@ -50,6 +56,18 @@ async def test_only_the_central_bodies_see_who_chaired_the_council(visitor):
     assert (await causes(visitor, "ban-dan-toc"))["decision:nomination:awarded"]["name"] == SIGNER
     drafted = await causes(visitor, "so-giao-duc", f"2023.vhxh.so-giao-duc.{MERIT}")
     assert drafted["decision:nomination:listed"] is None
+
+
+def test_a_council_member_is_not_said_to_vote_on_their_own_behalf(populated):
+    database = populated.database
+    names = DisplayNames(database.records, database.accounts, populated.now.date())
+    actors = ActorFormatter(Wording.load(), "en", names)
+    vote = database.records.list_audit_entries(HistoryFilter(tag=CAST_TAG, role="unit_officer")).items[0]
+    assert ", on behalf of " in actors.format_name_and_capacity(vote)
+    member = replace(vote.entry, role="council_member", account_id="uy-vien-02", on_behalf_of="uy-vien-02")
+    assert actors.format_name_and_capacity(replace(vote, entry=member)) == member.account_name
+    for_absent = replace(vote, entry=replace(member, account_id="thu-ky"))
+    assert actors.format_represented_party(for_absent).startswith(SIGNER)
 
 
 def test_a_page_of_lines_costs_one_question_more(populated):
