@@ -54,7 +54,7 @@ _STATEMENTS = {
         "titles of one day, only the highest is paid."
     ),
     Invariant.ONE_SOURCE: (
-        "Case, record and decisions agree on the standing, number, day and name of an award, and its kind of nominee. A case agrees with the count of its bloc."
+        "A case, its nominee's record and its decisions agree on whether the award stands, and on its number, date, name and kind of nominee. A case agrees with the count of its bloc."
     ),
     Invariant.PAPER_MATCHES_PRINT: ("A decision entered from paper says what the print that was signed said."),
     Invariant.UNIQUE_NUMBERS: ("No decision number and no golden-book number is given twice in a province and year."),

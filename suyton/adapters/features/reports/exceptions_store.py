@@ -7,9 +7,9 @@ from datetime import datetime, timedelta
 from enum import Enum, auto
 from heapq import nlargest
 from itertools import compress
-from typing import Any, Protocol, cast
+from typing import Protocol, cast
 
-from sqlalchemy import ColumnElement, and_, func, or_, select, true
+from sqlalchemy import ColumnElement, SQLColumnExpression, and_, func, or_, select, true
 from sqlalchemy.orm import Session
 
 from suyton.adapters.features.reports.case_names import read_case_names
@@ -224,7 +224,7 @@ class ExceptionQueries(Queries):
         if filters.unit_id:  # the filter for a unit's cases lets in every province's issued decisions
             readable += build_audit_filter_conditions(HistoryFilter(visible_to=filters.visible_to))
 
-        def match_chain(column: Any) -> ColumnElement[bool]:
+        def match_chain(column: SQLColumnExpression[str]) -> ColumnElement[bool]:
             found = select(EntryRow.id).where(EntryRow.chain == column, *readable).exists() if readable else true()
             if cases.award_year:  # most cases are ruled out by their ids, without reading their entries
                 return (column.startswith(f"nomination:{filters.year}.") | ~column.startswith("nomination:")) & found
