@@ -24,7 +24,7 @@ def new_ballot(voters: int, names: int, role: Role = Role.UNIT_OFFICER, voter_id
     now = datetime.now(UTC)
     return Ballot(
         id=ballot_id,
-        owner=f"bench:{ballot_id}",
+        owner=f"sitting:{ballot_id}",
         workflow_id=ballot_id,
         slate=tuple(
             Candidate(f"2024.b1.u{place}.{AWARD}", f"u{place}", f"Đơn vị số {place}", AWARD) for place in range(names)

@@ -15,6 +15,8 @@ from temporalio.client import WorkflowHistory
 
 from bench import launcher
 from bench.against import checked_out
+from bench.ballots.casting import migrated, seconds_to_cast
+from bench.ballots.slates import new_ballot
 from bench.counts import Histories, count_writes
 from bench.load import LEFT_BY, EventFeed
 from suyton.domain.event import EVENT_TYPES
@@ -104,3 +106,11 @@ def test_waiting_players_share_one_long_poll():
 def test_a_version_that_does_not_exist_is_named():
     with pytest.raises(SystemExit, match="nowhere is neither"), checked_out("nowhere"):
         pass
+
+
+def test_the_last_voter_of_a_benchmarks_ballot_waits_for_no_count(tmp_path):
+    ballot = new_ballot(3, 1)
+    with migrated(tmp_path) as database:
+        database.box.open(ballot, "open", ballot.opens_at)
+        seconds_to_cast(database, ballot, clients=1)
+        assert database.progress.count_pending_effects_of_votes(ballot.id) == 0
