@@ -32,25 +32,26 @@ def open_test_database(home: Path, url: str = "") -> Database:
     )
 
 
-def settle(database: Database) -> None:
-    """Put the demonstration province into an empty database; on SQLite a copy of what was loaded once."""
+def settle(database: Database, province_file: Path = province.BAC_KAN) -> None:
+    """Migrate an empty database and load a province into it; on SQLite, copy one that was prepared once."""
     if database.engine.dialect.name != "sqlite":
-        province.load_province_file(database)
+        database.migrate()
+        province.load_province_file(database, path=province_file)
         return
     with database.engine.connect() as connection:
         there = connection.connection.driver_connection
         assert isinstance(there, sqlite3.Connection)
-        _settled().backup(there)
+        _settled(province_file).backup(there)
 
 
 @cache
-def _settled() -> sqlite3.Connection:
+def _settled(province_file: Path) -> sqlite3.Connection:
     template_db = sqlite3.connect(":memory:", check_same_thread=False)
     with TemporaryDirectory() as folder:
         file = Path(folder) / "province.sqlite"
         with Database.connect(f"sqlite:///{file}", hasher=QUICK_HASHER) as database:
             database.migrate()
-            province.load_province_file(database)
+            province.load_province_file(database, path=province_file)
         with closing(sqlite3.connect(file)) as loaded:
             loaded.backup(template_db)
     return template_db

@@ -31,8 +31,7 @@ from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from suyton.adapters.persistence.database import Database
 from suyton.cli.repair import describe_gap, repair_cases
-from suyton.demo import province
-from tests.factories.databases import LOG_KEYS, QUICK_HASHER
+from tests.factories.databases import LOG_KEYS, QUICK_HASHER, settle
 from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import rule_packs
 from tests.fixtures.service import application, settings_for
@@ -311,8 +310,7 @@ async def new_world(postgres_server: str = "") -> AsyncIterator[World]:
                 url = stack.enter_context(new_postgres_database(postgres_server))
             keys = {"ballot_keys": build_ballot_key_store(settings), "log_keys": LOG_KEYS}
             database = stack.enter_context(Database.connect(url, hasher=QUICK_HASHER, **keys))
-            database.migrate()
-            province.load_province_file(database, path=PROVINCE_FILE)
+            settle(database, PROVINCE_FILE)
             bind_plain(database)
             database.rulebooks.save_rulebooks(rule_packs().packs(), START)
             converter = with_rules_by_hash(DATA_CONVERTER, database.rulebooks)
