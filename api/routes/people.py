@@ -173,7 +173,9 @@ def build_audit_filter(
     noun: str = "",
     chain: str = "",
     nomination_id: Annotated[str, Query(description="Short for `chain=nomination:…`.")] = "",
-    unit_id: str = "",
+    unit_id: Annotated[
+        str, Query(description="Only this unit's nominations and records, without their rounds, sittings or decisions.")
+    ] = "",
     bloc_id: str = "",
     award_id: str = "",
     stage: str = "",

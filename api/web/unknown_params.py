@@ -22,13 +22,14 @@ ID_NAME = re.compile(
 """A name such as ``case_id`` or ``caseIds[]``, unless it only identifies the request or its sender."""
 SYNONYMS = {
     "status": "stage",
+    "act": "tag",
     "search": "text",
     "query": "text",
     "skip": "cursor",
     "offset": "cursor",
     "page": "cursor",
 }
-"""What other APIs call our parameters."""
+"""What other APIs, or our pages, call these parameters."""
 FIRST_PAGE = {("skip", "0"), ("offset", "0"), ("page", "0"), ("page", "1")}
 """These ask for what comes anyway."""
 MIN_SIMILARITY = 0.75

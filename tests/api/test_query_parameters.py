@@ -23,6 +23,7 @@ IGNORED = "X-Ignored-Parameters"
         ("/nominations?skip=50", "the nearest is “cursor”"),
         ("/tasks?page=2", "the nearest is “cursor”"),
         ("/history?q=flag", "chain"),
+        ("/history?act=signed", "the nearest is “tag”"),
         ("/sittings?Year=2023", "“Year”"),
         ("/nominations?type=x", "“type”"),
         ("/decisions?unit=so-y-te", "“unit”"),

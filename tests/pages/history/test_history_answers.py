@@ -128,6 +128,7 @@ async def test_a_question_with_a_word_that_is_not_understood_gets_filters_and_no
         assert f"Chưa hiểu: <q>{word}" in html, question
         assert not re.search(r'<table|class="(answer|timeline)"|/history\.csv', html), question
         assert 'name="since"' in html
+        assert "thẩm định, trả lại, ký hoặc ban hành" in html
 
 
 async def test_the_filters_of_a_declined_question_begin_with_what_was_understood_but_no_dates(visitor):
