@@ -42,6 +42,7 @@ async def test_many_acts_are_taken_back_together(caller, service):
         done = await caller.get(done.url)
     results = read_page(done.text)
     (way_back,) = [one for one in results.links if one.startswith("/many?act=take_back")]
+    assert done.url.path in (await open_page(caller, "/recent")).links
     review = (await open_page(caller, way_back)).form("take_back")
     await caller.post(review.action, data=review.fields, follow_redirects=True)
     assert {stage_of(service, one) for one in cases} == {"in_appraisal"}

@@ -33,7 +33,13 @@ class RecentActRow:
 @router.get("/recent")
 def show_recent_acts(ctx: SignedIn) -> Response:
     found = tuple(list_recent_acts(ctx.container.database, ctx.actor.account_id, ctx.now))
-    rows = [RecentActRow(tuple(same)) for _, same in groupby(found, lambda one: one.bulk_act_id or one.line.hash)]
+    bulk_act_ids = ctx.container.database.personal.list_bulk_act_ids(ctx.actor.account_id)
+
+    def get_row_key(one: RecentAct) -> str:
+        """Other keys can look like those of a bulk act: a signing batch's, for example."""
+        return one.bulk_act_id if one.bulk_act_id in bulk_act_ids else one.line.hash
+
+    rows = [RecentActRow(tuple(same)) for _, same in groupby(found, get_row_key)]
     chains = {one.line.entry.chain for one in found}
     return ctx.render_page(
         "recent.html",

@@ -153,7 +153,7 @@ PROCEDURE: Procedure[DecisionAct, DecisionStage] = Procedure(
         ),
         define_transition(
             Act.SEND_BACK, at={Stage.IN_SIGNING, Stage.SIGNED}, to=Stage.SENT_BACK, by=_SIGNER_ROLES,
-            tag="signer:decision:sent_back", needs_reason=True, departure=USUAL,
+            tag="signer:decision:sent_back", needs_reason=True, departure=CORRECTION.only_at_stages(Stage.SIGNED),
         ),
         define_transition(
             Act.STRIKE_RECIPIENT, at={Stage.IN_SIGNING}, by=_SIGNER_ROLES,

@@ -8,6 +8,7 @@ import pytest
 
 from tests.api.callers import ApiClient, Json, code, fresh_key, sign_in_client
 from tests.fixtures.service import Service
+from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import SECRET
 
 
@@ -86,6 +87,24 @@ async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(played, c
     numbers = [int(one["number"].partition("/")[0]) for one in stored]
     assert numbers[1] == numbers[0] + 1
     assert all(one["published_at"] for one in stored)
+
+
+async def test_recent_steps_name_a_decision_that_was_signed_in_a_batch(played, caller):
+    (draft,) = await drafted(caller, "chu-tich")
+    await run(await sign_in_client(caller, "chu-tich"), batch_of([draft]))
+    links = (await open_as(caller, "chu-tich", "/recent")).links
+    assert f"/decisions/{draft}" in links
+    assert [one for one in links if one.startswith("/many")] == []
+
+
+async def test_sending_back_is_an_exception_only_after_the_signature(played, caller):
+    chairman, auditor = await sign_in_client(caller, "chu-tich"), await sign_in_client(caller, "kiem-toan")
+    signed, unsigned = await drafted(caller, "chu-tich", "chu-tich")
+    await run(chairman, batch_of([signed]))
+    for draft in (signed, unsigned):
+        await chairman.do(f"/decisions/{draft}/sending-back", {"reason": "Ký nhầm"})
+    listed = {one["chain"] for one in await auditor.read_list("/exceptions?kind=corrected")}
+    assert listed & {f"decision:{signed}", f"decision:{unsigned}"} == {f"decision:{signed}"}
 
 
 async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_else(played, caller):

@@ -59,6 +59,8 @@ class ExceptionChecks:
         if step.move == "round.open_ballot" and self._has_left_out_open_dossier(turn):
             yield "a vote without a dossier that may still be mended", self._view.find_entry(turn.answer)
         for entry in self._view.entries:
+            if (entry.tag, entry.stage_from) == ("signer:decision:sent_back", "signed"):
+                yield "a signature that was sent back", entry
             if is_done_by_parent(entry, self._offices):
                 yield "a parent's act for its child", entry
 

@@ -147,3 +147,6 @@ class UserDataStore(Queries):
         conditions = (BulkActRow.id == bulk_act_id, BulkActRow.account_id == account_id)
         found = self._find_first_value(select(BulkActRow.state).where(*conditions))
         return require_found(found, "many_acts", bulk_act_id)
+
+    def list_bulk_act_ids(self, account_id: str) -> set[str]:
+        return set(self._list_values(select(BulkActRow.id).where(BulkActRow.account_id == account_id)))
