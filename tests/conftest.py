@@ -13,13 +13,7 @@ from hypothesis import settings
 gc.set_threshold(50_000)  # as the command ``suyton`` has it
 os.environ.setdefault("GOGC", "400")  # likewise for Temporal's servers, which are written in Go
 
-# A worker gives a workflow two seconds of wall clock before it calls it deadlocked. Beside a
-# database, a browser and two Temporal servers on two cores that is a measure of the machine, and
-# the interruption may strike anywhere (once in a weak reference's callback). What never yields
-# is still caught, by the time limit of its test.
-os.environ.setdefault("TEMPORAL_DEBUG", "1")
-
-# For the same reason no single example of a property has a time of its own to keep within.
+# A time limit for one example would measure the machine.
 settings.register_profile("suyton", deadline=None)
 settings.load_profile("suyton")
 
